@@ -1,14 +1,14 @@
 // Benchmarks `apps` on 2,000 Argo CD applications against kubectl, and measures the memory of the watch.
 import { join } from "node:path";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
 import { median, medianRatio } from "./statistics.ts";
 import { type Part, startPart } from "./support/start-part.ts";
-import { inDirectory } from "./temporary.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
-export function measure({ quick }: Pace): Promise<readonly Figure[]> {
-  return inDirectory(async (directory) => {
+export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  return inTemporaryDirectory(async (directory) => {
     const kubeconfig = join(directory, "kubeconfig");
     const server = await startPart("app-cluster.ts", { detail: { kubeconfig, count: 2_000 } });
     const asker = await startPart("app-asker.ts", { detail: { directory, kubeconfig } });

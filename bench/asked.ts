@@ -1,15 +1,15 @@
 // Parses the benchmark command line: which benchmarks run, in which mode, and where results are saved.
 import { parseArgs } from "node:util";
-import { type Benchmark, benchmarkNamed, benchmarks, type Pace, soak } from "./benchmark.ts";
+import { type Benchmark, benchmarkNamed, benchmarks, type BenchOptions, soak } from "./benchmark.ts";
 
-export interface Asked {
+export interface BenchArgs {
   readonly chosen: readonly Benchmark[];
-  readonly pace: Pace;
+  readonly pace: BenchOptions;
   /** The file in this folder, or null where a part was only looked at. */
   readonly keptIn: "results.json" | "soak.json" | null;
 }
 
-export function askedFor(args: readonly string[]): Asked {
+export function parseBenchArgs(args: readonly string[]): BenchArgs {
   const { values, positionals } = parseArgs({
     args: [...args],
     allowPositionals: true,

@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { sealRecord } from "../src/audit/chain.ts";
+import { hashRecord } from "../src/audit/chain.ts";
 import { signCheckpoint } from "../src/audit/checkpoint.ts";
 import { openSigner } from "../src/audit/signer.ts";
 import { leafHash, MerkleTree } from "../src/audit/tree.ts";
@@ -11,23 +11,23 @@ import type { Store } from "../src/core/ports/store.ts";
 import { isRefusal } from "../src/core/refusal.ts";
 import { transition } from "../src/dispatch/request/transition.ts";
 import { type BareChain, openBareChain } from "./bare-chain.ts";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { sampleEvent } from "./sample-event.ts";
 import { executing } from "./sample-request.ts";
 import { median, medianRatio, percentile } from "./statistics.ts";
-import { openBenchStore, openDesk } from "./support/desk.ts";
-import { inDirectory } from "./temporary.ts";
+import { openBenchStore, openBenchDispatch } from "./support/dispatch.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
-export async function measure(pace: Pace): Promise<readonly Figure[]> {
+export async function measure(pace: BenchOptions): Promise<readonly Figure[]> {
   return [...(await appends(pace)), ...(await verification(pace)), ...(await intents(pace))];
 }
 
 /** So many appends are under way at once in the second way of appending, as when several requests run. */
 const together = 32;
 
-async function appends({ quick }: Pace): Promise<readonly Figure[]> {
-  return inDirectory(async (directory) => {
+async function appends({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  return inTemporaryDirectory(async (directory) => {
     const store = await openBenchStore(join(directory, "data"));
     const chain = openBareChain(join(directory, "bare.db"));
     const count = quick ? 1_000 : 3_000;
@@ -83,9 +83,9 @@ async function appendWith(store: Store, count: number, atOnce: number): Promise<
   await Promise.all(Array.from({ length: atOnce }, one));
 }
 
-async function verification({ quick }: Pace): Promise<readonly Figure[]> {
+async function verification({ quick }: BenchOptions): Promise<readonly Figure[]> {
   const count = 100_000;
-  return inDirectory(async (directory) => {
+  return inTemporaryDirectory(async (directory) => {
     const { lines, checkpoints, signer } = makeLog(directory, count);
     const rates: number[] = [];
     for (let round = 0; round < (quick ? 1 : 3); round += 1) {
@@ -106,7 +106,7 @@ function makeLog(directory: string, count: number) {
   const checkpoints: string[] = [];
   let head = { size: 0, hash: "" };
   for (let index = 0; index < count; index += 1) {
-    const { record, line } = sealRecord(sampleEvent(index), head, 1_800_000_000_000 + index);
+    const { record, line } = hashRecord(sampleEvent(index), head, 1_800_000_000_000 + index);
     head = { size: index + 1, hash: record.hash };
     lines.push(line);
     tree.append(leafHash(line));
@@ -116,10 +116,10 @@ function makeLog(directory: string, count: number) {
 }
 
 /** What stands between the decision to write and the write: the step of the request with its record, durable. */
-async function intents({ quick }: Pace): Promise<readonly Figure[]> {
+async function intents({ quick }: BenchOptions): Promise<readonly Figure[]> {
   const count = quick ? 300 : 1_500;
-  return inDirectory(async (directory) => {
-    const desk = await openDesk(directory);
+  return inTemporaryDirectory(async (directory) => {
+    const desk = await openBenchDispatch(directory);
     const requests = Array.from({ length: count }, (_, index) => executing(index, desk.deps.runner));
     for (const request of requests) await desk.store.transact((tx) => tx.requests.insert(request));
     const took: number[] = [];

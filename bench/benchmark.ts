@@ -1,7 +1,7 @@
 // Defines the benchmark type and lists all benchmarks by name.
 import type { Figure } from "./figure.ts";
 
-export interface Pace {
+export interface BenchOptions {
   /** For CI: fewer and shorter rounds of the same measurements. */
   readonly quick: boolean;
   /** Of the soak. */
@@ -12,7 +12,7 @@ export interface Benchmark {
   readonly name: string;
   readonly summary: string;
   /** Each runs in a process of its own, and starts the processes it measures. */
-  readonly load: () => Promise<(pace: Pace) => Promise<readonly Figure[]>>;
+  readonly load: () => Promise<(pace: BenchOptions) => Promise<readonly Figure[]>>;
 }
 
 export const benchmarks: readonly Benchmark[] = [

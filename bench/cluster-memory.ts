@@ -1,15 +1,15 @@
 // Measures the memory of the watch caches for 10,000 pods against client-node's informer.
 // The figure is the growth in live bytes after garbage collection.
 import { join } from "node:path";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { startPart } from "./support/start-part.ts";
-import { inDirectory } from "./temporary.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
 const pods = 10_000;
 
-export async function measure(_pace: Pace): Promise<readonly Figure[]> {
-  return inDirectory(async (directory) => {
+export async function measure(_pace: BenchOptions): Promise<readonly Figure[]> {
+  return inTemporaryDirectory(async (directory) => {
     const kubeconfig = join(directory, "kubeconfig");
     const server = await startPart("kube-server.ts", {
       detail: { namespaces: 20, workloads: 20, podsPerWorkload: 25, kubeconfig },

@@ -1,23 +1,23 @@
 // Benchmarks `status` on 5,000 pods against kubectl and a warm client, and measures how soon a change shows.
 import { join } from "node:path";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
 import { openLoop } from "./open-loop.ts";
 import { signedCommand } from "./signed-command.ts";
 import { median, medianRatio } from "./statistics.ts";
-import type { Asking, Target } from "./support/asker.ts";
+import type { StatusQueries, Target } from "./support/asker.ts";
 import { namespaceName, workloadName } from "./support/pods.ts";
 import { type Part, startPart } from "./support/start-part.ts";
 import type { WorldFacts } from "./support/world.ts";
-import { inDirectory } from "./temporary.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
 const shape = { namespaces: 20, workloads: 10, podsPerWorkload: 25 };
 /** So many objects change each second while everything is measured: nothing stays rendered for long. */
 const changesPerSecond = 10;
 
-export async function measure(pace: Pace): Promise<readonly Figure[]> {
-  return inDirectory(async (directory) => {
+export async function measure(pace: BenchOptions): Promise<readonly Figure[]> {
+  return inTemporaryDirectory(async (directory) => {
     const kubeconfig = join(directory, "kubeconfig");
     const server = await startPart("kube-server.ts", { detail: { ...shape, kubeconfig } });
     const churn = setInterval(
@@ -80,7 +80,7 @@ async function untilWarm(told: Telling): Promise<void> {
 }
 
 async function againstKubectl(
-  { quick }: Pace,
+  { quick }: BenchOptions,
   { directory, kubeconfig, told }: { readonly directory: string; readonly kubeconfig: string; readonly told: Telling },
 ): Promise<readonly Figure[]> {
   const kubectl = findKubectl();
@@ -123,7 +123,7 @@ async function againstKubectl(
 }
 
 /** From the server's event until an answer shows it; the worst of all tries. */
-async function changeSeen({ quick }: Pace, server: Part, told: Telling): Promise<readonly Figure[]> {
+async function changeSeen({ quick }: BenchOptions, server: Part, told: Telling): Promise<readonly Figure[]> {
   const took: number[] = [];
   for (let round = 0; round < (quick ? 10 : 30); round += 1) {
     const tag = `changed-${round}-${Date.now()}`;
@@ -141,7 +141,7 @@ async function changeSeen({ quick }: Pace, server: Part, told: Telling): Promise
 }
 
 async function againstTable(
-  { quick }: Pace,
+  { quick }: BenchOptions,
   { directory, kubeconfig, server }: { readonly directory: string; readonly kubeconfig: string; readonly server: Part },
 ): Promise<readonly Figure[]> {
   const asker = await startPart("asker.ts", {
@@ -153,7 +153,7 @@ async function againstTable(
     for (let round = 0; round < (quick ? 3 : 7); round += 1) {
       for (const way of ["ours", "table"] as const) {
         const count = counts[way];
-        const asking: Asking = { targets, count };
+        const asking: StatusQueries = { targets, count };
         // A change before each round: the first answers are made anew.
         await server.ask("change", `registry.example/shop/round:${name}-${round}`);
         times[way].push(Number(await asker.ask(way, asking)) / count);

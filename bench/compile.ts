@@ -8,7 +8,7 @@ import { bundle, workers } from "../deploy/bundle.ts";
 const root = join(import.meta.dirname, "..");
 
 /** Where the compiled tree is; types are checked elsewhere. Throws with the compiler's words. */
-export async function compiled(): Promise<string> {
+export async function compileBench(): Promise<string> {
   const tsc = join(root, "node_modules", "typescript", "bin", "tsc");
   await promisify(execFile)(process.execPath, [tsc, "-p", join(root, "bench", "tsconfig.json"), "--noCheck"]);
   const tree = join(root, ".countersign", "bench");
@@ -17,7 +17,7 @@ export async function compiled(): Promise<string> {
 }
 
 /** Where the measured bot is as the published package has it: `src/bot.js`, with everything that it needs. */
-export async function packaged(): Promise<string> {
+export async function packageBot(): Promise<string> {
   const tree = join(root, ".countersign", "package");
   await bundle([{ in: "bench/support/bot.ts", out: "src/bot" }, ...workers], tree);
   copyFileSync(join(root, "package.json"), join(tree, "package.json"));

@@ -4,12 +4,12 @@ import { makeDispatch } from "../src/app/dispatch.ts";
 import type { Request } from "../src/core/records/request.ts";
 import { voteToken } from "../src/dispatch/vote/vote-token.ts";
 import { pending } from "./sample-request.ts";
-import { accountOf, type Desk } from "./support/desk.ts";
+import { accountOf, type BenchDispatch } from "./support/dispatch.ts";
 
 const voters = ["U0BENCH01", "U0BENCH02"] as const;
 
 /** Milliseconds; throws when the votes did not decide. */
-export async function decide(desk: Desk, index: number): Promise<number> {
+export async function timeDecidingVote(desk: BenchDispatch, index: number): Promise<number> {
   const request = pending(index);
   await desk.store.transact((tx) => tx.requests.insert(request));
   const { surface } = makeDispatch(desk.deps, { credentialsIn: async () => [] });

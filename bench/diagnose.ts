@@ -1,12 +1,12 @@
 // Benchmarks `diagnose` on a workload and a cluster against kubectl, and ten concurrent users against one.
 import { join } from "node:path";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
 import { median, medianRatio } from "./statistics.ts";
-import type { Answered, Asked } from "./support/diagnose.ts";
+import type { DiagnoseResult, DiagnoseQuery } from "./support/diagnose.ts";
 import { type Part, startPart } from "./support/start-part.ts";
-import { inDirectory } from "./temporary.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
 /** Of 250 pods on 25 nodes each. */
 const teams = { all: 20, quick: 2 };
@@ -28,8 +28,8 @@ const around = [
 const ofWorkload = ["deployments", "pods", "replicasets"];
 const ofCluster = ["deployments", "statefulsets", "daemonsets", "pods"];
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
-  return inDirectory(async (directory) => {
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  return inTemporaryDirectory(async (directory) => {
     const kubeconfig = join(directory, "kubeconfig");
     const count = quick ? teams.quick : teams.all;
     const server = await startPart("big-cluster.ts", { detail: { kubeconfig, teams: count } });
@@ -81,15 +81,15 @@ interface Question {
   readonly rounds: number;
 }
 
-type Counted = Answered & { readonly calls: number };
+type Counted = DiagnoseResult & { readonly calls: number };
 type Ask = (who: readonly string[]) => Promise<Counted>;
 
 function askerOf(workload: string | null, bot: Part, server: Part): Ask {
   return async (who) => {
     await new Promise((resolve) => setTimeout(resolve, apartMs));
     await server.ask("calls");
-    const asked: Asked = { workload, people: who };
-    const answered = (await bot.ask("diagnose", asked)) as Answered;
+    const asked: DiagnoseQuery = { workload, people: who };
+    const answered = (await bot.ask("diagnose", asked)) as DiagnoseResult;
     const wrong = answered.says.find((one) => !one.includes("failing: Container checkout ends with exit code"));
     if (wrong !== undefined) throw new Error(`diagnose ${workload} said ${wrong}`);
     return { ...answered, calls: Number(await server.ask("calls")) };

@@ -1,15 +1,15 @@
 // Benchmarks whole changes on PostgreSQL, from request to verified result: throughput, cost and vote latency.
 import { join } from "node:path";
 import { startServer } from "../test/postgres/server.ts";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { type DatabaseUse, databaseUse } from "./database-use.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { fsyncRate, hmacRate, parseRate } from "./physical.ts";
 import { startReplicas } from "./replicas.ts";
 import { median, percentile } from "./statistics.ts";
-import type { Played } from "./support/change-load.ts";
+import type { RoundResult } from "./support/change-load.ts";
 import { type Part, startPart } from "./support/start-part.ts";
-import { inDirectory } from "./temporary.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
 /** So many changes are under way at once, each with three people of its own. */
 const atOnce = { usual: 24, quick: 12 };
@@ -30,7 +30,7 @@ interface Measured {
   readonly changeMs: readonly number[];
 }
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
   const lanes = quick ? atOnce.quick : atOnce.usual;
   const shape = { lanes, warmUp: quick ? warmUp.quick : warmUp.usual, rounds: quick ? 1 : 3, changesPerLane: 8 };
   const one = await measured({ ...shape, replicas: 1 });
@@ -46,7 +46,7 @@ export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
 
 /** Beside what the machine can, what Slack lets one app do: a form for each vote, at 100 a minute (tier 4). */
 async function limits(): Promise<readonly Figure[]> {
-  return inDirectory(async (directory) => [
+  return inTemporaryDirectory(async (directory) => [
     { name: "end-to-end.limit.fsync", value: fsyncRate(join(directory, "fsync")), unit: "1/s" },
     { name: "end-to-end.limit.hmac", value: hmacRate(), unit: "1/s" },
     { name: "end-to-end.limit.json-parse", value: parseRate(), unit: "1/s" },
@@ -82,7 +82,7 @@ export interface Shape {
 }
 
 export function measured(shape: Shape): Promise<Measured> {
-  return inDirectory(async (directory) => {
+  return inTemporaryDirectory(async (directory) => {
     const { lanes } = shape;
     const server = await startServer(process.env, { tls: false });
     const kubeconfig = join(directory, "kubeconfig");
@@ -118,11 +118,11 @@ interface Going {
 
 async function played(shape: Shape, going: Going): Promise<Measured> {
   const { lanes, rounds, changesPerLane } = shape;
-  const play = async (count: number): Promise<Played> =>
-    (await going.world.ask("play", { lanes, changesPerLane: count })) as Played;
+  const play = async (count: number): Promise<RoundResult> =>
+    (await going.world.ask("play", { lanes, changesPerLane: count })) as RoundResult;
   await play(Math.ceil((shape.warmUp * shape.replicas) / lanes));
   const before = await usedBy(going);
-  const all: Played[] = [];
+  const all: RoundResult[] = [];
   for (let round = 0; round < rounds; round += 1) all.push(await play(changesPerLane));
   const after = await usedBy(going);
   const changes = all.reduce((sum, one) => sum + one.changes, 0);

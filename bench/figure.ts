@@ -23,7 +23,7 @@ export function isMet({ value, bound }: Figure): boolean {
 }
 
 /** `name value unit`, and the bound with whether it is met. */
-export function lineOf(figure: Figure): string {
+export function formatFigure(figure: Figure): string {
   const { name, value, unit, bound } = figure;
   const line = `${name} ${rounded(value)} ${unit}`;
   if (bound === undefined) return line;

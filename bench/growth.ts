@@ -5,14 +5,14 @@ import { makeDispatch } from "../src/app/dispatch.ts";
 import type { Store } from "../src/core/ports/store.ts";
 import { reached } from "../test/postgres/fresh.ts";
 import { startServer } from "../test/postgres/server.ts";
-import type { Pace } from "./benchmark.ts";
-import { decide } from "./decide.ts";
+import type { BenchOptions } from "./benchmark.ts";
+import { timeDecidingVote } from "./decide.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { activeGrant } from "./sample-grant.ts";
 import { ended, endedEvent, pending } from "./sample-request.ts";
 import { median, medianRatio } from "./statistics.ts";
-import { accountOf, type Desk, openDesk, storeOptions } from "./support/desk.ts";
-import { inDirectory } from "./temporary.ts";
+import { accountOf, type BenchDispatch, openBenchDispatch, storeOptions } from "./support/dispatch.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
 /** What `approvals` looks at at most: a store that has just begun has as many to show. */
 const shown = 100;
@@ -31,20 +31,20 @@ interface Size {
   readonly grants: number;
 }
 
-export async function measure(pace: Pace): Promise<readonly Figure[]> {
-  return inDirectory(async (directory) => [
-    ...(await compared("embedded", pace, (name) => openDesk(join(directory, name)))),
+export async function measure(pace: BenchOptions): Promise<readonly Figure[]> {
+  return inTemporaryDirectory(async (directory) => [
+    ...(await compared("embedded", pace, (name) => openBenchDispatch(join(directory, name)))),
     ...(await onPostgres(directory, pace)),
   ]);
 }
 
-async function onPostgres(directory: string, pace: Pace): Promise<readonly Figure[]> {
+async function onPostgres(directory: string, pace: BenchOptions): Promise<readonly Figure[]> {
   const servers = await Promise.all([startServer(process.env), startServer(process.env)]);
   try {
     return await compared("postgres", pace, async (name) => {
       const database = await reached(servers[name === "empty" ? 0 : 1].url);
       const store = await database.open({ ...storeOptions(), directory: join(directory, `keys-${name}`) });
-      return openDesk(join(directory, `on-${name}`), { store });
+      return openBenchDispatch(join(directory, `on-${name}`), { store });
     });
   } finally {
     for (const server of servers) await server.stop();
@@ -53,8 +53,8 @@ async function onPostgres(directory: string, pace: Pace): Promise<readonly Figur
 
 async function compared(
   on: "embedded" | "postgres",
-  { quick }: Pace,
-  open: (name: "empty" | "full") => Promise<Desk>,
+  { quick }: BenchOptions,
+  open: (name: "empty" | "full") => Promise<BenchDispatch>,
 ): Promise<readonly Figure[]> {
   const size = quick ? sizes.quick : sizes[on];
   const desks = { empty: await open("empty"), full: await open("full") };
@@ -65,7 +65,7 @@ async function compared(
   const took = { vote: times(), approvals: times() };
   for (let index = 0; index < (quick ? 60 : 200); index += 1) {
     for (const which of ["empty", "full"] as const) {
-      took.vote[which].push(await decide(desks[which], 200_000 + index));
+      took.vote[which].push(await timeDecidingVote(desks[which], 200_000 + index));
       took.approvals[which].push(await askApprovals(desks[which], index));
     }
   }
@@ -112,7 +112,7 @@ function inGroups(count: number, one: (tx: Tx, index: number) => Promise<void>):
   };
 }
 
-async function askApprovals(desk: Desk, index: number): Promise<number> {
+async function askApprovals(desk: BenchDispatch, index: number): Promise<number> {
   const { surface } = makeDispatch(desk.deps, { credentialsIn: async () => [] });
   const origin = {
     account: accountOf("U0BENCH03"),

@@ -8,11 +8,11 @@ import { revisionSecret } from "../demo/cluster/seed/helm.ts";
 import { findHelm } from "../src/integrations/kubernetes/helm/program.ts";
 import { builtProgram } from "../test/cluster/build.ts";
 import { issue, newAuthority, validAround } from "../test/cluster/certificates.ts";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { median } from "./statistics.ts";
 import { startPart } from "./support/start-part.ts";
-import { inDirectory } from "./temporary.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
 /** 300 ConfigMaps of 10 kB. */
 const objects = Array.from({ length: 300 }, (_, index) => ({
@@ -33,7 +33,7 @@ async function sampleCluster(kubeconfig: string): Promise<SampleCluster> {
   return cluster;
 }
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
   const program = findHelm(process.env.PATH ?? "") ?? (await builtProgram("helm", process.env));
   if (program === null) process.stdout.write("# no helm on PATH or in the test bed: nothing to compare with.\n");
   const revisions = quick ? 80 : 300;
@@ -44,7 +44,7 @@ export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
       throw new Error(`the newest revision is missing: ${said.slice(0, 200)}`);
     return performance.now() - startedAt;
   };
-  return inDirectory(async (directory) => {
+  return inTemporaryDirectory(async (directory) => {
     const env = { HOME: directory, KUBECONFIG: join(directory, "kubeconfig") };
     const cluster = await sampleCluster(env.KUBECONFIG);
     cluster.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "web" } });

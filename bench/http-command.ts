@@ -1,5 +1,5 @@
 // Benchmarks signed `/ops status` in HTTP mode under open-loop load, against a Bolt app that only acknowledges.
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { openLoop } from "./open-loop.ts";
 import { signedCommand } from "./signed-command.ts";
@@ -21,7 +21,7 @@ interface Round {
 
 const rates = [200, 500] as const;
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
   const world = await startPart("world.ts");
   const facts = world.ready as unknown as WorldFacts;
   const receivers: readonly Receiver[] = [

@@ -7,18 +7,18 @@ import { refOf } from "../src/core/person.ts";
 import { isRefusal } from "../src/core/refusal.ts";
 import { systemClock } from "../src/core/time/system-clock.ts";
 import { openIncident } from "../src/features/incidents/model/open.ts";
-import { storeStep } from "../src/features/incidents/record/store-step.ts";
+import { storeIncidentStep } from "../src/features/incidents/record/store-step.ts";
 import { openClusters } from "../src/integrations/kubernetes/clusters.ts";
-import type { Pace } from "./benchmark.ts";
-import { decide } from "./decide.ts";
+import type { BenchOptions } from "./benchmark.ts";
+import { timeDecidingVote } from "./decide.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { median, medianRatio } from "./statistics.ts";
-import { accountOf, askerIds, configIn, type Desk, openDesk, silent } from "./support/desk.ts";
+import { accountOf, requesterIds, configIn, type BenchDispatch, openBenchDispatch, silent } from "./support/dispatch.ts";
 import { sampleCluster } from "./support/sample-cluster.ts";
-import { inDirectory } from "./temporary.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
-export function measure({ quick }: Pace): Promise<readonly Figure[]> {
-  return inDirectory(async (directory) => {
+export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  return inTemporaryDirectory(async (directory) => {
     const kubeconfig = join(directory, "kubeconfig");
     const cluster = await sampleCluster(kubeconfig);
     const clusters = await openClusters({
@@ -27,15 +27,15 @@ export function measure({ quick }: Pace): Promise<readonly Figure[]> {
     });
     clusters.start();
     await clusters.whenWarm();
-    const none = await openDesk(join(directory, "none"), { kubeconfig, clusters });
-    const sixty = await openDesk(join(directory, "sixty"), { kubeconfig, clusters });
+    const none = await openBenchDispatch(join(directory, "none"), { kubeconfig, clusters });
+    const sixty = await openBenchDispatch(join(directory, "sixty"), { kubeconfig, clusters });
     await fill(sixty);
     const compared = async (
       what: string,
       each: number,
-      work: (desk: Desk, round: number) => Promise<unknown>,
+      work: (desk: BenchDispatch, round: number) => Promise<unknown>,
     ): Promise<Figure[]> => {
-      const took = new Map<Desk, number[]>([
+      const took = new Map<BenchDispatch, number[]>([
         [none, []],
         [sixty, []],
       ]);
@@ -58,7 +58,7 @@ export function measure({ quick }: Pace): Promise<readonly Figure[]> {
         },
       ];
     };
-    const figures = [...(await compared("status", askerIds.length, askStatus)), ...(await compared("vote", 2, decide))];
+    const figures = [...(await compared("status", requesterIds.length, askStatus)), ...(await compared("vote", 2, timeDecidingVote))];
     await Promise.all([none.close(), sixty.close(), clusters.close()]);
     await cluster.stop();
     return figures;
@@ -66,7 +66,7 @@ export function measure({ quick }: Pace): Promise<readonly Figure[]> {
 }
 
 /** Each with a timeline of a hundred entries; every tenth is private. */
-async function fill({ deps, store }: Desk): Promise<void> {
+async function fill({ deps, store }: BenchDispatch): Promise<void> {
   const actor = await deps.people.person("U0BENCH00");
   assert.ok(!isRefusal(actor));
   const occasion = { by: refOf(actor), now: Date.now(), config: deps.config.incidents };
@@ -80,13 +80,13 @@ async function fill({ deps, store }: Desk): Promise<void> {
     );
     const ended = number <= 50 ? ({ state: "resolved", endedAt: occasion.now } as const) : {};
     const incident = { ...opened, ...ended, room: { ...opened.room, channelId: `C0INC${number}` } };
-    await store.transact((tx) => storeStep(deps, tx, { incident, happened }, { actor, before: null }));
+    await store.transact((tx) => storeIncidentStep(deps, tx, { incident, happened }, { actor, before: null }));
   }
 }
 
-async function askStatus({ deps }: Desk, round: number): Promise<void> {
+async function askStatus({ deps }: BenchDispatch, round: number): Promise<void> {
   const { surface } = makeDispatch(deps, { credentialsIn: async () => [] });
-  for (const userId of askerIds) {
+  for (const userId of requesterIds) {
     const origin = {
       account: accountOf(userId),
       channelId: "C0PAYMENT",

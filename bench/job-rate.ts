@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type BackendClasses, createPostgresBackend, createRedisBackend, type PgPool, withBackend } from "bullmq";
 import { Redis } from "ioredis";
 import pg from "pg";
-import { sealRecord } from "../src/audit/chain.ts";
+import { hashRecord } from "../src/audit/chain.ts";
 import type { RequestId } from "../src/core/ids.ts";
 import type { Jobs } from "../src/core/ports/jobs.ts";
 import type { JobKind, Store } from "../src/core/ports/store.ts";
@@ -19,17 +19,17 @@ import type { StoreOptions } from "../src/store/store-on.ts";
 import { reached } from "../test/postgres/fresh.ts";
 import { startServer } from "../test/postgres/server.ts";
 import { startRedis } from "../test/queues/redis-server.ts";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atLeast, type Figure } from "./figure.ts";
 import { fsyncRate } from "./physical.ts";
 import { median, medianRatio } from "./statistics.ts";
-import { inDirectory } from "./temporary.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
 /** So many are put one by one at the same time, and so many are done at once, on both sides. */
 const together = 100;
 
-export async function measure(pace: Pace): Promise<readonly Figure[]> {
-  return inDirectory(async (directory) => [
+export async function measure(pace: BenchOptions): Promise<readonly Figure[]> {
+  return inTemporaryDirectory(async (directory) => [
     { name: "job-rate.fsync", value: fsyncRate(join(directory, "fsync")), unit: "1/s" },
     ...(await onRedis(directory, pace)),
     ...(await onPostgres(directory, pace)),
@@ -42,7 +42,7 @@ interface Side {
   close(): Promise<void>;
 }
 
-async function onRedis(directory: string, pace: Pace): Promise<readonly Figure[]> {
+async function onRedis(directory: string, pace: BenchOptions): Promise<readonly Figure[]> {
   const server = await startRedis(process.env);
   const connection = new Redis(server.url, { maxRetriesPerRequest: null });
   try {
@@ -59,7 +59,7 @@ async function onRedis(directory: string, pace: Pace): Promise<readonly Figure[]
   }
 }
 
-async function onPostgres(directory: string, pace: Pace): Promise<readonly Figure[]> {
+async function onPostgres(directory: string, pace: BenchOptions): Promise<readonly Figure[]> {
   const server = await startServer(process.env);
   const how = { connectionString: server.url };
   const pool = new pg.Pool({ ...how, max: 12, options: "-c search_path=bullmq" });
@@ -84,7 +84,7 @@ async function onPostgres(directory: string, pace: Pace): Promise<readonly Figur
 async function compare(
   name: string,
   sides: { readonly bare: Side; readonly ours: Side },
-  { quick }: Pace,
+  { quick }: BenchOptions,
 ): Promise<readonly Figure[]> {
   const count = name === "redis" ? (quick ? 2_000 : 6_000) : quick ? 800 : 2_000;
   const rates = { bare: [] as number[], ours: [] as number[] };
@@ -136,7 +136,7 @@ async function oursOn(queue: QueueSource, open: (options: Opening) => Promise<St
   let jobs: Jobs | null = null;
   const random = (size: number): Uint8Array => randomBytes(size);
   const store = await open({
-    ...{ clock: systemClock, random, log, seal: sealRecord },
+    ...{ clock: systemClock, random, log, seal: hashRecord },
     committed: ({ put }) => jobs?.nudge(put),
   });
   const handlers = new Proxy({} as Record<JobKind, () => Promise<undefined>>, {

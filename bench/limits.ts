@@ -1,12 +1,12 @@
 // Measures peak memory and the longest main-thread block of the built program for inputs at and past each limit.
 // The program's heap is capped.
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { builtProgram } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { type CappedBot, startCappedBot } from "./limits/capped-bot.ts";
 import { clusterInputs, helmInputs, qualityInputs } from "./limits/cluster-inputs.ts";
 import { alertInputs, mcpInputs, slackInputs, webhookInputs } from "./limits/http-inputs.ts";
-import { type Inputs, type Surroundings, startSurroundings } from "./limits/surroundings.ts";
+import { type Inputs, type Services, startServices } from "./limits/services.ts";
 import { operatorInputs, policyInputs, systemInputs } from "./limits/system-inputs.ts";
 
 const maxMemoryMi = 512;
@@ -26,9 +26,9 @@ const groups: Readonly<Record<string, Inputs>> = {
 /** Far from the limit of memory, and so left out of `--quick`. */
 const onlyHolds = ["systems"];
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
   const program = await builtProgram();
-  const around = await startSurroundings();
+  const around = await startServices();
   const figures: Figure[] = [];
   try {
     for (const [name, inputs] of Object.entries(groups)) {
@@ -50,7 +50,7 @@ export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
 
 async function measureGroup(
   group: { readonly name: string; readonly inputs: Inputs },
-  around: Surroundings,
+  around: Services,
   bot: CappedBot,
 ): Promise<readonly Figure[]> {
   const figures: Figure[] = [];

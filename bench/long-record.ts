@@ -1,11 +1,11 @@
 // Measures start-up time and memory with 200,000 audit log records, against 10,000.
 import { dirname, join } from "node:path";
-import type { Pace } from "./benchmark.ts";
-import { packaged } from "./compile.ts";
+import type { BenchOptions } from "./benchmark.ts";
+import { packageBot } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { sampleEvent } from "./sample-event.ts";
 import { median, medianRatio } from "./statistics.ts";
-import { openBenchStore } from "./support/desk.ts";
+import { openBenchStore } from "./support/dispatch.ts";
 import { type Part, startPart } from "./support/start-part.ts";
 import type { WorldFacts } from "./support/world.ts";
 
@@ -14,8 +14,8 @@ type Size = keyof typeof sizes;
 const names = ["short", "long"] as const satisfies Size[];
 const atOnce = 1_000;
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
-  const packagedIn = await packaged();
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  const packagedIn = await packageBot();
   const worlds = { short: await startPart("world.ts"), long: await startPart("world.ts") };
   const start = (size: Size): Promise<Part> => startPart("bot.ts", { detail: worlds[size].ready, packagedIn });
   const took = { short: [] as number[], long: [] as number[] };

@@ -3,8 +3,8 @@ import { diffAttachment, planParts } from "../src/changes/render/request.ts";
 import { isRefusal } from "../src/core/refusal.ts";
 import { defaultLimits } from "../src/integrations/yaml/limits.ts";
 import { parseManifest } from "../src/integrations/yaml/parse.ts";
-import { openBench } from "../test/commands/bench.ts";
-import type { Pace } from "./benchmark.ts";
+import { openVerbHarness } from "../test/commands/harness.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { median, medianRatio } from "./statistics.ts";
 
@@ -44,8 +44,8 @@ spec:
   return objects.join("---\n");
 }
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
-  const bench = await openBench();
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  const bench = await openVerbHarness();
   try {
     const texts = new Map(
       sizes.map((size) => [size, Array.from({ length: size }, (_, index) => ordinary(index)).join("---\n")]),
@@ -93,7 +93,7 @@ function read(text: string): void {
   if (isRefusal(documents)) throw new Error(documents.message);
 }
 
-async function plan(bench: Awaited<ReturnType<typeof openBench>>, text: string): Promise<void> {
+async function plan(bench: Awaited<ReturnType<typeof openVerbHarness>>, text: string): Promise<void> {
   const made = await bench.plan("apply", text);
   if (isRefusal(made)) throw new Error(made.message);
   if (planParts(made).length === 0 || diffAttachment(made, "all").length === 0) throw new Error("nothing is shown");

@@ -11,14 +11,14 @@ export interface Load {
   readonly wrong: (status: number, body: string) => string | null;
 }
 
-export interface Answered {
+export interface LoadResult {
   /** One per command, in ms. */
   readonly latencies: readonly number[];
   readonly errors: readonly string[];
 }
 
 /** Resolves when every command was answered or has failed. */
-export async function openLoop(load: Load): Promise<Answered> {
+export async function openLoop(load: Load): Promise<LoadResult> {
   const dispatcher = new Agent({ connections: 64, pipelining: 1 });
   const latencies: number[] = [];
   const errors: string[] = [];

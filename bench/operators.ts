@@ -5,21 +5,21 @@ import { connect } from "@nats-io/transport-node";
 import { emptyScope } from "../src/core/config/cluster-scope.ts";
 import { noSystems } from "../src/core/ports/systems.ts";
 import { isRefusal } from "../src/core/refusal.ts";
-import type { Asking } from "../src/core/verbs/context.ts";
+import type { CommandContext } from "../src/core/verbs/context.ts";
 import { openNats } from "../src/integrations/nats/broker.ts";
 import { getResource } from "../src/integrations/operators/get-resource.ts";
 import { natsApiOf } from "../src/operator-kit/manifest.ts";
 import { protocol } from "../src/operator-kit/protocol.ts";
 import { until } from "../test/cluster/until.ts";
 import { debianNats, startNats } from "../test/integrations/nats/server.ts";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { median, medianRatio } from "./statistics.ts";
 import { startPart } from "./support/start-part.ts";
 
 type Ending = (() => Promise<void>)[];
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
   if (!existsSync(debianNats)) {
     process.stdout.write("# no nats-server: operators are not measured. Install it: apt-get install nats-server\n");
     return [];
@@ -61,7 +61,7 @@ async function stage(count: number, ending: Ending) {
   ending.push(operators.stop, broker.close, () => connection.close());
   const instance = { name: "operators", key: "operators", title: "Operators", clusters: [], clusterScope: emptyScope };
   const systems = { ...noSystems, instances: () => [{ ...instance, port: { broker, title: "Operators" } }] };
-  const [args, asking] = [{ workspace: "public" }, {} as Asking];
+  const [args, asking] = [{ workspace: "public" }, {} as CommandContext];
   /** From the registry to the finished table. */
   async function ours(): Promise<void> {
     const facts = await getResource.observe?.({ systems }, args, asking);

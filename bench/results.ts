@@ -1,24 +1,24 @@
 // Saves benchmark results with the machine and its load. A partial run replaces only its own figures.
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { type Figure, isMet, rounded } from "./figure.ts";
 import type { Machine } from "./machine.ts";
 
-export interface Kept extends Figure {
+export interface SavedFigure extends Figure {
   readonly met: boolean;
 }
 
-interface Run extends Pace {
+interface Run extends BenchOptions {
   readonly machine: Machine & { readonly loadAtEnd: number };
 }
 
 export interface Results {
   /** By benchmark: how and where its figures were measured. */
   readonly runs: Readonly<Record<string, Run>>;
-  readonly figures: readonly Kept[];
+  readonly figures: readonly SavedFigure[];
 }
 
-export function keep(file: string, names: readonly string[], run: Run, figures: readonly Figure[]): Results {
+export function saveResults(file: string, names: readonly string[], run: Run, figures: readonly Figure[]): Results {
   const before = read(file);
   const others = before.figures.filter(({ name }) => !names.some((one) => name.startsWith(`${one}.`)));
   const shown = figures.map((figure) => ({ ...figure, value: rounded(figure.value), met: isMet(figure) }));

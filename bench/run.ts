@@ -1,14 +1,14 @@
 // `npm run bench`: runs each benchmark in its own process, prints the figures and writes bench/results.json.
 import { fork } from "node:child_process";
 import { join } from "node:path";
-import { askedFor } from "./asked.ts";
-import type { Pace } from "./benchmark.ts";
-import { type Figure, isMet, lineOf } from "./figure.ts";
+import { parseBenchArgs } from "./asked.ts";
+import type { BenchOptions } from "./benchmark.ts";
+import { type Figure, isMet, formatFigure } from "./figure.ts";
 import { machine } from "./machine.ts";
 import { writePlots } from "./plots.ts";
-import { keep } from "./results.ts";
+import { saveResults } from "./results.ts";
 
-const { chosen, pace, keptIn } = askedFor(process.argv.slice(2));
+const { chosen, pace, keptIn } = parseBenchArgs(process.argv.slice(2));
 const started = machine();
 const figures: Figure[] = [];
 const failed: string[] = [];
@@ -17,8 +17,8 @@ for (const { name, summary } of chosen) {
   const outcome = await runAgainWhereMissed(name, pace);
   figures.push(...outcome.figures);
   for (const figure of outcome.figures) {
-    process.stdout.write(`${lineOf(figure)}\n`);
-    if (figure.decides === true && !isMet(figure)) failed.push(lineOf(figure));
+    process.stdout.write(`${formatFigure(figure)}\n`);
+    if (figure.decides === true && !isMet(figure)) failed.push(formatFigure(figure));
   }
   if (outcome.fault !== null) failed.push(`${name}: ${outcome.fault}`);
 }
@@ -27,18 +27,18 @@ if (keptIn === null) writePlots(folder, figures);
 else {
   const names = chosen.map(({ name }) => name);
   const run = { ...pace, machine: { ...started, loadAtEnd: machine().load } };
-  writePlots(folder, keep(join(import.meta.dirname, keptIn), names, run, figures).figures);
+  writePlots(folder, saveResults(join(import.meta.dirname, keptIn), names, run, figures).figures);
 }
 for (const line of failed) process.stderr.write(`FAILED ${line}\n`);
 process.exitCode = failed.length === 0 ? 0 : 1;
 
 /** What decides and is over its bound, or broke off, is measured again: a machine that others use too can spoil several runs. */
-async function runAgainWhereMissed(name: string, pace: Pace, triesLeft = furtherTries(name)): Promise<Outcome> {
+async function runAgainWhereMissed(name: string, pace: BenchOptions, triesLeft = furtherTries(name)): Promise<Outcome> {
   const outcome = await runOne(name, pace);
   const isMissed =
     outcome.fault !== null || outcome.figures.some((figure) => figure.decides === true && !isMet(figure));
   if (!isMissed || triesLeft === 0) return outcome;
-  for (const figure of outcome.figures) process.stdout.write(`${lineOf(figure)}\n`);
+  for (const figure of outcome.figures) process.stdout.write(`${formatFigure(figure)}\n`);
   process.stdout.write(`# ${name}: measured again${outcome.fault === null ? "" : `, since ${outcome.fault}`}\n`);
   return await runAgainWhereMissed(name, pace, triesLeft - 1);
 }
@@ -54,7 +54,7 @@ interface Outcome {
   readonly fault: string | null;
 }
 
-function runOne(name: string, pace: Pace): Promise<Outcome> {
+function runOne(name: string, pace: BenchOptions): Promise<Outcome> {
   const child = fork(join(import.meta.dirname, "one.ts"), [name, JSON.stringify(pace)], { execArgv: ["--expose-gc"] });
   let outcome: Outcome = { figures: [], fault: "it ended without a figure" };
   child.on("message", (message) => {

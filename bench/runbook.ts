@@ -3,18 +3,18 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { at } from "../demo/cluster/json.ts";
 import { deployment } from "../demo/cluster/seed/workload.ts";
-import { allSent } from "../test/faults/history/idle.ts";
-import { letAccount, withRunbooks } from "../test/support/procedures.ts";
-import { shop } from "../test/support/story.ts";
-import { approve, idOf, requestIn, saysOf, tell, wordsOf } from "../test/support/talk.ts";
-import { ana, ben, breachesOf, startTown, type Town } from "../test/support/town.ts";
-import type { Pace } from "./benchmark.ts";
+import { waitUntilAllSent } from "../test/faults/history/idle.ts";
+import { grantAccountRights, withRunbooks } from "../test/support/runbooks.ts";
+import { shop } from "../test/support/scenario-steps.ts";
+import { approve, idOf, requestIn, saysOf, sendCommand, messageText } from "../test/support/chat.ts";
+import { ana, ben, slackViolationsOf, startTestEnv, type TestEnv } from "../test/support/test-env.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import type { ReplicaOptions } from "./support/replica.ts";
 import { type Part, startPart } from "./support/start-part.ts";
 
-const mostSteps = 500;
-const patienceMs = 900_000;
+const maxSteps = 500;
+const timeoutMs = 900_000;
 const free = { name: "free", when: { verbs: "pause" }, allow: true, replaces: "two-people" };
 
 /** A workload for each step: what a run keeps about its targets grows with them. */
@@ -23,14 +23,14 @@ const runbookOf = (steps: number, apps: number) => ({
   steps: appsOf(steps).map((name, index) => ({ name, command: `pause app-${index % apps}` })),
 });
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
-  const whole = quick ? 30 : mostSteps;
-  const runbooks = [whole / 10, whole, mostSteps].map((steps) => [`steps-${steps}`, runbookOf(steps, whole)]);
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  const whole = quick ? 30 : maxSteps;
+  const runbooks = [whole / 10, whole, maxSteps].map((steps) => [`steps-${steps}`, runbookOf(steps, whole)]);
   const ends: (() => Promise<void>)[] = [];
   const config = withRunbooks(Object.fromEntries(runbooks), [free]);
-  const town = await startTown({ after: (end) => void ends.push(end) }, { config });
+  const town = await startTestEnv({ after: (end) => void ends.push(end) }, { config });
   try {
-    letAccount(town);
+    grantAccountRights(town);
     const bot = await botIn(town);
     ends.unshift(bot.stop);
     // Code is compiled.
@@ -38,7 +38,7 @@ export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
     const small = await compared(town, bot, whole / 10);
     const large = await compared(town, bot, whole);
     if (quick) await showLongest(town, whole);
-    assert.deepEqual(breachesOf(town.slack), []);
+    assert.deepEqual(slackViolationsOf(town.slack), []);
     await bot.stop();
     const bytes = (await town.records()).map((record) => Buffer.byteLength(JSON.stringify(record)));
     return [
@@ -58,7 +58,7 @@ export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
 }
 
 /** Not paused, and without pods: the cheaper a step is, the more the runbook's own cost shows. */
-async function putApps({ cluster }: Town, count: number): Promise<void> {
+async function putApps({ cluster }: TestEnv, count: number): Promise<void> {
   const image = "registry.acme.example/shop/web:v1";
   for (const name of appsOf(count)) {
     const { generation } = cluster.objects.put(deployment({ namespace: "shop", name, image, replicas: 0 })).metadata;
@@ -68,7 +68,7 @@ async function putApps({ cluster }: Town, count: number): Promise<void> {
   }
 }
 
-async function botIn({ slack, configFile }: Town): Promise<Part> {
+async function botIn({ slack, configFile }: TestEnv): Promise<Part> {
   const { apiUrl, botToken, appToken } = slack;
   const detail: ReplicaOptions = { configFile, apiUrl, botToken, appToken, databaseUrl: null, paced: false };
   const bot = await startPart("replica.ts", { detail });
@@ -76,12 +76,12 @@ async function botIn({ slack, configFile }: Town): Promise<Part> {
   return bot;
 }
 
-async function compared(town: Town, bot: Part, steps: number) {
+async function compared(town: TestEnv, bot: Part, steps: number) {
   const cpuMsOf = async (work: typeof byRunbook): Promise<number> => {
     await putApps(town, steps);
     const before = await bot.usage();
     await work(town, steps);
-    await allSent(town);
+    await waitUntilAllSent(town);
     for (const name of appsOf(steps))
       assert.equal(at(town.cluster.objects.get(shop(name)), "spec", "paused"), true, name);
     return ((await bot.usage()).cpuMicros - before.cpuMicros) / 1_000 / steps;
@@ -92,31 +92,31 @@ async function compared(town: Town, bot: Part, steps: number) {
 }
 
 /** Not by the command's answer: that gives up after a minute, which planning can take on a busy machine. */
-async function cardFor({ slack }: Town, steps: number) {
+async function cardFor({ slack }: TestEnv, steps: number) {
   await slack.as(ana).command("#general", "/ops", `run steps-${steps}`);
-  return slack.waitForMessage(({ text }) => text.includes(`“steps-${steps}” waits to be approved`), patienceMs);
+  return slack.waitForMessage(({ text }) => text.includes(`“steps-${steps}” waits to be approved`), timeoutMs);
 }
 
-async function byRunbook(town: Town, steps: number): Promise<void> {
+async function byRunbook(town: TestEnv, steps: number): Promise<void> {
   const card = await cardFor(town, steps);
   await approve(town, ben, card);
   const hasEnded = ({ text }: { text: string }) =>
     / (is done and verified|failed) /.test(text) && text.includes(idOf(card));
-  const end = await town.slack.waitForMessage(hasEnded, patienceMs);
-  assert.match(wordsOf(end), /All steps are done/);
+  const end = await town.slack.waitForMessage(hasEnded, timeoutMs);
+  assert.match(messageText(end), /All steps are done/);
 }
 
-async function oneByOne(town: Town, steps: number): Promise<void> {
+async function oneByOne(town: TestEnv, steps: number): Promise<void> {
   for (const name of appsOf(steps)) {
-    const id = requestIn(await tell(town, ana, `pause shop/${name}`));
+    const id = requestIn(await sendCommand(town, ana, `pause shop/${name}`));
     await town.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000);
   }
 }
 
 /** Where it is not run, its card, form and audit line are held to Slack's limits all the same. */
-async function showLongest(town: Town, apps: number): Promise<void> {
+async function showLongest(town: TestEnv, apps: number): Promise<void> {
   await putApps(town, apps);
-  await town.press(ben, await cardFor(town, mostSteps), "open-approve");
+  await town.press(ben, await cardFor(town, maxSteps), "open-approve");
   await town.slack.waitForModal(ben);
-  await allSent(town);
+  await waitUntilAllSent(town);
 }

@@ -3,7 +3,7 @@
 import { humanOf } from "../src/core/person.ts";
 import type { Grant } from "../src/core/records/access.ts";
 import { requestId } from "./sample-request.ts";
-import { accountOf } from "./support/desk.ts";
+import { accountOf } from "./support/dispatch.ts";
 
 const personOf = (userId: string) => ({ human: humanOf(accountOf(userId), null), userId, name: userId.toLowerCase() });
 

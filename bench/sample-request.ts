@@ -8,7 +8,7 @@ import type { AuditEvent } from "../src/core/records/audit.ts";
 import type { Plan } from "../src/core/records/plan.ts";
 import type { Request } from "../src/core/records/request.ts";
 import { sampleEvent } from "./sample-event.ts";
-import { accountOf } from "./support/desk.ts";
+import { accountOf } from "./support/dispatch.ts";
 
 const requester = { human: humanOf(accountOf("U0BENCH00"), null), userId: "U0BENCH00", name: "bench00" };
 

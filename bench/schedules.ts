@@ -4,20 +4,20 @@ import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Store, Tx } from "../src/core/ports/store.ts";
-import { usualTimes } from "../src/jobs/feeder.ts";
-import { kindsOf, laneOf } from "../src/jobs/lanes.ts";
+import { defaultFeederTimes } from "../src/jobs/feeder.ts";
+import { kindsOf, jobPoolOf } from "../src/jobs/pools.ts";
 import { reached } from "../test/postgres/fresh.ts";
 import { startServer } from "../test/postgres/server.ts";
-import type { Pace } from "./benchmark.ts";
-import { packaged } from "./compile.ts";
+import type { BenchOptions } from "./benchmark.ts";
+import { packageBot } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { ended } from "./sample-request.ts";
 import { signedCommand } from "./signed-command.ts";
 import { median, medianRatio } from "./statistics.ts";
-import { openBenchStore, storeOptions } from "./support/desk.ts";
+import { openBenchStore, storeOptions } from "./support/dispatch.ts";
 import { type Part, startPart } from "./support/start-part.ts";
 import type { WorldFacts } from "./support/world.ts";
-import { inDirectory } from "./temporary.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
 const sizes = [0, 1_000, 10_000];
 const atOnce = 500;
@@ -27,9 +27,9 @@ const dayMs = 86_400_000;
 /** A value for each of the sizes. */
 type Round = readonly number[];
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
   // Packaging takes longer than all of a quick measurement.
-  const from = quick ? {} : { packagedIn: await packaged() };
+  const from = quick ? {} : { packagedIn: await packageBot() };
   const parts = await Promise.all(sizes.map(() => startPart("world.ts")));
   const worlds = parts.map(({ ready }) => ready as unknown as WorldFacts);
   const rounds = { start: [] as Round[], idle: [] as Round[], command: [] as Round[] };
@@ -59,7 +59,7 @@ export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
     ...figuresOf("idle", "ms/s", rounds.idle),
     ...figuresOf("command", "ms", rounds.command),
     { name: "schedules.guard", value: ratioTo(0, rounds.command), unit: "ratio", bound: atMost(3), decides: true },
-    ...(quick ? [] : await inDirectory(looks)),
+    ...(quick ? [] : await inTemporaryDirectory(looks)),
   ];
 }
 
@@ -104,7 +104,7 @@ async function looks(directory: string): Promise<readonly Figure[]> {
 }
 
 async function looksOn(on: string, store: Store): Promise<readonly Figure[]> {
-  const soon = { kinds: kindsOf(laneOf("schedule")), by: Date.now() + usualTimes.horizonMs, limit: 1_000 };
+  const soon = { kinds: kindsOf(jobPoolOf("schedule")), by: Date.now() + defaultFeederTimes.horizonMs, limit: 1_000 };
   const queries = {
     feeder: async () => assert.deepEqual(await store.jobs.standing(soon), []),
     health: async () => assert.equal((await store.jobs.counts(Date.now())).due, 0),

@@ -1,6 +1,6 @@
 // Builds a slash command signed as Slack signs it. Each one is a separate delivery.
 import { randomBytes } from "node:crypto";
-import { signatureOf } from "../demo/slack/http-line.ts";
+import { signatureOf } from "../demo/slack/http-transport.ts";
 import type { WorldFacts } from "./support/world.ts";
 
 export interface SignedCommand {

@@ -1,7 +1,7 @@
 // Sends fifty commands a second for a given time and records live memory and open handles each minute.
 // CI does not run it.
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { openLoop } from "./open-loop.ts";
 import { signedCommand } from "./signed-command.ts";
@@ -32,7 +32,7 @@ interface Sample {
   readonly kinds: Readonly<Record<string, number>>;
 }
 
-export async function measure({ minutes = 30 }: Pace): Promise<readonly Figure[]> {
+export async function measure({ minutes = 30 }: BenchOptions): Promise<readonly Figure[]> {
   const world = await startPart("world.ts");
   const facts = world.ready as unknown as WorldFacts;
   const bot = await startPart("bot.ts", { detail: facts });

@@ -1,7 +1,7 @@
 // Measures start-up to the first acknowledgement against plain Bolt, and idle memory against the imports alone.
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Pace } from "./benchmark.ts";
-import { compiled, packaged } from "./compile.ts";
+import type { BenchOptions } from "./benchmark.ts";
+import { compileBench, packageBot } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { openLoop } from "./open-loop.ts";
 import { signedCommand } from "./signed-command.ts";
@@ -11,8 +11,8 @@ import type { WorldFacts } from "./support/world.ts";
 
 const idleMs = 4_000;
 
-export async function measure(pace: Pace): Promise<readonly Figure[]> {
-  const trees = { compiledIn: await compiled(), packagedIn: await packaged() };
+export async function measure(pace: BenchOptions): Promise<readonly Figure[]> {
+  const trees = { compiledIn: await compileBench(), packagedIn: await packageBot() };
   const world = await startPart("world.ts");
   const facts = world.ready as unknown as WorldFacts;
   try {
@@ -30,7 +30,7 @@ interface Trees {
 }
 
 async function firstAcks(
-  { quick }: Pace,
+  { quick }: BenchOptions,
   world: WorldFacts,
   { compiledIn, packagedIn }: Trees,
 ): Promise<readonly Figure[]> {
@@ -74,7 +74,7 @@ async function firstAck(world: WorldFacts, index: number, start: () => Promise<P
 }
 
 async function idleMemory(
-  { quick }: Pace,
+  { quick }: BenchOptions,
   world: WorldFacts,
   { compiledIn, packagedIn }: Trees,
 ): Promise<readonly Figure[]> {

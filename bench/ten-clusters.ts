@@ -1,18 +1,18 @@
 // Measures cache memory and warm-up time for ten clusters of 5,000 pods, against informers and kubectl.
 import { join } from "node:path";
-import type { Pace } from "./benchmark.ts";
+import type { BenchOptions } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
 import type { CacheDetail } from "./support/our-cache.ts";
 import { type Part, startPart } from "./support/start-part.ts";
-import { inDirectory } from "./temporary.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
 const shape = { namespaces: 20, workloads: 10, podsPerWorkload: 25 };
 const podsPerCluster = shape.namespaces * shape.workloads * shape.podsPerWorkload;
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
   const count = quick ? 3 : 10;
-  return inDirectory(async (directory) => {
+  return inTemporaryDirectory(async (directory) => {
     const files = Array.from({ length: count }, (_, index) => join(directory, `kubeconfig-${index}`));
     const servers: Part[] = [];
     try {

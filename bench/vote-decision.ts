@@ -1,21 +1,21 @@
 // Benchmarks a vote and its decision with 10,000 pending requests, against 10.
 import { join } from "node:path";
-import type { Pace } from "./benchmark.ts";
-import { decide } from "./decide.ts";
+import type { BenchOptions } from "./benchmark.ts";
+import { timeDecidingVote } from "./decide.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { pending } from "./sample-request.ts";
 import { median, medianRatio } from "./statistics.ts";
-import { type Desk, openDesk } from "./support/desk.ts";
-import { inDirectory } from "./temporary.ts";
+import { type BenchDispatch, openBenchDispatch } from "./support/dispatch.ts";
+import { inTemporaryDirectory } from "./temporary.ts";
 
-export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
-  return inDirectory(async (directory) => {
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  return inTemporaryDirectory(async (directory) => {
     const few = await filled(join(directory, "few"), 10);
     const many = await filled(join(directory, "many"), 10_000);
     const took = { few: [] as number[], many: [] as number[] };
     const votes = quick ? 60 : 300;
     for (let index = 0; index < votes + 20; index += 1) {
-      const times = { few: await decide(few, 20_000 + index), many: await decide(many, 20_000 + index) };
+      const times = { few: await timeDecidingVote(few, 20_000 + index), many: await timeDecidingVote(many, 20_000 + index) };
       if (index < 20) continue;
       took.few.push(times.few);
       took.many.push(times.many);
@@ -35,8 +35,8 @@ export async function measure({ quick }: Pace): Promise<readonly Figure[]> {
   });
 }
 
-async function filled(directory: string, count: number): Promise<Desk> {
-  const desk = await openDesk(directory);
+async function filled(directory: string, count: number): Promise<BenchDispatch> {
+  const desk = await openBenchDispatch(directory);
   for (let from = 0; from < count; from += 500) {
     await desk.store.transact(async (tx) => {
       for (let index = from; index < Math.min(count, from + 500); index += 1) await tx.requests.insert(pending(index));

@@ -24,11 +24,11 @@ export function loadConfigured(file: string): Configured {
 }
 
 /** The configuration of a file, and how it is read again: what a bot is started with. */
-export function rereading(file: string): Pick<BotOptions, "config" | "reread"> {
+export function reloadableConfig(file: string): Pick<BotOptions, "config" | "reread"> {
   return { config: readConfig(file), reread: () => readConfigFile(file) };
 }
 
-export interface BotIn {
+export interface DemoBotOptions {
   readonly slack: LocalSlack;
   /** Null where nobody can sign in. */
   readonly identity: NonNullable<BotOptions["secrets"]["identity"]> | null;
@@ -38,10 +38,10 @@ export interface BotIn {
   readonly log: Log;
 }
 
-export function startConfigured({ file }: Configured, { slack, identity, named, ...more }: BotIn): Promise<Bot> {
+export function startConfigured({ file }: Configured, { slack, identity, named, ...more }: DemoBotOptions): Promise<Bot> {
   const { botToken, appToken, apiUrl } = slack;
   return startBot({
-    ...rereading(file),
+    ...reloadableConfig(file),
     ...more,
     secrets: { botToken, appToken, signingSecret: null, apiUrl, named, ...(identity === null ? {} : { identity }) },
   });

@@ -12,7 +12,7 @@ import {
   agentsSection,
   identitySection,
   impersonationLines,
-  surePeopleRule,
+  stepUpRule,
 } from "./sign-in/section.ts";
 import { demoPrices } from "./spark/seed.ts";
 import { systemSections, systemsRule } from "./systems.ts";
@@ -25,7 +25,7 @@ export interface DemoCluster {
   readonly context: string | null;
 }
 
-export interface KeptConfig {
+export interface SavedConfig {
   readonly file: string;
   /** Where the file went that was for another cluster. */
   readonly replaced: string | null;
@@ -37,11 +37,11 @@ export interface KeptConfig {
  * Written once, then left as people change it; one for another cluster is put aside first. Where the ports of its sign-in are
  * taken, it moves to others. One of before there was a sign-in stays as it is, without.
  */
-export async function keepConfig(
+export async function ensureConfig(
   directory: string,
   cluster: DemoCluster,
   wanted: SignInAddresses | null,
-): Promise<KeptConfig> {
+): Promise<SavedConfig> {
   const file = join(directory, "countersign.yaml");
   const before = existsSync(file) ? readFileSync(file, "utf8") : null;
   if (before?.includes(JSON.stringify(cluster.kubeconfig)) === true) {
@@ -96,7 +96,7 @@ policy:
       approvals:
         count: 2
         from: [payments-leads, platform]
-${signIn === null ? "" : `${surePeopleRule}${runbookRule(`groups: engineers${known}`)}${systemsRule(`groups: engineers${known}`)}`}    - name: dangerous-pods
+${signIn === null ? "" : `${stepUpRule}${runbookRule(`groups: engineers${known}`)}${systemsRule(`groups: engineers${known}`)}`}    - name: dangerous-pods
       when:
         actions: change
         risks: [pod-privileged, host-path, host-namespace, rbac-escalation]

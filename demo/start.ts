@@ -7,7 +7,7 @@ import { resourceOf } from "../src/core/config/agent-oauth.ts";
 import type { Log } from "../src/core/ports/log.ts";
 import { acceptOwnChange, configText } from "./accept.ts";
 import { loadConfigured, startConfigured } from "./bot.ts";
-import { claim } from "./claim.ts";
+import { lockDirectory } from "./directory-lock.ts";
 import { type SampleCluster, startSampleCluster } from "./cluster/cluster.ts";
 import { botRights, DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "./cluster/seed/demo.ts";
 import { helmSample } from "./cluster/seed/helm.ts";
@@ -15,9 +15,9 @@ import { seedQueryCluster } from "./cluster/seed/query-cluster.ts";
 import { DEMO_REAPER, signInRights } from "./cluster/seed/rights.ts";
 import { seedRollouts } from "./cluster/seed/rollouts.ts";
 import { seedStorefront } from "./cluster/seed/storefront.ts";
-import { type DemoCluster, keepConfig } from "./config.ts";
+import { type DemoCluster, ensureConfig } from "./config.ts";
 import { appRights } from "./gitops/seed.ts";
-import { plantApps, startControllers } from "./gitops/start.ts";
+import { seedApps, startControllers } from "./gitops/start.ts";
 import { agentGreeting, demoGreeting, signInGreeting } from "./greeting.ts";
 import { dataProgram } from "./quality/programs.ts";
 import { seedQuality } from "./quality/seed.ts";
@@ -30,7 +30,7 @@ import { startDemoSignIn } from "./sign-in/start.ts";
 import { startLocalSlack } from "./slack/start.ts";
 import { seedSpark } from "./spark/seed.ts";
 import { startDemoSystems } from "./systems.ts";
-import { troubleOf } from "./trouble.ts";
+import { scenarioOf } from "./outage.ts";
 import { welcomeText } from "./welcome.ts";
 
 export interface DemoOptions {
@@ -66,7 +66,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
   if (kubeconfig !== null && !existsSync(kubeconfig))
     throw new Error(`There is no kubeconfig at ${kubeconfig}. Leave --kubeconfig away to use the sample cluster.`);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  const claimed = claim(directory, process.pid);
+  const claimed = lockDirectory(directory, process.pid);
   const closing: (() => Promise<void> | void)[] = [() => claimed.release()];
   const stop = async (): Promise<void> => {
     for (const step of closing.splice(0).toReversed()) await step();
@@ -78,7 +78,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     if (sample !== null) closing.push(() => sample.stop());
     const wanted = sample === null ? null : portsBeside(options.port);
     const before = configText(directory);
-    const kept = await keepConfig(directory, demoCluster(directory, kubeconfig, options.context), wanted);
+    const kept = await ensureConfig(directory, demoCluster(directory, kubeconfig, options.context), wanted);
     const configured = loadConfigured(kept.file);
     acceptOwnChange(directory, before, configured.config);
     const signIn = kept.signIn === null ? null : await startDemoSignIn(kept.signIn);
@@ -100,7 +100,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
           ? appRights("countersign:bots", ["patch"])
           : appRights(clusterGroup("engineers"), ["get", "list"]);
       const failed = (error: unknown) => options.log.warn("gitops stand-in failed", { says: String(error) });
-      closing.push((await startControllers(plantApps(sample, directory), 1_500, failed)).stop);
+      closing.push((await startControllers(seedApps(sample, directory), 1_500, failed)).stop);
       for (const object of onApps) sample.objects.put(object);
     }
     const { agents, identity: signsIn } = configured.config;
@@ -114,7 +114,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       ...(signIn === null ? {} : { signIn: signIn.slack }),
     });
     closing.push(() => slack.stop());
-    const systems = await startDemoSystems(() => (sample === null ? undefined : troubleOf(sample.objects)));
+    const systems = await startDemoSystems(() => (sample === null ? undefined : scenarioOf(sample.objects)));
     closing.push(() => systems.stop());
     const identity = signIn?.secrets ?? null;
     const { named, openBroker } = systems;

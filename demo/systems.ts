@@ -9,7 +9,7 @@ import { systems } from "../src/integrations/index.ts";
 import { openNats } from "../src/integrations/nats/broker.ts";
 import { queryEngine } from "../src/integrations/query-engine/index.ts";
 import { isOverHttps, isOverNats, type ListedSystem } from "../src/integrations/system/over-nats.ts";
-import type { StandIn, StandInAnswer, StandInCall } from "../src/integrations/system/stand-in.ts";
+import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../src/integrations/system/fake.ts";
 import { callerRule, demoCaller } from "./caller.ts";
 
 export interface DemoSystems {
@@ -67,20 +67,20 @@ export const trackerSetting = `  tracker: # answered by the demo itself, which s
 
 /** `trouble`: what the sample cluster has been through, asked at each call. */
 export async function startDemoSystems(
-  trouble: () => StandInCall["trouble"],
+  trouble: () => FakeSystemCall["trouble"],
   now = () => Date.now(),
 ): Promise<DemoSystems> {
   const started = await Promise.all(
     [...shown.filter(isOverHttps), githubIssues].map(async (system) => ({
       variable: variableOf(system),
-      server: await serve(await system.standIn(), trouble, now),
+      server: await serve(await system.fakeSystem(), trouble, now),
     })),
   );
   const ports = new Map(
     started.map(({ variable, server }) => [variable, String((server.address() as AddressInfo).port)]),
   );
   const brokers = new Map(
-    await Promise.all(shown.filter(isOverNats).map(async (one) => [natsUrl(one), await one.natsStandIn()] as const)),
+    await Promise.all(shown.filter(isOverNats).map(async (one) => [natsUrl(one), await one.fakeNats()] as const)),
   );
   return {
     named: (variable) => (variable === demoCaller.tokenEnv ? demoCaller.token : ports.get(variable)),
@@ -96,13 +96,13 @@ export async function startDemoSystems(
 }
 
 async function serve(
-  { answer }: Pick<StandIn<unknown>, "answer">,
-  trouble: () => StandInCall["trouble"],
+  { answer }: Pick<FakeSystem<unknown>, "answer">,
+  trouble: () => FakeSystemCall["trouble"],
   now: () => number,
 ): Promise<Server> {
   const server = createServer((request, response) => {
     const since = trouble();
-    const told: StandIn["answer"] = (call) =>
+    const told: FakeSystem["answer"] = (call) =>
       answer({ ...call, nowMs: now(), ...(since !== undefined && { trouble: since }) });
     void answered(request, told).then(({ status, headers, body, text = JSON.stringify(body ?? null) }) => {
       response.writeHead(status, { "content-type": "application/json", ...headers });
@@ -113,7 +113,7 @@ async function serve(
   return server;
 }
 
-async function answered(request: IncomingMessage, answer: StandIn["answer"]): Promise<StandInAnswer> {
+async function answered(request: IncomingMessage, answer: FakeSystem["answer"]): Promise<FakeSystemAnswer> {
   const { method = "GET", headers } = request;
   const url = new URL(request.url ?? "/", "http://here");
   const chunks: Uint8Array[] = [];

@@ -2,7 +2,7 @@
 import { callerCommand } from "./caller.ts";
 import { demoGreeting, signInGreeting } from "./greeting.ts";
 
-export interface Welcomed {
+export interface WelcomeFacts {
   readonly pageUrl: string;
   readonly kept: { readonly file: string; readonly replaced: string | null };
   readonly isSample: boolean;
@@ -13,7 +13,7 @@ export interface Welcomed {
   readonly callerPort: number | null;
 }
 
-export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl, callerPort }: Welcomed): string {
+export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl, callerPort }: WelcomeFacts): string {
   const [first, second] = demoGreeting;
   const [login, remove, grant] = signInGreeting;
   const steps = isSample

@@ -2,9 +2,9 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { until } from "../../test/cluster/until.ts";
-import { tell } from "../../test/support/talk.ts";
-import { ana } from "../../test/support/town.ts";
-import type { Surroundings } from "./surroundings.ts";
+import { sendCommand } from "../../test/support/chat.ts";
+import { ana } from "../../test/support/test-env.ts";
+import type { Services } from "./services.ts";
 
 export interface Usage {
   /** The most CPU time of the main thread between two ticks of a timer, since the last question. */
@@ -25,7 +25,7 @@ const heapCap = ["--max-old-space-size=384", "--max-semi-space-size=16"];
 
 export async function startCappedBot(
   program: string,
-  around: Surroundings,
+  around: Services,
   mode: "socket" | "http",
 ): Promise<CappedBot> {
   const { slack, configFile, baseUrl } = around.town;
@@ -51,7 +51,7 @@ export async function startCappedBot(
     );
   await Promise.race([died, until({ what: "the bot listens", withinMs: 60_000, everyMs: 100 }, listens)]);
   if (mode === "socket")
-    await Promise.race([died, slack.waitForConnections(1).then(() => tell(around.town, ana, "status"))]);
+    await Promise.race([died, slack.waitForConnections(1).then(() => sendCommand(around.town, ana, "status"))]);
   return {
     died,
     async usage() {

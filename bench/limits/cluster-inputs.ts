@@ -3,7 +3,7 @@ import { gzipSync } from "node:zlib";
 import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { cronJob } from "../../demo/cluster/seed/workload.ts";
 import { putEndedJob } from "../../demo/quality/ended-job.ts";
-import { command, emptyMaps, type Inputs, nested, type Surroundings, times } from "./surroundings.ts";
+import { command, emptyMaps, type Inputs, nested, type Services, times } from "./services.ts";
 
 function release(name: string, values: string, expected: RegExp): Inputs[string] {
   return (around) => {
@@ -48,7 +48,7 @@ export const clusterInputs: Inputs = {
 };
 
 function validation(name: string, log: string, expected: RegExp): Inputs[string] {
-  return (around: Surroundings) => {
+  return (around: Services) => {
     const { objects } = around.town.cluster;
     const labels = { "countersign.dev/quality": "dbt" };
     const workload = {

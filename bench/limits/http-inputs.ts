@@ -1,8 +1,8 @@
 // HTTP bodies for the limits benchmark: /mcp, the webhooks, and Slack in HTTP mode.
 import { createHmac } from "node:crypto";
-import { signatureOf } from "../../demo/slack/http-line.ts";
+import { signatureOf } from "../../demo/slack/http-transport.ts";
 import { alertOn, webhookToken } from "../../test/support/incidents.ts";
-import { ana } from "../../test/support/town.ts";
+import { ana } from "../../test/support/test-env.ts";
 import {
   command,
   emptyMaps,
@@ -10,13 +10,13 @@ import {
   githubSecret,
   type Inputs,
   nested,
-  type Surroundings,
+  type Services,
   times,
-} from "./surroundings.ts";
+} from "./services.ts";
 
 /** The status and the text of the answer. */
 async function post(
-  { town }: Surroundings,
+  { town }: Services,
   path: string,
   sent: { body: string | Blob; headers?: object },
 ): Promise<string> {
@@ -25,7 +25,7 @@ async function post(
   return `${answer.status} ${await answer.text()}`;
 }
 
-function mcp(around: Surroundings, body: string | Blob): Promise<string> {
+function mcp(around: Services, body: string | Blob): Promise<string> {
   const headers = { authorization: `Bearer ${around.town.tokenFor(ana)}`, "mcp-protocol-version": "2025-11-25" };
   return post(around, "/mcp", { body, headers: { ...headers, accept: "application/json, text/event-stream" } });
 }
@@ -47,7 +47,7 @@ export const mcpInputs: Inputs = {
   },
 };
 
-function slack(around: Surroundings, body: string): Promise<string> {
+function slack(around: Services, body: string): Promise<string> {
   const timestamp = String(Math.floor(Date.now() / 1_000));
   const signature = signatureOf(around.town.slack.signingSecret, timestamp, body);
   const headers = { "x-slack-request-timestamp": timestamp, "x-slack-signature": signature };
@@ -60,7 +60,7 @@ export const slackInputs: Inputs = {
   "slack.too-many-values": async (around) => expect(await slack(around, emptyMaps(1_300_000)), tooMany(413)),
 };
 
-const admission = (around: Surroundings, body: string | Blob) => post(around, "/admission/production", { body });
+const admission = (around: Services, body: string | Blob) => post(around, "/admission/production", { body });
 
 export const webhookInputs: Inputs = {
   "github.too-many-values": async (around) => {
@@ -77,7 +77,7 @@ export const webhookInputs: Inputs = {
   },
 };
 
-const alerts = (around: Surroundings, body: string) =>
+const alerts = (around: Services, body: string) =>
   post(around, "/alertmanager", { body, headers: { authorization: `Bearer ${webhookToken}` } });
 
 /** As kube-prometheus-stack's: 1.5 kB each, with 30 labels. */

@@ -1,9 +1,9 @@
 // Inputs for the limits benchmark: Prometheus and Loki responses, operator manifests and a large policy.
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { natsApiOf } from "../../src/operator-kit/manifest.ts";
-import { wordsOf } from "../../test/support/talk.ts";
-import { ana } from "../../test/support/town.ts";
-import { command, expect, type Inputs, nested, times } from "./surroundings.ts";
+import { messageText } from "../../test/support/chat.ts";
+import { ana } from "../../test/support/test-env.ts";
+import { command, expect, type Inputs, nested, times } from "./services.ts";
 
 export const policyInputs: Inputs = { "policy.1000-rules": (around) => command(around, "policy", /rules/) };
 
@@ -55,7 +55,7 @@ function operator(name: string, fields: readonly (readonly JsonObject[])[], expe
     const before = new Set(slack.ephemerals(ana));
     await slack.as(ana).say("#general", "@countersign operator apply", { fileIds: [file.id] });
     const answer = () => slack.ephemerals(ana)[before.size];
-    expect(wordsOf(await slack.waitUntil(answer, "an answer", 60_000)), expected);
+    expect(messageText(await slack.waitUntil(answer, "an answer", 60_000)), expected);
   };
 }
 

@@ -4,9 +4,9 @@ import { randomBytes } from "node:crypto";
 import { apps } from "../../src/commands/gitops/apps.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import type { Asking } from "../../src/core/verbs/context.ts";
+import type { CommandContext } from "../../src/core/verbs/context.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
-import { configIn, silent } from "./desk.ts";
+import { configIn, silent } from "./dispatch.ts";
 import { detailOf, servePart } from "./serve-part.ts";
 
 await servePart(async () => {
@@ -20,7 +20,7 @@ await servePart(async () => {
     secretTagKey: randomBytes(32),
   });
   await clusters.get("production")?.kinds();
-  const [args, asking] = [{ target: { kind: "everything" } } as const, {} as Asking];
+  const [args, asking] = [{ target: { kind: "everything" } } as const, {} as CommandContext];
   return {
     facts: {},
     answers: {

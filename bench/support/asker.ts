@@ -5,10 +5,10 @@ import { makeDispatch } from "../../src/app/dispatch.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { ackBody } from "../../src/integrations/slack/receive/answer.ts";
-import { accountOf, askerIds, configIn, openDesk, silent } from "./desk.ts";
+import { accountOf, requesterIds, configIn, openBenchDispatch, silent } from "./dispatch.ts";
 import { detailOf, servePart } from "./serve-part.ts";
 
-export interface AskerOptions {
+export interface StatusClientOptions {
   readonly directory: string;
   readonly kubeconfig: string;
   readonly server: string;
@@ -20,13 +20,13 @@ export interface Target {
   readonly path: string;
 }
 
-export interface Asking {
+export interface StatusQueries {
   readonly targets: readonly Target[];
   readonly count: number;
 }
 
 await servePart(async () => {
-  const { directory, kubeconfig, server } = detailOf<AskerOptions>();
+  const { directory, kubeconfig, server } = detailOf<StatusClientOptions>();
   const clusters = await openClusters({
     clusters: configIn(directory, kubeconfig).clusters,
     clock: systemClock,
@@ -37,11 +37,11 @@ await servePart(async () => {
   });
   clusters.start();
   await clusters.whenWarm();
-  const desk = await openDesk(directory, { kubeconfig, clusters });
+  const desk = await openBenchDispatch(directory, { kubeconfig, clusters });
   const { surface } = makeDispatch(desk.deps, { credentialsIn: async () => [] });
-  const dispatcher = new Agent({ connections: askerIds.length, pipelining: 1 });
+  const dispatcher = new Agent({ connections: requesterIds.length, pipelining: 1 });
   const ask = async ({ text }: Target, person: number, index: number): Promise<number> => {
-    const userId = askerIds[person] ?? "";
+    const userId = requesterIds[person] ?? "";
     const origin = {
       account: accountOf(userId),
       channelId: "C0PAYMENT",
@@ -65,8 +65,8 @@ await servePart(async () => {
     facts: {},
     answers: {
       /** Milliseconds of all answers together, fifty people asking at once. */
-      ours: (detail) => byAll(detail as Asking, ask),
-      table: (detail) => byAll(detail as Asking, fetchTable),
+      ours: (detail) => byAll(detail as StatusQueries, ask),
+      table: (detail) => byAll(detail as StatusQueries, fetchTable),
     },
     async stop() {
       await desk.close();
@@ -78,13 +78,13 @@ await servePart(async () => {
 const tableType = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
 async function byAll(
-  { targets, count }: Asking,
+  { targets, count }: StatusQueries,
   one: (target: Target, person: number, index: number) => Promise<number>,
 ): Promise<number> {
   let next = 0;
   const startedAt = performance.now();
   await Promise.all(
-    askerIds.map(async (_, person) => {
+    requesterIds.map(async (_, person) => {
       while (next < count) {
         const index = next;
         next += 1;

@@ -3,7 +3,7 @@
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import type { ObjectAccess } from "../../demo/cluster/objects.ts";
-import type { Kept } from "../../demo/cluster/persistence.ts";
+import type { SavedCluster } from "../../demo/cluster/persistence.ts";
 import { deployment, namespace, service } from "../../demo/cluster/seed/workload.ts";
 import { issue, newAuthority, validAround } from "../../test/cluster/certificates.ts";
 import { detailOf, servePart } from "./serve-part.ts";
@@ -50,7 +50,7 @@ function certified(): { readonly key: string; readonly cert: string; readonly ca
   return { key: leaf.keyPem, cert: leaf.certificatePem, ca: authority.certificatePem };
 }
 
-async function oneTeam(): Promise<Kept> {
+async function oneTeam(): Promise<SavedCluster> {
   const cluster = await startSampleCluster({ ...usual, podReadyMs: 10, crashBackOffMs: 60_000, seed });
   while (!isSettled(cluster)) await new Promise((resolve) => setTimeout(resolve, 100));
   const kept = cluster.kept();
@@ -99,7 +99,7 @@ function isSettled({ objects }: SampleCluster): boolean {
 }
 
 /** What fails does so in one team alone. */
-function copied({ state, ...kept }: Kept, teams: number): Kept {
+function copied({ state, ...kept }: SavedCluster, teams: number): SavedCluster {
   const names = Array.from({ length: teams }, (_, index) => `team-${String(index).padStart(2, "0")}`);
   const copiesOf = (object: object): readonly object[] => {
     const text = JSON.stringify(object);
@@ -109,7 +109,7 @@ function copied({ state, ...kept }: Kept, teams: number): Kept {
   };
   const objects = Object.fromEntries(
     Object.entries(state.objects).map(([resource, all]) => [resource, all.flatMap(copiesOf)]),
-  ) as Kept["state"]["objects"];
+  ) as SavedCluster["state"]["objects"];
   return { ...kept, state: { ...state, objects } };
 }
 

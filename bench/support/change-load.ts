@@ -3,7 +3,7 @@ import type { Change } from "../../demo/slack/hub.ts";
 import type { LocalSlack } from "../../demo/slack/local-slack.ts";
 import type { Message, ViewRecord } from "../../demo/slack/records.ts";
 
-export interface Lane {
+export interface LoadTeam {
   readonly index: number;
   readonly asker: string;
   readonly voters: readonly [string, string];
@@ -14,7 +14,7 @@ export interface Round {
   readonly changesPerLane: number;
 }
 
-export interface Played {
+export interface RoundResult {
   readonly changes: number;
   readonly tookMs: number;
   /** From the click on "Approve" in the form to the answer that says what came of it. */
@@ -23,13 +23,13 @@ export interface Played {
 }
 
 /** Slack shows a person one form at a time: each lane has people of its own. */
-export function laneOf(index: number): Lane {
+export function loadTeamOf(index: number): LoadTeam {
   const number = String(index).padStart(3, "0");
   return { index, asker: `U0ASK${number}`, voters: [`U0VTA${number}`, `U0VTB${number}`] };
 }
 
 /** The deployment that a lane scales up and down, so that no two lanes want the same. */
-export const deploymentOf = ({ index }: Pick<Lane, "index">): string => `lane-${String(index).padStart(3, "0")}x`;
+export const deploymentOf = ({ index }: Pick<LoadTeam, "index">): string => `lane-${String(index).padStart(3, "0")}x`;
 
 const waits = "waits to be approved";
 const isDone = /is done and verified/;
@@ -63,7 +63,7 @@ export function makeLoad(slack: LocalSlack, channels: readonly string[]) {
     return tookMs;
   }
 
-  async function change(lane: Lane): Promise<{ readonly voteMs: readonly number[]; readonly tookMs: number }> {
+  async function change(lane: LoadTeam): Promise<{ readonly voteMs: readonly number[]; readonly tookMs: number }> {
     const name = deploymentOf(lane);
     const count = asked.get(lane.index) ?? 0;
     asked.set(lane.index, count + 1);
@@ -82,14 +82,14 @@ export function makeLoad(slack: LocalSlack, channels: readonly string[]) {
     return { voteMs, tookMs: performance.now() - startedAt };
   }
 
-  return async ({ lanes, changesPerLane }: Round): Promise<Played> => {
+  return async ({ lanes, changesPerLane }: Round): Promise<RoundResult> => {
     const voteMs: number[] = [];
     const changeMs: number[] = [];
     const startedAt = performance.now();
     await Promise.all(
       Array.from({ length: lanes }, async (_, index) => {
         for (let count = 0; count < changesPerLane; count += 1) {
-          const done = await change(laneOf(index));
+          const done = await change(loadTeamOf(index));
           voteMs.push(...done.voteMs);
           changeMs.push(done.tookMs);
         }

@@ -1,7 +1,7 @@
 // Benchmark process that runs the local Slack, with its users and 200 channels, and the end-to-end load.
 import { channel, defaultChannels, defaultUsergroups, defaultUsers, person } from "../../demo/slack/seed.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
-import { laneOf, makeLoad, type Round } from "./change-load.ts";
+import { loadTeamOf, makeLoad, type Round } from "./change-load.ts";
 import { detailOf, servePart } from "./serve-part.ts";
 
 export interface ChangeWorldOptions {
@@ -13,7 +13,7 @@ const channels = 200;
 
 await servePart(async () => {
   const { lanes, limits } = detailOf<ChangeWorldOptions>();
-  const crowd = Array.from({ length: lanes }, (_, index) => laneOf(index));
+  const crowd = Array.from({ length: lanes }, (_, index) => loadTeamOf(index));
   const ids = crowd.flatMap(({ asker, voters }) => [asker, ...voters]);
   const users = ids.map((id) => person({ id, name: id.toLowerCase(), realName: id, title: "", onPage: false }));
   const bot = defaultUsers.filter(({ isBot }) => isBot).map(({ id }) => id);

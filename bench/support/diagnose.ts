@@ -1,7 +1,7 @@
 // Benchmark process that runs `diagnose`, from facts to message, as impersonated users.
 import { randomBytes } from "node:crypto";
 import { monitorEventLoopDelay } from "node:perf_hooks";
-import { seeDiagnosis } from "../../src/commands/cluster/diagnose.ts";
+import { runDiagnosis } from "../../src/commands/cluster/diagnose.ts";
 import { render } from "../../src/commands/diagnose/gather/render.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
@@ -9,17 +9,17 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { byName, personNamed } from "../../test/support/scripted-adapter.ts";
-import { silent } from "./desk.ts";
+import { silent } from "./dispatch.ts";
 import { detailOf, servePart } from "./serve-part.ts";
 
-export interface Asked {
+export interface DiagnoseQuery {
   /** `NAMESPACE/NAME` of a deployment; null for the whole cluster. */
   readonly workload: string | null;
   /** All ask at once. */
   readonly people: readonly string[];
 }
 
-export interface Answered {
+export interface DiagnoseResult {
   readonly tookMs: number;
   readonly cpuMs: number;
   /** The longest that nothing else could run. */
@@ -55,14 +55,14 @@ await servePart(async () => {
       found[0] === undefined
         ? { kind: "cluster" as const, cluster: name }
         : { kind: "object" as const, object: found[0] };
-    const answer = await seeDiagnosis({ clusters: seen, clock: systemClock, systems: noSystems }, target, "UTC");
+    const answer = await runDiagnosis({ clusters: seen, clock: systemClock, systems: noSystems }, target, "UTC");
     return isRefusal(answer) ? answer.message : render(answer.diagnosis, { cluster: name, isWhole: false }).summary;
   };
   return {
     facts: {},
     answers: {
-      async diagnose(detail): Promise<Answered> {
-        const { workload, people } = detail as Asked;
+      async diagnose(detail): Promise<DiagnoseResult> {
+        const { workload, people } = detail as DiagnoseQuery;
         const holds = monitorEventLoopDelay({ resolution: 1 });
         holds.enable();
         const before = process.cpuUsage();

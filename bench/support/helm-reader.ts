@@ -9,7 +9,7 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { openManifests } from "../../src/integrations/yaml/manifests.ts";
-import { asking, said } from "../../test/commands/make.ts";
+import { commandContext, plainTextOf } from "../../test/commands/make.ts";
 import { detailOf, servePart } from "./serve-part.ts";
 
 await servePart(async () => {
@@ -26,12 +26,12 @@ await servePart(async () => {
   const args = { cluster: undefined, namespace: "web", release: "large", allNamespaces: false };
   const answers = {
     async list() {
-      const facts = await helmList.observe(ports, args, asking);
-      return said(isRefusal(facts) ? facts : helmList.answer(facts, args, asking));
+      const facts = await helmList.observe(ports, args, commandContext);
+      return plainTextOf(isRefusal(facts) ? facts : helmList.answer(facts, args, commandContext));
     },
     async history() {
-      const facts = await helmHistory.observe(ports, args, asking);
-      return said(isRefusal(facts) ? facts : helmHistory.answer(facts, args, asking));
+      const facts = await helmHistory.observe(ports, args, commandContext);
+      return plainTextOf(isRefusal(facts) ? facts : helmHistory.answer(facts, args, commandContext));
     },
   };
   let peakBytes = 0;

@@ -1,5 +1,5 @@
 // Precomputes the responses of the benchmarks' Kubernetes API: discovery, paged lists and tables.
-import { deployment, type Made, namespaceName, node, podsOf, type Shape, workloadName } from "./pods.ts";
+import { deployment, type GeneratedPod, namespaceName, node, podsOf, type Shape, workloadName } from "./pods.ts";
 
 export interface Wanted {
   readonly path: string;
@@ -60,7 +60,7 @@ export function collectionsOf(shape: Shape): Collections {
   };
 }
 
-function podsAnswer(all: readonly Made[], { path, asTable, selector, limit, from }: Wanted): Ready | null {
+function podsAnswer(all: readonly GeneratedPod[], { path, asTable, selector, limit, from }: Wanted): Ready | null {
   const match = /^\/api\/v1\/(?:namespaces\/([^/]+)\/)?pods$/.exec(path);
   if (match === null) return null;
   const workload = selector.split("=")[1];
@@ -92,7 +92,7 @@ function listBody(items: readonly object[], kind: string, next: string): Buffer 
 const columns = ["Name", "Ready", "Status", "Restarts", "Age", "IP", "Node", "Nominated Node", "Readiness Gates"];
 
 /** Rows with the objects' metadata, which is what the server sends unless asked otherwise. */
-function tableBody(pods: readonly Made[], next: string): Buffer {
+function tableBody(pods: readonly GeneratedPod[], next: string): Buffer {
   const columnDefinitions = columns.map((name, index) => ({
     name,
     type: "string",

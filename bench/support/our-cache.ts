@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
-import { configIn, silent } from "./desk.ts";
+import { configIn, silent } from "./dispatch.ts";
 import { detailOf, servePart } from "./serve-part.ts";
 
 export interface CacheDetail {

@@ -9,7 +9,7 @@ export interface Shape {
   readonly seed?: string;
 }
 
-export interface Made {
+export interface GeneratedPod {
   readonly namespace: string;
   readonly workload: string;
   readonly object: Record<string, unknown>;
@@ -26,7 +26,7 @@ const uidOf = (text: string) =>
 export const namespaceName = (index: number) => `team-${String(index).padStart(2, "0")}`;
 export const workloadName = (index: number) => `service-${String(index).padStart(2, "0")}`;
 
-export function* podsOf(shape: Shape): Generator<Made> {
+export function* podsOf(shape: Shape): Generator<GeneratedPod> {
   for (let space = 0; space < shape.namespaces; space += 1) {
     for (let work = 0; work < shape.workloads; work += 1) {
       for (let index = 0; index < shape.podsPerWorkload; index += 1)
@@ -41,7 +41,7 @@ interface Owner {
   readonly seed: string;
 }
 
-function pod({ namespace, workload, seed }: Owner, index: number): Made {
+function pod({ namespace, workload, seed }: Owner, index: number): GeneratedPod {
   const hash = digestOf(`${seed}${namespace}/${workload}`).slice(0, 10);
   const name = `${workload}-${hash}-${digestOf(`${seed}${namespace}${workload}${index}`).slice(0, 5)}`;
   const container = containerOf(workload);

@@ -4,7 +4,7 @@ import { asList, asObjects, asString, at, type JsonObject } from "./json.ts";
 import type { KubeObject } from "./object.ts";
 import type { Storage } from "./storage.ts";
 
-export interface Asked {
+export interface ResourceAttributes {
   readonly verb: string;
   readonly group: string;
   readonly resource: string;
@@ -31,12 +31,12 @@ export class Authorizer {
     this.#storage = storage;
   }
 
-  allows(user: User, asked: Asked): boolean {
+  allows(user: User, asked: ResourceAttributes): boolean {
     return this.reason(user, asked) !== undefined;
   }
 
   /** Why it is allowed, in the server's words; undefined when it is not. */
-  reason(user: User, asked: Asked): string | undefined {
+  reason(user: User, asked: ResourceAttributes): string | undefined {
     if (user.groups.includes("system:masters")) return "";
     if (
       OPEN_RESOURCES.has(`${asked.group}/${asked.resource}`) &&
@@ -63,7 +63,7 @@ export class Authorizer {
   }
 
   /** `User "alice" cannot patch resource "deployments" in API group "apps" in the namespace "shop"` */
-  refusalText(user: User, asked: Asked): string {
+  refusalText(user: User, asked: ResourceAttributes): string {
     const resource = asked.subresource === "" ? asked.resource : `${asked.resource}/${asked.subresource}`;
     const where = asked.namespace === "" ? "at the cluster scope" : `in the namespace "${asked.namespace}"`;
     return `User "${user.name}" cannot ${asked.verb} resource "${resource}" in API group "${asked.group}" ${where}`;
@@ -110,7 +110,7 @@ function isSubject(subject: JsonObject, user: User, bindingNamespace: string): b
 const has = (rule: JsonObject, list: string, ...wanted: readonly string[]): boolean =>
   asList(rule[list]).some((one) => one === "*" || wanted.includes(asString(one)));
 
-function covers(rule: JsonObject, asked: Asked): boolean {
+function covers(rule: JsonObject, asked: ResourceAttributes): boolean {
   const resource = asked.subresource === "" ? asked.resource : `${asked.resource}/${asked.subresource}`;
   const resources = asked.subresource === "" ? [resource] : [resource, `*/${asked.subresource}`];
   const names = asList(rule.resourceNames);

@@ -6,7 +6,7 @@ import { Tokens, type TokenUser } from "./authenticate.ts";
 import { Authorizer } from "./authorize.ts";
 import { baseObjects } from "./base-objects.ts";
 import type { Backend, Call } from "./call.ts";
-import type { Program, Trouble } from "./controllers/context.ts";
+import type { Program, ImageProblem } from "./controllers/context.ts";
 import { ControllerLoop } from "./controllers/loop.ts";
 import { type Fault, type FaultMatch, Faults } from "./faults.ts";
 import { Ids } from "./identity.ts";
@@ -14,7 +14,7 @@ import type { JsonObject } from "./json.ts";
 import { Kinds } from "./kinds.ts";
 import { kubeconfig, writeKubeconfig } from "./kubeconfig.ts";
 import { ObjectAccess } from "./objects.ts";
-import { Keeper, type Kept, keptOf, readKept } from "./persistence.ts";
+import { ClusterSaver, type SavedCluster, savedClusterOf, readSavedCluster } from "./persistence.ts";
 import { PodLogs } from "./pods/log-store.ts";
 import { Registry } from "./registry.ts";
 import { type RequestEntry, RequestLog } from "./request-log.ts";
@@ -46,13 +46,13 @@ export interface SampleClusterOptions {
   /** Images whose containers crash. */
   readonly brokenImages?: readonly string[];
   /** Other trouble by image: `crash`, `unready`, `missing` or `oom`. */
-  readonly imageTrouble?: Readonly<Record<string, Trouble>>;
+  readonly imageTrouble?: Readonly<Record<string, ImageProblem>>;
   /** Stands for what the containers of Jobs run. */
   readonly program?: Program | undefined;
   /** Keeps the cluster between runs. */
   readonly dataFile?: string;
   /** What `kept` of another one gave: this one goes on from there, without a seed. */
-  readonly from?: Kept;
+  readonly from?: SavedCluster;
   /** Makes the ids; clusters with the same seed and the same history have the same ids. */
   readonly idSeed?: string;
 }
@@ -79,7 +79,7 @@ export interface SampleCluster {
   /** Adds a line to the log of a container's current run. */
   writeLog(pod: { readonly namespace: string; readonly name: string; readonly container: string }, text: string): void;
   /** As it stands, to start others from. */
-  kept(): Kept;
+  kept(): SavedCluster;
   stop(): Promise<void>;
 }
 
@@ -87,7 +87,7 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
   const name = options.name ?? "sample";
   const storage = new Storage();
   const kinds = new Kinds(structNamed);
-  const kept = options.from ?? (options.dataFile === undefined ? undefined : readKept(options.dataFile));
+  const kept = options.from ?? (options.dataFile === undefined ? undefined : readSavedCluster(options.dataFile));
   const timeline = timelineOf(options.clock, kept === undefined);
   const ids = new Ids(options.idSeed ?? name, kept?.ids ?? 0);
   const registry = new Registry({ storage, kinds, timeline, ids });
@@ -110,7 +110,7 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
   if (kept === undefined) plant(objects, options.seed, timeline.now());
   if (timeline instanceof LateTimeline) timeline.catchUp();
   const keeper =
-    options.dataFile === undefined ? undefined : new Keeper(options.dataFile, storage, timeline, () => ids.count);
+    options.dataFile === undefined ? undefined : new ClusterSaver(options.dataFile, storage, timeline, () => ids.count);
   const backend: Backend = {
     registry,
     authorizer: new Authorizer(storage),
@@ -161,7 +161,7 @@ export async function startSampleCluster(options: SampleClusterOptions): Promise
       const run = statuses?.find((one) => one.name === container)?.restartCount ?? 0;
       logs.write({ podUid: found.metadata.uid ?? "", container, run }, { timeMs: timeline.now(), text });
     },
-    kept: () => keptOf(storage, ids.count),
+    kept: () => savedClusterOf(storage, ids.count),
     async stop() {
       backend.watchers.closeAll();
       controllers.stop();
@@ -184,8 +184,8 @@ function plant(objects: ObjectAccess, seed: SampleClusterOptions["seed"], nowMs:
   else for (const manifest of seed ?? []) objects.put(manifest);
 }
 
-function troubleIn(options: SampleClusterOptions): (image: string) => Trouble | undefined {
-  const troubles = new Map<string, Trouble>(Object.entries(options.imageTrouble ?? {}));
+function troubleIn(options: SampleClusterOptions): (image: string) => ImageProblem | undefined {
+  const troubles = new Map<string, ImageProblem>(Object.entries(options.imageTrouble ?? {}));
   for (const image of options.brokenImages ?? []) troubles.set(image, "crash");
   // A bare tag stands for every image with it.
   return (image) => troubles.get(image) ?? troubles.get(image.split(":").at(-1) ?? "");

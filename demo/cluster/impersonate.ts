@@ -1,7 +1,7 @@
 // Reads the impersonation headers and checks whether the caller may impersonate that user.
 import type { IncomingMessage } from "node:http";
 import type { User } from "./authenticate.ts";
-import type { Asked, Authorizer } from "./authorize.ts";
+import type { ResourceAttributes, Authorizer } from "./authorize.ts";
 import { type ApiError, badRequest, forbidden } from "./status.ts";
 
 const AUTHENTICATED = "system:authenticated";
@@ -36,7 +36,7 @@ function wantedUser(request: IncomingMessage): Wanted | undefined {
 }
 
 /** What the request is for, which constrained impersonation asks about as well. */
-export type Target = Asked | { readonly verb: string; readonly path: string };
+export type Target = ResourceAttributes | { readonly verb: string; readonly path: string };
 
 /**
  * The user a request acts as, when it asks for another one. Tried first as 1.36 does: `impersonate:user-info` on the
@@ -80,7 +80,7 @@ interface Right {
 }
 
 function refusal({ by, authorizer }: Attempt, right: Right): ApiError | undefined {
-  const asked: Asked = { namespace: "", subresource: "", ...right };
+  const asked: ResourceAttributes = { namespace: "", subresource: "", ...right };
   if (authorizer.allows(by, asked)) return undefined;
   return forbidden({ group: asked.group, plural: asked.resource }, asked.name, authorizer.refusalText(by, asked));
 }

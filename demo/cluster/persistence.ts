@@ -4,7 +4,7 @@ import type { Storage } from "./storage.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** A cluster as it is kept: in a file, or for others that start from it. */
-export interface Kept {
+export interface SavedCluster {
   readonly format: "countersign-sample-cluster/v1";
   readonly ids: number;
   readonly state: ReturnType<Storage["snapshot"]>;
@@ -13,19 +13,19 @@ export interface Kept {
 const FORMAT = "countersign-sample-cluster/v1";
 const SETTLE_MS = 500;
 
-export const keptOf = (storage: Storage, ids: number): Kept => ({ format: FORMAT, ids, state: storage.snapshot() });
+export const savedClusterOf = (storage: Storage, ids: number): SavedCluster => ({ format: FORMAT, ids, state: storage.snapshot() });
 
 /** What the file holds; undefined when there is none. Throws when it is not ours. */
-export function readKept(path: string): Kept | undefined {
+export function readSavedCluster(path: string): SavedCluster | undefined {
   if (!existsSync(path)) return undefined;
-  const kept = JSON.parse(readFileSync(path, "utf8")) as Partial<Kept>;
+  const kept = JSON.parse(readFileSync(path, "utf8")) as Partial<SavedCluster>;
   if (kept.format !== FORMAT || kept.state === undefined || kept.ids === undefined)
     throw new Error(`${path} does not hold a sample cluster; give another file or remove this one`);
   return { format: FORMAT, ids: kept.ids, state: kept.state };
 }
 
 /** Writes the cluster half a second after its last change, and once more when asked to. */
-export class Keeper {
+export class ClusterSaver {
   readonly #path: string;
   readonly #storage: Storage;
   readonly #idsMade: () => number;
@@ -44,7 +44,7 @@ export class Keeper {
 
   write(): void {
     this.#isDue = false;
-    writeFileSync(`${this.#path}.new`, JSON.stringify(keptOf(this.#storage, this.#idsMade())), { mode: 0o600 });
+    writeFileSync(`${this.#path}.new`, JSON.stringify(savedClusterOf(this.#storage, this.#idsMade())), { mode: 0o600 });
     renameSync(`${this.#path}.new`, this.#path);
   }
 }

@@ -2,7 +2,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { User } from "./authenticate.ts";
-import type { Asked } from "./authorize.ts";
+import type { ResourceAttributes } from "./authorize.ts";
 import type { Answer, Backend } from "./call.ts";
 import { type Fault, type Faults, faultBody, type RequestFacts } from "./faults.ts";
 import { impersonated, type Target } from "./impersonate.ts";
@@ -141,7 +141,7 @@ function authorize(backend: Backend, user: User, info: RequestInfo): void {
     if (backend.authorizer.allowsPath(user, target.verb, target.path)) return;
     throw forbidden({ group: "", plural: "" }, "", `User "${user.name}" cannot ${target.verb} path "${target.path}"`);
   }
-  const asked: Asked = target;
+  const asked: ResourceAttributes = target;
   if (!backend.authorizer.allows(user, asked))
     throw forbidden(
       { group: asked.group, plural: asked.resource },

@@ -4,9 +4,9 @@
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { checkSyncWindows } from "../../src/kubernetes/gitops/sync-windows.ts";
-import { type Commit, marked, timestamp, type World } from "./world.ts";
+import { type Commit, marked, timestamp, type GitOpsContext } from "./context.ts";
 
-export async function argoRound(world: World, namespace: string): Promise<void> {
+export async function argoRound(world: GitOpsContext, namespace: string): Promise<void> {
   const path = `/apis/argoproj.io/v1alpha1/namespaces/${namespace}/applications`;
   for (const app of listAt(await world.get(path), "items").filter(isJsonObject)) {
     const commits = (world.repository[textAt(app, "spec", "source", "path")] ?? []).map((one) => tracked(app, one));
@@ -26,7 +26,7 @@ function tracked(app: JsonObject, { revision, deployment }: Commit): Commit {
 const blocked = "Sync operation blocked by sync window";
 
 /** A window also holds back an operation that is being terminated (controller/sync.go). */
-async function isBlocked(world: World, app: JsonObject, how: "manual" | "automatic"): Promise<boolean> {
+async function isBlocked(world: GitOpsContext, app: JsonObject, how: "manual" | "automatic"): Promise<boolean> {
   const path = `/apis/argoproj.io/v1alpha1/namespaces/${textAt(app, "metadata", "namespace")}/appprojects`;
   const projects = listAt(await world.get(path), "items");
   const project = projects.find((one) => textAt(one, "metadata", "name") === textAt(app, "spec", "project"));
@@ -34,7 +34,7 @@ async function isBlocked(world: World, app: JsonObject, how: "manual" | "automat
   return allows === "none" || (allows === "manual" && how === "automatic");
 }
 
-async function operate(world: World, app: JsonObject, commits: readonly Commit[]): Promise<JsonObject | null> {
+async function operate(world: GitOpsContext, app: JsonObject, commits: readonly Commit[]): Promise<JsonObject | null> {
   const state = mapAt(app, "status", "operationState");
   // As `setOperationState` does up to Argo CD 3.5, this merge patch keeps every field of the last operation that the new one lacks.
   if (state.phase !== "Running" && state.phase !== "Terminating") {
@@ -58,7 +58,7 @@ async function operate(world: World, app: JsonObject, commits: readonly Commit[]
   return state.finishedAt === timestamp() ? null : syncOnce(world, app, commits);
 }
 
-async function syncOnce(world: World, app: JsonObject, commits: readonly Commit[]): Promise<JsonObject> {
+async function syncOnce(world: GitOpsContext, app: JsonObject, commits: readonly Commit[]): Promise<JsonObject> {
   const state = mapAt(app, "status", "operationState");
   const operation = mapAt(state, "operation");
   const [revision, only] = [textAt(operation, "sync", "revision"), listAt(operation, "sync", "resources")];
@@ -91,7 +91,7 @@ async function syncOnce(world: World, app: JsonObject, commits: readonly Commit[
   };
 }
 
-async function compare(world: World, app: JsonObject, head: Commit | undefined): Promise<JsonObject | null> {
+async function compare(world: GitOpsContext, app: JsonObject, head: Commit | undefined): Promise<JsonObject | null> {
   if (head === undefined) return null;
   const { revision, deployment } = head;
   const { isSame, isHealthy } = await world.compare(deployment);

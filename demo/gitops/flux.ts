@@ -3,11 +3,11 @@
 
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { readDuration } from "../../src/core/verbs/params.ts";
-import { type Commit, marked, timestamp, type World } from "./world.ts";
+import { type Commit, marked, timestamp, type GitOpsContext } from "./context.ts";
 
 const group = "kustomize.toolkit.fluxcd.io";
 
-export async function fluxRound(world: World, namespace: string): Promise<void> {
+export async function fluxRound(world: GitOpsContext, namespace: string): Promise<void> {
   const path = `/apis/${group}/v1/namespaces/${namespace}/kustomizations`;
   for (const app of listAt(await world.get(path), "items").filter(isJsonObject)) {
     const head = world.repository[textAt(app, "spec", "path")]?.at(-1);
@@ -24,7 +24,7 @@ const ready = (status: string, reason: string, message: string) => ({
   lastTransitionTime: timestamp(),
 });
 
-async function reconcile(world: World, app: JsonObject, { revision, deployment }: Commit): Promise<JsonObject | null> {
+async function reconcile(world: GitOpsContext, app: JsonObject, { revision, deployment }: Commit): Promise<JsonObject | null> {
   const handled = {
     observedGeneration: numberAt(app, 1, "metadata", "generation"),
     lastHandledReconcileAt: textAt(app, "metadata", "annotations", "reconcile.fluxcd.io/requestedAt"),

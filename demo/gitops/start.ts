@@ -5,13 +5,13 @@ import type { SampleCluster } from "../cluster/cluster.ts";
 import { argoRound } from "./argo-cd.ts";
 import { fluxRound } from "./flux.ts";
 import { appsNamespace, definitions, repository, sampleApps, surroundings } from "./seed.ts";
-import { openWorld } from "./world.ts";
+import { openGitOpsContext } from "./context.ts";
 
 /** Enough for the sample apps to reach their last commit. */
 const firstRounds = 6;
 
 export async function startControllers(kubeconfig: string, everyMs: number, failed: (error: unknown) => void) {
-  const world = await openWorld(kubeconfig, repository);
+  const world = await openGitOpsContext(kubeconfig, repository);
   const round = () => Promise.all([argoRound(world, appsNamespace), fluxRound(world, appsNamespace)]).catch(failed);
   for (let count = 0; count < firstRounds; count += 1) await round();
   const stopping = new AbortController();
@@ -31,7 +31,7 @@ export async function startControllers(kubeconfig: string, everyMs: number, fail
 }
 
 /** Adds the sample apps unless they are there. Returns the kubeconfig for the controllers. */
-export function plantApps(sample: SampleCluster, directory: string): string {
+export function seedApps(sample: SampleCluster, directory: string): string {
   if (sample.objects.get({ kind: "Namespace", name: appsNamespace }) === undefined)
     for (const object of [...definitions, ...surroundings, ...sampleApps]) sample.objects.put(object);
   const file = join(directory, "gitops.kubeconfig");

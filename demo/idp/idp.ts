@@ -6,7 +6,7 @@ import { newTokenKey, type TokenKey } from "../sign-in/jwt.ts";
 import { makeBrowsers } from "./browsers.ts";
 import { type DirectoryPerson, demoPeople } from "./people.ts";
 import type { IdpClient, IdpResource } from "./request.ts";
-import { type Inside, route } from "./routes.ts";
+import { type IdpContext, route } from "./routes.ts";
 import type { Grant } from "./token.ts";
 
 export interface LocalIdpOptions {
@@ -38,7 +38,7 @@ export async function startLocalIdp(options: LocalIdpOptions): Promise<LocalIdp>
   const { port, clients, resources = [], people = demoPeople, clock = Date } = options;
   const newSecret = options.newSecret ?? (() => randomBytes(32).toString("base64url"));
   const now = (): number => clock.now();
-  const parts: Omit<Inside, "issuer"> = {
+  const parts: Omit<IdpContext, "issuer"> = {
     clients: [...clients],
     resources,
     refreshTokens: new Map(),

@@ -70,7 +70,7 @@ export function sendSecurityKey(response: ServerResponse, { visit, session, requ
   });
 }
 
-export function sendDeadEnd(response: ServerResponse, status: number, says: string): void {
+export function sendErrorPage(response: ServerResponse, status: number, says: string): void {
   const body = html`<p>${says}.</p><p class="quiet">Go back to Slack and start again.</p>`;
   sendPage(response, { status, title: "This sign-in cannot go on", accent: ACCENT, body });
 }

@@ -2,14 +2,14 @@
 import { type Json, listAt, textAt } from "../../src/core/json/json.ts";
 import type { TokenAnswer, TokenParts } from "./token.ts";
 
-const MOST_CLIENTS = 1_000;
+const MAX_CLIENTS = 1_000;
 
 const no = (error: string, says: string): TokenAnswer => ({ status: 400, body: { error, error_description: says } });
 
 export function register({ clients, newSecret, now }: TokenParts, text: string): TokenAnswer {
   const asked = jsonOf(text);
   if (asked === undefined) return no("invalid_client_metadata", "The body is not JSON.");
-  if (clients.length >= MOST_CLIENTS) return no("invalid_client_metadata", "Too many clients: restart the demo.");
+  if (clients.length >= MAX_CLIENTS) return no("invalid_client_metadata", "Too many clients: restart the demo.");
   const redirectUris = listAt(asked, "redirect_uris");
   if (redirectUris.length === 0 || !redirectUris.every(isWayBack))
     return no("invalid_redirect_uri", "Each redirect URI must be https, http on the loopback, or an app's own scheme.");

@@ -31,7 +31,7 @@ export interface AuthorizationRequest {
   readonly api: IdpResource | null;
 }
 
-export type Read =
+export type ParsedRequest =
   | { readonly kind: "request"; readonly request: AuthorizationRequest }
   /** For a page of ours: the way back is not to be trusted. */
   | { readonly kind: "dead-end"; readonly says: string }
@@ -42,7 +42,7 @@ export function readRequest(
   asked: URLSearchParams,
   clients: readonly IdpClient[],
   resources: readonly IdpResource[],
-): Read {
+): ParsedRequest {
   const client = clients.find(({ clientId }) => clientId === asked.get("client_id"));
   if (client === undefined) return { kind: "dead-end", says: "This sign-in does not know the program that sent you" };
   const redirectUri = asked.get("redirect_uri") ?? "";

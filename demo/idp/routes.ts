@@ -4,13 +4,13 @@ import { cookie, cookieOf, isFromHere } from "../sign-in/cookies.ts";
 import { redirect } from "../sign-in/html.ts";
 import type { Browsers } from "./browsers.ts";
 import { nextOf } from "./next.ts";
-import { sendChoice, sendDeadEnd, sendHome, sendSecurityKey } from "./pages.ts";
+import { sendChoice, sendErrorPage, sendHome, sendSecurityKey } from "./pages.ts";
 import { type DirectoryPerson, PASSWORD, SECURITY_KEY } from "./people.ts";
 import { register } from "./register.ts";
 import { type AuthorizationRequest, type IdpResource, readRequest } from "./request.ts";
 import { exchange, revoke, type TokenParts } from "./token.ts";
 
-export interface Inside extends TokenParts {
+export interface IdpContext extends TokenParts {
   readonly people: readonly DirectoryPerson[];
   readonly browsers: Browsers;
   readonly resources: readonly IdpResource[];
@@ -24,7 +24,7 @@ export interface Exchange {
 const COOKIE = "demo-idp-browser";
 const MOST_FORM_BYTES = 16 * 1024;
 
-export async function route(inside: Inside, exchanged: Exchange): Promise<void> {
+export async function route(inside: IdpContext, exchanged: Exchange): Promise<void> {
   const { request, response } = exchanged;
   try {
     const { pathname, searchParams } = new URL(request.url ?? "/", inside.issuer);
@@ -45,15 +45,15 @@ export async function route(inside: Inside, exchanged: Exchange): Promise<void> 
     const [, visit, button] = /^POST \/visits\/([\w-]+)\/(sign-in|security-key)$/.exec(key) ?? [];
     if (visit !== undefined) return await press(inside, { visit, isKey: button === "security-key" }, exchanged);
     if (key === "GET /") return sendHome(response);
-    sendDeadEnd(response, 404, "There is nothing here");
+    sendErrorPage(response, 404, "There is nothing here");
   } catch (error) {
     if (response.headersSent) return void response.destroy();
-    sendDeadEnd(response, 500, error instanceof TooLarge ? "That was too much" : "Something went wrong here");
+    sendErrorPage(response, 500, error instanceof TooLarge ? "That was too much" : "Something went wrong here");
   }
 }
 
 /** OpenID Connect Discovery 1.0, section 3; RFC 8414, section 2; RFC 9207, section 3. */
-const discoveryOf = ({ issuer, resources }: Inside): Readonly<Record<string, unknown>> => ({
+const discoveryOf = ({ issuer, resources }: IdpContext): Readonly<Record<string, unknown>> => ({
   issuer,
   authorization_endpoint: `${issuer}/authorize`,
   token_endpoint: `${issuer}/token`,
@@ -83,9 +83,9 @@ const discoveryOf = ({ issuer, resources }: Inside): Readonly<Record<string, unk
   ],
 });
 
-function begin(inside: Inside, asked: URLSearchParams, { request, response }: Exchange) {
+function begin(inside: IdpContext, asked: URLSearchParams, { request, response }: Exchange) {
   const read = readRequest(asked, inside.clients, inside.resources);
-  if (read.kind === "dead-end") return sendDeadEnd(response, 400, read.says);
+  if (read.kind === "dead-end") return sendErrorPage(response, 400, read.says);
   if (read.kind === "error") return redirect(response, backTo(inside, read, { error: read.error }));
   const browser = cookieOf(request, COOKIE) ?? inside.newSecret();
   response.setHeader("set-cookie", cookie(COOKIE, browser, "/"));
@@ -99,9 +99,9 @@ interface Where {
 }
 
 /** Shows the next page, or sends the browser back. */
-function goOn(inside: Inside, { visit: id, browser }: Where, response: ServerResponse) {
+function goOn(inside: IdpContext, { visit: id, browser }: Where, response: ServerResponse) {
   const visit = inside.browsers.visit(id, browser);
-  if (visit === undefined) return sendDeadEnd(response, 400, "This sign-in is over, or began in another browser");
+  if (visit === undefined) return sendErrorPage(response, 400, "This sign-in is over, or began in another browser");
   const { request } = visit;
   const session = inside.browsers.session(browser);
   const next = nextOf(visit, session, inside.now());
@@ -125,13 +125,13 @@ interface Pressed {
   readonly isKey: boolean;
 }
 
-async function press(inside: Inside, { visit: id, isKey }: Pressed, { request, response }: Exchange): Promise<void> {
-  if (!isFromHere(request, inside.issuer)) return sendDeadEnd(response, 403, "This button works only on its own page");
+async function press(inside: IdpContext, { visit: id, isKey }: Pressed, { request, response }: Exchange): Promise<void> {
+  if (!isFromHere(request, inside.issuer)) return sendErrorPage(response, 403, "This button works only on its own page");
   const form = await formOf(request);
   const browser = cookieOf(request, COOKIE);
   const visit = inside.browsers.visit(id, browser);
   if (visit === undefined || browser === undefined) {
-    return sendDeadEnd(response, 400, "This sign-in is over, or began in another browser");
+    return sendErrorPage(response, 400, "This sign-in is over, or began in another browser");
   }
   if (form.get("answer") === "no") {
     inside.browsers.end(id);
@@ -141,7 +141,7 @@ async function press(inside: Inside, { visit: id, isKey }: Pressed, { request, r
   if (isKey && session !== undefined) inside.browsers.signIn(browser, { ...session, keyAt: inside.now() });
   if (!isKey) {
     const person = inside.people.find(({ subject }) => subject === form.get("person"));
-    if (person === undefined) return sendDeadEnd(response, 400, "There is nobody of that name here");
+    if (person === undefined) return sendErrorPage(response, 400, "There is nobody of that name here");
     // "Continue as" proves nothing anew; "Sign in as" does.
     const next = nextOf(visit, session, inside.now());
     const goesOn = next.kind === "choose" && !next.mustProve && session?.person === person;
@@ -157,7 +157,7 @@ interface WayBack {
 }
 
 /** Every answer names its issuer (RFC 9207, section 2). */
-function backTo(inside: Inside, { redirectUri, state }: WayBack, answer: Readonly<Record<string, string>>): URL {
+function backTo(inside: IdpContext, { redirectUri, state }: WayBack, answer: Readonly<Record<string, string>>): URL {
   const back = new URL(redirectUri);
   const all = { ...answer, ...(state === null ? {} : { state }), iss: inside.issuer };
   for (const [name, value] of Object.entries(all)) back.searchParams.set(name, value);

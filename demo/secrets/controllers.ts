@@ -10,7 +10,7 @@ export interface Writes {
   readonly status: JsonObject;
 }
 
-export interface Outside {
+export interface ControllerInputs {
   readonly now: number;
   /** The secret store, by key. */
   readonly store: Readonly<Record<string, string>>;
@@ -38,7 +38,7 @@ export function tlsSecret(metadata: JsonObject, hosts: readonly string[], from: 
 }
 
 /** pkg/controller/certificates: `issuing` acts on the condition, and `readiness` reads the Secret afterwards. */
-export function certManager(certificate: JsonObject, secret: JsonObject | null, outside: Outside): Writes | null {
+export function certManager(certificate: JsonObject, secret: JsonObject | null, outside: ControllerInputs): Writes | null {
   if (has(certificate, "Issuing", "True")) return issuing(certificate, outside);
   if (secret === null) return null;
   const held = new X509Certificate(atob(textAt(secret, "data", "tls.crt")));
@@ -54,7 +54,7 @@ export function certManager(certificate: JsonObject, secret: JsonObject | null, 
   return { status: { ...dates, conditions: [...without(certificate, "Ready"), ready] } };
 }
 
-function issuing(certificate: JsonObject, { now, issuerSays }: Outside): Writes {
+function issuing(certificate: JsonObject, { now, issuerSays }: ControllerInputs): Writes {
   const others = without(certificate, "Issuing");
   const next = (field: string): number => numberAt(certificate, 0, "status", field) + 1;
   if (issuerSays !== undefined) {
@@ -79,7 +79,7 @@ function issuing(certificate: JsonObject, { now, issuerSays }: Outside): Writes 
 }
 
 /** pkg/controllers/externalsecret, for `refreshPolicy: OnChange`. A failure changes only the condition. */
-export function externalSecrets(external: JsonObject, { now, store }: Outside): Writes | null {
+export function externalSecrets(external: JsonObject, { now, store }: ControllerInputs): Writes | null {
   const { namespace = "", name = "", generation, labels = {}, annotations = {} } = mapAt(external, "metadata");
   const version = `${generation}-${digestOf({ labels, annotations }).slice(-32)}`;
   if (textAt(external, "status", "syncedResourceVersion") === version) return null;

@@ -1,7 +1,7 @@
 // The namespace portal: a Certificate, a plain TLS Secret, and an ExternalSecret that a Deployment reads.
 import { type JsonObject, textAt } from "../../src/core/json/json.ts";
 import type { ObjectAccess } from "../cluster/objects.ts";
-import { certManager, externalSecrets, type Outside, tlsSecret } from "./controllers.ts";
+import { certManager, externalSecrets, type ControllerInputs, tlsSecret } from "./controllers.ts";
 
 const namespace = "portal";
 const dayMs = 86_400_000;
@@ -93,7 +93,7 @@ export const portalSeed = (now: number, daysLeft: number) =>
   ].map(copyOf);
 
 /** One round of both controllers. */
-export function reconcile(objects: ObjectAccess, outside: Outside): void {
+export function reconcile(objects: ObjectAccess, outside: ControllerInputs): void {
   for (const kind of ["Certificate", "ExternalSecret"])
     for (const object of objects.list(kind, namespace).map(copyOf)) {
       const secret = copyOf(objects.get({ kind: "Secret", namespace, name: textAt(object, "spec", "secretName") }));

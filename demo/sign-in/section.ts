@@ -20,7 +20,7 @@ export const impersonationLines = `    impersonation: # every call is made as th
       unlinked: { user: "${GUEST}", groups: ["${clusterGroup("engineers")}"] } # who has not signed in
 `;
 
-export const surePeopleRule = `    - name: sure-people # one is enough to delete, if it is known who that is: signed in, and with the key just now
+export const stepUpRule = `    - name: sure-people # one is enough to delete, if it is known who that is: signed in, and with the key just now
       when: { actions: change, verbs: delete, groups: engineers }
       approvals:
         count: 1

@@ -16,13 +16,13 @@ export const systemClock: Clock = {
   },
 };
 
-export interface HandClock extends Clock {
+export interface ManualSlackClock extends Clock {
   /** Moves time on; what falls due on the way runs in order, each at its own time. */
   readonly advance: (byMs: number) => void;
 }
 
 /** A clock that stands still until it is moved. */
-export function handClock(startMs: number): HandClock {
+export function manualSlackClock(startMs: number): ManualSlackClock {
   let now = startMs;
   let waiting: { readonly at: number; readonly run: () => void }[] = [];
   return {

@@ -1,5 +1,5 @@
 // Turns what a person types into what Slack stores: escaped text, names as ids, links in angle brackets.
-import type { Inside } from "./inside.ts";
+import type { SlackContext } from "./context.ts";
 import type { Obj } from "./records.ts";
 
 export type Style = "message" | "command";
@@ -11,7 +11,7 @@ const token =
   /<@([UW][A-Z0-9]+)(?:\|[^<>]*)?>|<#([CG][A-Z0-9]+)(?:\|[^<>]*)?>|<!subteam\^(S[A-Z0-9]+)(?:\|[^<>]*)?>|(?<![\w/.])@([a-z0-9][a-z0-9._-]*[a-z0-9])|(?<![\w/&])#([a-z0-9][a-z0-9_-]*)|https?:\/\/[^\s<>|]*[^\s<>|.,;:!?)'"]|(?<![\w.])[\w.+-]+@[\w-]+\.[\w.-]*\w/g;
 
 /** `command` is the form of slash commands with `should_escape`: it carries names besides ids. */
-export function composed(inside: Inside, typed: string, style: Style): string {
+export function composed(inside: SlackContext, typed: string, style: Style): string {
   let result = "";
   let from = 0;
   for (const match of typed.matchAll(token)) {
@@ -23,7 +23,7 @@ export function composed(inside: Inside, typed: string, style: Style): string {
   return result + escapeText(typed.slice(from));
 }
 
-function entityOf(inside: Inside, match: RegExpExecArray, style: Style): string | undefined {
+function entityOf(inside: SlackContext, match: RegExpExecArray, style: Style): string | undefined {
   const { users, channels, usergroups } = inside.state;
   const [whole, userId, channelId, groupId, name, channelName] = match;
   if (whole.startsWith("http")) return `<${escapeText(whole)}>`;

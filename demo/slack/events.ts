@@ -1,5 +1,5 @@
 // Events API: which events the app is sent for what happens, wrapped as Slack wraps them.
-import type { Inside } from "./inside.ts";
+import type { SlackContext } from "./context.ts";
 import type { Channel, Message, Obj, StoredFile } from "./records.ts";
 import { APP_ID, BOT_USER, TEAM } from "./seed.ts";
 import { channelType, messageJson, viewJson } from "./wire.ts";
@@ -19,7 +19,7 @@ const scopeOf: Readonly<Record<string, string>> = {
 
 export const allEvents: readonly string[] = [...Object.keys(scopeOf), "app_home_opened"];
 
-function announce(inside: Inside, name: string, event: Obj, channel?: Channel): void {
+function announce(inside: SlackContext, name: string, event: Obj, channel?: Channel): void {
   const { events, scopes, installed } = inside.app();
   const scope = scopeOf[name];
   if (!installed || !events.has(name) || (scope !== undefined && !scopes.has(scope))) return;
@@ -49,12 +49,12 @@ function manifestName(channel: Channel): string {
 }
 
 /** The app hears only conversations that it is in. */
-function heard(inside: Inside, channelId: string): Channel | undefined {
+function heard(inside: SlackContext, channelId: string): Channel | undefined {
   const channel = inside.state.channels.get(channelId);
   return channel?.members.includes(BOT_USER) ? channel : undefined;
 }
 
-export function messagePosted(inside: Inside, message: Message): void {
+export function messagePosted(inside: SlackContext, message: Message): void {
   const channel = heard(inside, message.channel);
   if (channel === undefined) return;
   const common = { ...messageJson(inside, message), channel: channel.id, event_ts: message.ts };
@@ -70,7 +70,7 @@ export function messagePosted(inside: Inside, message: Message): void {
   }
 }
 
-export function messageChanged(inside: Inside, before: Message, after: Message): void {
+export function messageChanged(inside: SlackContext, before: Message, after: Message): void {
   const channel = heard(inside, after.channel);
   if (channel === undefined) return;
   const ts = inside.state.newTs();
@@ -88,7 +88,7 @@ export function messageChanged(inside: Inside, before: Message, after: Message):
   announce(inside, manifestName(channel), event, channel);
 }
 
-export function messageDeleted(inside: Inside, before: Message): void {
+export function messageDeleted(inside: SlackContext, before: Message): void {
   const channel = heard(inside, before.channel);
   if (channel === undefined) return;
   const ts = inside.state.newTs();
@@ -106,7 +106,7 @@ export function messageDeleted(inside: Inside, before: Message): void {
   announce(inside, manifestName(channel), event, channel);
 }
 
-export function reactionAdded(inside: Inside, message: Message, user: string, reaction: string): void {
+export function reactionAdded(inside: SlackContext, message: Message, user: string, reaction: string): void {
   const channel = heard(inside, message.channel);
   if (channel === undefined) return;
   const item = { type: "message", channel: channel.id, ts: message.ts };
@@ -119,7 +119,7 @@ export function reactionAdded(inside: Inside, message: Message, user: string, re
   );
 }
 
-export function fileShared(inside: Inside, file: StoredFile, channelId: string): void {
+export function fileShared(inside: SlackContext, file: StoredFile, channelId: string): void {
   const channel = heard(inside, channelId);
   if (channel === undefined) return;
   const event = {
@@ -133,7 +133,7 @@ export function fileShared(inside: Inside, file: StoredFile, channelId: string):
   announce(inside, "file_shared", event, channel);
 }
 
-export function homeOpened(inside: Inside, user: string, channelId: string): void {
+export function homeOpened(inside: SlackContext, user: string, channelId: string): void {
   const home = inside.state.homes.get(user);
   announce(inside, "app_home_opened", {
     type: "app_home_opened",
@@ -145,15 +145,15 @@ export function homeOpened(inside: Inside, user: string, channelId: string): voi
   });
 }
 
-export function memberJoined(inside: Inside, channel: Channel, user: string, inviter: string): void {
+export function memberJoined(inside: SlackContext, channel: Channel, user: string, inviter: string): void {
   membership(inside, "member_joined_channel", channel, { user, ...(inviter !== "" && { inviter }) });
 }
 
-export function memberLeft(inside: Inside, channel: Channel, user: string): void {
+export function memberLeft(inside: SlackContext, channel: Channel, user: string): void {
   membership(inside, "member_left_channel", channel, { user });
 }
 
-function membership(inside: Inside, type: string, channel: Channel, who: Obj): void {
+function membership(inside: SlackContext, type: string, channel: Channel, who: Obj): void {
   if (heard(inside, channel.id) === undefined) return;
   const event = {
     type,

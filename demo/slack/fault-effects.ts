@@ -10,12 +10,12 @@ export interface Exchange {
   readonly response: ServerResponse;
 }
 
-export type Blow =
+export type FaultOutcome =
   /** Answered, cut or left hanging instead of the call; `status` 0 when there was no answer. */
   { readonly kind: "struck"; readonly status: number; readonly body: Obj } | { readonly kind: "spared" };
 
 /** Faults in place of the call; the others let it take effect first. */
-export function strike(fault: Fault | undefined, { request, response }: Exchange): Blow {
+export function applyFaultBefore(fault: Fault | undefined, { request, response }: Exchange): FaultOutcome {
   if (fault === undefined || "truncate" in fault || "dropReplyAfterEffect" in fault) return { kind: "spared" };
   if ("hang" in fault) return { kind: "struck", status: 0, body: { fault: "hang" } };
   if ("reset" in fault) {
@@ -30,7 +30,7 @@ export function strike(fault: Fault | undefined, { request, response }: Exchange
 }
 
 /** True when the answer was lost or cut short, after the call took effect; else it is still to be sent. */
-export function spoil(fault: Fault | undefined, { request, response }: Exchange, answer: string): boolean {
+export function applyFaultAfter(fault: Fault | undefined, { request, response }: Exchange, answer: string): boolean {
   if (fault === undefined) return false;
   if ("dropReplyAfterEffect" in fault) {
     cutOff(request.socket);

@@ -1,8 +1,8 @@
 // Stores the local Slack's files: uploads by users or the app, and downloads with a token.
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { spoil, strike } from "./fault-effects.ts";
+import { applyFaultAfter, applyFaultBefore } from "./fault-effects.ts";
 import { readBody, sendText } from "./http.ts";
-import type { Inside } from "./inside.ts";
+import type { SlackContext } from "./context.ts";
 import type { StoredFile } from "./records.ts";
 import { BOT_USER } from "./seed.ts";
 
@@ -32,7 +32,7 @@ export interface NewFile {
 }
 
 /** Keeps the file; nobody sees it until it is shared. */
-export function addFile(inside: Inside, file: NewFile): StoredFile {
+export function addFile(inside: SlackContext, file: NewFile): StoredFile {
   const ending = /\.([a-z0-9]+)$/i.exec(file.name)?.[1]?.toLowerCase() ?? "";
   const [mimetype, filetype] = types[ending] ?? ["application/octet-stream", ending === "" ? "binary" : ending];
   const stored: StoredFile = {
@@ -53,7 +53,7 @@ export function addFile(inside: Inside, file: NewFile): StoredFile {
 }
 
 /** The app sees its own files, those in its forms, and those shared where it is. */
-export function appSees(inside: Inside, file: StoredFile): boolean {
+export function appSees(inside: SlackContext, file: StoredFile): boolean {
   if (file.user === BOT_USER || file.isInForm === true) return true;
   return file.shares.some((share) => inside.state.channels.get(share.channel)?.members.includes(BOT_USER));
 }
@@ -63,7 +63,7 @@ export interface Uploads {
   readonly expect: (file: { readonly id: string; readonly name: string; readonly snippet: boolean }) => string;
   /** True while the file's bytes have come but nobody completed it. */
   readonly arrived: (id: string) => boolean;
-  readonly serve: (inside: Inside, request: IncomingMessage, response: ServerResponse) => Promise<void>;
+  readonly serve: (inside: SlackContext, request: IncomingMessage, response: ServerResponse) => Promise<void>;
 }
 
 export function makeUploads(newSecret: () => string): Uploads {
@@ -80,7 +80,7 @@ export function makeUploads(newSecret: () => string): Uploads {
       const secret = (request.url ?? "").split("/").at(-1) ?? "";
       const exchange = { request, response };
       const fault = inside.faults.take("upload");
-      if (strike(fault, exchange).kind === "struck") return;
+      if (applyFaultBefore(fault, exchange).kind === "struck") return;
       const file = expected.get(secret);
       if (file === undefined) return sendText(response, 404, "upload URL unknown or used");
       expected.delete(secret);
@@ -88,7 +88,7 @@ export function makeUploads(newSecret: () => string): Uploads {
       addFile(inside, { ...file, title: file.name, user: BOT_USER, content });
       arrived.add(file.id);
       const answer = `OK - ${content.length}`;
-      if (!spoil(fault, exchange, answer)) sendText(response, 200, answer);
+      if (!applyFaultAfter(fault, exchange, answer)) sendText(response, 200, answer);
     },
   };
 }
@@ -106,11 +106,11 @@ async function uploadedBytes(request: IncomingMessage): Promise<Buffer> {
 }
 
 /** `GET /files-pri/TEAM-FILE/[download/]NAME`; without a good token Slack sends people to its sign-in page, in HTML. */
-export function serveDownload(inside: Inside, request: IncomingMessage, response: ServerResponse): void {
+export function serveDownload(inside: SlackContext, request: IncomingMessage, response: ServerResponse): void {
   const id = /^\/files-pri\/[^/-]+-([^/]+)\//.exec(request.url ?? "")?.[1] ?? "";
   const exchange = { request, response };
   const fault = inside.faults.take("download");
-  if (strike(fault, exchange).kind === "struck") return;
+  if (applyFaultBefore(fault, exchange).kind === "struck") return;
   const { botToken, scopes, installed } = inside.app();
   const file = inside.state.files.get(id);
   const allowed = installed && scopes.has("files:read") && request.headers.authorization === `Bearer ${botToken}`;
@@ -123,7 +123,7 @@ export function serveDownload(inside: Inside, request: IncomingMessage, response
     sendText(response, 404, "File not found");
     return;
   }
-  if (!spoil(fault, exchange, Buffer.from(file.contentBase64, "base64").toString())) sendBytes(response, file);
+  if (!applyFaultAfter(fault, exchange, Buffer.from(file.contentBase64, "base64").toString())) sendBytes(response, file);
 }
 
 export function sendBytes(response: ServerResponse, file: StoredFile): void {

@@ -2,7 +2,7 @@
 
 import { fillIds } from "./block-ids.ts";
 import { fileShared, messageChanged, messageDeleted, messagePosted, reactionAdded } from "./events.ts";
-import type { Inside } from "./inside.ts";
+import type { SlackContext } from "./context.ts";
 import type { Message, Obj } from "./records.ts";
 import { SLACKBOT } from "./seed.ts";
 
@@ -12,7 +12,7 @@ export type Draft = Omit<Message, "ts" | "blocks" | "files" | "reactions" | "edi
 };
 
 /** Posts for good, or for one person's eyes when the draft says `ephemeralTo`. */
-export function post(inside: Inside, draft: Draft): Message {
+export function post(inside: SlackContext, draft: Draft): Message {
   const { state } = inside;
   const message: Message = {
     ...draft,
@@ -30,12 +30,12 @@ export function post(inside: Inside, draft: Draft): Message {
 }
 
 /** The parent shows how many answers it has, so those who see it are told. */
-function retellParent(inside: Inside, message: Message): void {
+function retellParent(inside: SlackContext, message: Message): void {
   const parent = message.threadTs === undefined ? undefined : inside.state.message(message.channel, message.threadTs);
   if (parent !== undefined) inside.state.putMessage(parent);
 }
 
-function share(inside: Inside, fileId: string, message: Message): void {
+function share(inside: SlackContext, fileId: string, message: Message): void {
   const file = inside.state.files.get(fileId);
   if (file === undefined) return;
   const { channel, ts, threadTs } = message;
@@ -49,7 +49,7 @@ export type Content = Pick<Message, "text"> &
   Partial<Pick<Message, "attachments" | "metadata">> & { readonly blocks?: readonly Obj[] };
 
 /** Replaces what the message says; `by` is shown as the editor. */
-export function edit(inside: Inside, message: Message, content: Content, by: string): Message {
+export function edit(inside: SlackContext, message: Message, content: Content, by: string): Message {
   const after: Message = {
     ...message,
     ...content,
@@ -61,7 +61,7 @@ export function edit(inside: Inside, message: Message, content: Content, by: str
   return after;
 }
 
-export function remove(inside: Inside, message: Message): void {
+export function remove(inside: SlackContext, message: Message): void {
   if (message.botId === undefined && inside.state.replies(message.channel, message.ts).length > 0) {
     // The replies stay, under a placeholder.
     const { channel, ts } = message;
@@ -86,7 +86,7 @@ export function remove(inside: Inside, message: Message): void {
 }
 
 /** False when this person had given that reaction before. */
-export function react(inside: Inside, message: Message, user: string, name: string): boolean {
+export function react(inside: SlackContext, message: Message, user: string, name: string): boolean {
   const old = message.reactions.find((reaction) => reaction.name === name);
   if (old?.users.includes(user)) return false;
   const others = message.reactions.filter((reaction) => reaction !== old);

@@ -3,7 +3,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { sendText } from "./http.ts";
 import type { Change } from "./hub.ts";
-import type { Inside } from "./inside.ts";
+import type { SlackContext } from "./context.ts";
 import { isHome, isModal, knownBlocks } from "./page-blocks.ts";
 import type { PageChannel, PageEvent, PageFile, PageMessage, PageState, PageUser } from "./page-protocol.ts";
 import { textOf } from "./read.ts";
@@ -26,7 +26,7 @@ function isListed(channel: Channel | undefined, me: string): channel is Channel 
   return channel.members.includes(me) || (channel.kind === "public" && channel.creator === BOT_USER);
 }
 
-function pageChannel(inside: Inside, channel: Channel, me: string): PageChannel {
+function pageChannel(inside: SlackContext, channel: Channel, me: string): PageChannel {
   const kind = channel.kind === "mpim" ? "private" : channel.kind;
   const other = channel.members.find((member) => member !== me);
   return {
@@ -43,7 +43,7 @@ function pageChannel(inside: Inside, channel: Channel, me: string): PageChannel 
   };
 }
 
-function pageMessage(inside: Inside, message: Message): PageMessage {
+function pageMessage(inside: SlackContext, message: Message): PageMessage {
   const { channel, ts, threadTs, user, text, reactions } = message;
   const attached = (message.attachments ?? []).flatMap((one) => [textOf(one.title), textOf(one.text)]);
   return {
@@ -69,12 +69,12 @@ function homeView(record: ViewRecord | undefined): PageState["home"] {
   return record !== undefined && isHome(record.view) ? record.view : null;
 }
 
-function isConnected(inside: Inside): boolean {
+function isConnected(inside: SlackContext): boolean {
   return inside.app().requestUrl !== undefined || inside.sockets.connected();
 }
 
 /** Undefined when nobody on the page has this id. */
-export function pageState(inside: Inside, texts: PageTexts, as: string): PageState | undefined {
+export function pageState(inside: SlackContext, texts: PageTexts, as: string): PageState | undefined {
   const { state } = inside;
   const people = [...state.users.values()];
   const me = people.find((user) => user.onPage && (as === "" || user.id === as));
@@ -96,7 +96,7 @@ export function pageState(inside: Inside, texts: PageTexts, as: string): PageSta
 }
 
 /** Undefined for changes that this person does not see. */
-function eventFor(inside: Inside, change: Change, me: string): PageEvent | undefined {
+function eventFor(inside: SlackContext, change: Change, me: string): PageEvent | undefined {
   const listed = (channel: string) => isListed(inside.state.channels.get(channel), me);
   const sees = (message: Message) =>
     message.ephemeralTo === undefined ? listed(message.channel) : message.ephemeralTo === me;
@@ -132,7 +132,7 @@ function eventFor(inside: Inside, change: Change, me: string): PageEvent | undef
 const HEARTBEAT_MS = 15_000;
 
 /** Server-sent events until the browser goes; a modal left open by a reload is shown again. */
-export function streamTo(inside: Inside, as: string, request: IncomingMessage, response: ServerResponse): void {
+export function streamTo(inside: SlackContext, as: string, request: IncomingMessage, response: ServerResponse): void {
   const user = inside.state.users.get(as);
   if (user === undefined || !user.onPage) {
     sendText(response, 404, `no person ${as}`);

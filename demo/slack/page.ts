@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { perform } from "./acts/act.ts";
 import { addFile, sendBytes } from "./files.ts";
 import { readBody, sendJson, sendText } from "./http.ts";
-import type { Inside } from "./inside.ts";
+import type { SlackContext } from "./context.ts";
 import { isPageAct } from "./page-acts.ts";
 import { type PageTexts, pageFile, pageState, streamTo } from "./page-view.ts";
 import { parseJson } from "./read.ts";
@@ -25,7 +25,7 @@ const contentTypes: Readonly<Record<string, string>> = {
 };
 
 export async function servePage(
-  inside: Inside,
+  inside: SlackContext,
   texts: PageTexts,
   request: IncomingMessage,
   response: ServerResponse,
@@ -59,7 +59,7 @@ export async function servePage(
 }
 
 /** Another site's page in the same browser may not act here; programs without an Origin may. */
-function fromHere(inside: Inside, request: IncomingMessage): boolean {
+function fromHere(inside: SlackContext, request: IncomingMessage): boolean {
   const { origin, host } = request.headers;
   const here = new URL(inside.url());
   const hosts = [here.host, `localhost:${here.port}`];

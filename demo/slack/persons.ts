@@ -8,7 +8,7 @@ import { suggest } from "./acts/shortcut.ts";
 import { type Choice, chosen } from "./acts/values.ts";
 import { elementsOf } from "./block-ids.ts";
 import { addFile } from "./files.ts";
-import type { Inside } from "./inside.ts";
+import type { SlackContext } from "./context.ts";
 import type { ActionSource, PageAct } from "./page-protocol.ts";
 import { objsOf, textOf } from "./read.ts";
 import type { Obj, StoredFile, ViewRecord } from "./records.ts";
@@ -71,7 +71,7 @@ type Without<T> = T extends { readonly as: string } ? Omit<T, "as"> : never;
 /** A PageAct without its `as`. */
 export type DistributedAct = Without<PageAct>;
 
-export function personOf(inside: Inside, id: string): Person {
+export function personOf(inside: SlackContext, id: string): Person {
   const channelId = (name: string) => {
     if (name === "@countersign") {
       const direct = directChannel(inside, id);
@@ -128,7 +128,7 @@ export function personOf(inside: Inside, id: string): Person {
 
 /** Fields by action_id or block_id, as `state.values` wants them. */
 function typed(
-  inside: Inside,
+  inside: SlackContext,
   view: ViewRecord,
   fields: Fields,
 ): Readonly<Record<string, Readonly<Record<string, Obj>>>> {
@@ -153,7 +153,7 @@ function typed(
 }
 
 /** Files in a form are shared in no channel, and the app may read them all the same. */
-function handedIn(inside: Inside, ids: readonly string[]): readonly Obj[] {
+function handedIn(inside: SlackContext, ids: readonly string[]): readonly Obj[] {
   return ids.map((id) => {
     const file = inside.state.files.get(id);
     if (file === undefined) throw new Error(`there is no file ${id}`);

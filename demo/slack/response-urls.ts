@@ -2,9 +2,9 @@
 // Source: docs.slack.dev/interactivity/handling-user-interaction.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { readContent } from "./content.ts";
-import { spoil, strike } from "./fault-effects.ts";
+import { applyFaultAfter, applyFaultBefore } from "./fault-effects.ts";
 import { readBody, sendJson } from "./http.ts";
-import type { Inside } from "./inside.ts";
+import type { SlackContext } from "./context.ts";
 import { edit, post, remove } from "./messages.ts";
 import { objOf, parseJson, textOf } from "./read.ts";
 import type { Obj } from "./records.ts";
@@ -14,7 +14,7 @@ import { truthy } from "./web-api/method.ts";
 
 /** Answers `POST /actions/TEAM/KEY`. */
 export async function serveResponseUrl(
-  inside: Inside,
+  inside: SlackContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -22,16 +22,16 @@ export async function serveResponseUrl(
   const args = objOf(parseJson((await readBody(request)).toString()));
   const exchange = { request, response };
   const fault = inside.faults.take("response_url");
-  if (strike(fault, exchange).kind === "struck") return;
+  if (applyFaultBefore(fault, exchange).kind === "struck") return;
   const reply = answer(inside, key, args);
   const status = reply.ok === true ? 200 : 404;
   inside.log.call({ method: "response_url", token: "", args, status, reply });
   if (reply.ok !== true) inside.log.breach(textOf(reply.error), `response_url ${JSON.stringify(args).slice(0, 200)}`);
-  if (spoil(fault, exchange, JSON.stringify(reply))) return;
+  if (applyFaultAfter(fault, exchange, JSON.stringify(reply))) return;
   sendJson(response, status, reply);
 }
 
-function answer(inside: Inside, key: string, args: Obj): Obj {
+function answer(inside: SlackContext, key: string, args: Obj): Obj {
   const used = inside.tickets.useResponse(key);
   switch (used.kind) {
     case "given":
@@ -45,7 +45,7 @@ function answer(inside: Inside, key: string, args: Obj): Obj {
   }
 }
 
-function apply(inside: Inside, target: ResponseTarget, args: Obj): Obj {
+function apply(inside: SlackContext, target: ResponseTarget, args: Obj): Obj {
   const original =
     target.original === undefined ? undefined : inside.state.message(target.original.channel, target.original.ts);
   const ours = original !== undefined && original.user === BOT_USER ? original : undefined;

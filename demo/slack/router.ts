@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { serveDownload } from "./files.ts";
 import { sendJson, sendText } from "./http.ts";
-import type { Inside } from "./inside.ts";
+import type { SlackContext } from "./context.ts";
 import { servePage } from "./page.ts";
 import type { PageTexts } from "./page-view.ts";
 import { serveResponseUrl } from "./response-urls.ts";
@@ -11,7 +11,7 @@ import { discoveryOf } from "./sign-in/sign-in.ts";
 import { serveMethod } from "./web-api/server.ts";
 
 export async function route(
-  inside: Inside,
+  inside: SlackContext,
   texts: PageTexts,
   request: IncomingMessage,
   response: ServerResponse,

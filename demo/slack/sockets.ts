@@ -4,7 +4,7 @@ import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import type { Clock } from "./clock.ts";
 import type { Hub } from "./hub.ts";
-import { ACK_MS, type Answer, type Line } from "./line.ts";
+import { ACK_MS, type Answer, type Transport } from "./transport.ts";
 import type { Log } from "./log.ts";
 import { isObj, objOf, parseJson, textOf } from "./read.ts";
 import { APP_ID } from "./seed.ts";
@@ -16,7 +16,7 @@ const DEBUG = { host: "applink-local-1", build_number: 1, approximate_connection
 
 export type DisconnectReason = "warning" | "refresh_requested" | "link_disabled" | "too_many_websockets";
 
-export interface Sockets extends Line {
+export interface Sockets extends Transport {
   /** A new single-use ticket for one connection. */
   readonly newTicket: () => string;
   readonly upgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void;

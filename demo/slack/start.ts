@@ -2,17 +2,17 @@
 import { randomUUID } from "node:crypto";
 import { createServer, type Server } from "node:http";
 import { systemClock } from "./clock.ts";
-import { makeCourier } from "./courier.ts";
+import { makeDelivery } from "./delivery.ts";
 import { allEvents } from "./events.ts";
 import { makeFaults } from "./faults.ts";
 import { makeUploads } from "./files.ts";
-import { makeHttpLine } from "./http-line.ts";
+import { makeHttpTransport } from "./http-transport.ts";
 import { makeHub } from "./hub.ts";
-import type { AppSettings, Inside } from "./inside.ts";
+import type { AppSettings, SlackContext } from "./context.ts";
 import type { LocalSlack, LocalSlackOptions } from "./local-slack.ts";
 import { makeLog } from "./log.ts";
 import { makeModals } from "./modals.ts";
-import { outside } from "./outside.ts";
+import { makeLocalSlack } from "./facade.ts";
 import { keepSaved, loadSnapshot } from "./persist.ts";
 import { makeRates, noRates } from "./rates.ts";
 import { route } from "./router.ts";
@@ -54,11 +54,11 @@ export async function startLocalSlack(options: LocalSlackOptions): Promise<Local
     requestUrl: options.http?.requestUrl,
   };
   const sockets = makeSockets({ clock, hub, log, newSecret });
-  const http = makeHttpLine(clock, () => app);
+  const http = makeHttpTransport(clock, () => app);
   const line = () => (app.requestUrl === undefined ? sockets : http);
-  const courier = makeCourier({ clock, log, line });
+  const courier = makeDelivery({ clock, log, line });
   let url = "";
-  const inside: Inside = {
+  const inside: SlackContext = {
     clock,
     hub,
     state,
@@ -88,7 +88,7 @@ export async function startLocalSlack(options: LocalSlackOptions): Promise<Local
   server.on("upgrade", sockets.upgrade);
   url = await listen(server, options.port);
   const stopSaving = dataFile === undefined ? () => {} : keepSaved(dataFile, hub, state.snapshot);
-  return outside(inside, {
+  return makeLocalSlack(inside, {
     line,
     http,
     change: (next) => {

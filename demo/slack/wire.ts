@@ -1,5 +1,5 @@
 // Serializes users, conversations, messages, files and views in Slack's JSON format.
-import type { Inside } from "./inside.ts";
+import type { SlackContext } from "./context.ts";
 import type { Channel, Enterprise, Message, Obj, StoredFile, User, ViewRecord } from "./records.ts";
 import { APP_ID, BOT_ID, BOT_USER, SLACKBOT, TEAM } from "./seed.ts";
 import { blocksWithShortcodes, withShortcodes } from "./shortcodes.ts";
@@ -92,7 +92,7 @@ export function channelType(channel: Channel): "channel" | "group" | "im" | "mpi
 }
 
 /** A message as in histories and interaction payloads; metadata only where it was asked for. */
-export function messageJson(inside: Inside, message: Message, include?: "metadata"): Obj {
+export function messageJson(inside: SlackContext, message: Message, include?: "metadata"): Obj {
   const replies = inside.state.replies(message.channel, message.ts);
   const parent = message.threadTs === undefined ? undefined : inside.state.message(message.channel, message.threadTs);
   const thread = message.threadTs ?? (replies.length > 0 ? message.ts : undefined);
@@ -125,7 +125,7 @@ export function messageJson(inside: Inside, message: Message, include?: "metadat
   };
 }
 
-function botFields(inside: Inside, message: Message): Obj {
+function botFields(inside: SlackContext, message: Message): Obj {
   const user = inside.state.users.get(message.user);
   return {
     bot_id: message.botId,
@@ -141,14 +141,14 @@ function botFields(inside: Inside, message: Message): Obj {
   };
 }
 
-function filesJson(inside: Inside, ids: readonly string[]): readonly Obj[] {
+function filesJson(inside: SlackContext, ids: readonly string[]): readonly Obj[] {
   return ids.map((id) => {
     const file = inside.state.files.get(id);
     return file === undefined ? { id, mode: "tombstone" } : fileJson(inside, file);
   });
 }
 
-export function fileJson(inside: Inside, file: StoredFile): Obj {
+export function fileJson(inside: SlackContext, file: StoredFile): Obj {
   const kindsOf = (kind: "public" | "private" | "im") =>
     [...new Set(file.shares.map((share) => share.channel))].filter(
       (id) => inside.state.channels.get(id)?.kind === kind,
@@ -188,7 +188,7 @@ export function fileJson(inside: Inside, file: StoredFile): Obj {
   };
 }
 
-function sharesJson(inside: Inside, file: StoredFile): Obj {
+function sharesJson(inside: SlackContext, file: StoredFile): Obj {
   const grouped: Record<"public" | "private", Record<string, Obj[]>> = { public: {}, private: {} };
   for (const { channel, ts, threadTs } of file.shares) {
     const side = inside.state.channels.get(channel)?.kind === "public" ? "public" : "private";

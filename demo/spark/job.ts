@@ -19,10 +19,10 @@ export interface Step {
 }
 
 /** No scheduler has this name, so no kubelet takes these pods. */
-export const standInScheduler = "spark-stand-in";
+export const fakeScheduler = "spark-stand-in";
 
 function podOf(
-  { app, pods }: Seen,
+  { app, pods }: Observed,
   role: Role,
   name: string,
   [phase, state]: readonly [string, JsonObject],
@@ -55,7 +55,7 @@ function podOf(
         },
       ],
     },
-    spec: { restartPolicy: "Never", schedulerName: standInScheduler, containers: [{ ...container, resources }] },
+    spec: { restartPolicy: "Never", schedulerName: fakeScheduler, containers: [{ ...container, resources }] },
     status: {
       phase,
       containerStatuses: [{ ...container, imageID: "", ready: phase === "Running", restartCount: 0, state }],
@@ -63,7 +63,7 @@ function podOf(
   };
 }
 
-export function submitted(seen: Seen, status: JsonObject): Step {
+export function submitted(seen: Observed, status: JsonObject): Step {
   const driver = podOf(seen, "driver", textAt(status, "driverInfo", "podName"), [
     "Pending",
     { waiting: { reason: "ContainerCreating" } },
@@ -71,7 +71,7 @@ export function submitted(seen: Seen, status: JsonObject): Step {
   return { status: { ...status, executionAttempts: 1, applicationState: { state: "SUBMITTED" } }, pods: [driver] };
 }
 
-export function started(seen: Seen): Step {
+export function started(seen: Observed): Step {
   const { app, now } = seen;
   const running = ["Running", { running: { startedAt: apiTime(now) } }] as const;
   const count = Math.min(20, Math.max(1, sizeOf(mapAt(app, "spec")).executors.least));
@@ -91,7 +91,7 @@ export function started(seen: Seen): Step {
   };
 }
 
-export function ended(seen: Seen): Step | null {
+export function ended(seen: Observed): Step | null {
   const { app, now } = seen;
   const needs = textAt(app, "spec", "sparkConf", "spark.demo.needs");
   if (needs === "for ever") return null;
@@ -141,7 +141,7 @@ export function ended(seen: Seen): Step | null {
   };
 }
 
-export interface Seen {
+export interface Observed {
   readonly app: JsonObject;
   readonly pods: readonly JsonObject[];
   readonly now: number;

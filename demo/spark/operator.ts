@@ -5,7 +5,7 @@ import { type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/js
 import { hasEnded, isSuspended, stateOf } from "../../src/kubernetes/spark/application.ts";
 import { sizeOf } from "../../src/kubernetes/spark/size.ts";
 import { apiTime } from "../cluster/object.ts";
-import { ended, type Seen, type Step, started, submitted } from "./job.ts";
+import { ended, type Observed, type Step, started, submitted } from "./job.ts";
 
 /** As the operator's namespace selector. Without this label a namespace has no operator. */
 export const watchedLabel = "spark-operator";
@@ -14,7 +14,7 @@ export const watchedLabel = "spark-operator";
 export type Specs = Map<string, string>;
 
 /** null: nothing to do. */
-export function stepOf(seen: Seen, specs: Specs): Step | null {
+export function stepOf(seen: Observed, specs: Specs): Step | null {
   const { app } = seen;
   const { suspend: _suspend, timeToLiveSeconds: _time, ...spec } = mapAt(app, "spec");
   const uid = textAt(app, "metadata", "uid");
@@ -30,7 +30,7 @@ function moved(app: JsonObject, state: string, more: JsonObject = {}): Step {
   return { status: { driverInfo: {}, ...mapAt(app, "status"), applicationState, ...more } };
 }
 
-function next(seen: Seen): Step | null {
+function next(seen: Observed): Step | null {
   const { app, pods, now } = seen;
   const submissionID = textAt(app, "status", "submissionID");
   const cleared = (state: string): Step => ({
@@ -63,7 +63,7 @@ function next(seen: Seen): Step | null {
   }
 }
 
-function submission(seen: Seen): Step {
+function submission(seen: Observed): Step {
   const { app, id, now } = seen;
   const status = {
     ...{ submissionID: id, lastSubmissionAttemptTime: apiTime(now) },

@@ -10,12 +10,12 @@ import { trustOf } from "../features/approval-service/callers.ts";
 import { type StatementKeys, statementKeys } from "../features/approval-service/model/keys.ts";
 import { call } from "../integrations/https/get.ts";
 import { requestsKey } from "../store/keys.ts";
-import type { Base } from "./base.ts";
+import type { AppContext } from "./base.ts";
 
 /** From `requests.key`: every replica must have that one already, and the store refuses a start with another. */
-const keysOf = ({ config }: Base): StatementKeys => statementKeys(requestsKey(config.dataDirectory, randomBytes));
+const keysOf = ({ config }: AppContext): StatementKeys => statementKeys(requestsKey(config.dataDirectory, randomBytes));
 
-export function openStatements(base: Base, { accountOf }: Pick<Statements, "accountOf">): Statements {
+export function openStatements(base: AppContext, { accountOf }: Pick<Statements, "accountOf">): Statements {
   const { sign, jwks } = keysOf(base);
   return {
     ...{ accountOf, callBack, sign, jwks },

@@ -6,8 +6,8 @@ import type { People } from "../core/ports/people.ts";
 import type { Job } from "../core/ports/store.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { Providers } from "../dispatch/sign-in/deps.ts";
-import type { ReachedDatabase } from "../store/postgres/open.ts";
-import type { Loss } from "../store/store-on.ts";
+import type { ConnectedDatabase } from "../store/postgres/open.ts";
+import type { AuditLoss } from "../store/store-on.ts";
 import type { Closing } from "./closing.ts";
 
 export interface Secrets {
@@ -24,7 +24,7 @@ export interface Secrets {
   readonly named?: (name: string) => string | undefined;
 }
 
-export interface Base {
+export interface AppContext {
   /** The accepted configuration at start-up; the file's until that is known. */
   readonly config: Config;
   /** The currently accepted configuration. It reflects an accepted change at once. */
@@ -35,33 +35,33 @@ export interface Base {
   /** Why the clock can't be trusted at the moment, or null. */
   readonly wrongClock: () => Refusal | null;
   /** null: the store is a file in the data directory. */
-  readonly database: ReachedDatabase | null;
+  readonly database: ConnectedDatabase | null;
   readonly version: string;
   /** An id of this process, unique among all that ever use the store. */
   readonly runner: string;
   readonly closing: Closing;
-  readonly bell: Bell;
+  readonly bell: WriteNotifier;
   readonly knownOf: (directory: People) => People;
   /** In place of the providers that the configuration names. */
   readonly openProviders?: OpenProviders;
 }
 
 /** Notifies listeners when jobs, messages or audit records were written. */
-export interface Bell {
-  ring(wrote: Rung): void;
-  listen(heard: (wrote: Rung) => void): void;
+export interface WriteNotifier {
+  ring(wrote: WriteNotification): void;
+  listen(heard: (wrote: WriteNotification) => void): void;
 }
 
-export interface Rung {
+export interface WriteNotification {
   readonly audit: number;
   /** The jobs that were added. */
   readonly put?: readonly Job[];
   /** Set if the store has lost records that it once held. */
-  readonly loss?: Loss;
+  readonly loss?: AuditLoss;
 }
 
-export function makeBell(): Bell {
-  const listeners: ((wrote: Rung) => void)[] = [];
+export function makeWriteNotifier(): WriteNotifier {
+  const listeners: ((wrote: WriteNotification) => void)[] = [];
   return {
     ring: (wrote) => {
       for (const heard of listeners) heard(wrote);

@@ -22,12 +22,12 @@ export interface ClockWatchOptions {
 }
 
 /** Leases, expiries and signatures depend on the time, and people notice seconds. */
-const mostMs = 5_000;
+const maxSkewMs = 5_000;
 const everyMs = 1_000;
 
 export function watchTheClock(options: ClockWatchOptions): ClockWatch {
   const { clock, newestAt, wrongClock } = options;
-  const refusal = (): Refusal | null => wrongClock() ?? before(newestAt - clock.now());
+  const refusal = (): Refusal | null => wrongClock() ?? behindRefusal(newestAt - clock.now());
   const stopping = new AbortController();
   let said = "";
   const run = async (): Promise<void> => {
@@ -35,7 +35,7 @@ export function watchTheClock(options: ClockWatchOptions): ClockWatch {
       const now = refusal();
       if ((now === null) !== (said === "")) {
         said = now?.message ?? "";
-        await tell(options, now).catch(() => undefined);
+        await postClockNotice(options, now).catch(() => undefined);
       }
       await clock.wait(everyMs, stopping.signal);
     }
@@ -52,7 +52,7 @@ export function watchTheClock(options: ClockWatchOptions): ClockWatch {
 
 /** The refusal for a wall clock that has moved away from the steady clock, or null. */
 export function jumpRefusal(skewMs: number): Refusal | null {
-  if (Math.abs(skewMs) <= mostMs) return null;
+  if (Math.abs(skewMs) <= maxSkewMs) return null;
   const seconds = Math.round(Math.abs(skewMs) / 1_000);
   return refuse(
     "clock-jumped",
@@ -62,8 +62,8 @@ export function jumpRefusal(skewMs: number): Refusal | null {
 }
 
 /** With the clock behind, an old approval would count as fresh again. */
-function before(behindMs: number): Refusal | null {
-  if (behindMs <= mostMs) return null;
+function behindRefusal(behindMs: number): Refusal | null {
+  if (behindMs <= maxSkewMs) return null;
   return refuse(
     "clock-jumped",
     `All changes are refused: the clock of the bot's machine is ${Math.round(behindMs / 1_000)} s behind the newest audit log entry.`,
@@ -71,7 +71,7 @@ function before(behindMs: number): Refusal | null {
   );
 }
 
-async function tell({ store, clock, channelId, told }: ClockWatchOptions, refusal: Refusal | null): Promise<void> {
+async function postClockNotice({ store, clock, channelId, told }: ClockWatchOptions, refusal: Refusal | null): Promise<void> {
   const text =
     refusal === null ? "The clock is right again: changes are allowed." : `${refusal.message} ${refusal.hint}`;
   const icon = refusal === null ? "ok" : "stop";

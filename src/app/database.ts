@@ -6,10 +6,10 @@ import { type Refusal, refuse } from "../core/refusal.ts";
 import { localClock } from "../core/time/system-clock.ts";
 import type { PostgresQueueOptions } from "../jobs/bullmq/postgres.ts";
 import { addressIn } from "../store/postgres/address.ts";
-import { type ReachedDatabase, reachDatabase } from "../store/postgres/open.ts";
+import { type ConnectedDatabase, connectDatabase } from "../store/postgres/open.ts";
 import { poolConfig } from "../store/postgres/settings.ts";
 import type { PostgresOptions } from "../store/postgres/single-connection.ts";
-import type { Base, Secrets } from "./base.ts";
+import type { AppContext, Secrets } from "./base.ts";
 
 /** Null if the store is a file in the data directory. Throws with a message for the admin. */
 export function databaseOptions(
@@ -27,7 +27,7 @@ export function databaseOptions(
 }
 
 /** The options of the job queue, which has its own schema in the same database; null without a database. */
-export function queueDatabase({ config, secrets }: Pick<Base, "config" | "secrets">): PostgresQueueOptions | null {
+export function queueDatabase({ config, secrets }: Pick<AppContext, "config" | "secrets">): PostgresQueueOptions | null {
   const options = databaseOptions(config, secrets.databaseUrl ?? null);
   return options === null ? null : queueDatabaseOf(options);
 }
@@ -38,13 +38,13 @@ export function queueDatabaseOf(options: Pick<PostgresOptions, "settings">): Pos
   return { pool, where: options.settings.address.where };
 }
 
-export async function reachConfigured(
+export async function connectConfiguredDatabase(
   config: Pick<Config, "database">,
   secrets: Pick<Secrets, "databaseUrl">,
   log: Log,
-): Promise<ReachedDatabase | null> {
+): Promise<ConnectedDatabase | null> {
   const options = databaseOptions(config, secrets.databaseUrl ?? null);
-  return options === null ? null : reachDatabase({ ...options, local: localClock, log });
+  return options === null ? null : connectDatabase({ ...options, local: localClock, log });
 }
 
 /** Slack's signatures, leases and expiries depend on the time, so a larger difference is a fault. */

@@ -3,7 +3,7 @@
 import type { HandedOver } from "../changes/grants/hand-over.ts";
 import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
-import type { Behind, JobHandler, JobHandlers } from "../core/ports/jobs.ts";
+import type { JobWaitReason, JobHandler, JobHandlers } from "../core/ports/jobs.ts";
 import type { Job } from "../core/ports/store.ts";
 import type { JobKind } from "../core/ports/stored-jobs.ts";
 import { allJobKinds } from "../core/ports/stored-jobs.ts";
@@ -12,38 +12,38 @@ import type { OutboxListener, SentMessage } from "../core/records/outbox.ts";
 import type { StepUpProof } from "../core/records/request.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
-import { append } from "../dispatch/append.ts";
+import { appendAudit } from "../dispatch/append-audit.ts";
 import { reportCredential } from "../dispatch/credentials.ts";
 import type { Deps } from "../dispatch/deps.ts";
-import { freezeOver } from "../dispatch/emergencies/freezes.ts";
+import { recordFreezeEnd } from "../dispatch/emergencies/freezes.ts";
 import { reviewDue } from "../dispatch/emergencies/reviews.ts";
 import { endDuplicates } from "../dispatch/execute/already-done.ts";
 import { execute } from "../dispatch/execute/execute.ts";
-import type { JobOutcome } from "../dispatch/execute/executing.ts";
-import { askFollowUp } from "../dispatch/execute/follow-up.ts";
-import { leavingSoon } from "../dispatch/execute/leaving.ts";
+import type { JobOutcome } from "../dispatch/execute/context.ts";
+import { requestFollowUp } from "../dispatch/execute/follow-up.ts";
+import { mustLeaveAfterGrace } from "../dispatch/execute/shutdown.ts";
 import { markChange } from "../dispatch/execute/mark-change.ts";
 import { recover } from "../dispatch/execute/recover.ts";
-import { leaveWatchers } from "../dispatch/execute/verify.ts";
-import { tellWaits } from "../dispatch/execute/waits.ts";
+import { handOverWatchers } from "../dispatch/execute/verify.ts";
+import { reportQueued } from "../dispatch/execute/waits.ts";
 import { guard } from "../dispatch/guard.ts";
 import { handle } from "../dispatch/handle.ts";
-import type { Handling, Watchers } from "../dispatch/handling.ts";
+import type { CommandDeps, Watchers } from "../dispatch/handling.ts";
 import { firstOf } from "../dispatch/hooks.ts";
-import { parsingOnce } from "../dispatch/parse/parse-once.ts";
-import { press } from "../dispatch/press.ts";
+import { cachingParser } from "../dispatch/parse/parse-cache.ts";
+import { handleCardButton } from "../dispatch/press.ts";
 import { personRate } from "../dispatch/rate.ts";
-import { makeReadLog } from "../dispatch/reads.ts";
-import { plainEvent } from "../dispatch/record.ts";
-import { adoptPosted, posted, sweepCards } from "../dispatch/request/adopt.ts";
-import { ringDue } from "../dispatch/request/asking.ts";
-import { bringUpToDate } from "../dispatch/request/digest.ts";
-import { home } from "../dispatch/request/home.ts";
+import { makeReadLog } from "../dispatch/read-log.ts";
+import { plainEvent } from "../dispatch/audit-events.ts";
+import { adoptPosted, recordPostedCard, sweepCards } from "../dispatch/request/posted-cards.ts";
+import { notifyDueApprovers } from "../dispatch/request/notify-approvers.ts";
+import { updateDigests } from "../dispatch/request/digest.ts";
+import { renderHome } from "../dispatch/request/home.ts";
 import { endWithoutGroups } from "../dispatch/request/lost-groups.ts";
-import { tellOthers } from "../dispatch/request/telling.ts";
+import { notifyOthers } from "../dispatch/request/notify-others.ts";
 import { transition } from "../dispatch/request/transition.ts";
 import { stopSync } from "../dispatch/syncs/stop.ts";
-import { advanceTimed } from "../dispatch/timed/job.ts";
+import { advanceTemporaryChange } from "../dispatch/temporary/job.ts";
 import { outboxListener } from "../dispatch/undelivered/listener.ts";
 import { openVote, vote } from "../dispatch/vote/vote.ts";
 import { handOverKubeconfig } from "../features/access/hand-over.ts";
@@ -54,7 +54,7 @@ export interface Dispatch {
   /** One handler per kind of job. Each reads from the store whether there is still something to do. */
   readonly jobs: Omit<JobHandlers, "prune">;
   /** Reports what a due execution is queued behind. */
-  waits(job: Job, behind: Behind): Promise<void>;
+  waits(job: Job, behind: JobWaitReason): Promise<void>;
   /** Call this after a message reached Slack. Voting begins once a card is completely posted. */
   sent(sent: SentMessage): Promise<void>;
   readonly outbox: OutboxListener;
@@ -62,7 +62,7 @@ export interface Dispatch {
   start(): Promise<void>;
   /** Flushes buffered reads, and hands watched requests over to another replica or the next start. */
   stop(): Promise<void>;
-  readonly handling: Handling;
+  readonly handling: CommandDeps;
   /** Casts a vote with the proof of the sign-in that was made and used up for exactly this vote. */
   castVote(input: VoteInput, proof: StepUpProof): Promise<Reply>;
   /** Gives a token grant's kubeconfig to its holder, once. Used by the page that first asks for the sign-in. */
@@ -72,12 +72,12 @@ export interface Dispatch {
 const readFlushMs = 60_000;
 
 export interface DispatchOptions {
-  readonly credentialsIn: Handling["credentialsIn"];
+  readonly credentialsIn: CommandDeps["credentialsIn"];
 }
 
 export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
   const watchers: Watchers = new Map();
-  const handling: Handling = {
+  const handling: CommandDeps = {
     deps,
     watchers,
     portsFor: (person, action) => portsFor(person, action),
@@ -92,8 +92,8 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     handling,
     surface: makeSurface(handling),
     jobs: jobHandlers(handling),
-    waits: (job, behind) => tellWaits(deps, job, behind),
-    sent: (sent) => posted(deps, sent),
+    waits: (job, behind) => reportQueued(deps, job, behind),
+    sent: (sent) => recordPostedCard(deps, sent),
     outbox: outboxListener(deps),
     castVote: (input, proof) =>
       guardedReply(deps, async () => {
@@ -118,23 +118,23 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     },
     async stop() {
       stopping.abort();
-      await Promise.all([behind, leaveWatchers(watchers)]);
+      await Promise.all([behind, handOverWatchers(watchers)]);
       await handling.reads.flush();
     },
   };
 }
 
-function makeSurface(handling: Handling): Surface {
+function makeSurface(handling: CommandDeps): Surface {
   const { deps } = handling;
   const { votesPerMinute, commandsPerMinute } = deps.config.limits;
   const voteRate = personRate("votes", votesPerMinute);
   // Opening forms and pressing buttons: the vote or command behind it is counted on its own.
   const clickRate = personRate("clicks", votesPerMinute + commandsPerMinute);
-  const parse = parsingOnce(deps.verbs);
+  const parse = cachingParser(deps.verbs);
   const guarded = (work: () => Promise<Reply>): Promise<Reply> => guardedReply(deps, work);
   return {
     rooms: {
-      async isRoom(channelId) {
+      async isIncidentChannel(channelId) {
         const channel = await guard(deps, () => deps.people.channel(channelId));
         return !isRefusal(channel) && channel.isOurs === true;
       },
@@ -173,12 +173,12 @@ function makeSurface(handling: Handling): Surface {
         const person = await personAt(deps, origin, origin.channelId);
         return isRefusal(person)
           ? { kind: "refusal", refusal: person }
-          : press(handling, { person, origin, action, value, card });
+          : handleCardButton(handling, { person, origin, action, value, card });
       }),
     home: (account) =>
       guard(deps, async () => {
         const person = await deps.people.person(account.userId);
-        return isRefusal(person) ? person : home(deps, person);
+        return isRefusal(person) ? person : renderHome(deps, person);
       }),
     async postAltered(channelId, ts, how, byUserId) {
       await guard(deps, () => recordAltered(deps, { channelId, ts, how, byUserId }));
@@ -199,7 +199,7 @@ async function personAt(deps: Deps, origin: Origin, channelId: string | null): P
     outcome: "refused",
     details: { refusal: refusal.code, says: refusal.message, userId },
   });
-  await deps.store.transact((tx) => append(tx, event, deps.channels.audit));
+  await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
   return refusal;
 }
 
@@ -209,46 +209,46 @@ async function guardedReply(deps: Deps, work: () => Promise<Reply>): Promise<Rep
   return "reply" in done ? done.reply : { kind: "refusal", refusal: done };
 }
 
-function jobHandlers(handling: Handling): Dispatch["jobs"] {
+function jobHandlers(handling: CommandDeps): Dispatch["jobs"] {
   const { deps } = handling;
   const outcome = (done: JobOutcome): undefined | { readonly againAt: number } =>
     done.kind === "later" ? { againAt: done.at } : undefined;
   return {
     ...featureJobs(handling),
-    execute: async ({ request }, signal) => outcome(await execute(handling, request, leavingSoon(signal, deps.clock))),
-    recover: async ({ request }, signal) => outcome(await recover(handling, request, leavingSoon(signal, deps.clock))),
+    execute: async ({ request }, signal) => outcome(await execute(handling, request, mustLeaveAfterGrace(signal, deps.clock))),
+    recover: async ({ request }, signal) => outcome(await recover(handling, request, mustLeaveAfterGrace(signal, deps.clock))),
     expire: async (job) => {
       await transition(deps, job.request, { kind: "tick" });
       return undefined;
     },
-    remind: (job) => ringDue(deps, job),
+    remind: (job) => notifyDueApprovers(deps, job),
     "look-over": async (job) => {
       await transition(deps, job.request, { kind: "look-over" });
       return undefined;
     },
     digest: async (job) => {
-      await bringUpToDate(deps, job);
+      await updateDigests(deps, job);
       return undefined;
     },
-    timed: (job) => advanceTimed(deps, job),
+    timed: (job) => advanceTemporaryChange(deps, job),
     "stop-sync": (job) => stopSync(deps, job),
     "freeze-over": async (job) => {
-      await freezeOver(deps, job);
+      await recordFreezeEnd(deps, job);
       return undefined;
     },
     review: async (job) => {
       await reviewDue(deps, job);
       return undefined;
     },
-    tell: (job) => tellOthers(deps, job),
+    tell: (job) => notifyOthers(deps, job),
     mark: (job, signal) => markChange(deps, job, signal),
     duplicates: (job) => endDuplicates(handling, job.request),
-    "follow-up": (job) => askFollowUp(handling, job.request),
+    "follow-up": (job) => requestFollowUp(handling, job.request),
   };
 }
 
 /** A job of a feature that this bot lacks fails, and so stays in the store. */
-function featureJobs(handling: Handling): Dispatch["jobs"] {
+function featureJobs(handling: CommandDeps): Dispatch["jobs"] {
   const handlerOf = (kind: JobKind): JobHandler => {
     const run = firstOf(handling.deps, ({ jobs }) => jobs?.[kind]);
     if (run === undefined) return () => Promise.reject(new Error(`no feature handles “${kind}” jobs`));
@@ -273,11 +273,11 @@ async function recordAltered(
   const key = await deps.store.outbox.keyOf(altered.channelId, altered.ts);
   if (key === null) return;
   const event = plainEvent("post.altered", { actor: null, channel: altered.channelId, details: { ...altered, key } });
-  await deps.store.transact((tx) => append(tx, event, deps.channels.audit));
+  await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
   deps.nudge();
 }
 
-async function flushReads(handling: Handling, signal: AbortSignal): Promise<void> {
+async function flushReads(handling: CommandDeps, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     await handling.deps.clock.wait(readFlushMs, signal);
     await handling.reads.flush();

@@ -6,57 +6,57 @@ import { verbs } from "../commands/index.ts";
 import type { Policy } from "../core/policy/policy.ts";
 import { isHalt } from "../core/records/halt.ts";
 import type { Refusal } from "../core/refusal.ts";
-import { lentPeople } from "../dispatch/decide/lent-people.ts";
+import { withDelegations } from "../dispatch/decide/with-delegations.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { firstOf } from "../dispatch/hooks.ts";
 import { delegationThings, effectThings, freezeThings, haltThings } from "../dispatch/request/temporary.ts";
-import { onShiftPeople } from "../identity/on-call/on-shift-people.ts";
+import { peopleWithOnCall } from "../identity/on-call/on-call-people.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
 import { findCredentials } from "../integrations/secretlint/find.ts";
-import { permalink } from "../integrations/slack/home.ts";
-import { slackRooms } from "../integrations/slack/rooms/open.ts";
+import { permalink } from "../integrations/slack/workspace.ts";
+import { slackIncidentChannels } from "../integrations/slack/channels/open.ts";
 import { manifestLimits } from "../integrations/yaml/limits.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
 import { setDiffTagKey } from "../kubernetes/redact-diff.ts";
-import { keptKey } from "../store/keys.ts";
+import { loadOrCreateKey } from "../store/keys.ts";
 import { openStatements } from "./approval-service.ts";
-import type { Base } from "./base.ts";
+import type { AppContext } from "./base.ts";
 import { clusterNamesIn } from "./cluster-names.ts";
 import { type Dispatch, makeDispatch } from "./dispatch.ts";
 import { features } from "./features.ts";
 import type { OpenedIdentity } from "./identity.ts";
-import { keptChanges } from "./kept-changes.ts";
-import type { Following } from "./live.ts";
+import { changesFileStore } from "./changes-file.ts";
+import type { LiveSystems } from "./live.ts";
 import type { Opening } from "./opened.ts";
-import type { Others } from "./others.ts";
+import type { ReplicaSync } from "./replica-sync.ts";
 
 export async function openDispatch(
-  base: Base,
+  base: AppContext,
   opened: Opening & {
     readonly identity: OpenedIdentity;
-    readonly others: Others;
-    readonly following: Following;
+    readonly others: ReplicaSync;
+    readonly following: LiveSystems;
     readonly accepted: () => Promise<void>;
-    readonly sealedBecause: () => Refusal | null;
+    readonly checkChangesAllowed: () => Refusal | null;
   },
 ): Promise<{ readonly dispatch: Dispatch; readonly clusters: OpenClusters }> {
   const { config, clock, log, version, closing, bell, inForce } = base;
   const { record, workspace, identity, checkpointer, policy, options } = opened;
-  const { operations, following, accepted, sealedBecause } = opened;
+  const { operations, following, accepted, checkChangesAllowed } = opened;
   const random = randomBytes;
-  const secretTagKey = keptKey(config.dataDirectory, "secret-tags.key", random);
+  const secretTagKey = loadOrCreateKey(config.dataDirectory, "secret-tags.key", random);
   setDiffTagKey(secretTagKey);
   const clusters = await openClusters({
     ...{ clusters: config.clusters, clock, random, log, version, secretTagKey },
     searchPath: process.env.PATH,
-    keptChanges: keptChanges(config.dataDirectory),
+    keptChanges: changesFileStore(config.dataDirectory),
   });
   closing.add(() => clusters.close());
   clusters.start();
   const freezesNow = freezesInStore(record.store, clock);
   const { onCall, accessTargets, systems } = following;
   const rules = (): Policy => inForce().policy;
-  const people = onShiftPeople(lentPeople(identity.people, { store: record.store, clock }), onCall, clock);
+  const people = peopleWithOnCall(withDelegations(identity.people, { store: record.store, clock }), onCall, clock);
   const manifests = openManifests(manifestLimits(config));
   closing.add(() => manifests.close());
   const dispatch: Dispatch = makeDispatch(
@@ -73,7 +73,7 @@ export async function openDispatch(
       linkTo: (place) => permalink(workspace.reached.home, place),
       ...(identity.offerStepUp === null ? {} : { offerStepUp: identity.offerStepUp }),
       channelId: (name) => workspace.people.channelId(name),
-      rooms: slackRooms(workspace.reached),
+      rooms: slackIncidentChannels(workspace.reached),
       freezesNow,
       runner: base.runner,
       nudge: () => bell.ring({ audit: 0 }),
@@ -90,11 +90,11 @@ export async function openDispatch(
       policyFile: policy.file,
       settingChanged: async (setting) => {
         if (setting === "policy") await accepted();
-        if (isHalt(setting)) await operations.lookAnew();
+        if (isHalt(setting)) await operations.checkAgain();
       },
       audit: auditView({ store: record.store, witness: record.witness, verifier: record.signer }),
-      sealedBecause,
-      recordSealedBecause: () => checkpointer.refusal(),
+      checkChangesAllowed,
+      checkAuditWritable: () => checkpointer.refusal(),
       health: operations.health,
       spans: operations.spans,
     },

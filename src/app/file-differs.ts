@@ -4,20 +4,20 @@ import { redact } from "../core/secrets/secrets.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { withoutRunbookSecrets } from "../kubernetes/redact-diff.ts";
 
-const mostShown = 5;
-const mostChars = 80;
+const maxShown = 5;
+const maxChars = 80;
 
 /** Lines such as `clusters[0].kubeconfig: "/old" in force, "/new" in the file`; empty if they agree. */
-export function fileDiffers(accepted: JsonObject, file: JsonObject): readonly string[] {
+export function configDifferences(accepted: JsonObject, file: JsonObject): readonly string[] {
   const lines = fieldDifferences(withoutRunbookSecrets(accepted), withoutRunbookSecrets(file)).map(
     ({ path, before, after }) => `${path}: ${shown(before)} in force, ${shown(after)} in the file`,
   );
-  const more = lines.length - mostShown;
-  return more > 0 ? [...lines.slice(0, mostShown), `${more} more`] : lines;
+  const more = lines.length - maxShown;
+  return more > 0 ? [...lines.slice(0, maxShown), `${more} more`] : lines;
 }
 
 function shown(value: Json | undefined): string {
   if (value === undefined) return "nothing";
   const text = redact(JSON.stringify(value));
-  return text.length > mostChars ? `${text.slice(0, mostChars)}…` : text;
+  return text.length > maxChars ? `${text.slice(0, maxChars)}…` : text;
 }

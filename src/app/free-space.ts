@@ -11,11 +11,11 @@ export async function freeSpace({ dataDirectory, audit, retention }: Config): Pr
     { directory: "checkpoints", path: audit.checkpoints },
     ...(archive === null ? [] : [{ directory: "archive", path: archive }]),
   ];
-  const seen = await Promise.all(places.map(roomIn));
+  const seen = await Promise.all(places.map(freeSpaceIn));
   return seen.filter((one) => one !== null);
 }
 
-async function roomIn(of: { readonly directory: string; readonly path: string }): Promise<FreeSpace | null> {
+async function freeSpaceIn(of: { readonly directory: string; readonly path: string }): Promise<FreeSpace | null> {
   const found = await statfs(of.path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return null;
     throw error;

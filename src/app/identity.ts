@@ -8,17 +8,17 @@ import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
 import { isRefusal } from "../core/refusal.ts";
 import type { StepUpOffer } from "../dispatch/deps.ts";
-import type { LinkDeps, Providers, SignInEnds } from "../dispatch/sign-in/deps.ts";
+import type { LinkDeps, Providers, SignInActions } from "../dispatch/sign-in/deps.ts";
 import { signInFlow } from "../dispatch/sign-in/flow.ts";
 import { handOverPurpose } from "../dispatch/sign-in/hand-over.ts";
 import { identityPort } from "../dispatch/sign-in/identity.ts";
 import { linkPurpose } from "../dispatch/sign-in/link.ts";
 import { stepUpOffer } from "../dispatch/sign-in/offer.ts";
 import { votePurpose } from "../dispatch/sign-in/vote.ts";
-import { makeLinkBook } from "../identity/book.ts";
+import { makeLinkCache } from "../identity/link-cache.ts";
 import { linkedPeople } from "../identity/people.ts";
 import type { Directory } from "../integrations/slack/directory.ts";
-import type { Base, IdentitySecrets, Secrets } from "./base.ts";
+import type { AppContext, IdentitySecrets, Secrets } from "./base.ts";
 import { openOidcProviders } from "./oidc.ts";
 import type { Workspace } from "./slack.ts";
 import { signInRoutes } from "./web/sign-in.ts";
@@ -41,14 +41,14 @@ const withoutSignIn = { groupMaxAgeMs: 0, stepUpFreshForMs: 0 };
 
 /** Throws when sign-in is configured and its secrets or providers are missing. */
 export async function openIdentity(
-  base: Base,
+  base: AppContext,
   store: Store,
   workspace: Workspace,
-  ends: () => SignInEnds,
+  ends: () => SignInActions,
 ): Promise<OpenedIdentity> {
   const { config, clock, log, bell } = base;
   const settings = config.identity;
-  const book = makeLinkBook(await store.links.all(), settings?.provider.issuer ?? null);
+  const book = makeLinkCache(await store.links.all(), settings?.provider.issuer ?? null);
   const accountOf = (subject: Subject): string | null => book.ofSubject(subject)?.account.userId ?? null;
   const readLinks = async (): Promise<void> => {
     for (const link of await store.links.all()) book.keep(link);
@@ -93,7 +93,7 @@ function faultIds(log: Log): (error: unknown) => string {
   };
 }
 
-async function openProviders(base: Base, workspace: Workspace, config: IdentityConfig): Promise<Providers> {
+async function openProviders(base: AppContext, workspace: Workspace, config: IdentityConfig): Promise<Providers> {
   const { openProviders: open = openOidcProviders, secrets, clock, log } = base;
   const slack = { teamId: workspace.reached.home.teamId, apiUrl: secrets.apiUrl };
   return open({ config, secrets: identitySecrets(config, secrets), slack, clock, log });

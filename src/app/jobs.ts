@@ -6,7 +6,7 @@ import { redisAddressIn } from "../jobs/bullmq/redis-address.ts";
 import { startEmbeddedJobs } from "../jobs/embedded.ts";
 import type { QueueSource } from "../jobs/queue.ts";
 import { startQueuedJobs } from "../jobs/queued.ts";
-import type { Base } from "./base.ts";
+import type { AppContext } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
 
 /**
@@ -14,7 +14,7 @@ import type { Dispatch } from "./dispatch.ts";
  * for the admin if a URL is malformed. The queue need not be reachable at start-up.
  */
 export async function queueSource(
-  { config, secrets }: Pick<Base, "config" | "secrets">,
+  { config, secrets }: Pick<AppContext, "config" | "secrets">,
   database: PostgresQueueOptions | null,
 ): Promise<QueueSource | null> {
   const { redisUrlEnv, redisCaFile, redisPrefix: prefix } = config.jobs;
@@ -38,7 +38,7 @@ export interface StartJobs {
   readonly isAlone: boolean;
 }
 
-export function startJobs(base: Base, { store, handlers, waits, queue, isAlone }: StartJobs): Jobs {
+export function startJobs(base: AppContext, { store, handlers, waits, queue, isAlone }: StartJobs): Jobs {
   const { config, clock, log, runner, closing, bell } = base;
   const options = {
     ...{ store, clock, log, runner, handlers, waits },

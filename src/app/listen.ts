@@ -3,20 +3,20 @@
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import { exportLines } from "../audit/export.ts";
 import { vkeyOf } from "../audit/note.ts";
-import type { Answering } from "../core/http/route.ts";
+import type { HttpHandler } from "../core/http/route.ts";
 import { hasGithubWebhook } from "../core/policy/policy-sections.ts";
 import type { Health } from "../core/ports/health.ts";
 import { approvalService } from "../core/records/statement.ts";
-import type { Base } from "./base.ts";
+import type { AppContext } from "./base.ts";
 import { stoppedBy } from "./operations/ready.ts";
 import type { Pruning } from "./pruning.ts";
-import type { KeptRecord } from "./record.ts";
+import type { OpenedAuditLog } from "./audit-log.ts";
 import { controlPath, listenForControl, type Prunable } from "./server/control.ts";
 import { serveWeb } from "./server/serve.ts";
 
 export async function listenForCommandLine(
-  base: Base,
-  { store, signer }: KeptRecord,
+  base: AppContext,
+  { store, signer }: OpenedAuditLog,
   { checkpointer, health }: { readonly checkpointer: Checkpointer; readonly health: Health },
 ): Promise<CommandLine> {
   const { config, log, version, clock, closing } = base;
@@ -47,22 +47,22 @@ export async function listenForCommandLine(
   });
   closing.add(() => control.close());
   return {
-    tellsOf: (pruning) => {
-      prunable = () => pruning.wouldGo();
+    setPruning: (pruning) => {
+      prunable = () => pruning.previewPruning();
     },
   };
 }
 
 export interface CommandLine {
   /** Connects the pruner, so that the command line can ask what would be pruned. */
-  tellsOf(pruning: Pick<Pruning, "wouldGo">): void;
+  setPruning(pruning: Pick<Pruning, "previewPruning">): void;
 }
 
 /**
  * Socket Mode only: serves the sign-in pages and webhooks. Returns the port, or null if none is configured. Throws if
  * the port is in use.
  */
-export async function serveRoutes({ config, closing }: Base, answer: Answering): Promise<number | null> {
+export async function serveRoutes({ config, closing }: AppContext, answer: HttpHandler): Promise<number | null> {
   if (
     config.identity === null &&
     !config.http.admissionWebhook &&

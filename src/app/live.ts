@@ -13,7 +13,7 @@ import { systems } from "../integrations/index.ts";
 import { closeSystems, type OpenedSystems, openSystems } from "../integrations/system/open.ts";
 import type { Secrets } from "./base.ts";
 
-export interface Following {
+export interface LiveSystems {
   readonly onCall: OnCall;
   readonly accessTargets: AccessTargets;
   readonly systems: OpenedSystems;
@@ -22,7 +22,7 @@ export interface Following {
   close(): Promise<void>;
 }
 
-export interface FollowingSettings {
+export interface LiveSystemsSettings {
   /** The most recently accepted configuration. */
   readonly inForce: () => Config;
   readonly secrets: Pick<Secrets, "named">;
@@ -39,8 +39,8 @@ export interface FollowingSettings {
 /** Opens the configured systems. If `accessTargets` is given, it replaces the systems that grant access. */
 export function openConfigured(
   config: Config,
-  { secrets, clock, log, accessTargets, openBroker }: Omit<FollowingSettings, "inForce" | "accountOf">,
-): Omit<Following, "follow" | "close"> {
+  { secrets, clock, log, accessTargets, openBroker }: Omit<LiveSystemsSettings, "inForce" | "accountOf">,
+): Omit<LiveSystems, "follow" | "close"> {
   const known = accessTargets === undefined ? systems : systems.filter(({ members }) => members === undefined);
   const opened = openSystems(known, config, secrets.named, openBroker);
   const called = (name: string) => opened.all.filter((one) => one.name === name);
@@ -56,7 +56,7 @@ export function openConfigured(
 }
 
 /** Throws when an environment variable that the configuration names is not set, naming it. */
-export function openFollowing(settings: FollowingSettings): Following {
+export function openLiveSystems(settings: LiveSystemsSettings): LiveSystems {
   const { inForce, accountOf } = settings;
   const open = () => {
     const opened = openConfigured(inForce(), settings);

@@ -3,15 +3,15 @@
 import { checkPolicy } from "../approvals/lint/check.ts";
 import { verbNames, verbs } from "../commands/index.ts";
 import type { LoadContext } from "../config/load.ts";
-import { whyNoItem, whyNoReport } from "../dispatch/parse/report-command.ts";
-import { whyAmbiguous } from "../dispatch/parse/respell.ts";
+import { checkChecklistCommand, checkReportCommand } from "../dispatch/parse/report-command.ts";
+import { checkUnambiguous } from "../dispatch/parse/respell.ts";
 import { stepCommand } from "../dispatch/parse/step-command.ts";
 
 export const loadContext: LoadContext = {
   ...verbNames,
   check: checkPolicy,
-  whyNoReport: (command) => whyNoReport(command, verbs),
-  whyNoItem: (command) => whyNoItem(command, verbs),
+  checkReportCommand: (command) => checkReportCommand(command, verbs),
+  checkChecklistCommand: (command) => checkChecklistCommand(command, verbs),
   stepCommand: (command) => stepCommand(command, verbs),
-  whyAmbiguous: (command, isConfigured) => whyAmbiguous(command, verbs, isConfigured),
+  checkUnambiguous: (command, isConfigured) => checkUnambiguous(command, verbs, isConfigured),
 };

@@ -20,7 +20,7 @@ export interface OpenableIn {
 }
 
 /** Returns what is missing (a variable, a kubeconfig, a context), or null. Makes no network call. */
-export async function whyUnopenable(
+export async function checkOpenable(
   config: Config,
   { secrets, clock, log, standIns }: OpenableIn,
 ): Promise<string | null> {

@@ -5,14 +5,14 @@ import type { ClockWatch } from "./clock-watch.ts";
 import type { OpenedIdentity } from "./identity.ts";
 import type { CommandLine } from "./listen.ts";
 import type { Operations } from "./operations.ts";
-import type { PolicyKeeper } from "./policy.ts";
-import type { KeptRecord } from "./record.ts";
+import type { AcceptedPolicy } from "./policy.ts";
+import type { OpenedAuditLog } from "./audit-log.ts";
 import type { Workspace } from "./slack.ts";
 
 export type RunOptions = BotOptions & Required<Pick<BotOptions, "reread">>;
 
 export interface Opened {
-  readonly record: KeptRecord;
+  readonly record: OpenedAuditLog;
   readonly workspace: Workspace;
   readonly identity: OpenedIdentity;
 }
@@ -23,5 +23,5 @@ export interface Opening extends Omit<Opened, "identity"> {
   readonly checkpointer: Checkpointer;
   readonly clockWatch: ClockWatch;
   readonly commandLine: CommandLine;
-  readonly policy: PolicyKeeper;
+  readonly policy: AcceptedPolicy;
 }

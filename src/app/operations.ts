@@ -2,7 +2,7 @@
 import { hostname } from "node:os";
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import type { WebResponse } from "../core/http/route.ts";
-import type { Refusing } from "../core/parts.ts";
+import type { ChangeBlockers } from "../core/components.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import type { Health } from "../core/ports/health.ts";
@@ -14,12 +14,12 @@ import type { AuditRecord } from "../core/records/audit.ts";
 import type { OpenClusters } from "../integrations/kubernetes/clusters.ts";
 import type { Connection } from "../integrations/slack/connect.ts";
 import type { OpenedSystems } from "../integrations/system/open.ts";
-import type { Base } from "./base.ts";
+import type { AppContext } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { freeSpace } from "./free-space.ts";
-import { probesOf, type Watched } from "./health/probes.ts";
-import { systemsLook } from "./health/systems.ts";
-import { heard, posted, silent, type Traffic } from "./health/traffic.ts";
+import { probesOf, type ProbeSources } from "./health/probes.ts";
+import { systemsProbe } from "./health/systems.ts";
+import { afterInbound, afterPost, initialTraffic, type Traffic } from "./health/traffic.ts";
 import { type HealthWatch, watchHealth } from "./health/watch.ts";
 import { measuredStore, type StoreWatch } from "./metrics/measured-store.ts";
 import { measuredSurface } from "./metrics/measured-surface.ts";
@@ -27,9 +27,9 @@ import { type Metrics, makeMetrics } from "./metrics/registry.ts";
 import { type Sources, scrape } from "./metrics/scrape.ts";
 import { type Answers, listenForOperations } from "./operations/listen.ts";
 import { healthPath } from "./operations/messages.ts";
-import { readiness, type Standing } from "./operations/ready.ts";
+import { readiness, type ReadinessState } from "./operations/ready.ts";
 import type { Workspace } from "./slack.ts";
-import { tellOperators } from "./tell-operators.ts";
+import { adminNotifier } from "./notify-admins.ts";
 import { type OpenTracing, openTracing } from "./tracing/open.ts";
 import { tracedClusters, tracedJob, tracedSurface } from "./tracing/traced.ts";
 
@@ -52,7 +52,7 @@ export interface Operations {
    */
   serving(parts: Served): Promise<number | null>;
   /** Call after a change that affects health. Resolves after the components were checked again. */
-  lookAnew(): Promise<void>;
+  checkAgain(): Promise<void>;
   /** Marks the bot as not ready. */
   stopping(): void;
 }
@@ -66,7 +66,7 @@ export interface Served {
   readonly connection: Connection;
   readonly systems: Pick<OpenedSystems, "all">;
   /** Why changes are refused now. */
-  readonly refusing: Refusing;
+  readonly refusing: ChangeBlockers;
 }
 
 /** The latest commit result and Slack traffic of this process. */
@@ -79,13 +79,13 @@ interface LastSeen {
  * Open this first, so that a slow start is visible. It does not wait for the listener's thread. Throws if traces are
  * configured but can't be set up.
  */
-export async function openOperations(base: Base): Promise<Operations> {
+export async function openOperations(base: AppContext): Promise<Operations> {
   const { clock, log, version, closing, config } = base;
   const metrics = makeMetrics();
   metrics.set("countersign_build_info", 1, { version, node: process.version });
   const startedAt = clock.now();
   let isStarting = true;
-  let notServing: Standing["notServing"] = { says: "The bot is starting.", since: startedAt };
+  let notServing: ReadinessState["notServing"] = { says: "The bot is starting.", since: startedAt };
   let watch: HealthWatch | null = null;
   let sources: Sources | null = null;
   const health: Health = { parts: () => watch?.parts() ?? [] };
@@ -103,7 +103,7 @@ export async function openOperations(base: Base): Promise<Operations> {
     metrics.close();
   });
   const tracing = await tracingOf(base);
-  const last: LastSeen = { commitFailed: false, traffic: silent(clock.now()) };
+  const last: LastSeen = { commitFailed: false, traffic: initialTraffic(clock.now()) };
   return {
     health,
     paths: [healthPath, ...Object.keys(answers)],
@@ -115,7 +115,7 @@ export async function openOperations(base: Base): Promise<Operations> {
     async serving(parts) {
       sources = sourcesOf(base, parts, { health, last });
       const probes = probesFor(base, parts, { sources, last });
-      watch = watchHealth({ probes, clock, log, tell: await tellOperators(base, parts) });
+      watch = watchHealth({ probes, clock, log, tell: await adminNotifier(base, parts) });
       const watching = watch;
       closing.add(() => watching.stop());
       // Nothing is known about the components before the first round of checks.
@@ -125,8 +125,8 @@ export async function openOperations(base: Base): Promise<Operations> {
       });
       return (await listening).port;
     },
-    async lookAnew() {
-      await watch?.lookAnew();
+    async checkAgain() {
+      await watch?.checkAgain();
     },
     stopping() {
       if (notServing === null || isStarting) notServing = { says: "The bot is stopping.", since: clock.now() };
@@ -155,12 +155,12 @@ function instruments(
       last.commitFailed = true;
     },
     posted: () => {
-      last.traffic = posted(last.traffic, clock.now());
+      last.traffic = afterPost(last.traffic, clock.now());
     },
   };
   const measured = {
     acknowledged: (ms: number) => {
-      last.traffic = heard(last.traffic, clock.now());
+      last.traffic = afterInbound(last.traffic, clock.now());
       metrics.observe("countersign_ack_seconds", ms / 1_000);
     },
     measuredSurface: (surface: Surface) => measuredSurface(surface, metrics, stopwatch),
@@ -181,7 +181,7 @@ function instruments(
   };
 }
 
-async function tracingOf({ config, secrets, version, log, closing }: Base): Promise<OpenTracing | null> {
+async function tracingOf({ config, secrets, version, log, closing }: AppContext): Promise<OpenTracing | null> {
   const { traces } = config.operations;
   if (traces === null) return null;
   const headers = traces.headersEnv === null ? null : (secrets.named?.(traces.headersEnv) ?? "");
@@ -202,7 +202,7 @@ interface Seen {
   readonly last: LastSeen;
 }
 
-function sourcesOf({ clock, config, log }: Base, parts: Served, { health, last }: Seen): Sources {
+function sourcesOf({ clock, config, log }: AppContext, parts: Served, { health, last }: Seen): Sources {
   const { store, clusters, jobs, checkpointer, connection } = parts;
   const listensSince = clock.now();
   let lostBefore = 0;
@@ -227,12 +227,12 @@ function sourcesOf({ clock, config, log }: Base, parts: Served, { health, last }
 }
 
 function probesFor(
-  { clock, config, database }: Base,
+  { clock, config, database }: AppContext,
   { store, workspace, clusters, jobs, checkpointer, connection, systems, refusing }: Served,
   { sources, last }: { readonly sources: Sources; readonly last: LastSeen },
 ) {
   const isAlone = connection.mode === "http" && database === null;
-  const watched: Watched = {
+  const watched: ProbeSources = {
     ...{ store, clock, refusing },
     lastCommitFailed: () => last.commitFailed,
     queue: () => jobs.queue(),
@@ -241,7 +241,7 @@ function probesFor(
     isConnected: () => sources.connectedSince() !== null,
     traffic: () => (isAlone ? last.traffic : null),
     unkept: () => checkpointer.unkept(),
-    systems: systemsLook(() => systems.all, clock),
+    systems: systemsProbe(() => systems.all, clock),
     clusters: () => new Map([...clusters.caches()].map(([name, { asOf }]) => [name, asOf])),
   };
   return probesOf(

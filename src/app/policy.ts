@@ -1,7 +1,7 @@
 // Keeps the last approved policy and settings in force, whatever the configuration file says.
 import { readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
-import { completed, isIncomplete, isSamePolicy, meaningOfParts } from "../config/countersigned.ts";
+import { completeApprovedParts, isIncomplete, isSamePolicy, normalizeApprovedParts } from "../config/approved-sections.ts";
 import { isConfigErrors, type LoadContext, withPolicy } from "../config/load.ts";
 import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
@@ -13,22 +13,22 @@ import type { Log } from "../core/ports/log.ts";
 import type { PolicyFile, PolicyText } from "../core/ports/policy-file.ts";
 import type { Store, Tx } from "../core/ports/store.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
-import { copiedLine } from "../core/text/written.ts";
-import { append } from "../dispatch/append.ts";
-import { plainEvent } from "../dispatch/record.ts";
-import { fileDiffers } from "./file-differs.ts";
-import { heldBack } from "./starts-anew.ts";
+import { copiedLine } from "../core/text/decode-text.ts";
+import { appendAudit } from "../dispatch/append-audit.ts";
+import { plainEvent } from "../dispatch/audit-events.ts";
+import { configDifferences } from "./file-differs.ts";
+import { checkRestartNeeded } from "./needs-restart.ts";
 
-export interface PolicyKeeper {
+export interface AcceptedPolicy {
   /** The most recently accepted configuration. */
   config(): Config;
   /**
    * The refusal while accepted settings (identity, clusters) need a restart; otherwise null.
    * Old and new values of these can't apply at the same time.
    */
-  startsAnew(): Refusal | null;
+  restartRefusal(): Refusal | null;
   /** What the admin can do if the accepted configuration does not open; null if it equals the file. */
-  wayOut(): string | null;
+  recoveryHint(): string | null;
   readonly file: PolicyFile;
   /** Reads what is stored again, after a request changed it. */
   refresh(): Promise<void>;
@@ -36,7 +36,7 @@ export interface PolicyKeeper {
   look(): Promise<void>;
 }
 
-export interface KeeperSettings {
+export interface AcceptedPolicySettings {
   readonly store: Store;
   readonly now: () => number;
   readonly context: LoadContext;
@@ -62,17 +62,17 @@ interface Accepted {
  * force until `policy apply` is approved, or the machine's admin writes the new digest into `accept-policy`.
  * Throws if the accepted policy no longer works with the file.
  */
-export async function openPolicy(settings: KeeperSettings): Promise<PolicyKeeper> {
+export async function openPolicy(settings: AcceptedPolicySettings): Promise<AcceptedPolicy> {
   let accepted = await settings.store.transact((tx) => acceptedAtStart(tx, settings));
-  accepted = (await acceptedHere(settings, accepted)) ?? accepted;
-  let config = ruledBy(settings, accepted);
+  accepted = (await acceptByFile(settings, accepted)) ?? accepted;
+  let config = withAccepted(settings, accepted);
   const started = config;
   let told: Digest | null = null;
   const offered = (): Promise<Config | Refusal> => readOffered(settings);
-  const keeper: PolicyKeeper = {
+  const keeper: AcceptedPolicy = {
     config: () => config,
-    startsAnew: () => heldBack(started, config),
-    wayOut: () => wayOut(settings, config),
+    restartRefusal: () => checkRestartNeeded(started, config),
+    recoveryHint: () => recoveryHint(settings, config),
     file: {
       inForce: () => ({ ...textOf(config), since: accepted.at }),
       offered: async () => {
@@ -85,7 +85,7 @@ export async function openPolicy(settings: KeeperSettings): Promise<PolicyKeeper
       const stored = await settings.store.settings.get("policy");
       if (!isJsonObject(stored)) return;
       accepted = acceptedOf(stored);
-      config = ruledBy(settings, accepted);
+      config = withAccepted(settings, accepted);
     },
     async look() {
       const read = await offered();
@@ -93,13 +93,13 @@ export async function openPolicy(settings: KeeperSettings): Promise<PolicyKeeper
       const { digest } = read.policy;
       if (isSamePolicy(read, config) || digest === told) return;
       told = digest;
-      const differs = fileDiffers(config.policySource, read.policySource).join("; ");
+      const differs = configDifferences(config.policySource, read.policySource).join("; ");
       settings.log.warn("the configuration file differs from the accepted settings", {
         differs,
         accept: acceptText(read),
       });
       const of = { offered: digest, source: read.policySource, inForce: config };
-      await settings.store.transact((tx) => tellOffered(tx, settings, of));
+      await settings.store.transact((tx) => recordOffered(tx, settings, of));
       settings.told();
     },
   };
@@ -120,34 +120,34 @@ function acceptedOf(stored: JsonObject): Accepted {
   };
 }
 
-async function acceptedAtStart(tx: Tx, settings: KeeperSettings): Promise<Accepted> {
+async function acceptedAtStart(tx: Tx, settings: AcceptedPolicySettings): Promise<Accepted> {
   const stored = await tx.settings.get("policy");
   if (isJsonObject(stored)) return completeAccepted(tx, settings, acceptedOf(stored));
   const { policy, policySource } = settings.config;
   const first = { digest: policy.digest, source: policySource, at: settings.now() };
   const details = { policy: policy.digest, before: null, rules: policy.rules.length, by: "the first start" };
-  await append(tx, plainEvent("policy.loaded", { actor: null, details }), settings.auditChannel);
+  await appendAudit(tx, plainEvent("policy.loaded", { actor: null, details }), settings.auditChannel);
   await tx.settings.set("policy", first);
   return first;
 }
 
 /** After an upgrade from a version that put fewer sections under approval, accepts the others as the file has them. */
-async function completeAccepted(tx: Tx, settings: KeeperSettings, accepted: Accepted): Promise<Accepted> {
+async function completeAccepted(tx: Tx, settings: AcceptedPolicySettings, accepted: Accepted): Promise<Accepted> {
   if (!isIncomplete(accepted.source)) return accepted;
-  const whole = { ...accepted, source: completed(accepted.source, settings.config.file) };
-  const { policy } = ruledBy(settings, whole);
+  const whole = { ...accepted, source: completeApprovedParts(accepted.source, settings.config.file) };
+  const { policy } = withAccepted(settings, whole);
   const details = {
     ...{ policy: policy.digest, before: accepted.digest, rules: policy.rules.length },
     by: "an upgrade: clusters, identity, access and limits, which are countersigned from now on, as the file has them",
   };
-  await append(tx, plainEvent("policy.loaded", { actor: null, details }), settings.auditChannel);
+  await appendAudit(tx, plainEvent("policy.loaded", { actor: null, details }), settings.auditChannel);
   const completedNow = { digest: policy.digest, source: whole.source, at: settings.now() };
   await tx.settings.set("policy", completedNow);
   return completedNow;
 }
 
 /** Combines the file's channels and ports with the accepted settings. */
-function ruledBy(settings: KeeperSettings, accepted: Accepted): Config {
+function withAccepted(settings: AcceptedPolicySettings, accepted: Accepted): Config {
   const config = withPolicy(settings.config, accepted.source, settings.context);
   if (!isConfigErrors(config)) return config;
   throw new Error(
@@ -164,13 +164,13 @@ function acceptHint(file: Config): string {
   return `Restore what the error names. Or accept the file as it is: write "${acceptLine(file.policy.digest)}" into ${acceptFile(file)} and restart the bot.`;
 }
 
-function wayOut({ config: file }: KeeperSettings, accepted: Config): string | null {
-  const sections = differingSections(meaningOfParts(accepted.policySource), meaningOfParts(file.policySource));
+function recoveryHint({ config: file }: AcceptedPolicySettings, accepted: Config): string | null {
+  const sections = differingSections(normalizeApprovedParts(accepted.policySource), normalizeApprovedParts(file.policySource));
   if (sections.length === 0) return null;
   return `The configuration file differs from the accepted settings in ${sections.join(", ")}. The accepted ones stay in force. ${acceptHint(file)}`;
 }
 
-async function readOffered({ reread, unopenable }: KeeperSettings): Promise<Config | Refusal> {
+async function readOffered({ reread, unopenable }: AcceptedPolicySettings): Promise<Config | Refusal> {
   const hint =
     "Fix the file; countersign policy check shows every error. Until then the current policy stays in force.";
   try {
@@ -201,7 +201,7 @@ export const acceptLine = (digest: Digest): string => `accept ${digest.replace("
  * Accepts the file by `accept-policy`, for when nobody can approve. It works once, and is reported in the audit
  * channel.
  */
-async function acceptedHere(settings: KeeperSettings, before: Accepted): Promise<Accepted | null> {
+async function acceptByFile(settings: AcceptedPolicySettings, before: Accepted): Promise<Accepted | null> {
   const { policy, policySource } = settings.config;
   const file = acceptFile(settings.config);
   const bytes = await readFile(file).catch((error: unknown) => {
@@ -217,16 +217,16 @@ async function acceptedHere(settings: KeeperSettings, before: Accepted): Promise
     by: "somebody on the bot's machine, without approval",
   };
   await settings.store.transact(async (tx) => {
-    await append(tx, plainEvent("policy.loaded", { actor: null, details }), settings.auditChannel);
+    await appendAudit(tx, plainEvent("policy.loaded", { actor: null, details }), settings.auditChannel);
     await tx.settings.set("policy", accepted);
   });
   await rename(file, `${file}.done`);
   return accepted;
 }
 
-async function tellOffered(
+async function recordOffered(
   tx: Tx,
-  settings: KeeperSettings,
+  settings: AcceptedPolicySettings,
   of: { readonly offered: Digest; readonly source: JsonObject; readonly inForce: Config },
 ): Promise<void> {
   const details = {
@@ -235,5 +235,5 @@ async function tellOffered(
     sections: differingSections(of.inForce.policySource, of.source),
     accept: `to apply it, type \`/ops policy apply because …\`; if nobody can approve it, write "${acceptLine(of.offered)}" into accept-policy in the data directory and restart the bot`,
   };
-  await append(tx, plainEvent("policy.offered", { actor: null, details }), settings.auditChannel);
+  await appendAudit(tx, plainEvent("policy.offered", { actor: null, details }), settings.auditChannel);
 }

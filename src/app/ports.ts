@@ -2,38 +2,38 @@
 
 import { unreadable } from "../approvals/lifecycle/unreadable.ts";
 import { explain } from "../approvals/policy/explain.ts";
-import { mayEver } from "../approvals/policy/may-ever.ts";
-import { opensAt, opensWords } from "../approvals/policy/opens-at.ts";
-import { demandWords } from "../approvals/quorum/may-vote.ts";
-import { neededAtFirst, needWords } from "../approvals/quorum/needed.ts";
+import { mayEverUse } from "../approvals/policy/may-ever.ts";
+import { opensAt, formatOpensAt } from "../approvals/policy/opens-at.ts";
+import { formatApprovalDemands } from "../approvals/quorum/may-vote.ts";
+import { formatInitialNeed, formatNeed } from "../approvals/quorum/format-need.ts";
 import { isJsonObject, numberAt, textAt } from "../core/json/json.ts";
 import { roleOf } from "../core/kube/role.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import type { Ports } from "../core/ports/index.ts";
 import type { PolicyView, Requests } from "../core/ports/requests.ts";
 import type { Tx } from "../core/ports/store.ts";
-import { isCovered, isOver, type Request } from "../core/records/request.ts";
+import { isApprovedWithRun, isOver, type Request } from "../core/records/request.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { decideAgain } from "../dispatch/decide/decide-again.ts";
 import { decideNow } from "../dispatch/decide/decide-now.ts";
 import { readableClusters } from "../dispatch/decide/readable-clusters.ts";
 import { readableSystems } from "../dispatch/decide/readable-systems.ts";
-import { couldCountersign, waitingOf } from "../dispatch/decide/standings.ts";
+import { possibleApprovers, missingApprovalsOf } from "../dispatch/decide/eligibility.ts";
 import { typedIn, withIncidents } from "../dispatch/decide/with-incidents.ts";
 import type { Deps } from "../dispatch/deps.ts";
 import { breakGlassPort } from "../dispatch/emergencies/break-glass.ts";
 import { freezesPort } from "../dispatch/emergencies/freezes.ts";
 import { stopWatching } from "../dispatch/execute/verify.ts";
-import type { Handling, PortsFor, Watchers } from "../dispatch/handling.ts";
+import type { CommandDeps, PortsFor, Watchers } from "../dispatch/handling.ts";
 import { entryOf } from "../dispatch/parse/usage.ts";
-import { wondered } from "../dispatch/plan/wondered.ts";
+import { simulateLive } from "../dispatch/plan/simulate-live.ts";
 import { plannedQuestion } from "../dispatch/planned-question.ts";
 import { delegationsPort } from "../dispatch/request/delegations.ts";
 import { asHalted, haltNow } from "../dispatch/request/on-hold.ts";
 import { pastChangesPort } from "../dispatch/request/past-changes.ts";
 import { transition } from "../dispatch/request/transition.ts";
 
-export function actionPorts(handling: Handling): PortsFor {
+export function actionPorts(handling: CommandDeps): PortsFor {
   const { deps, watchers } = handling;
   const { clock, manifests, people, onCall, audit, identity, policyFile, health, systems } = deps;
   const catalogue = { verbs: [...deps.verbs.values()].map(entryOf) };
@@ -72,12 +72,12 @@ export function actionPorts(handling: Handling): PortsFor {
   };
 }
 
-function policyView(planner: Pick<Handling, "deps" | "portsFor">): PolicyView {
+function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView {
   const { deps } = planner;
   return {
     async suppose(command, person, asking) {
       const planned = asking === undefined ? null : await plannedQuestion(planner, command, { ...asking, person });
-      const question = planned ?? (await wondered(deps, command, person));
+      const question = planned ?? (await simulateLive(deps, command, person));
       if (isRefusal(question)) return question;
       if (asking !== undefined) return withIncidents(deps, question, typedIn(asking, command.verb));
       // Another verb asks, for a part of its own answer.
@@ -88,10 +88,10 @@ function policyView(planner: Pick<Handling, "deps" | "portsFor">): PolicyView {
     explain: (decision) => explain(decision),
     opens(question) {
       const opens = opensAt(deps.policy(), question);
-      return opens === null ? null : opensWords(opens, question.now);
+      return opens === null ? null : formatOpensAt(opens, question.now);
     },
-    couldCountersign: (requirement, concerned) => couldCountersign(deps.people, requirement, concerned),
-    mayEver: (verb, verbKind, person) => mayEver(deps.policy(), verb, verbKind, person, deps.verbs.get(verb)?.system),
+    eligibleApproversFor: (requirement, concerned) => possibleApprovers(deps.people, requirement, concerned),
+    mayEver: (verb, verbKind, person) => mayEverUse(deps.policy(), verb, verbKind, person, deps.verbs.get(verb)?.system),
   };
 }
 
@@ -99,7 +99,7 @@ function policyView(planner: Pick<Handling, "deps" | "portsFor">): PolicyView {
  * Explains which approvals a request needs and why. The current decision is added only if it differs and still matters.
  */
 function becauseLines(request: Request, decision: Decision | Refusal): readonly string[] {
-  if (isCovered(request))
+  if (isApprovedWithRun(request))
     return [`It is step “${request.under.step}” of ${request.under.request}, and was approved there.`];
   const { requirement, rules } = request;
   const over = isOver(request);
@@ -107,13 +107,13 @@ function becauseLines(request: Request, decision: Decision | Refusal): readonly 
   const need =
     requirement === null
       ? [`${needs} no approvals.`]
-      : [`${needs} ${neededAtFirst(requirement.need)}.`, ...(over ? [] : demandWords(requirement))];
+      : [`${needs} ${formatInitialNeed(requirement.need)}.`, ...(over ? [] : formatApprovalDemands(requirement))];
   if (isRefusal(decision)) return over ? need : [...need, decision.message];
   const [headline = "", ...tree] = explain(decision, { rules: "deciding" });
   if (requirement === null) return over ? need : [...need, headline, ...tree];
   const isTheSame =
     decision.kind === "approvals" &&
-    needWords(decision.requirement.need) === needWords(requirement.need) &&
+    formatNeed(decision.requirement.need) === formatNeed(requirement.need) &&
     decision.rules.join() === rules.join();
   if (isTheSame) return [...need, ...tree];
   return over ? need : [...need, `By the current policy: ${headline}`, ...tree];
@@ -141,7 +141,7 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
     },
     async standing(request) {
       if (request.isUnreadable === true) return unreadable(request);
-      const waiting = await waitingOf(deps.people, request);
+      const waiting = await missingApprovalsOf(deps.people, request);
       const decision = await decideAgain(deps, request, request.plan);
       return { ...waiting, because: becauseLines(request, decision).join("\n") };
     },

@@ -1,47 +1,47 @@
 // Sets up the daily job that prunes old data. At start-up it only finishes an interrupted pruning.
 import type { Checkpointer } from "../audit/checkpointer.ts";
-import { type Kept, type Pruned, Pruner } from "../audit/pruning/pruner.ts";
+import { type NotPruned, type Pruned, Pruner } from "../audit/pruning/pruner.ts";
 import { noRequest } from "../core/ids.ts";
 import { textAt } from "../core/json/json.ts";
 import type { JobHandler } from "../core/ports/jobs.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { refuse } from "../core/refusal.ts";
-import { append } from "../dispatch/append.ts";
+import { appendAudit } from "../dispatch/append-audit.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
-import type { Base } from "./base.ts";
-import type { KeptRecord } from "./record.ts";
+import type { AppContext } from "./base.ts";
+import type { OpenedAuditLog } from "./audit-log.ts";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
 
 export interface Pruning {
   readonly job: JobHandler;
-  wouldGo(): Promise<Pruned | Kept>;
+  previewPruning(): Promise<Pruned | NotPruned>;
 }
 
 export interface OpenPruning {
-  readonly record: KeptRecord;
+  readonly record: OpenedAuditLog;
   readonly checkpointer: Checkpointer;
   readonly auditChannel: string;
-  readonly sealedBecause: () => Refusal | null;
+  readonly checkChangesAllowed: () => Refusal | null;
 }
 
-export function openPruning(base: Base, { record, checkpointer, auditChannel, sealedBecause }: OpenPruning): Pruning {
+export function openPruning(base: AppContext, { record, checkpointer, auditChannel, checkChangesAllowed }: OpenPruning): Pruning {
   const { clock, log, inForce, bell } = base;
   const { store, signer } = record;
   const freezesNow = freezesInStore(store, clock);
   const startedAt = clock.now();
   const pruner = new Pruner({
     ...{ store, checkpointer, signer, clock, log },
-    append: (tx, event) => append(tx, event, auditChannel),
+    append: (tx, event) => appendAudit(tx, event, auditChannel),
     retention: () => inForce().retention,
     policyDigest: () => inForce().policy.digest,
     freezes: async () => new Set((await freezesNow()).freezes.map(({ name }) => name)),
-    sealedBecause: async () => sealedBecause() ?? (await haltOf(store)),
+    checkChangesAllowed: async () => checkChangesAllowed() ?? (await haltOf(store)),
   });
   return {
-    wouldGo: () => pruner.wouldGo(),
+    previewPruning: () => pruner.previewPruning(),
     job: async (_, signal) => {
       // Waits an hour after the start: a wrong clock is usually found by then, and pruning can't be undone.
       if (clock.now() - startedAt < hourMs) {
@@ -75,7 +75,7 @@ async function haltOf(store: Pick<Store, "settings">): Promise<Refusal | null> {
 }
 
 /** Due at every start. */
-export async function schedulePruning({ clock }: Base, store: Store): Promise<void> {
+export async function schedulePruning({ clock }: AppContext, store: Store): Promise<void> {
   const job = { id: "prune", kind: "prune", request: noRequest, dueAt: clock.now() } as const;
   await store.transact((tx) => tx.jobs.put(job));
 }

@@ -6,19 +6,19 @@ import type { AccessTokens } from "../core/ports/agents.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { ResourceServer } from "../core/ports/resource-server.ts";
 import {
-  admitted,
-  lacking,
+  authenticateBearer,
+  insufficientScope,
   metadataOf,
   metadataPaths,
   type ProtectedResource,
 } from "../features/agents/protected-resource.ts";
-import { type Reach, reachOf } from "../integrations/oidc/access/reach.ts";
+import { type ProviderClient, providerClientOf } from "../integrations/oidc/access/provider-client.ts";
 import { openAccessTokens } from "../integrations/oidc/access/tokens.ts";
 import { settingsOf } from "../integrations/oidc/settings.ts";
-import type { Base } from "./base.ts";
+import type { AppContext } from "./base.ts";
 import { identitySecrets } from "./identity.ts";
 
-type Means = Pick<Base, "inForce" | "clock" | "log"> & { readonly secrets: Parameters<typeof identitySecrets>[1] };
+type Means = Pick<AppContext, "inForce" | "clock" | "log"> & { readonly secrets: Parameters<typeof identitySecrets>[1] };
 
 const off = plain(404, "Agents are not enabled: the bot's configuration has no section “agents”.\n");
 
@@ -40,8 +40,8 @@ export function openResourceServer(base: Means): ResourceServer {
   };
   return {
     routes: metadataPaths.map((path) => ({ method: "GET", path, answer: () => whereOn(metadataOf) })),
-    bearerOf: async (headers, query = new URLSearchParams()) => whereOn((at) => admitted(at, { headers, query })),
-    lacksScope: (scope) => whereOn((at) => lacking(at, scope)),
+    bearerOf: async (headers, query = new URLSearchParams()) => whereOn((at) => authenticateBearer(at, { headers, query })),
+    lacksScope: (scope) => whereOn((at) => insufficientScope(at, scope)),
   };
 }
 
@@ -50,10 +50,10 @@ const warnEveryMs = 60_000;
 
 function tokensOf({ secrets, clock, log }: Means, identity: IdentityConfig, oauth: AgentOAuth): AccessTokens {
   const secret = oauth.introspect ? identitySecrets(identity, secrets).providerClientSecret : null;
-  const reach = reachProvider({ identity, oauth, secret, clock });
-  const tokens = openAccessTokens(reach, {
+  const idp = agentProviderClient({ identity, oauth, secret, clock });
+  const tokens = openAccessTokens(idp, {
     ...oauth,
-    issuer: reach.settings.issuer,
+    issuer: idp.settings.issuer,
     audience: oauth.audience ?? resourceOf(identity.baseUrl),
     linkIssuer: identity.provider.issuer,
   });
@@ -72,14 +72,14 @@ function tokensOf({ secrets, clock, log }: Means, identity: IdentityConfig, oaut
   };
 }
 
-export function reachProvider(of: {
+export function agentProviderClient(of: {
   readonly identity: IdentityConfig;
   readonly oauth: AgentOAuth;
   /** Of the bot's own client, for introspection. */
   readonly secret: string | null;
   readonly clock: Clock;
-}): Reach {
+}): ProviderClient {
   const { title, issuer, clientId } = of.identity.provider;
   const given = { title, clientId, issuer: of.oauth.issuer ?? issuer, clientSecret: of.secret };
-  return reachOf(settingsOf({ ...given, allowsLoopbackHttp: of.identity.allowHttpLoopback }), of.clock);
+  return providerClientOf(settingsOf({ ...given, allowsLoopbackHttp: of.identity.allowHttpLoopback }), of.clock);
 }

@@ -1,16 +1,16 @@
 // Opens the Slack workspace at start-up: verifies the token, builds the directory, and resolves the channels.
-import { restrictingGroups } from "../approvals/policy/restricting.ts";
+import { restrictingGroups } from "../approvals/policy/restricting-groups.ts";
 import { groupsBelow } from "../core/policy/groups.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { openPictures, type Pictures } from "../integrations/pictures/open.ts";
-import { type Reached, reachSlack, type SlackSettings } from "../integrations/slack/connect.ts";
+import { type SlackSession, openSlackSession, type SlackSettings } from "../integrations/slack/connect.ts";
 import { directChannels } from "../integrations/slack/direct-channels.ts";
 import { type Directory, makeDirectory } from "../integrations/slack/directory.ts";
-import { untilAnswered, type Waits } from "../integrations/slack/until-answered.ts";
-import type { Base } from "./base.ts";
+import { untilAnswered, type WaitListener } from "../integrations/slack/until-answered.ts";
+import type { AppContext } from "./base.ts";
 
 export interface Workspace {
-  readonly reached: Reached;
+  readonly reached: SlackSession;
   readonly people: Directory;
   /** The direct message channel with a person. Throws when Slack does not answer. */
   readonly directChannel: (userId: string) => Promise<string>;
@@ -21,12 +21,12 @@ export interface Workspace {
  * Waits for as long as Slack does not answer. Throws Slack's error when the token is refused, and names a configured channel that the
  * bot does not see.
  */
-export async function openWorkspace(base: Base, waits: Waits): Promise<Workspace> {
+export async function openWorkspace(base: AppContext, waits: WaitListener): Promise<Workspace> {
   const { config, clock, log } = base;
-  const patient = { clock, log, waits };
+  const retrying = { clock, log, waits };
   const pictures = openPictures(clock);
   base.closing.add(() => pictures.close());
-  const reached = await reachSlack(settingsOf(base, pictures), patient);
+  const reached = await openSlackSession(settingsOf(base, pictures), retrying);
   const people = makeDirectory({
     api: reached.clients.lookup,
     home: reached.home,
@@ -40,7 +40,7 @@ export async function openWorkspace(base: Base, waits: Waits): Promise<Workspace
     },
   });
   const idOf = async (name: string): Promise<string> => {
-    const id = await untilAnswered(patient, () => people.channelId(name));
+    const id = await untilAnswered(retrying, () => people.channelId(name));
     if (isRefusal(id)) throw new Error(`${id.message} ${id.hint}`);
     return id;
   };
@@ -54,7 +54,7 @@ export async function openWorkspace(base: Base, waits: Waits): Promise<Workspace
   };
 }
 
-function settingsOf({ config, secrets }: Base, pictures: Pictures): SlackSettings {
+function settingsOf({ config, secrets }: AppContext, pictures: Pictures): SlackSettings {
   return {
     botToken: secrets.botToken,
     ...(secrets.appToken === null ? {} : { appToken: secrets.appToken }),

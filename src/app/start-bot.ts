@@ -3,8 +3,8 @@
 import { randomBytes } from "node:crypto";
 import { isConfigErrors } from "../config/load.ts";
 import type { Config } from "../core/config/config.ts";
-import { type Answering, answering } from "../core/http/route.ts";
-import { firstRefusal, type Refusing } from "../core/parts.ts";
+import { type HttpHandler, makeRouter } from "../core/http/route.ts";
+import { firstRefusal, type ChangeBlockers } from "../core/components.ts";
 import type { People } from "../core/ports/people.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { Refusal } from "../core/refusal.ts";
@@ -12,34 +12,34 @@ import { localClock } from "../core/time/system-clock.ts";
 import { guardedStore } from "../dispatch/privacy/guarded-store.ts";
 import { connectSlack } from "../integrations/slack/connect.ts";
 import { slackPath } from "../integrations/slack/http-receiver.ts";
-import { type Base, makeBell } from "./base.ts";
+import { type AppContext, makeWriteNotifier } from "./base.ts";
 import type { Bot, BotOptions } from "./bot.ts";
 import { jumpRefusal, watchTheClock } from "./clock-watch.ts";
 import { makeClosing } from "./closing.ts";
-import { clockRefusal, queueDatabase, reachConfigured } from "./database.ts";
+import { clockRefusal, queueDatabase, connectConfiguredDatabase } from "./database.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { openDispatch } from "./dispatching.ts";
 import { features } from "./features.ts";
 import { openIdentity } from "./identity.ts";
 import { queueSource } from "./jobs.ts";
-import { keptOpen, type OneRun } from "./kept-open.ts";
+import { runWithRestarts, type BotRun } from "./restart-loop.ts";
 import { listenForCommandLine, serveRoutes } from "./listen.ts";
-import { openFollowing } from "./live.ts";
+import { openLiveSystems } from "./live.ts";
 import { loadContext } from "./load-context.ts";
-import { whyUnopenable } from "./openable.ts";
+import { checkOpenable } from "./openable.ts";
 import type { Opening, RunOptions } from "./opened.ts";
 import { openOperations } from "./operations.ts";
-import { followOthers, nobodyElse } from "./others.ts";
-import { type KeeperSettings, openPolicy, type PolicyKeeper } from "./policy.ts";
+import { startReplicaSync, noReplicaSync } from "./replica-sync.ts";
+import { type AcceptedPolicySettings, openPolicy, type AcceptedPolicy } from "./policy.ts";
 import { openPruning, schedulePruning } from "./pruning.ts";
-import { openRecord, recordStart, recordStop, startCheckpoints } from "./record.ts";
+import { openAuditLog, recordStart, recordStop, startCheckpoints } from "./audit-log.ts";
 import { openResourceServer } from "./resource-server.ts";
-import { takeSeat } from "./seat.ts";
+import { takeSocketSlot } from "./socket-slot.ts";
 import { admissionRoutes } from "./server/admission-webhook.ts";
 import { openWorkspace } from "./slack.ts";
 import { steadyClock } from "./steady-clock.ts";
 import { readVersion } from "./version.ts";
-import { startAnew } from "./when-idle.ts";
+import { makePendingRestart } from "./when-idle.ts";
 import { startWorkers } from "./workers.ts";
 
 export type { Secrets } from "./base.ts";
@@ -51,7 +51,7 @@ export type { Secrets } from "./base.ts";
 export async function startBot(options: BotOptions): Promise<Bot> {
   const { reread = () => options.config } = options;
   let config = options.config;
-  const open = async (): Promise<OneRun> => {
+  const open = async (): Promise<BotRun> => {
     const opened = await openRun({ ...options, config, reread });
     // A restart reads the file again for the parts that need no approval. A file with errors is ignored.
     const anew = opened.anew.then(() => {
@@ -60,15 +60,15 @@ export async function startBot(options: BotOptions): Promise<Bot> {
     });
     return { ...opened, anew };
   };
-  return keptOpen(open, options.log);
+  return runWithRestarts(open, options.log);
 }
 
-async function openRun(options: RunOptions): Promise<OneRun> {
+async function openRun(options: RunOptions): Promise<BotRun> {
   const { config, secrets, log, openProviders } = options;
   const { knownOf = (directory: People) => directory, over = (accepted: Config) => accepted } = options;
   const closing = makeClosing(log);
-  let keeper: PolicyKeeper | null = null;
-  const database = await reachConfigured(config, secrets, log);
+  let acceptedPolicy: AcceptedPolicy | null = null;
+  const database = await connectConfiguredDatabase(config, secrets, log);
   if (database !== null) closing.add(() => database.close());
   const steady = steadyClock(localClock);
   const clock = options.clock ?? database?.clock ?? steady;
@@ -76,20 +76,20 @@ async function openRun(options: RunOptions): Promise<OneRun> {
     if (database !== null) return clockRefusal(database.clock.skewMs());
     return options.clock === undefined ? jumpRefusal(steady.skewMs()) : null;
   };
-  const base: Base = {
+  const base: AppContext = {
     ...{ config, secrets, log, clock, wrongClock, database, closing, knownOf },
     inForce: () => {
-      if (keeper === null) throw new Error("nothing is decided before it is known what was accepted");
-      return over(keeper.config());
+      if (acceptedPolicy === null) throw new Error("nothing is decided before it is known what was accepted");
+      return over(acceptedPolicy.config());
     },
     version: readVersion(),
     runner: `${process.pid}-${randomBytes(6).toString("hex")}`,
-    bell: makeBell(),
+    bell: makeWriteNotifier(),
     ...(openProviders === undefined ? {} : { openProviders }),
   };
   try {
     const operations = await openOperations(base);
-    const opened = await openRecord(base);
+    const opened = await openAuditLog(base);
     const record = { ...opened, store: guardedStore(operations.measuredStore(opened.store)) };
     const workspace = await openWorkspace(base, operations.startWaits);
     const { audit } = workspace.channels;
@@ -98,28 +98,28 @@ async function openRun(options: RunOptions): Promise<OneRun> {
     const told = (): void => base.bell.ring({ audit: 0 });
     const clockWatch = watchTheClock({ ...base, ...record, channelId: audit, told });
     closing.add(() => clockWatch.stop());
-    keeper = await openPolicy(keeperSettings(base, options, { store: record.store, auditChannel: audit }));
+    acceptedPolicy = await openPolicy(acceptedPolicySettings(base, options, { store: record.store, auditChannel: audit }));
     const ruled = { ...base, config: base.inForce() };
     await recordStart(ruled, record.store, audit);
     const parts = { options, record, workspace, operations, checkpointer, clockWatch, commandLine };
-    return await openBot(ruled, { ...parts, policy: keeper });
+    return await openBot(ruled, { ...parts, policy: acceptedPolicy });
   } catch (error) {
     await closing.close();
-    throw withWayOut(error, keeper?.wayOut() ?? null);
+    throw withRecoveryHint(error, acceptedPolicy?.recoveryHint() ?? null);
   }
 }
 
 /** Tells the admin how to recover if the accepted settings no longer open, for example after a cluster moved. */
-function withWayOut(error: unknown, wayOut: string | null): unknown {
-  if (wayOut === null || !(error instanceof Error)) return error;
-  return new Error(`${error.message}\n${wayOut}`, { cause: error });
+function withRecoveryHint(error: unknown, recoveryHint: string | null): unknown {
+  if (recoveryHint === null || !(error instanceof Error)) return error;
+  return new Error(`${error.message}\n${recoveryHint}`, { cause: error });
 }
 
-function keeperSettings(
-  { clock, bell, config, secrets, log }: Base,
+function acceptedPolicySettings(
+  { clock, bell, config, secrets, log }: AppContext,
   { reread, accessTargets, openProviders }: RunOptions,
   { store, auditChannel }: { readonly store: Store; readonly auditChannel: string },
-): KeeperSettings {
+): AcceptedPolicySettings {
   return {
     ...{ store, config, reread, auditChannel, log },
     now: () => clock.now(),
@@ -127,12 +127,12 @@ function keeperSettings(
     told: () => bell.ring({ audit: 0 }),
     unopenable: (offered) => {
       const standIns = { targets: accessTargets, providers: openProviders !== undefined };
-      return whyUnopenable(offered, { secrets, clock, log, standIns });
+      return checkOpenable(offered, { secrets, clock, log, standIns });
     },
   };
 }
 
-async function openBot(base: Base, opening: Opening): Promise<OneRun> {
+async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
   const queue = await queueSource(base, queueDatabase(base));
   const { record, workspace, policy, checkpointer, operations } = opening;
   let ends: Dispatch | null = null;
@@ -140,42 +140,42 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
     if (ends === null) throw new Error("no sign-in ends in anything before votes are taken");
     return ends;
   });
-  const following = openFollowing({
+  const liveSystems = openLiveSystems({
     ...{ inForce: base.inForce, secrets: base.secrets, clock: base.clock, log: base.log },
     accountOf: identity.accountOf,
     accessTargets: opening.options.accessTargets,
     openBroker: opening.options.openBroker,
   });
-  base.closing.add(() => following.close());
-  const start = startAnew(base, record.store);
+  base.closing.add(() => liveSystems.close());
+  const start = makePendingRestart(base, record.store);
   const configureFeatures = async (): Promise<void> => {
     for (const feature of features)
-      await feature.onConfig?.({ ...base, store: record.store, systems: following.systems });
+      await feature.onConfig?.({ ...base, store: record.store, systems: liveSystems.systems });
   };
   const accepted = async (): Promise<void> => {
     await policy.refresh();
-    following.follow();
+    liveSystems.follow();
     await configureFeatures();
-    if (policy.startsAnew() !== null) start.whenIdle();
+    if (policy.restartRefusal() !== null) start.whenIdle();
   };
   const again = { links: identity.readLinks, settings: accepted };
-  const others = base.database === null ? nobodyElse : await followOthers({ ...base, store: record.store, again });
+  const others = base.database === null ? noReplicaSync : await startReplicaSync({ ...base, store: record.store, again });
   base.closing.add(() => others.stop());
-  const refusing: Refusing = {
+  const refusing: ChangeBlockers = {
     record: () => checkpointer.logRefusal(),
-    checkpoints: () => checkpointer.keepingRefusal(),
+    checkpoints: () => checkpointer.savingRefusal(),
     clock: opening.clockWatch.refusal,
     store: others.refusal,
-    restart: policy.startsAnew,
+    restart: policy.restartRefusal,
   };
-  const sealedBecause = (): Refusal | null => firstRefusal(refusing);
-  const opened = { ...opening, identity, others, following, accepted, sealedBecause };
+  const checkChangesAllowed = (): Refusal | null => firstRefusal(refusing);
+  const opened = { ...opening, identity, others, following: liveSystems, accepted, checkChangesAllowed };
   const { dispatch, clusters } = await openDispatch(base, opened);
   ends = dispatch;
   await dispatch.start();
   base.closing.add(() => dispatch.stop());
-  const pruning = openPruning(base, { record, checkpointer, auditChannel: workspace.channels.audit, sealedBecause });
-  opening.commandLine.tellsOf(pruning);
+  const pruning = openPruning(base, { record, checkpointer, auditChannel: workspace.channels.audit, checkChangesAllowed });
+  opening.commandLine.setPruning(pruning);
   await schedulePruning(base, record.store);
   await configureFeatures();
   const { pace } = opening.options;
@@ -185,13 +185,13 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
   const served = features.flatMap((feature) => feature.serve?.(context) ?? []);
   const endpoints = served.flatMap(({ endpoint }) => endpoint ?? []);
   const routes = [...identity.routes, ...admissionRoutes(handling.deps), ...served.flatMap((one) => one.routes)];
-  const routed = answering(routes, base.log);
-  const answer: Answering = (request, response) =>
+  const routed = makeRouter(routes, base.log);
+  const answer: HttpHandler = (request, response) =>
     endpoints.some((one) => one.answer(request, response)) || routed(request, response);
   const surface = operations.measuredSurface(dispatch.surface);
   const isOneOfSome = base.database !== null && workspace.reached.mode === "socket";
-  const seat = isOneOfSome ? await takeSeat({ ...base, store: record.store }) : null;
-  base.closing.add(async () => seat?.stop());
+  const slot = isOneOfSome ? await takeSocketSlot({ ...base, store: record.store }) : null;
+  base.closing.add(async () => slot?.stop());
   const connection = await connectSlack(workspace.reached, surface, answer, operations.acknowledged);
   base.closing.add(() => connection.stop());
   const port = connection.mode === "socket" ? await serveRoutes(base, answer) : connection.port;
@@ -204,7 +204,7 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
     jobs,
     checkpointer,
     connection,
-    systems: following.systems,
+    systems: liveSystems.systems,
     refusing,
   });
   base.log.info("countersign is listening", { mode: connection.mode, port, operationsPort });
@@ -226,7 +226,7 @@ async function openBot(base: Base, opening: Opening): Promise<OneRun> {
     ...{
       port,
       operationsPort,
-      ended: seat === null ? connection.ended : Promise.race([connection.ended, seat.lost]),
+      ended: slot === null ? connection.ended : Promise.race([connection.ended, slot.lost]),
       anew: start.anew,
     },
     ...{ handOverKubeconfig, queue: () => jobs.queue(), reload: () => policy.look(), stop, leave },

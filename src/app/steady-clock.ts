@@ -7,7 +7,7 @@ export interface SteadyClock extends Clock {
 }
 
 /** Reading the uptime reads a file. This often is enough, since a suspended machine makes no calls. */
-const lookEveryMs = 1_000;
+const uptimeEveryMs = 1_000;
 /** A smaller difference between the two clocks is only their resolution. */
 const suspendedFromMs = 500;
 
@@ -17,7 +17,7 @@ export function steadyClock(machine: MachineClock): SteadyClock {
   let lookedAt = began.monotonic;
   const now = (): number => {
     const monotonic = machine.monotonic();
-    if (monotonic - lookedAt >= lookEveryMs) {
+    if (monotonic - lookedAt >= uptimeEveryMs) {
       lookedAt = monotonic;
       const slept = machine.uptime() - began.uptime - (monotonic - began.monotonic);
       if (slept - suspendedMs > suspendedFromMs) suspendedMs = slept;

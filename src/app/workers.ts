@@ -4,16 +4,16 @@ import type { Pace } from "../integrations/slack/outbox/pace.ts";
 import { startOutbox } from "../integrations/slack/outbox/run.ts";
 import type { OutboxStore } from "../integrations/slack/outbox/sender.ts";
 import type { QueueSource } from "../jobs/queue.ts";
-import type { Base } from "./base.ts";
+import type { AppContext } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { startJobs } from "./jobs.ts";
-import { holdOffice, ownOffice } from "./office.ts";
+import { holdLeaderLease, permanentLease } from "./leader-lease.ts";
 import type { Opened } from "./opened.ts";
 import type { Operations } from "./operations.ts";
 import type { Pruning } from "./pruning.ts";
 
 export function startWorkers(
-  base: Base,
+  base: AppContext,
   opened: Opened & {
     readonly dispatch: Dispatch;
     readonly operations: Operations;
@@ -25,8 +25,8 @@ export function startWorkers(
   const { record, workspace, dispatch, operations, queue, pruning, pace } = opened;
   const { clock, log, closing, bell, database } = base;
   const { store } = record;
-  const office = database === null ? ownOffice(clock) : holdOffice("outbox", { store, clock, log });
-  closing.add(() => office.stop());
+  const lease = database === null ? permanentLease(clock) : holdLeaderLease("outbox", { store, clock, log });
+  closing.add(() => lease.stop());
   const marks: OutboxStore = {
     ...store.outbox,
     ...dispatch.outbox,
@@ -43,7 +43,7 @@ export function startWorkers(
       );
     },
   };
-  const outbox = startOutbox(workspace.reached, marks, office, pace);
+  const outbox = startOutbox(workspace.reached, marks, lease, pace);
   closing.add(() => outbox.stop());
   bell.listen(() => outbox.nudge());
   const handlers = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job };

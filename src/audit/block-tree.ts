@@ -5,7 +5,7 @@ import { MerkleTree } from "./tree.ts";
 export const blockRecords = 4_096;
 
 /** Maximum blocks with their leaves in memory, at 64 bytes a record. */
-const mostOpen = 4;
+const maxOpenBlocks = 4;
 
 /** Reads the leaves of `count` records from `first` on, as the store has them now. */
 export type ReadLeaves = (first: number, count: number) => Promise<readonly Buffer[]>;
@@ -87,6 +87,6 @@ export class BlockTree {
     this.#open.delete(number);
     this.#open.set(number, block);
     const [oldest] = this.#open.keys();
-    if (oldest !== undefined && this.#open.size > mostOpen) this.#open.delete(oldest);
+    if (oldest !== undefined && this.#open.size > maxOpenBlocks) this.#open.delete(oldest);
   }
 }

@@ -14,7 +14,7 @@ export const chainStart = `sha256:${"0".repeat(64)}` as Digest;
 
 export const emptyChain: ChainHead = { size: 0, hash: "" };
 
-export interface SealedRecord {
+export interface HashedRecord {
   readonly record: AuditRecord;
   /** The record's canonical JSON (RFC 8785): the line of an export, and the data of the tree's leaf. */
   readonly line: string;
@@ -22,10 +22,10 @@ export interface SealedRecord {
 
 /** Turns the event into the log's next record. Pure: the same arguments give the same record. */
 export function recordOf(event: AuditEvent, previous: ChainHead, at: number): AuditRecord {
-  return sealRecord(event, previous, at).record;
+  return hashRecord(event, previous, at).record;
 }
 
-export function sealRecord(event: AuditEvent, previous: ChainHead, at: number): SealedRecord {
+export function hashRecord(event: AuditEvent, previous: ChainHead, at: number): HashedRecord {
   const { code, outcome, actor, request, version, digest, channel, details } = event;
   const unhashed = {
     ...{ code, outcome, actor, request, version, digest, channel, details },
@@ -43,7 +43,7 @@ export function lineOf(record: AuditRecord): string {
 }
 
 /** Recomputes a record's hash and its canonical line. Throws on values that are not JSON. */
-export function hashedAgain(record: AuditRecord): { readonly hash: Digest; readonly line: string } {
+export function rehashRecord(record: AuditRecord): { readonly hash: Digest; readonly line: string } {
   const { hash: _, ...unhashed } = record;
   const text = textOf(unhashed);
   const hash = digestOfText(text);

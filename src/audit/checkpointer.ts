@@ -7,18 +7,18 @@ import type { AuditEvent } from "../core/records/audit.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import type { Acceptance } from "./acceptance.ts";
 import { signCheckpoint } from "./checkpoint.ts";
-import { type Compared, type Finding, findCheckpoint, isFinding } from "./continues.ts";
-import { keptTreeIn, keptTreeJson } from "./kept-tree.ts";
+import { type ContinuityInput, type LogMismatch, findCheckpoint, isLogMismatch } from "./continuity.ts";
+import { parseCachedTree, cachedTreeJson } from "./cached-tree.ts";
 import { LogTree } from "./log-tree.ts";
 import type { Signer } from "./note.ts";
-import { patientLog } from "./patient-log.ts";
-import type { Witness } from "./witness.ts";
+import { retryingLog } from "./retrying-log.ts";
+import type { CheckpointStore } from "./checkpoint-store.ts";
 
 export interface CheckpointerOptions {
   readonly store: Store;
   readonly signer: Signer;
   /** The external checkpoint store, which receives every checkpoint. */
-  readonly witness: Witness;
+  readonly witness: CheckpointStore;
   readonly acceptance: Acceptance;
   readonly clock: Clock;
   readonly log: Log;
@@ -32,7 +32,7 @@ const everyRecords = 100;
 /** The wait after a failed round. */
 const retryMs = 5_000;
 /** If no checkpoint can be saved for this long, changes are refused. */
-const unkeptForMs = 300_000;
+const maxUnsavedMs = 300_000;
 /** The pause after each page of the background re-read. It limits that read to a tenth of one core. */
 const restMs = 100;
 
@@ -46,7 +46,7 @@ interface Anchor extends Signed {
   readonly tree: LogTree["tree"];
 }
 
-type Standing =
+type Status =
   | { readonly kind: "unchecked" }
   | { readonly kind: "sound" }
   | { readonly kind: "refused"; readonly why: string; readonly hint: string };
@@ -60,7 +60,7 @@ export class Checkpointer {
   readonly #options: CheckpointerOptions;
   readonly #tree: LogTree;
   readonly #stop = new AbortController();
-  #standing: Standing = { kind: "unchecked" };
+  #standing: Status = { kind: "unchecked" };
   #signed: Anchor | null = null;
   #toldAt = Number.NEGATIVE_INFINITY;
   #failing: { readonly since: number; readonly why: string } | null = null;
@@ -111,25 +111,25 @@ export class Checkpointer {
 
   /** Why changes are refused now, or null. Reads still work. */
   refusal(): Refusal | null {
-    return this.logRefusal() ?? this.keepingRefusal();
+    return this.logRefusal() ?? this.savingRefusal();
   }
 
   /** Refuses while the log is unverified or locked; else null. */
   logRefusal(): Refusal | null {
-    const standing = this.#standing;
-    if (standing.kind === "unchecked" || this.#isDoubted)
+    const status = this.#standing;
+    if (status.kind === "unchecked" || this.#isDoubted)
       return unavailable("the audit log is still being verified", "Try again in a few seconds.");
-    if (standing.kind === "refused") return unavailable(standing.why, standing.hint);
+    if (status.kind === "refused") return unavailable(status.why, status.hint);
     return null;
   }
 
   /** Refuses if no checkpoint could be saved for too long; else null. */
-  keepingRefusal(): Refusal | null {
+  savingRefusal(): Refusal | null {
     if (this.#failing === null) return null;
     const { since, why } = this.#failing;
     // If `since` is in the future, the clock was set back and the elapsed time is unknown.
     const unkeptMs = this.#options.clock.now() - since;
-    if (unkeptMs >= 0 && unkeptMs < unkeptForMs) return null;
+    if (unkeptMs >= 0 && unkeptMs < maxUnsavedMs) return null;
     return unavailable(
       `no checkpoint was saved for five minutes (${why})`,
       "Tell the bot's admin: runbook CountersignCheckpointOld.",
@@ -181,7 +181,7 @@ export class Checkpointer {
     const { unread } = this.#tree;
     if (unread === 0) return;
     const rest = (): Promise<void> => clock.wait(restMs, signal);
-    const again = new LogTree(patientLog(store, { clock, log, signal }), signer, { rest, signal });
+    const again = new LogTree(retryingLog(store, { clock, log, signal }), signer, { rest, signal });
     try {
       const why = await again.readAgain();
       // A round has already read the whole log, so nothing depends on the cache.
@@ -222,7 +222,7 @@ export class Checkpointer {
   }
 
   /** Why nothing may be signed, or null. */
-  async #find(outside: Pick<Compared, "keyId" | "note">): Promise<Finding | null> {
+  async #find(outside: Pick<ContinuityInput, "keyId" | "note">): Promise<LogMismatch | null> {
     const altered = await this.#read();
     if (altered !== null) return { kind: "altered", why: altered };
     let finding = await this.#compare(outside);
@@ -244,7 +244,7 @@ export class Checkpointer {
   async #read(): Promise<string | null> {
     const { store, signer } = this.#options;
     if (!this.#isBegun) {
-      const kept = keptTreeIn(await store.settings.get("log-tree"), signer);
+      const kept = parseCachedTree(await store.settings.get("log-tree"), signer);
       if (kept !== null) this.#tree.goOnAfter(kept);
       this.#isBegun = true;
     }
@@ -264,14 +264,14 @@ export class Checkpointer {
   }
 
   /** Why the log does not continue the checkpoint store's last checkpoint, or null. */
-  async #compare({ keyId, note }: Pick<Compared, "keyId" | "note">): Promise<Finding | null> {
+  async #compare({ keyId, note }: Pick<ContinuityInput, "keyId" | "note">): Promise<LogMismatch | null> {
     const { signer } = this.#options;
     const { tree } = this.#tree;
     this.#keyIsRecorded = keyId !== null;
     if (this.#signed?.tree !== tree) this.#signed = null;
     if (note !== null && note === this.#signed?.note && keyId === `${signer.name}+${signer.id}`) return null;
     const found = await findCheckpoint({ tree, signer, keyId, note });
-    if (isFinding(found)) return found;
+    if (isLogMismatch(found)) return found;
     if (found !== null && note !== null) this.#signed = { note, size: found.size, tree };
     return null;
   }
@@ -291,7 +291,7 @@ export class Checkpointer {
     log.debug("checkpoint saved", { size });
     this.#tellOf(note, size);
     const kept = this.#tree.toKeep(size);
-    if (kept !== null) await store.transact((tx) => tx.settings.set("log-tree", keptTreeJson(kept, signer)));
+    if (kept !== null) await store.transact((tx) => tx.settings.set("log-tree", cachedTreeJson(kept, signer)));
   }
 
   #tellOf(note: string, size: number): void {
@@ -307,7 +307,7 @@ export class Checkpointer {
   }
 
   /** Recorded once per reason and start. */
-  async #refuse({ kind, why }: Finding): Promise<void> {
+  async #refuse({ kind, why }: LogMismatch): Promise<void> {
     const { acceptance, log, store } = this.#options;
     const already = this.#standing.kind === "refused" && this.#standing.why === why;
     const hint = kind === "another" ? anotherLog : acceptance.hint(why);
@@ -318,7 +318,7 @@ export class Checkpointer {
   }
 
   /** A person can accept only a forked log, never an altered one or another installation's. */
-  async #goOn({ kind, why, isBehind }: Finding): Promise<void> {
+  async #goOn({ kind, why, isBehind }: LogMismatch): Promise<void> {
     const { acceptance, log, store } = this.#options;
     const aside = kind === "forked" ? await acceptance.take(why) : null;
     if (aside === null) return;

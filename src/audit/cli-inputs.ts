@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { checkpointsIn, linesOf, verifierFrom } from "./files.ts";
 import type { Verifier } from "./note.ts";
-import { restored } from "./pruning/restored.ts";
+import { withRestoredRecords } from "./pruning/restored.ts";
 import type { Lines } from "./verify.ts";
 
 export const options = {
@@ -22,7 +22,7 @@ export const options = {
 export type Flags = { readonly [name in keyof typeof options]?: string };
 
 /** A mistake in the arguments or files. It is printed, not rethrown. */
-export class NotUsable extends Error {}
+export class AuditUsageError extends Error {}
 
 /** The defaults from the configuration; null where a flag is required. An external verifier has none. */
 export interface AuditCliDefaults {
@@ -47,13 +47,13 @@ export class Inputs {
   /** With `--archive`, pruned records are restored from it. */
   lines(): Lines {
     const { archive } = this.#flags;
-    return archive === undefined ? this.#logLines() : restored(this.#logLines(), archive);
+    return archive === undefined ? this.#logLines() : withRestoredRecords(this.#logLines(), archive);
   }
 
   #logLines(): Lines {
     if (this.#flags.log !== undefined) return linesOf(this.#flags.log);
     if (this.#defaults.lines === null)
-      throw new NotUsable(
+      throw new AuditUsageError(
         "countersign.yaml not found here. Use --config FILE, or name an exported log with --log FILE",
       );
     return this.#defaults.lines();
@@ -65,7 +65,7 @@ export class Inputs {
     const directory = this.#defaults.checkpoints;
     if (directory === null) {
       if (exported.length > 0) return exported;
-      throw new NotUsable("no checkpoints: name their directory with --checkpoints DIR");
+      throw new AuditUsageError("no checkpoints: name their directory with --checkpoints DIR");
     }
     // The configured directory is made with the first checkpoint.
     const kept = await checkpointsIn(directory).catch(noneYet);
@@ -80,9 +80,9 @@ export class Inputs {
 
   async verifier(): Promise<Verifier> {
     const key = this.#flags.key ?? this.#defaults.key;
-    if (key === null) throw new NotUsable("no public key: use --key VKEY, or --key FILE with a file that holds it");
+    if (key === null) throw new AuditUsageError("no public key: use --key VKEY, or --key FILE with a file that holds it");
     const verifier = await verifierFrom(key);
-    if (verifier === null) throw new NotUsable(`--key ${key} is neither a vkey nor a file with one`);
+    if (verifier === null) throw new AuditUsageError(`--key ${key} is neither a vkey nor a file with one`);
     return verifier;
   }
 }

@@ -8,8 +8,8 @@ import type { AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { readDuration } from "../core/verbs/params.ts";
 import type { CliResult } from "./cli-inputs.ts";
-import { type Flags, type Inputs, NotUsable } from "./cli-inputs.ts";
-import { searchRecords } from "./told/search.ts";
+import { type Flags, type Inputs, AuditUsageError } from "./cli-inputs.ts";
+import { searchRecords } from "./sentences/search.ts";
 import { type Lines, verifyLog } from "./verify.ts";
 
 /** Verifies and searches in one pass, so the answer is about exactly the lines that were verified. */
@@ -25,14 +25,14 @@ export async function searchLines(inputs: Inputs, words: string, flags: Flags): 
 function limits({ since, until, limit = "200" }: Flags, now: number): Omit<AuditQuestion, "words"> {
   const count = Number(limit);
   if (!Number.isSafeInteger(count) || count < 1)
-    throw new NotUsable(`--limit must be a number from 1 up, not “${limit}”`);
+    throw new AuditUsageError(`--limit must be a number from 1 up, not “${limit}”`);
   return { limit: count, ...ago("since", since, now), ...ago("until", until, now) };
 }
 
 function ago(name: "since" | "until", text: string | undefined, now: number): Partial<AuditQuestion> {
   if (text === undefined) return {};
   const span = readDuration(text);
-  if (isRefusal(span)) throw new NotUsable(`--${name}: ${span.message} ${span.hint}`);
+  if (isRefusal(span)) throw new AuditUsageError(`--${name}: ${span.message} ${span.hint}`);
   return { [name]: now - span };
 }
 

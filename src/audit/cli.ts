@@ -4,7 +4,7 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parseRequestId } from "../core/ids.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
-import { type AuditCliDefaults, type CliResult, type Flags, Inputs, NotUsable, options } from "./cli-inputs.ts";
+import { type AuditCliDefaults, type CliResult, type Flags, Inputs, AuditUsageError, options } from "./cli-inputs.ts";
 import { searchLines } from "./cli-search.ts";
 import { checkTlogProof } from "./proof.ts";
 import { proveRequest } from "./prove.ts";
@@ -46,7 +46,7 @@ export async function auditCommand(argv: readonly string[], defaults: AuditCliDe
         return await searchLines(inputs, positionals.join(" "), values);
     }
   } catch (error) {
-    if (!(error instanceof NotUsable) && !isFileOrFlag(error)) throw error;
+    if (!(error instanceof AuditUsageError) && !isFileOrFlag(error)) throw error;
     return { output: `${(error as Error).message}\n\n${auditUsage}`, exitCode: 2 };
   }
 }
@@ -60,11 +60,11 @@ async function verify(inputs: Inputs): Promise<CliResult> {
 }
 
 async function exportLog(inputs: Inputs, { out }: Flags): Promise<CliResult> {
-  if (out === undefined) throw new NotUsable("export needs --out FILE");
+  if (out === undefined) throw new AuditUsageError("export needs --out FILE");
   const checkpoint = `${out}.checkpoint`;
   // Checked even if there is no checkpoint to write: a reader would verify the log against an earlier export's.
   const there = [out, checkpoint].find(existsSync);
-  if (there !== undefined) throw new NotUsable(`${there} exists already: use another --out FILE`);
+  if (there !== undefined) throw new AuditUsageError(`${there} exists already: use another --out FILE`);
   let count = 0;
   const lines = inputs.lines();
   // Read before the lines: a checkpoint saved during the export could cover records that the export lacks.
@@ -89,7 +89,7 @@ async function exportLog(inputs: Inputs, { out }: Flags): Promise<CliResult> {
 
 /** Without a configuration a log may be copied alone; a directory that cannot be read is a fault. */
 function noneNamed(error: unknown): readonly string[] {
-  if (error instanceof NotUsable) return [];
+  if (error instanceof AuditUsageError) return [];
   throw error;
 }
 
@@ -104,8 +104,8 @@ async function prove(
   { id, out }: { readonly id: string | undefined; readonly out: string | undefined },
 ): Promise<CliResult> {
   const request = parseRequestId(id ?? "");
-  if (request === null) throw new NotUsable(`"${id ?? ""}" is not a request id such as r-4k7m2qx`);
-  if (out === undefined) throw new NotUsable("prove needs --out DIR");
+  if (request === null) throw new AuditUsageError(`"${id ?? ""}" is not a request id such as r-4k7m2qx`);
+  if (out === undefined) throw new AuditUsageError("prove needs --out DIR");
   const [checkpoints, verifier] = [await inputs.checkpoints(), await inputs.verifier()];
   const proved = await proveRequest({ request, lines: inputs.lines(), checkpoints, verifier });
   if (proved.kind === "refused") return { output: `${proved.why}\n`, exitCode: 1 };
@@ -123,7 +123,7 @@ async function prove(
 }
 
 async function checkProof(inputs: Inputs, [proof, record]: readonly string[]): Promise<CliResult> {
-  if (proof === undefined || record === undefined) throw new NotUsable("check-proof needs two files: PROOF and RECORD");
+  if (proof === undefined || record === undefined) throw new AuditUsageError("check-proof needs two files: PROOF and RECORD");
   const line = (await readFile(record, "utf8")).replace(/\n$/, "");
   const checked = checkTlogProof(await readFile(proof, "utf8"), line, await inputs.verifier());
   if (checked.kind === "not-proved") return { output: `Not proved: ${checked.why}.\n`, exitCode: 1 };

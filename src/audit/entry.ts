@@ -2,7 +2,7 @@
 
 import { canonicalJson } from "../core/json/digest.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
-import { chainStart, hashedAgain } from "./chain.ts";
+import { chainStart, rehashRecord } from "./chain.ts";
 import { leafHash } from "./tree.ts";
 
 export type Entry =
@@ -12,14 +12,14 @@ export type Entry =
   | { readonly kind: "bad"; readonly why: string };
 
 /** The expected position of the next line: its number and the previous record's hash (null after a pruned one). */
-export interface Place {
+export interface LogPosition {
   readonly seq: number;
   readonly previous: string | null;
 }
 
-export const firstPlace: Place = { seq: 0, previous: chainStart };
+export const firstPosition: LogPosition = { seq: 0, previous: chainStart };
 
-export function placeAfter({ seq }: Place, entry: Exclude<Entry, { kind: "bad" }>): Place {
+export function positionAfter({ seq }: LogPosition, entry: Exclude<Entry, { kind: "bad" }>): LogPosition {
   return { seq: seq + 1, previous: entry.kind === "whole" ? entry.record.hash : null };
 }
 
@@ -43,7 +43,7 @@ export function prunedLeaf(line: string): Buffer | null {
 const prunedForm = /^\{"leaf":"sha256:([0-9a-f]{64})","seq":(0|[1-9][0-9]{0,15})\}$/;
 
 /** Parses the line at that position. Checks its hash, its link to the previous record and its canonical form. */
-export function entryOf(line: string, place: Place): Entry {
+export function entryOf(line: string, place: LogPosition): Entry {
   const pruned = prunedForm.exec(line);
   if (pruned !== null) {
     const [, leaf = "", seq] = pruned;
@@ -55,7 +55,7 @@ export function entryOf(line: string, place: Place): Entry {
   return wrongOf(record, line, place) ?? { kind: "whole", record, leaf: leafHash(line) };
 }
 
-function wrongOf(record: AuditRecord, line: string, place: Place): Entry | null {
+function wrongOf(record: AuditRecord, line: string, place: LogPosition): Entry | null {
   const bad = misplaced(record.seq, place);
   if (bad !== null) return bad;
   const follows = place.previous === null || record.previous === place.previous;
@@ -65,12 +65,12 @@ function wrongOf(record: AuditRecord, line: string, place: Place): Entry | null 
   return again.line === line ? null : badAt(place, "is not in canonical form");
 }
 
-function misplaced(seq: unknown, place: Place): Entry | null {
+function misplaced(seq: unknown, place: LogPosition): Entry | null {
   if (seq === place.seq) return null;
   return badAt(place, `is in the place of number ${place.seq}, but has number ${String(seq)}`);
 }
 
-function badAt({ seq }: Place, says: string): Entry {
+function badAt({ seq }: LogPosition, says: string): Entry {
   return { kind: "bad", why: `Entry ${seq} ${says}` };
 }
 
@@ -83,9 +83,9 @@ function parse(line: string): AuditRecord | null {
   }
 }
 
-function hashAgain(record: AuditRecord): ReturnType<typeof hashedAgain> | null {
+function hashAgain(record: AuditRecord): ReturnType<typeof rehashRecord> | null {
   try {
-    return hashedAgain(record);
+    return rehashRecord(record);
   } catch {
     return null;
   }

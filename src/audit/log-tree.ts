@@ -4,15 +4,15 @@ import type { Store, StoredLine } from "../core/ports/store.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
 import { Altered, BlockTree, blockRecords, type ReadLeaves } from "./block-tree.ts";
 import { chainStart } from "./chain.ts";
-import { entryOf, firstPlace, type Place, placeAfter, prunedLeaf } from "./entry.ts";
-import { type KeptTree, sizeOf } from "./kept-tree.ts";
+import { entryOf, firstPosition, type LogPosition, positionAfter, prunedLeaf } from "./entry.ts";
+import { type CachedTree, sizeOf } from "./cached-tree.ts";
 import type { Verifier } from "./note.ts";
 import { Coverage } from "./pruning/coverage.ts";
 import { leafHash } from "./tree.ts";
 
 const page = 500;
 
-export type Caught =
+export type CatchUpResult =
   | { readonly kind: "whole" }
   /** Its chain is broken. */
   | { readonly kind: "altered"; readonly why: string }
@@ -20,7 +20,7 @@ export type Caught =
   | { readonly kind: "went-back"; readonly why: string };
 
 /** Throttles a background read of the log. */
-export interface Slowly {
+export interface ReadThrottle {
   /** The pause between two pages. */
   readonly rest: () => Promise<void>;
   /** Once aborted, reading stops and the result is meaningless. */
@@ -30,18 +30,18 @@ export interface Slowly {
 export class LogTree {
   readonly #store: Pick<Store, "audit">;
   readonly #verifier: Verifier;
-  readonly #slowly: Slowly;
+  readonly #slowly: ReadThrottle;
   #tree: BlockTree;
-  #place: Place = firstPlace;
+  #place: LogPosition = firstPosition;
   #coverage: Coverage;
   #acceptedAt = -1;
   /** The number of records taken from the cache without reading them; 0 once the log was read from its start. */
   #unread = 0;
   /** The ends of the newest full blocks, for the cache. */
-  #ends: Place[] = [];
+  #ends: LogPosition[] = [];
   #hasCaughtUp = false;
 
-  constructor(store: Pick<Store, "audit">, verifier: Verifier, slowly: Slowly = { rest: async () => undefined }) {
+  constructor(store: Pick<Store, "audit">, verifier: Verifier, slowly: ReadThrottle = { rest: async () => undefined }) {
     this.#store = store;
     this.#verifier = verifier;
     this.#slowly = slowly;
@@ -64,12 +64,12 @@ export class LogTree {
   }
 
   /** Starts from a cached tree. Call it before anything is read. */
-  goOnAfter(kept: KeptTree): void {
-    this.#begin(kept);
+  goOnAfter(cached: CachedTree): void {
+    this.#begin(cached);
   }
 
   /** The tree to cache for the first `vouched` records; null if that adds nothing since the last call. */
-  toKeep(vouched: number): KeptTree | null {
+  toKeep(vouched: number): CachedTree | null {
     const end = this.#ends.findLast(({ seq }) => seq <= vouched);
     if (end === undefined) return null;
     this.#ends = this.#ends.filter(({ seq }) => seq > end.seq);
@@ -77,7 +77,7 @@ export class LogTree {
   }
 
   /** Reads what is new. A log that no longer holds what was read of it before is read again from its start. */
-  async catchUp(): Promise<Caught> {
+  async catchUp(): Promise<CatchUpResult> {
     const before = this.#tree.size;
     const wasSeen = this.#hasCaughtUp;
     this.#hasCaughtUp = true;
@@ -104,10 +104,10 @@ export class LogTree {
     return this.#readOn();
   }
 
-  #begin(kept: KeptTree): void {
-    this.#unread = sizeOf(kept);
-    this.#tree = new BlockTree(this.#readLeaves, kept.blocks);
-    this.#place = { seq: this.#unread, previous: kept.previous };
+  #begin(cached: CachedTree): void {
+    this.#unread = sizeOf(cached);
+    this.#tree = new BlockTree(this.#readLeaves, cached.blocks);
+    this.#place = { seq: this.#unread, previous: cached.previous };
     this.#coverage = this.#newCoverage();
     this.#ends = [];
   }
@@ -132,7 +132,7 @@ export class LogTree {
     const entry = entryOf(line, this.#place);
     if (entry.kind === "bad") return `entry ${seq} of the audit log is missing or was altered`;
     this.#tree.append(entry.leaf);
-    this.#place = placeAfter(this.#place, entry);
+    this.#place = positionAfter(this.#place, entry);
     if (this.#place.seq % blockRecords === 0) this.#ends.push(this.#place);
     if (entry.kind === "whole") return Coverage.concerns(entry.record) ? this.#read(entry.record) : null;
     this.#coverage.lacks(seq);

@@ -53,7 +53,7 @@ export async function proveRequest(of: {
     };
   }
   if (found.length === 0)
-    return { kind: "refused", why: `the log has no entry about ${of.request}${prunedWords(pruned)}` };
+    return { kind: "refused", why: `the log has no entry about ${of.request}${formatPrunedHint(pruned)}` };
   const covered = found.filter(({ record }) => record.seq < size);
   const records = covered.map(({ record, line }) => ({
     seq: record.seq,
@@ -69,7 +69,7 @@ function read(line: string): { readonly record: AuditRecord | null; readonly lea
   return leaf === null ? { record: JSON.parse(line) as AuditRecord, leaf: leafHash(line) } : { record: null, leaf };
 }
 
-function prunedWords(pruned: number): string {
+function formatPrunedHint(pruned: number): string {
   if (pruned === 0) return "";
   return `; ${pruned} entries were pruned: name the archive that has their content with --archive DIR, or use proofs made earlier`;
 }

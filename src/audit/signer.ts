@@ -2,7 +2,7 @@
 import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from "node:crypto";
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { keptOnce } from "../core/files/kept-once.ts";
+import { readOrCreateFile } from "../core/files/read-or-create.ts";
 import type { RandomBytes } from "../core/ids.ts";
 import { isKeyName, parseVkey, type Signer, verifierOf, vkeyOf } from "./note.ts";
 
@@ -23,8 +23,8 @@ export function openSigner({ folder, random, signedBy = null }: SignerFiles): Si
   // The public key is written last. If it is missing, the first start was interrupted and nothing is signed yet. If it
   // exists, a new key would differ from the one that verifiers know.
   const make = existsSync(open) ? missing : newKey;
-  const privateKey = createPrivateKey(keptOnce(secret, { mode: 0o600, make }));
-  const listed = parseVkey(keptOnce(open, { mode: 0o644, make: () => vkeyFor(privateKey, { random, signedBy }) }));
+  const privateKey = createPrivateKey(readOrCreateFile(secret, { mode: 0o600, make }));
+  const listed = parseVkey(readOrCreateFile(open, { mode: 0o644, make: () => vkeyFor(privateKey, { random, signedBy }) }));
   if (listed === null || !isKeyName(listed.name)) throw new Error(`${open} is not a vkey: restore it from the backup`);
   if (!createPublicKey(privateKey).equals(listed.publicKey)) {
     throw new Error(`${open} is not the public key of ${secret}: restore both from the same backup`);

@@ -1,7 +1,7 @@
 // Verifies that an audit log is intact, using only its lines, its checkpoints and the public key.
 import type { AuditRecord } from "../core/records/audit.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
-import { entryOf, firstPlace, placeAfter } from "./entry.ts";
+import { entryOf, firstPosition, positionAfter } from "./entry.ts";
 import type { Verifier } from "./note.ts";
 import { Coverage, type Uncovered } from "./pruning/coverage.ts";
 import { Row } from "./tree.ts";
@@ -69,7 +69,7 @@ class Walk {
   /** 32 bytes a record: a pruning is about leaves long before it. */
   readonly #leaves = new Row();
   readonly #coverage: Coverage;
-  #place = firstPlace;
+  #place = firstPosition;
   #lastPruned = -1;
   #next = 0;
   #vouched = 0;
@@ -86,7 +86,7 @@ class Walk {
     const { seq } = this.#place;
     const entry = entryOf(line, this.#place);
     if (entry.kind === "bad") return this.#bad(seq, `${entry.why}.`);
-    this.#place = placeAfter(this.#place, entry);
+    this.#place = positionAfter(this.#place, entry);
     this.#frontier.append(entry.leaf);
     this.#leaves.push(entry.leaf);
     if (entry.kind === "pruned") {

@@ -3,13 +3,13 @@ import type { AuditView } from "../core/ports/requests.ts";
 import type { Store } from "../core/ports/store.ts";
 import { exportLines } from "./export.ts";
 import type { Verifier } from "./note.ts";
-import { searchRecords } from "./told/search.ts";
+import { searchRecords } from "./sentences/search.ts";
 import { verifyLog } from "./verify.ts";
-import type { Witness } from "./witness.ts";
+import type { CheckpointStore } from "./checkpoint-store.ts";
 
 export function auditView(of: {
   readonly store: Pick<Store, "audit">;
-  readonly witness: Witness;
+  readonly witness: CheckpointStore;
   readonly verifier: Verifier;
 }): AuditView {
   return {

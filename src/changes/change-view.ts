@@ -15,7 +15,7 @@ export interface ChangeView {
   readonly lock: string;
   /** The text that people type to confirm this change. */
   readonly typed: string;
-  readonly card: () => Told;
+  readonly card: () => ChangeCardContent;
   /** The full diff for the attached file, or "" if the card shows everything. */
   readonly diff: () => string;
   /** The text for a terminal. */
@@ -25,20 +25,20 @@ export interface ChangeView {
   readonly lines: () => readonly string[];
   /** The call that is sent, if it can differ while the lines stay the same. Otherwise null. */
   readonly call: () => { readonly content: Json; readonly says: string } | null;
-  readonly places: (where: Where) => readonly Place[];
+  readonly places: (where: ChangePlaceContext) => readonly Place[];
   /** The approved content, which goes into the plan digest. */
-  readonly content: (under: Under) => Json;
+  readonly content: (under: DigestContext) => Json;
   readonly holdsSecrets: boolean;
   /** Empty for a Kubernetes object, whose risks `approvals` derives from the object itself. */
   readonly risks: () => readonly RiskFact[];
 }
 
 /** Either a titled list of lines, shown together with those of other changes, or separate card parts. */
-export type Told =
+export type ChangeCardContent =
   | { readonly kind: "lines"; readonly title: string; readonly lines: readonly string[] }
   | { readonly kind: "parts"; readonly parts: readonly Part[] };
 
-export interface Where {
+export interface ChangePlaceContext {
   readonly environmentOf: (cluster: string) => string;
   /** Returns the clusters that an outside system covers. */
   readonly clustersOf: (system: string) => readonly string[];
@@ -46,7 +46,7 @@ export interface Where {
   readonly namespace?: string | null;
 }
 
-export interface Under {
+export interface DigestContext {
   /** The request's key, with which secret values are hashed. */
   readonly key: string;
   readonly identities: Identities;

@@ -12,7 +12,7 @@ import { textDiff } from "../kubernetes/text-diff.ts";
 import type { EffectView } from "./change-view.ts";
 import { membershipView } from "./membership.ts";
 import { statementView } from "./statement.ts";
-import { briefValue, valueText } from "./words.ts";
+import { briefValue, valueText } from "./format.ts";
 
 /** The key of an outside system in `Identities`, next to those of the clusters. */
 export const systemKey = (system: string): string => `system/${system}`;
@@ -24,7 +24,7 @@ export function effectView(change: EffectChange): EffectView {
   const { system, effect, on, input, before, turn, counts } = shown;
   const name = visible(`${effect} of ${on} on ${system}`);
   const sides = () => ({ input: redactSide(name, input), before: redactSide(name, before) });
-  const lines = (told: typeof valueText) => linesOf(sides(), told);
+  const lines = (formatValue: typeof valueText) => linesOf(sides(), formatValue);
   return {
     ...{ name, exactName: name, recorded: name, typed: on, sends: name, holdsSecrets: false },
     // Changes to the same thing in a system run one at a time.
@@ -64,16 +64,16 @@ export function effectView(change: EffectChange): EffectView {
 }
 
 /** Lists each value that is sent with its old value, then the other known old values. */
-function linesOf({ input, before }: Pick<EffectChange, "input" | "before">, told: typeof valueText): readonly string[] {
+function linesOf({ input, before }: Pick<EffectChange, "input" | "before">, formatValue: typeof valueText): readonly string[] {
   const was = isJsonObject(before) ? before : {};
   const sent = Object.entries(input).map(([key, value]) => {
     const old = was[key];
     const isSame = old === undefined || canonicalJson(old) === canonicalJson(value);
-    return `${visible(key)}: ${isSame ? "" : `${told(old)} → `}${told(value)}`;
+    return `${visible(key)}: ${isSame ? "" : `${formatValue(old)} → `}${formatValue(value)}`;
   });
   const others = Object.entries(was).filter(([key]) => !Object.hasOwn(input, key));
   const whole = isJsonObject(before) || before === null ? [] : [["it", before] as const];
-  return [...sent, ...[...others, ...whole].map(([key, value]) => `${visible(key)} is ${told(value)}`)];
+  return [...sent, ...[...others, ...whole].map(([key, value]) => `${visible(key)} is ${formatValue(value)}`)];
 }
 
 export function effectGoalContent(goal: Extract<Goal, { kind: "effect" }>, changes: readonly PlannedChange[]): Json {

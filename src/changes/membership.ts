@@ -1,11 +1,11 @@
 // Describes a membership change in another system for cards, the policy and the digest.
 // Digests and JSON output call it `kind: membership`.
 import type { HeldMembership } from "../core/records/access.ts";
-import type { Becoming } from "../core/records/membership.ts";
+import type { MembershipTransition } from "../core/records/membership.ts";
 import { visible } from "../core/text/visible.ts";
 import type { EffectView } from "./change-view.ts";
 
-export function membershipView(change: HeldMembership & Becoming): EffectView {
+export function membershipView(change: HeldMembership & MembershipTransition): EffectView {
   const { target, role, member, before, after } = change;
   const name = `membership of ${role} on ${target} for ${member.id}`;
   const named = { kind: "membership", ...change, member: { ...member } } as const;

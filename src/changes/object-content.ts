@@ -5,10 +5,10 @@ import { isJsonObject, type Json, type JsonObject, mapAt } from "../core/json/js
 import type { ObjectRef } from "../core/kube/kube.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
-import { boundContent } from "./bound.ts";
-import type { Identities, Under } from "./change-view.ts";
+import { boundContent } from "./bound-fields.ts";
+import type { Identities, DigestContext } from "./change-view.ts";
 
-export function objectContent(change: PreviewedChange, under: Under): Json {
+export function objectContent(change: PreviewedChange, under: DigestContext): Json {
   const { call } = change;
   return {
     kind: "object",
@@ -22,7 +22,7 @@ export function objectContent(change: PreviewedChange, under: Under): Json {
       query: call.query,
       contentType: call.contentType,
       guard: call.guard,
-      body: sealed(change, under.key),
+      body: bodyWithHashedSecrets(change, under.key),
     },
     fields: fieldDifferences(change.before, change.after).map((field) => ({
       path: field.path,
@@ -53,21 +53,21 @@ export function holdsSecrets(change: PreviewedChange): boolean {
   return isJsonObject(change.call.body) && ("data" in change.call.body || "stringData" in change.call.body);
 }
 
-function sealed(change: PreviewedChange, key: string): Json {
+function bodyWithHashedSecrets(change: PreviewedChange, key: string): Json {
   const { body } = change.call;
   if (!holdsSecrets(change) || !isJsonObject(body)) return body;
-  const seal = (values: Json | undefined): JsonObject => (isJsonObject(values) ? sealAll(values, key) : {});
-  return { ...body, data: seal(body.data), stringData: seal(body.stringData) };
+  const hashValues = (values: Json | undefined): JsonObject => (isJsonObject(values) ? hmacJsonValues(values, key) : {});
+  return { ...body, data: hashValues(body.data), stringData: hashValues(body.stringData) };
 }
 
-function sealAll(values: JsonObject, key: string): JsonObject {
-  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, sealOne(JSON.stringify(value), key)]));
+function hmacJsonValues(values: JsonObject, key: string): JsonObject {
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, hmacValue(JSON.stringify(value), key)]));
 }
 
-export function sealText(values: Readonly<Record<string, string>>, key: string): JsonObject {
-  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, sealOne(value, key)]));
+export function hmacTextValues(values: Readonly<Record<string, string>>, key: string): JsonObject {
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, hmacValue(value, key)]));
 }
 
-function sealOne(value: string, key: string): string {
+function hmacValue(value: string, key: string): string {
   return `hmac-sha256:${createHmac("sha256", key).update(value, "utf8").digest("hex")}`;
 }

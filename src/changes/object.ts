@@ -2,12 +2,12 @@
 import { fullName } from "../core/kube/kube.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
-import { sidesOf } from "../kubernetes/left-out.ts";
+import { sidesOf } from "../kubernetes/omitted-zeros.ts";
 import { exactDiff } from "../kubernetes/text-diff.ts";
-import type { ChangeView, Told } from "./change-view.ts";
+import type { ChangeView, ChangeCardContent } from "./change-view.ts";
 import { holdsSecrets, objectContent } from "./object-content.ts";
 import { placesOfChange } from "./object-places.ts";
-import { briefValue, signOf, valueText } from "./words.ts";
+import { briefValue, operationLabelOf, valueText } from "./format.ts";
 
 export function objectView(change: PreviewedChange): ChangeView {
   const { object, operation, call } = change;
@@ -50,8 +50,8 @@ export function objectView(change: PreviewedChange): ChangeView {
   };
 }
 
-function cardOf(change: PreviewedChange, exactName: string): Told {
-  const title = `${signOf(change)} ${exactName}`;
+function cardOf(change: PreviewedChange, exactName: string): ChangeCardContent {
+  const title = `${operationLabelOf(change)} ${exactName}`;
   if (change.operation !== "update") return { kind: "lines", title, lines: [] };
   const { before, after } = sidesOf(change);
   const lines = fieldDifferences(before, after).map(

@@ -7,7 +7,7 @@ import { shownOf } from "../core/records/plan.ts";
 import { visible } from "../core/text/visible.ts";
 import type { ChangeView } from "./change-view.ts";
 import { objectView } from "./object.ts";
-import { signOf } from "./words.ts";
+import { operationLabelOf } from "./format.ts";
 
 export function releaseView(change: ReleaseChange): ChangeView {
   const { cluster, namespace, action, from, base, set, fingerprint, objects, hooks } = change;
@@ -38,7 +38,7 @@ export function releaseView(change: ReleaseChange): ChangeView {
 function objectLines(change: PreviewedChange): readonly string[] {
   const told = objectView(change).card();
   const fields = told.kind === "lines" ? told.lines : [];
-  return [`${signOf(change)} ${fullName(change.object)}`, ...fields.map((line) => `  ${line}`)];
+  return [`${operationLabelOf(change)} ${fullName(change.object)}`, ...fields.map((line) => `  ${line}`)];
 }
 
 /** Helm reads the release itself, so a plan keeps only what people may see. */

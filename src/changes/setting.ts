@@ -10,7 +10,7 @@ import { visible } from "../core/text/visible.ts";
 import { withoutRunbookSecrets } from "../kubernetes/redact-diff.ts";
 import { exactDiff } from "../kubernetes/text-diff.ts";
 import type { ChangeView } from "./change-view.ts";
-import { moreInDiff } from "./words.ts";
+import { moreInDiff } from "./format.ts";
 
 export function settingView(change: SettingChange): ChangeView {
   const { kind, setting, item, before, after } = change;

@@ -6,7 +6,7 @@ import type { Part } from "../core/messages/message.ts";
 import type { EffectChange } from "../core/records/plan.ts";
 import { escapeOf, visible } from "../core/text/visible.ts";
 import type { EffectView } from "./change-view.ts";
-import { moreInDiff, valueText } from "./words.ts";
+import { moreInDiff, valueText } from "./format.ts";
 
 const linesShown = 30;
 /** In characters. */

@@ -4,7 +4,7 @@ import type { PlannedChange } from "../core/records/plan.ts";
 import type { ChangeView } from "./change-view.ts";
 import { effectView } from "./effect.ts";
 import { objectView } from "./object.ts";
-import { procedureView } from "./procedure.ts";
+import { runbookChangeView } from "./runbook.ts";
 import { releaseView } from "./release.ts";
 import { settingView } from "./setting.ts";
 
@@ -19,6 +19,6 @@ export function changeView(change: PlannedChange): ChangeView {
     case "effect":
       return effectView(change);
     case "procedure":
-      return procedureView(change);
+      return runbookChangeView(change);
   }
 }

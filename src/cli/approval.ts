@@ -1,9 +1,9 @@
 // `countersign approval`: runs the subcommands `ask` and `verify`, with which pipelines use the approval service.
 import type { CliRun } from "./commands.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
 export const approval: CliRun = async ([word, ...rest], env) => {
   if (word === "ask") return (await import("./approval/ask.ts")).ask(rest, env);
   if (word === "verify") return (await import("./approval/verify.ts")).verify(rest, env);
-  throw new WrongWords(`approval needs ask or verify${word === undefined ? "" : `, not “${word}”`}.`);
+  throw new UsageError(`approval needs ask or verify${word === undefined ? "" : `, not “${word}”`}.`);
 };

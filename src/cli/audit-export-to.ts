@@ -5,7 +5,7 @@ import { type RefusedRecords, type Shipment, ship } from "../audit/shipping.ts";
 import type { Lines } from "../audit/verify.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { openSink } from "./audit-sinks.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
 const options = {
   to: { type: "string" },
@@ -18,20 +18,20 @@ const options = {
 export async function exportTo(argv: readonly string[], lines: () => Lines, env: NodeJS.ProcessEnv): Promise<string> {
   const { values } = parseOptions({ args: [...argv], options, strict: true });
   const { to, state, ca, log } = values;
-  if (to === undefined) throw new WrongWords("export --to needs a destination.");
+  if (to === undefined) throw new UsageError("export --to needs a destination.");
   if (state === undefined)
-    throw new WrongWords("export --to needs --state FILE: the file that remembers what was sent.");
+    throw new UsageError("export --to needs --state FILE: the file that remembers what was sent.");
   const { last: after, refused: before = [] } = readState(state, to);
   const sink = await openSink(to, ca, env);
   try {
     const refused: Refused[] = [];
     const arrived: Shipment["arrived"] = ({ first, last }, not) => {
       if (not !== null) refused.push({ first, last, ...not });
-      writeState(state, { to, last, refused: [...before, ...refused].slice(-refusedKept) });
+      writeState(state, { to, last, refused: [...before, ...refused].slice(-maxRejectedBatches) });
     };
     const sent = await ship({ lines: log === undefined ? lines() : linesOf(log), after, sink, arrived });
     const says = sent === 0 ? `No new entries since ${after}.\n` : `${sent} entries sent to ${sink.title}.\n`;
-    return says + refused.map(toldOf).join("");
+    return says + refused.map(formatRejectedBatch).join("");
   } finally {
     await sink.close();
   }
@@ -50,9 +50,9 @@ interface Refused extends RefusedRecords {
   readonly last: number;
 }
 
-const refusedKept = 100;
+const maxRejectedBatches = 100;
 
-function toldOf({ first, last, count, why }: Refused): string {
+function formatRejectedBatch({ first, last, count, why }: Refused): string {
   const words = why === "" ? "" : `: ${JSON.stringify(why)}`;
   return `It rejected ${count} of the entries ${first} to ${last}${words}. They are not sent again.\n`;
 }
@@ -62,7 +62,7 @@ function readState(file: string, to: string): State {
   if (!existsSync(file)) return { to, last: -1 };
   const state = JSON.parse(readFileSync(file, "utf8")) as Partial<State>;
   if (state.to !== to)
-    throw new WrongWords(`${file} belongs to ${String(state.to)}, not to ${to}: use another --state FILE.`);
+    throw new UsageError(`${file} belongs to ${String(state.to)}, not to ${to}: use another --state FILE.`);
   const { last, refused = [] } = state;
   if (last === undefined || !Number.isSafeInteger(last))
     throw new Error(`${file} is not a state file of audit export: use another --state FILE`);

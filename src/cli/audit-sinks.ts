@@ -9,7 +9,7 @@ import { exportLogs } from "../integrations/otlp-logs/export.ts";
 import { putObject } from "../integrations/s3/bucket.ts";
 import { connectSyslog } from "../integrations/syslog/connection.ts";
 import { framed, prunedMessage, syslogMessage } from "../integrations/syslog/message.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
 const forms = "s3://BUCKET/PREFIX, syslog+tls://HOST:PORT, syslog+tcp://HOST:PORT, or otlp+https://HOST/v1/logs";
 
@@ -26,7 +26,7 @@ export async function openSink(to: string, caFile: string | undefined, env: Node
     case "otlp+https:":
       return otlpSink(url, ca, env);
     default:
-      throw new WrongWords(`--to “${to}” is not supported. Use ${forms}.`);
+      throw new UsageError(`--to “${to}” is not supported. Use ${forms}.`);
   }
 }
 
@@ -91,6 +91,6 @@ function otlpSink(url: URL, ca: string | null, env: NodeJS.ProcessEnv): LogSink 
 function needed(env: NodeJS.ProcessEnv, name: string): string {
   const value = env[name] ?? "";
   if (value === "")
-    throw new WrongWords(`${name} is not set: s3:// needs AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.`);
+    throw new UsageError(`${name} is not set: s3:// needs AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.`);
   return value;
 }

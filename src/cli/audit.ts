@@ -1,21 +1,21 @@
 // `countersign audit`: reads the audit log from the running bot, else from the store, else from the named files.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { movedText, whyWrongStore } from "../app/right-store.ts";
+import { movedText, checkRightStore } from "../app/store-check.ts";
 import { findBot, type RunningBot } from "../app/server/control-client.ts";
 import { auditCommand } from "../audit/cli.ts";
 import type { AuditCliDefaults } from "../audit/cli-inputs.ts";
 import { linesIn } from "../audit/files.ts";
 import type { Config } from "../core/config/config.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
-import { hasStore, isInUse, isSnapshot, storedLines } from "../store/at-rest.ts";
+import { hasStore, isInUse, isSnapshot, storedLines } from "../store/offline.ts";
 import { movedTo } from "../store/moved.ts";
-import { hasLog, storedHeadOn, storedLinesOn } from "../store/postgres/at-rest.ts";
+import { hasLog, storedHeadOn, storedLinesOn } from "../store/postgres/offline.ts";
 import { exportTo } from "./audit-export-to.ts";
 import type { CliRun } from "./commands.ts";
 import { type NamedDatabase, namedDatabase } from "./database.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { takeOption, WrongWords } from "./words.ts";
+import { takeOption, UsageError } from "./args.ts";
 
 export const audit: CliRun = async (argv, env) => {
   const { value: named, rest } = takeOption(argv, "--config");
@@ -27,7 +27,7 @@ export const audit: CliRun = async (argv, env) => {
         rest.slice(1),
         () => {
           if (lines === null)
-            throw new WrongWords(
+            throw new UsageError(
               "countersign.yaml not found here. Use --config FILE, or name an exported log with --log FILE.",
             );
           return lines();
@@ -37,23 +37,23 @@ export const audit: CliRun = async (argv, env) => {
     );
     return 0;
   }
-  if (rest[0] === "prune") return prunable(rest.slice(1), config);
+  if (rest[0] === "prune") return printPrunable(rest.slice(1), config);
   const { output, exitCode } = await auditCommand(
     rest,
-    config === null ? nothing : await defaultsOf(config, rest, env),
+    config === null ? noDefaults : await defaultsOf(config, rest, env),
   );
   (exitCode === 2 ? process.stderr : process.stdout).write(output);
   return exitCode;
 };
 
 /** Prints what the next pruning would delete, and deletes nothing: the bot prunes by itself. */
-async function prunable(argv: readonly string[], config: Config | null): Promise<number> {
+async function printPrunable(argv: readonly string[], config: Config | null): Promise<number> {
   const { values } = parseOptions({ args: [...argv], options: { "dry-run": { type: "boolean" } }, strict: true });
   if (values["dry-run"] !== true)
-    throw new WrongWords(
+    throw new UsageError(
       "The bot prunes once a day by itself, as set in retention. To see what it would delete now: countersign audit prune --dry-run",
     );
-  if (config === null) throw new WrongWords("countersign.yaml not found here. Use --config FILE.");
+  if (config === null) throw new UsageError("countersign.yaml not found here. Use --config FILE.");
   const bot = await findBot(config.dataDirectory);
   if (bot === null)
     throw new Error(
@@ -68,7 +68,7 @@ async function prunable(argv: readonly string[], config: Config | null): Promise
   return 0;
 }
 
-const nothing: AuditCliDefaults = { lines: null, checkpoints: null, key: null };
+const noDefaults: AuditCliDefaults = { lines: null, checkpoints: null, key: null };
 
 /** A verifier elsewhere has no configuration, and needs none when every file is named. */
 function configFor(argv: readonly string[], file: string, isNamed: boolean): Config | null {
@@ -90,7 +90,7 @@ async function defaultsOf(config: Config, argv: readonly string[], env: NodeJS.P
   // Entries after the last checkpoint can be proved only once the bot has signed them.
   if (bot !== null && (argv[0] === "prove" || argv[0] === "bundle" || argv[0] === "export")) await bot.proving();
   return {
-    lines: () => (bot === null ? linesAtRest(config, env) : linesIn(bot.auditLog())),
+    lines: () => (bot === null ? readStoredAuditLines(config, env) : linesIn(bot.auditLog())),
     checkpoints: config.audit.checkpoints,
     key: join(directory, "keys", "audit.vkey"),
     signingKey: join(directory, "keys", "audit.pem"),
@@ -106,7 +106,7 @@ export async function botOn(directory: string): Promise<RunningBot | null> {
  * Reads the audit log without a running bot: from the database if one is named, else from the data directory. Throws if
  * there is no store, or if a bot holds the directory and does not answer.
  */
-export function linesAtRest(
+export function readStoredAuditLines(
   config: Pick<Config, "dataDirectory" | "database">,
   env: NodeJS.ProcessEnv,
 ): Iterable<string> | AsyncIterable<string> {
@@ -144,7 +144,7 @@ export function wrongStoreOf(
   config: Pick<Config, "dataDirectory" | "database">,
   database: NamedDatabase | null,
 ): Promise<string | null> {
-  if (database === null) return whyWrongStore({ config, database });
+  if (database === null) return checkRightStore({ config, database });
   const { where } = database.settings.address;
-  return whyWrongStore({ config, database: { where, head: () => storedHeadOn(database) } });
+  return checkRightStore({ config, database: { where, head: () => storedHeadOn(database) } });
 }

@@ -6,7 +6,7 @@ import { readVersion } from "../app/version.ts";
 import type { Config } from "../core/config/config.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
-import { keptKey } from "../store/keys.ts";
+import { loadOrCreateKey } from "../store/keys.ts";
 import { openLog } from "./log.ts";
 
 export interface OpenedClusters {
@@ -39,5 +39,5 @@ export async function withClusters<T>(config: Config, work: (opened: OpenedClust
 function tagKey(config: Config): Uint8Array | null {
   const name = "secret-tags.key";
   if (!existsSync(join(config.dataDirectory, "keys", name))) return null;
-  return keptKey(config.dataDirectory, name, randomBytes);
+  return loadOrCreateKey(config.dataDirectory, name, randomBytes);
 }

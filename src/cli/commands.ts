@@ -78,7 +78,7 @@ export const cliCommands: readonly CliCommand[] = [
     usage: "countersign migrate-to-postgres [--dry-run] [--config FILE]",
     summary: "copy the SQLite store into an empty PostgreSQL database",
     help: "Stop the bot first. Every table is copied in one transaction and compared row by row, and the copied audit log is verified.\nIf anything differs, nothing is kept. The old file stays as store.db.moved (store.db.moved-2 after a second migration).\n--dry-run verifies the audit log here and shows what would be copied. Afterwards start the bot with DATABASE_URL.",
-    load: async () => (await import("./move.ts")).move,
+    load: async () => (await import("./migrate-to-postgres.ts")).migrateToPostgres,
   },
   {
     name: "audit",

@@ -15,7 +15,7 @@ export function namedDatabase(config: Pick<Config, "database">, env: NodeJS.Proc
 }
 
 /** Throws, naming the variable to set, if no database is named. */
-export function neededDatabase(config: Pick<Config, "database">, env: NodeJS.ProcessEnv): NamedDatabase {
+export function requireDatabase(config: Pick<Config, "database">, env: NodeJS.ProcessEnv): NamedDatabase {
   const named = namedDatabase(config, env);
   if (named !== null) return named;
   throw new Error(

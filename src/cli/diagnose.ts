@@ -1,6 +1,6 @@
 // `countersign diagnose`: prints a diagnosis on the terminal, and works when Slack is down.
 
-import { seeDiagnosis } from "../commands/cluster/diagnose.ts";
+import { runDiagnosis } from "../commands/cluster/diagnose.ts";
 import { verbs } from "../commands/index.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { systemClock } from "../core/time/system-clock.ts";
@@ -12,15 +12,15 @@ import { openSystems } from "../integrations/system/open.ts";
 import { withClusters } from "./clusters.ts";
 import type { CliRun } from "./commands.ts";
 import { diagnosisJson, diagnosisLines } from "./diagnosis-text.ts";
-import { refused } from "./output.ts";
+import { printRefusal } from "./output.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { quoted, takeOption, takeSwitch } from "./words.ts";
+import { quoted, takeOption, takeSwitch } from "./args.ts";
 
 export const diagnose: CliRun = async (argv, env) => {
   const json = takeSwitch(argv, "--json");
   const named = takeOption(json.rest, "--config");
   const parsed = parse(["diagnose", ...named.rest.map(quoted)].join(" "), verbs);
-  if (isRefusal(parsed)) return refused(parsed, json.on, 2);
+  if (isRefusal(parsed)) return printRefusal(parsed, json.on, 2);
   const config = readConfig(configFile(named.value, env));
   const opened = openSystems(systems, config, (name) => env[name]);
   const seen = await withClusters(config, async ({ clusters }) => {
@@ -29,9 +29,9 @@ export const diagnose: CliRun = async (argv, env) => {
     const { target } = invoked.args as { readonly target: Target };
     // The diagnosis of a whole namespace or cluster reads the caches.
     if (target.kind !== "object") clusters.start();
-    return seeDiagnosis({ clusters, clock: systemClock, systems: opened }, target, "UTC");
+    return runDiagnosis({ clusters, clock: systemClock, systems: opened }, target, "UTC");
   });
-  if (isRefusal(seen)) return refused(seen, json.on, 1);
+  if (isRefusal(seen)) return printRefusal(seen, json.on, 1);
   process.stdout.write(
     json.on ? `${JSON.stringify(diagnosisJson(seen), null, 2)}\n` : diagnosisLines(seen, "why" in parsed.typed),
   );

@@ -1,7 +1,7 @@
 // Formats a diagnosis as terminal text or as JSON, whose shape is described in docs/reference/cli.md.
 
-import type { Seen } from "../commands/cluster/diagnose.ts";
-import { risksToTell } from "../commands/diagnose/diagnose.ts";
+import type { DiagnosisResult } from "../commands/cluster/diagnose.ts";
+import { risksToShow } from "../commands/diagnose/diagnose.ts";
 import type { Next } from "../commands/diagnose/finding.ts";
 import { commandOf } from "../commands/diagnose/gather/command.ts";
 import { checksOf, checksTitle } from "../commands/diagnose/gather/tell-apart.ts";
@@ -13,7 +13,7 @@ import { visible } from "../core/text/visible.ts";
 /** Raise it when a member is removed or changes its meaning, but not when one is added. */
 const version = 1;
 
-export function diagnosisJson({ cluster, diagnosis }: Seen): JsonObject {
+export function diagnosisJson({ cluster, diagnosis }: DiagnosisResult): JsonObject {
   const { at, target, state, since, causes, risks, unaffected, unread } = diagnosis;
   return {
     version,
@@ -42,9 +42,9 @@ const nextJson = (next: Next, cluster: string): JsonObject =>
 
 const moment = (ms: number | null): string | null => (ms === null ? null : new Date(ms).toISOString());
 
-export function diagnosisLines({ cluster, diagnosis }: Seen, isWhole: boolean): string {
+export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isWhole: boolean): string {
   const { target, state, since, causes, unaffected, unread } = diagnosis;
-  const risks = risksToTell(diagnosis, isWhole);
+  const risks = risksToShow(diagnosis, isWhole);
   const what = `${cluster}${target === null ? "" : `: ${keyOf(target)}`}`;
   const says = { failing: "failing", unsure: "perhaps failing", well: "well" }[state];
   const checks = checksOf(diagnosis, cluster).map((one) => `   For ${one.number}: ${one.question} /ops ${one.command}`);

@@ -8,13 +8,13 @@ import type { Config } from "../core/config/config.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
-import { examineCluster } from "../integrations/kubernetes/examine.ts";
+import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
 import { makeClients } from "../integrations/slack/clients.ts";
 import { makeDirectory } from "../integrations/slack/directory.ts";
-import { type Examined, examine } from "../integrations/slack/examine.ts";
-import { whereAmI } from "../integrations/slack/home.ts";
-import { patientApi } from "../integrations/slack/patient-api.ts";
-import { rememberingApi } from "../integrations/slack/remembering-api.ts";
+import { type SlackProbeResult, probeSlack } from "../integrations/slack/probe.ts";
+import { fetchWorkspace } from "../integrations/slack/workspace.ts";
+import { retryingApi } from "../integrations/slack/retrying-api.ts";
+import { memoizedApi } from "../integrations/slack/memoized-api.ts";
 import type { CliRun } from "./commands.ts";
 import { type NamedDatabase, namedDatabase } from "./database.ts";
 import { checkAccepted } from "./doctor/accepted.ts";
@@ -28,7 +28,7 @@ import { checkCheckpoints } from "./doctor/checkpoints.ts";
 import { checkClocks } from "./doctor/clocks.ts";
 import { checkClusters } from "./doctor/clusters.ts";
 import { checkDatabase } from "./doctor/database.ts";
-import { type Check, type Finding, fail, ok, type Patient, type Slack, warn } from "./doctor/finding.ts";
+import { type Check, type Finding, fail, ok, type CheckContext, type Slack, warn } from "./doctor/finding.ts";
 import { checkGrantEnds } from "./doctor/grant-ends.ts";
 import { checkGroups } from "./doctor/groups.ts";
 import { checkHelm } from "./doctor/helm.ts";
@@ -37,7 +37,7 @@ import { checkImpersonation } from "./doctor/impersonation.ts";
 import { checkKeys } from "./doctor/keys.ts";
 import { checkPublicServers } from "./doctor/public-servers.ts";
 import { checkQueue } from "./doctor/queue.ts";
-import { checkRecord } from "./doctor/record.ts";
+import { checkAuditLog } from "./doctor/audit-log.ts";
 import { checkRights } from "./doctor/rights.ts";
 import { checkScopes } from "./doctor/scopes.ts";
 import { checkStore } from "./doctor/store.ts";
@@ -51,36 +51,36 @@ export const doctor: CliRun = async (argv, env) => {
   const { values } = parseOptions({ args: [...argv], options: { config: { type: "string" } }, strict: true });
   const file = configFile(values.config, env);
   const told: Finding[] = [];
-  const tell = (findings: readonly Finding[]): void => {
+  const report = (findings: readonly Finding[]): void => {
     told.push(...findings);
     process.stdout.write(findings.map((finding) => withoutSecrets(lineOf(finding), env)).join(""));
   };
-  const config = configured(file, tell);
-  const auth = await asked("auth.test", env.SLACK_BOT_TOKEN, env);
-  const socket = await asked("apps.connections.open", env.SLACK_APP_TOKEN, env);
-  tell(checkTokens({ auth, socket, hasSigningSecret: (env.SLACK_SIGNING_SECRET ?? "") !== "" }));
-  if (config !== null) await examineAll(config, { auth, env, tell });
+  const config = checkConfigFile(file, report);
+  const auth = await trySlackToken("auth.test", env.SLACK_BOT_TOKEN, env);
+  const socket = await trySlackToken("apps.connections.open", env.SLACK_APP_TOKEN, env);
+  report(checkTokens({ auth, socket, hasSigningSecret: (env.SLACK_SIGNING_SECRET ?? "") !== "" }));
+  if (config !== null) await runChecks(config, { auth, env, tell: report });
   const count = (level: Finding["level"]) => told.filter((finding) => finding.level === level).length;
   process.stdout.write(`\n${count("ok")} ok, ${plural(count("warn"), "warning")}, ${count("fail")} failed\n`);
   return count("fail") > 0 ? 1 : 0;
 };
 
-type Tell = (findings: readonly Finding[]) => void;
+type Report = (findings: readonly Finding[]) => void;
 
-function configured(file: string, tell: Tell): Config | null {
+function checkConfigFile(file: string, report: Report): Config | null {
   const what = "configuration and policy";
   try {
     const config = readConfigFile(file);
     if (isConfigErrors(config)) {
-      tell([
+      report([
         fail(what, renderConfigErrors(config), "Fix each line that is named. To check again: countersign policy check"),
       ]);
       return null;
     }
-    tell([
+    report([
       ok(what, `${file} is valid: ${plural(config.policy.rules.length, "rule")}, policy ${config.policy.digest}.`),
     ]);
-    tell(
+    report(
       (config.warnings ?? []).map((says) =>
         warn("policy", says, "The policy works, but check that this is what you mean."),
       ),
@@ -89,18 +89,18 @@ function configured(file: string, tell: Tell): Config | null {
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
     const mend = "Copy countersign.example.yaml to countersign.yaml and edit it, or use --config FILE.";
-    tell([fail(what, isMissing ? `${file} not found.` : says(error), mend)]);
+    report([fail(what, isMissing ? `${file} not found.` : says(error), mend)]);
     return null;
   }
 }
 
-async function asked(
+async function trySlackToken(
   method: "auth.test" | "apps.connections.open",
   token: string | undefined,
   env: NodeJS.ProcessEnv,
-): Promise<Examined | null> {
+): Promise<SlackProbeResult | null> {
   if (token === undefined || token === "") return null;
-  return examine(method, { token, apiUrl: given(env.SLACK_API_URL), clock: systemClock });
+  return probeSlack(method, { token, apiUrl: given(env.SLACK_API_URL), clock: systemClock });
 }
 
 const checks: readonly (readonly [string, Check])[] = [
@@ -128,28 +128,28 @@ const checks: readonly (readonly [string, Check])[] = [
   ["queue", checkQueue],
   ["checkpoints", checkCheckpoints],
   ["archive", checkArchive],
-  ["audit log", checkRecord],
+  ["audit log", checkAuditLog],
 ];
 
-async function examineAll(
+async function runChecks(
   config: Config,
-  by: { readonly auth: Examined | null; readonly env: NodeJS.ProcessEnv; readonly tell: Tell },
+  by: { readonly auth: SlackProbeResult | null; readonly env: NodeJS.ProcessEnv; readonly tell: Report },
 ): Promise<void> {
   const clock = systemClock;
   const version = readVersion();
-  const clusters = await Promise.all(config.clusters.map((cluster) => examineCluster(cluster, { clock, version })));
+  const clusters = await Promise.all(config.clusters.map((cluster) => inspectCluster(cluster, { clock, version })));
   const slack = by.auth === null ? null : await slackOf(config, by.auth, by.env);
   const bot = await findBot(config.dataDirectory).catch(() => null);
   const { database, findings } = databaseFor(config, by.env);
   by.tell(findings);
-  const patient: Patient = {
+  const context: CheckContext = {
     ...{ config, slack, clusters, bot, database, env: by.env },
     secrets: { named: (name) => by.env[name] },
   };
   try {
     for (const [what, check] of checks) {
       by.tell(
-        await check(patient).catch((error: unknown) => [
+        await check(context).catch((error: unknown) => [
           fail(
             what,
             `Check failed: ${says(error)}`,
@@ -180,14 +180,14 @@ function databaseFor(
 /** Slack allows about twenty calls a minute about channels and groups. */
 const slackWithinMs = 60_000;
 
-async function slackOf(config: Config, auth: Examined, env: NodeJS.ProcessEnv): Promise<Slack> {
+async function slackOf(config: Config, auth: SlackProbeResult, env: NodeJS.ProcessEnv): Promise<Slack> {
   if (!auth.ok) return { auth, open: null };
   const log = openLog("silent");
   const apiUrl = given(env.SLACK_API_URL);
   const clients = makeClients({ botToken: env.SLACK_BOT_TOKEN ?? "", ...(apiUrl === null ? {} : { apiUrl }), log });
-  const home = await whereAmI(clients.lookup);
+  const home = await fetchWorkspace(clients.lookup);
   // Each group and channel is checked separately, and many of them at once.
-  const api = rememberingApi(patientApi(clients.lookup, { clock: systemClock, forMs: slackWithinMs }));
+  const api = memoizedApi(retryingApi(clients.lookup, { clock: systemClock, forMs: slackWithinMs }));
   const groupMaxAgeMs = () => config.limits.slackGroupCacheTtlMs;
   const directory = (groups: Config["policy"]["groups"]) =>
     makeDirectory({

@@ -2,11 +2,11 @@
 import { readFile } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import { type Refusal, refuse } from "../core/refusal.ts";
-import { writtenText } from "../core/text/written.ts";
+import { decodeText } from "../core/text/decode-text.ts";
 
 export async function readInput(file: string): Promise<string | Refusal> {
   const isStandard = file === "-";
-  const text = writtenText(isStandard ? await buffer(process.stdin) : await readFile(file));
+  const text = decodeText(isStandard ? await buffer(process.stdin) : await readFile(file));
   if (typeof text === "string") return text;
   return refuse("unreadable-file", `${isStandard ? "The standard input" : file} ${text.says}.`, text.hint);
 }

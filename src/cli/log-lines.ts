@@ -10,10 +10,10 @@ export interface Lines {
 }
 
 /** Writes a chunk, and reports any error and how many bytes were written. */
-export type Put = (piece: Buffer, done: (error: Error | null, written: number) => void) => void;
+export type WriteChunk = (piece: Buffer, done: (error: Error | null, written: number) => void) => void;
 
 export interface LinesOptions {
-  readonly put: Put;
+  readonly put: WriteChunk;
   /** Called with the number of lost lines when writing works again. */
   readonly recovered: (lost: number) => void;
   /** Lines that would overflow this buffer size are dropped. */
@@ -21,30 +21,30 @@ export interface LinesOptions {
 }
 
 /** Some ten thousand lines. */
-const mostWaitingBytes = 4 * 1024 * 1024;
+const defaultMaxWaitingBytes = 4 * 1024 * 1024;
 /** The capacity of a Linux pipe. */
 const pieceBytes = 64 * 1024;
 const newline = "\n".charCodeAt(0);
 
-export function boundedLines({ put, recovered, maxWaitingBytes = mostWaitingBytes }: LinesOptions): Lines {
+export function boundedLines({ put, recovered, maxWaitingBytes = defaultMaxWaitingBytes }: LinesOptions): Lines {
   const waiting: Buffer[] = [];
   const flushing = new Set<() => void>();
   let waitingBytes = 0;
   let isWriting = false;
   let isTorn = false;
   let lost = 0;
-  let untold = 0;
+  let unreported = 0;
 
   const lose = (lines: number): void => {
     lost += lines;
-    untold += lines;
+    unreported += lines;
   };
   const written = (lines: Buffer, error: Error | null, bytes: number): void => {
     if (bytes > 0) isTorn = lines[bytes - 1] !== newline;
     if (error !== null) lose(countLines(lines.subarray(bytes)));
-    if (error !== null || untold === 0) return;
-    const told = untold;
-    untold = 0;
+    if (error !== null || unreported === 0) return;
+    const told = unreported;
+    unreported = 0;
     recovered(told);
   };
   const next = (): void => {

@@ -6,7 +6,7 @@ export type Later = (ms: number, work: () => void) => void;
 
 const everyMs = 60_000;
 /** The most distinct faults that are tracked at once. Further ones are always written. */
-const mostKnown = 1_000;
+const maxTrackedFaults = 1_000;
 
 interface Known {
   times: number;
@@ -33,7 +33,7 @@ export function withoutRepeats(log: Log, later: Later): Log {
       return;
     }
     log[level](message, fields);
-    if (key === null || known.size >= mostKnown) return;
+    if (key === null || known.size >= maxTrackedFaults) return;
     known.set(key, { times: 0, again: () => undefined });
     watch(key);
   };
@@ -53,7 +53,7 @@ interface Fault {
 }
 
 /** The fields that say what a fault is about. Finer ids and paths belong to single occurrences. */
-const places = ["cluster", "part", "name", "queue", "schedule", "group", "channel", "setting"] as const;
+const subjectFields = ["cluster", "part", "name", "queue", "schedule", "group", "channel", "setting"] as const;
 
 function faultOf(level: Fault["level"], message: string, fields: LogFields): Fault {
   const error = fields.error instanceof Error ? fields.error : null;
@@ -68,7 +68,7 @@ function faultOf(level: Fault["level"], message: string, fields: LogFields): Fau
   const cause = error === null ? String(fields.why ?? fields.says ?? fields.error ?? "") : causeOf(error);
   // A fault with an id is always written: people were given the id, and it is looked up in the log.
   const isOne = cause === "" || fields.fault !== undefined;
-  const at = places.map((place) => fields[place] ?? "");
+  const at = subjectFields.map((place) => fields[place] ?? "");
   return { key: isOne ? null : JSON.stringify([message, withoutNumbers(cause), at]), level, message, fields };
 }
 

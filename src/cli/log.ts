@@ -32,7 +32,7 @@ function toStandardError(line: string): void {
 }
 
 /** Resolves with true if all lines were written within `withinMs`, so that a blocked log cannot delay the exit. */
-export const logWritten = async (withinMs: number): Promise<boolean> => (await standard?.flush(withinMs)) ?? true;
+export const flushLog = async (withinMs: number): Promise<boolean> => (await standard?.flush(withinMs)) ?? true;
 
 const soon: Later = (ms, work) => void setTimeout(work, ms).unref();
 
@@ -61,8 +61,8 @@ function errorFields(error: Error): object {
   return { name: error.name, message: clean(error.message), ...stack, ...cause };
 }
 
-const longest = 4_000;
+const maxTextLength = 4_000;
 
 function clean(text: string): string {
-  return redact(text.length > longest ? `${text.slice(0, longest)}… (${text.length} characters)` : text);
+  return redact(text.length > maxTextLength ? `${text.slice(0, maxTextLength)}… (${text.length} characters)` : text);
 }

@@ -3,24 +3,24 @@
 import { type AgentScope, agentScopes, resourceOf } from "../core/config/agent-oauth.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { type NativeClient, openNativeClient, type Tokens } from "../integrations/oidc/native-client.ts";
-import { offerOf, originOf, printable, type SignInOffer, Trouble } from "./agent/bot.ts";
+import { fetchSignInSettings, originOf, printable, type SignInSettings, ActionableError } from "./agent/bot-client.ts";
 import { post } from "./agent/exchange.ts";
-import { alone, clientOf, keptOf, loginFile, loginsFolder, writeLogin } from "./agent/logins.ts";
-import { troubleOf } from "./agent/refused.ts";
-import { toldPlainly } from "./agent/told-plainly.ts";
-import { openWayBack } from "./agent/way-back.ts";
+import { withLoginLock, clientOf, storedTokensOf, loginFile, loginsFolder, writeLogin } from "./agent/logins.ts";
+import { errorFromResponse } from "./agent/http-errors.ts";
+import { withPlainErrors } from "./agent/plain-errors.ts";
+import { openRedirectListener } from "./agent/redirect-listener.ts";
 import type { CliRun } from "./commands.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 
-export const login: CliRun = toldPlainly(async (argv, env) => {
-  const wish = wishIn(argv, env);
-  const { origin, command } = wish;
-  const offer = await offerOf(origin);
-  const clientId = wish.clientId ?? offer.clientId;
+export const login: CliRun = withPlainErrors(async (argv, env) => {
+  const loginArgs = parseLoginArgs(argv, env);
+  const { origin, command } = loginArgs;
+  const offer = await fetchSignInSettings(origin);
+  const clientId = loginArgs.clientId ?? offer.clientId;
   if (clientId === "")
-    throw new Trouble(
+    throw new ActionableError(
       `The bot names no client to sign in with. Ask its admin to set agents.oauth.loginClientId, or type: ${command} --client-id ID`,
     );
   // Entra ID finds the API by the scopes' prefix, and refuses a `resource` that is not that prefix (AADSTS9010010).
@@ -28,34 +28,34 @@ export const login: CliRun = toldPlainly(async (argv, env) => {
   const resource = isPrefixed && offer.scopePrefix !== `${resourceOf(origin)}/` ? null : resourceOf(origin);
   const about = { origin, issuer: offer.issuer, clientId, resource };
   const client = await openNativeClient(clientOf(about));
-  if (wish.isDevice && !client.hasDeviceFlow)
-    throw new Trouble(
+  if (loginArgs.isDevice && !client.hasDeviceFlow)
+    throw new ActionableError(
       `The identity provider ${offer.issuer} does not offer the device flow. On a machine with a browser, type: ${command.replace(" --device", "")}`,
     );
   const offline = client.scopes?.includes("offline_access") === true ? ["offline_access"] : [];
-  const scope = [...wish.scopes.map((one) => offer.scopes[one]), ...offline].join(" ");
+  const scope = [...loginArgs.scopes.map((one) => offer.scopes[one]), ...offline].join(" ");
   // OpenID Connect Core 1.0, section 11, wants the prompt for a refresh token; at Entra ID it would ask for an admin.
   const asked = { scope, ...(offline.length > 0 && !isPrefixed && { prompt: "consent" }) };
-  const tokens = wish.isDevice ? await byDevice(client, scope) : await byBrowser(client, asked, offer.port);
-  const kept = { ...about, command, refreshWith: isPrefixed ? { scope } : {}, ...keptOf(tokens, Date.now()) };
-  const may = mayOf(tokens, offer, wish.scopes);
+  const tokens = loginArgs.isDevice ? await byDevice(client, scope) : await byBrowser(client, asked, offer.port);
+  const kept = { ...about, command, refreshWith: isPrefixed ? { scope } : {}, ...storedTokensOf(tokens, Date.now()) };
+  const may = grantedScopes(tokens, offer, loginArgs.scopes);
   await tryOut(origin, tokens.accessToken);
   const folder = loginsFolder(env);
-  await alone(folder, origin, () => writeLogin(folder, kept));
+  await withLoginLock(folder, origin, () => writeLogin(folder, kept));
   say(`You are signed in at ${origin}. Your agent may ${may.join(" and ")}.`);
   if (tokens.refreshToken === null) say("The provider gave no refresh token: sign in again when this token expires.");
   say(`The token is in ${loginFile(folder, origin)}\nLet your agent start: countersign mcp ${origin}`);
   return 0;
 });
 
-function wishIn(argv: readonly string[], env: NodeJS.ProcessEnv) {
+function parseLoginArgs(argv: readonly string[], env: NodeJS.ProcessEnv) {
   const options = { device: { type: "boolean" }, scope: { type: "string" }, "client-id": { type: "string" } } as const;
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true, strict: true });
   const [address = env.COUNTERSIGN_URL, ...others] = positionals;
-  if (!address || others.length > 0) throw new WrongWords("Name the bot: countersign login https://ops.example.com");
+  if (!address || others.length > 0) throw new UsageError("Name the bot: countersign login https://ops.example.com");
   const { device: isDevice = false, scope = "propose", "client-id": clientId } = values;
   if (scope !== "read" && scope !== "propose")
-    throw new WrongWords(`--scope is read or propose, not “${scope}”. With propose an agent may also read.`);
+    throw new UsageError(`--scope is read or propose, not “${scope}”. With propose an agent may also read.`);
   const origin = originOf(address);
   const flags = [isDevice && "--device", scope === "read" && "--scope read", clientId && `--client-id ${clientId}`];
   const command = ["countersign login", origin, ...flags].filter(Boolean).join(" ");
@@ -63,7 +63,7 @@ function wishIn(argv: readonly string[], env: NodeJS.ProcessEnv) {
 }
 
 async function byBrowser(client: NativeClient, asked: Readonly<Record<string, string>>, port: number): Promise<Tokens> {
-  const way = await openWayBack(port);
+  const way = await openRedirectListener(port);
   try {
     const { address, state, finish } = await client.byBrowser({ ...asked, redirect_uri: way.redirectUri });
     const answer = way.answer(state);
@@ -81,18 +81,18 @@ async function byDevice(client: NativeClient, scope: string): Promise<Tokens> {
 }
 
 /** Some providers grant every scope that the person ever consented to, which would let a read-only agent propose. */
-export function mayOf(
+export function grantedScopes(
   { scopes: given }: Pick<Tokens, "scopes">,
-  offer: Pick<SignInOffer, "scopes" | "scopePrefix">,
+  offer: Pick<SignInSettings, "scopes" | "scopePrefix">,
   asked: readonly AgentScope[],
 ): readonly AgentScope[] {
   if (given === null) return asked;
   const names = (scope: AgentScope) => [offer.scopes[scope], offer.scopes[scope].slice(offer.scopePrefix.length)];
   const may = agentScopes.filter((scope) => names(scope).some((name) => given.includes(name)));
   if (may.length === 0)
-    throw new Trouble(`The provider did not grant the scope ${offer.scopes.read}. Ask its admin to allow it for you.`);
+    throw new ActionableError(`The provider did not grant the scope ${offer.scopes.read}. Ask its admin to allow it for you.`);
   if (may.every((scope) => asked.includes(scope))) return may;
-  throw new Trouble(
+  throw new ActionableError(
     `You asked to read only, but the provider also granted ${offer.scopes.propose}, so the token was not kept. Use --client-id with a client that may only read.`,
   );
 }
@@ -103,5 +103,5 @@ async function tryOut(origin: string, token: string): Promise<void> {
   const message = { jsonrpc: "2.0", id: 1, method: "ping" };
   const ping = { message, handshake: {}, signal: AbortSignal.timeout(15_000), heard: () => undefined };
   const answer = await post(credential, ping).catch(() => null);
-  if (answer?.status === 401 || answer?.status === 403) throw troubleOf(answer, credential);
+  if (answer?.status === 401 || answer?.status === 403) throw errorFromResponse(answer, credential);
 }

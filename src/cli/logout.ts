@@ -2,43 +2,43 @@
 import { parseArgs } from "node:util";
 import { openNativeClient } from "../integrations/oidc/native-client.ts";
 import { ProviderFailure } from "../integrations/oidc/native-errors.ts";
-import { originOf, Trouble } from "./agent/bot.ts";
-import { alone, clientOf, type Login, loginsFolder, onlyOrigin, readLogin, removeLogin } from "./agent/logins.ts";
-import { toldPlainly } from "./agent/told-plainly.ts";
+import { originOf, ActionableError } from "./agent/bot-client.ts";
+import { withLoginLock, clientOf, type Login, loginsFolder, onlyOrigin, readLogin, removeLogin } from "./agent/logins.ts";
+import { withPlainErrors } from "./agent/plain-errors.ts";
 import type { CliRun } from "./commands.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
 const atProvider = "To end the sign-in there, remove this client's access on your account's page at the provider.";
 
-export const logout: CliRun = toldPlainly(async (argv, env) => {
+export const logout: CliRun = withPlainErrors(async (argv, env) => {
   const { positionals } = parseArgs({ args: [...argv], allowPositionals: true, strict: true });
-  if (positionals.length > 1) throw new WrongWords("Name one bot at most.");
+  if (positionals.length > 1) throw new UsageError("Name one bot at most.");
   const address = positionals[0] ?? env.COUNTERSIGN_URL;
   const folder = loginsFolder(env);
   const origin = address ? originOf(address) : await onlyOrigin(folder, "logout");
-  const says = origin === null ? "You are not signed in." : await alone(folder, origin, () => ended(folder, origin));
+  const says = origin === null ? "You are not signed in." : await withLoginLock(folder, origin, () => signOut(folder, origin));
   const still = env.COUNTERSIGN_TOKEN ? "COUNTERSIGN_TOKEN is set, and countersign mcp still uses it.\n" : "";
   process.stdout.write(`${says}\n${still}`);
   return 0;
 });
 
 /** Deletes the file whatever the provider answers: a person who signs out wants no token left on this machine. */
-async function ended(folder: string, origin: string): Promise<string> {
+async function signOut(folder: string, origin: string): Promise<string> {
   try {
     const login = await readLogin(folder, origin);
     if (login === null) return `You are not signed in at ${origin}.`;
     const deleted = `You are signed out of ${origin}.`;
-    return (await revoked(login)) ? deleted : `${deleted} The provider offers no way to revoke tokens. ${atProvider}`;
+    return (await revokeTokens(login)) ? deleted : `${deleted} The provider offers no way to revoke tokens. ${atProvider}`;
   } catch (error) {
-    if (!(error instanceof ProviderFailure || error instanceof Trouble)) throw error;
-    const why = error instanceof Trouble ? "Their file could not be read." : error.message;
-    throw new Trouble(`The tokens for ${origin} are deleted here, but were not revoked. ${why} ${atProvider}`);
+    if (!(error instanceof ProviderFailure || error instanceof ActionableError)) throw error;
+    const why = error instanceof ActionableError ? "Their file could not be read." : error.message;
+    throw new ActionableError(`The tokens for ${origin} are deleted here, but were not revoked. ${why} ${atProvider}`);
   } finally {
     await removeLogin(folder, origin);
   }
 }
 
-async function revoked(login: Login): Promise<boolean> {
+async function revokeTokens(login: Login): Promise<boolean> {
   const client = await openNativeClient(clientOf(login));
   if (login.refreshToken === null) return client.revoke(login.accessToken, "access_token");
   const isRevoked = await client.revoke(login.refreshToken, "refresh_token");

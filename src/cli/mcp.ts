@@ -4,18 +4,18 @@ import { StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 import { credentialsOf } from "./agent/credentials.ts";
 import { relay } from "./agent/relay.ts";
 import type { CliRun } from "./commands.ts";
-import { toldToEnd } from "./told-to-end.ts";
-import { WrongWords } from "./words.ts";
+import { waitForStopSignal } from "./stop-signal.ts";
+import { UsageError } from "./args.ts";
 
 export const mcp: CliRun = async (argv, env) => {
   const { positionals } = parseArgs({ args: [...argv], allowPositionals: true, strict: true });
-  if (positionals.length > 1) throw new WrongWords("Name one bot at most.");
+  if (positionals.length > 1) throw new UsageError("Name one bot at most.");
   const credentials = credentialsOf(positionals[0], env);
   const tell = (line: string): void => void process.stderr.write(`${line}\n`);
   if (process.stdin.isTTY)
     tell("This speaks MCP: let your agent start it (docs/integrations/agents.md). Ctrl-C ends it.");
   const client = new StdioServerTransport();
-  void toldToEnd().then(() => client.close());
+  void waitForStopSignal().then(() => client.close());
   await relay(client, credentials, tell);
   return 0;
 };

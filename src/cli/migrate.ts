@@ -2,10 +2,10 @@
 
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
-import { examineDatabase } from "../store/postgres/examine.ts";
-import { migrateDatabase, pendingMigrations } from "../store/postgres/migrate-alone.ts";
+import { inspectDatabase } from "../store/postgres/inspect.ts";
+import { migrateDatabase, pendingMigrations } from "../store/postgres/migrate-offline.ts";
 import type { CliRun } from "./commands.ts";
-import { neededDatabase } from "./database.ts";
+import { requireDatabase } from "./database.ts";
 import { configFile, readConfig } from "./settings.ts";
 
 export const migrate: CliRun = async (argv, env) => {
@@ -14,9 +14,9 @@ export const migrate: CliRun = async (argv, env) => {
     options: { config: { type: "string" }, "dry-run": { type: "boolean" } },
     strict: true,
   });
-  const database = neededDatabase(readConfig(configFile(values.config, env)), env);
+  const database = requireDatabase(readConfig(configFile(values.config, env)), env);
   const { where } = database.settings.address;
-  const { refusal } = await examineDatabase(database);
+  const { refusal } = await inspectDatabase(database);
   if (refusal !== null) throw new Error(refusal);
   if (values["dry-run"] === true) {
     const pending = await pendingMigrations(database);

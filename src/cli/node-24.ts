@@ -35,7 +35,7 @@ const startedByOlder = "COUNTERSIGN_STARTED_BY_NODE";
 const passedOn = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 /** Runs in the child: treats the parent's forwarded signals as its own, and the parent's exit as SIGTERM. */
-export function heedOlderNode(): void {
+export function followParentSignals(): void {
   if (process.channel === undefined || process.env[startedByOlder] === undefined) return;
   delete process.env[startedByOlder];
   const heed = (signal: NodeJS.Signals): void => {

@@ -10,16 +10,16 @@ import { manifestOf, type ServeOptions, serveOperator } from "../operator-kit/in
 import { sampleAdapter } from "../operator-kit/sample.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
-import { toldToEnd } from "./told-to-end.ts";
-import { WrongWords } from "./words.ts";
+import { waitForStopSignal } from "./stop-signal.ts";
+import { UsageError } from "./args.ts";
 
 export const operator: CliRun = async ([word = "", wanted, ...others], env) => {
   const all = [...adapters, sampleAdapter(systemClock.now)];
   const names = `NAME is one of ${all.map(({ name }) => name).join(", ")}.`;
   if (!["manifest", "run"].includes(word) || wanted === undefined || others.length > 0)
-    throw new WrongWords(`Type countersign operator manifest NAME, or countersign operator run NAME. ${names}`);
+    throw new UsageError(`Type countersign operator manifest NAME, or countersign operator run NAME. ${names}`);
   const adapter = all.find(({ name }) => name === wanted);
-  if (adapter === undefined) throw new WrongWords(`There is no operator “${wanted}”. ${names}`);
+  if (adapter === undefined) throw new UsageError(`There is no operator “${wanted}”. ${names}`);
   if (word === "run") return run(adapter, env);
   const variables = Object.entries(adapter.variables).map(([name, holds]) => `#   ${name}: ${holds}\n`);
   const reads = variables.length === 0 ? "" : `# countersign operator run ${wanted} reads:\n${variables.join("")}`;
@@ -36,7 +36,7 @@ async function run({ name, open }: Adapter, env: NodeJS.ProcessEnv): Promise<num
   const served = await serveOperator({ name, operators, nats, log }).catch((error: unknown) => {
     throw error instanceof BrokerFailure ? new Error(`The server of NATS_URL can't be used: ${error.message}.`) : error;
   });
-  const signal = toldToEnd();
+  const signal = waitForStopSignal();
   log.info("operator is serving", { operator: name });
   await signal;
   await served.stop();
@@ -50,6 +50,6 @@ function natsOf({
   NATS_CA_FILE: ca,
 }: NodeJS.ProcessEnv): ServeOptions["nats"] {
   if (!url)
-    throw new WrongWords("NATS_URL is not set. Set it to tls://HOST:PORT, or nats://HOST:PORT in a private network.");
+    throw new UsageError("NATS_URL is not set. Set it to tls://HOST:PORT, or nats://HOST:PORT in a private network.");
   return { url, ...(user && { user }), ...(token && { token }), ...(ca && { ca: readLimited(ca).toString() }) };
 }

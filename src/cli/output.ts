@@ -12,7 +12,7 @@ export function refusalText(refusal: Refusal): string {
 }
 
 /** Prints the refusal as text or JSON, and returns the exit status. */
-export function refused(refusal: Refusal, isJson: boolean, code: 1 | 2): number {
+export function printRefusal(refusal: Refusal, isJson: boolean, code: 1 | 2): number {
   const { code: name, message, hint } = refusal;
   if (isJson)
     process.stdout.write(`${JSON.stringify(redactJson({ refusal: { code: name, message, hint } }), null, 2)}\n`);

@@ -1,6 +1,6 @@
 // Formats a plan as JSON; the shape is described in docs/reference/cli.md.
 import { explain } from "../approvals/policy/explain.ts";
-import { needWords } from "../approvals/quorum/needed.ts";
+import { formatNeed } from "../approvals/quorum/format-need.ts";
 import { changeView } from "../changes/view.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import type { Decision } from "../core/policy/policy.ts";
@@ -27,7 +27,7 @@ function decisionJson(decision: Decision): JsonObject {
     case "allow":
       return { kind: "allow", rules: decision.rules, because };
     case "approvals":
-      return { kind: "approvals", rules: decision.rules, needs: needWords(decision.requirement.need), because };
+      return { kind: "approvals", rules: decision.rules, needs: formatNeed(decision.requirement.need), because };
     case "deny":
       return { kind: "deny", code: decision.code, rule: decision.rule, reason: decision.reason, because };
   }

@@ -18,14 +18,14 @@ import { systemClock } from "../core/time/system-clock.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import { invoke } from "../dispatch/parse/invoke.ts";
 import type { Parsed } from "../dispatch/parse/parsed.ts";
-import { prepare } from "../dispatch/plan/prepare.ts";
+import { preparePlan } from "../dispatch/plan/prepare.ts";
 import { questionAbout } from "../dispatch/plan/question.ts";
 import { manifestLimits } from "../integrations/yaml/limits.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
 import { withClusters } from "./clusters.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
-export interface PlanAsked {
+export interface PlanInput {
   readonly parsed: Parsed;
   /** The content of the -f file. */
   readonly manifest: string | null;
@@ -47,8 +47,8 @@ export interface MadePlan {
 /**
  * Throws `UsageError` for groups that the configuration does not have. Also throws when a kubeconfig cannot be used.
  */
-export async function makePlan(config: Config, asked: PlanAsked): Promise<MadePlan | Refusal> {
-  const person = askerOf(config, asked);
+export async function makePlan(config: Config, asked: PlanInput): Promise<MadePlan | Refusal> {
+  const person = requesterOf(config, asked);
   const parsed = withManifest(asked);
   if (isRefusal(parsed)) return parsed;
   const manifests = openManifests(manifestLimits(config));
@@ -74,7 +74,7 @@ async function planned(
   const invoked = await invoke(clusters, parsed, { objects: [], cluster: null, namespace: null });
   if (isRefusal(invoked)) return invoked;
   const now = systemClock.now();
-  const plan = await prepare({ config, effects: noEffects }, ports as Partial<Ports> as Ports, {
+  const plan = await preparePlan({ config, effects: noEffects }, ports as Partial<Ports> as Ports, {
     action: parsed.action,
     args: invoked.args,
     asking: { person, requestedAt: now, channelId: "", reason: parsed.reason },
@@ -102,7 +102,7 @@ const portsHere: ReadonlySet<string> = new Set(["clock", "clusters", "manifests"
 const isPlannedHere = ({ kind, needs }: AnyAction): boolean =>
   kind === "change" && needs.every((name) => portsHere.has(name));
 
-function withManifest({ parsed, manifest }: PlanAsked): Parsed | Refusal {
+function withManifest({ parsed, manifest }: PlanInput): Parsed | Refusal {
   const { action, typed } = parsed;
   if (!isPlannedHere(action))
     return refuse(
@@ -130,12 +130,12 @@ function withManifest({ parsed, manifest }: PlanAsked): Parsed | Refusal {
 }
 
 /** The groups that the configuration itself lists; Slack's user groups are known to the running bot only. */
-function askerOf(config: Config, { userId, groups, agent }: PlanAsked): Person {
+function requesterOf(config: Config, { userId, groups, agent }: PlanInput): Person {
   const account = { enterpriseId: null, teamId: "", userId: userId ?? "" };
   const known = config.policy.groups.map((group) => group.name);
   const strange = groups?.find((name) => !known.some((one) => one === name));
   if (strange !== undefined)
-    throw new WrongWords(`--groups: there is no group “${strange}”. The groups are ${known.join(", ") || "none"}.`);
+    throw new UsageError(`--groups: there is no group “${strange}”. The groups are ${known.join(", ") || "none"}.`);
   const counted = config.policy.groups.filter((group) =>
     groups === null ? group.members.includes(account.userId) : groups.includes(group.name),
   );
@@ -154,7 +154,7 @@ function askerOf(config: Config, { userId, groups, agent }: PlanAsked): Person {
   };
 }
 
-function caveatsOf(config: Config, { userId, groups }: PlanAsked, isOwnDigest: boolean): readonly string[] {
+function caveatsOf(config: Config, { userId, groups }: PlanInput, isOwnDigest: boolean): readonly string[] {
   const inSlack = config.policy.groups.filter((group) => group.slackUserGroup !== null).map((group) => group.name);
   const inIdp = config.policy.groups.filter(({ idpGroups }) => (idpGroups ?? []).length > 0).map(({ name }) => name);
   const caveats: string[] = [];

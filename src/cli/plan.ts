@@ -6,12 +6,12 @@ import { redact, redactJson } from "../core/secrets/secrets.ts";
 import { parse } from "../dispatch/parse/parse.ts";
 import type { CliRun } from "./commands.ts";
 import { readInput } from "./input.ts";
-import { refused } from "./output.ts";
+import { printRefusal } from "./output.ts";
 import { asPlanJson } from "./plan-json.ts";
 import { makePlan } from "./plan-make.ts";
 import { planLines } from "./plan-text.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { quoted, takeOption, takeSwitch } from "./words.ts";
+import { quoted, takeOption, takeSwitch } from "./args.ts";
 
 export const plan: CliRun = async (argv, env) => {
   const json = takeSwitch(argv, "--json");
@@ -21,10 +21,10 @@ export const plan: CliRun = async (argv, env) => {
   const groups = takeOption(as.rest, "--groups");
   const agent = takeOption(groups.rest, "--agent");
   const parsed = parse(agent.rest.map(quoted).join(" "), verbs);
-  if (isRefusal(parsed)) return refused(parsed, json.on, 2);
+  if (isRefusal(parsed)) return printRefusal(parsed, json.on, 2);
   const config = readConfig(configFile(named.value, env));
   const manifest = file.value === undefined ? null : await readInput(file.value);
-  if (isRefusal(manifest)) return refused(manifest, json.on, 1);
+  if (isRefusal(manifest)) return printRefusal(manifest, json.on, 1);
   const made = await makePlan(config, {
     parsed,
     manifest,
@@ -32,7 +32,7 @@ export const plan: CliRun = async (argv, env) => {
     ...(agent.value === undefined ? {} : { agent: agent.value }),
     groups: groups.value?.split(",").filter((name) => name !== "") ?? null,
   });
-  if (isRefusal(made)) return refused(made, json.on, 1);
+  if (isRefusal(made)) return printRefusal(made, json.on, 1);
   process.stdout.write(
     json.on ? `${JSON.stringify(redactJson(asPlanJson(made)), null, 2)}\n` : redact(planLines(made)),
   );

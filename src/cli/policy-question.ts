@@ -1,39 +1,39 @@
 // Builds the policy question for a simulated case of `policy why` or `policy test`, as the bot would build it.
-import { supposedProblems } from "../approvals/lint/supposed.ts";
-import { supposedIncidents } from "../approvals/simulate/supposed-incident.ts";
-import { supposedAsker } from "../approvals/simulate/supposed-person.ts";
+import { simulationProblems } from "../approvals/lint/simulation.ts";
+import { simulatedIncidents } from "../approvals/simulate/simulated-incident.ts";
+import { simulatedRequester } from "../approvals/simulate/simulated-person.ts";
 import { ruledVerbs, verbNames, verbs } from "../commands/index.ts";
 import { policyFacts } from "../config/load.ts";
 import type { Config } from "../core/config/config.ts";
 import type { Question } from "../core/policy/policy.ts";
-import type { Supposition } from "../core/policy/policy-case.ts";
+import type { SimulatedRequest } from "../core/policy/policy-case.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { parse } from "../dispatch/parse/parse.ts";
-import { suppose } from "../dispatch/plan/suppose.ts";
+import { simulateQuestion } from "../dispatch/plan/simulate.ts";
 import type { CasesContext } from "./policy-tests/cases.ts";
 import type { ReadCommand } from "./policy-tests/given.ts";
 
-export function questionFor(config: Config, given: Supposition): Question {
+export function questionFor(config: Config, given: SimulatedRequest): Question {
   const people = { groups: config.policy.groups, issuer: config.identity?.provider.issuer ?? null };
   const environmentOf = (cluster: string) => config.clusters.find(({ name }) => name === cluster)?.environment ?? "";
   const { who, agent, beneficiary: described, incident, ...asked } = given;
   const named = namedIn(given);
   // A beneficiary without a user id is somebody other than the requester.
   const beneficiary = described === undefined ? named : { userId: "somebody-else", ...named, ...described };
-  const question = suppose(
+  const question = simulateQuestion(
     { verbs: ruledVerbs, access: config.access, environmentOf },
     {
       ...asked,
-      who: { ...supposedAsker(people, who), ...(agent === undefined ? {} : { agent }) },
-      beneficiary: beneficiary === null ? null : supposedAsker(people, beneficiary),
+      who: { ...simulatedRequester(people, who), ...(agent === undefined ? {} : { agent }) },
+      beneficiary: beneficiary === null ? null : simulatedRequester(people, beneficiary),
     },
   );
   const around = { ...question, verb: given.verb, people, trusted: config.incidents.alerts?.trusted ?? {} };
-  return { ...question, incidents: supposedIncidents(incident, around) };
+  return { ...question, incidents: simulatedIncidents(incident, around) };
 }
 
 /** Returns the person whom a grant or a delegation names; null if it is the requester or nobody. */
-function namedIn({ verb, args }: Supposition): { readonly userId: string } | null {
+function namedIn({ verb, args }: SimulatedRequest): { readonly userId: string } | null {
   const name = { grant: args.person, delegate: args.to }[verb];
   const userId = /^@?([UW][A-Z0-9]{2,})$/.exec(name ?? "")?.[1];
   return userId === undefined ? null : { userId };
@@ -44,7 +44,7 @@ export function casesContext(config: Config): CasesContext {
   const facts = policyFacts(config, verbNames);
   return {
     ...{ policy: config.policy, clusters: config.clusters, verbs: verbNames.verbs, readCommand, targetsOf },
-    check: (given) => supposedProblems(given, facts),
+    check: (given) => simulationProblems(given, facts),
   };
 }
 

@@ -1,7 +1,7 @@
 // `countersign policy replay`: decides the audit log's requests again under a file's policy and prints differences.
 
 import { findBot } from "../app/server/control-client.ts";
-import { type Replay, type Replayed, Replaying } from "../approvals/simulate/replay.ts";
+import { type Replay, type Replayed, PolicyReplayer } from "../approvals/simulate/replay.ts";
 import { prunedSeq } from "../audit/entry.ts";
 import { linesIn, linesOf } from "../audit/files.ts";
 import type { Config } from "../core/config/config.ts";
@@ -10,9 +10,9 @@ import { isRefusal } from "../core/refusal.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { readDuration } from "../core/verbs/params.ts";
-import { linesAtRest } from "./audit.ts";
+import { readStoredAuditLines } from "./audit.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
 const options = { config: { type: "string" }, log: { type: "string" }, since: { type: "string" } } as const;
 
@@ -22,7 +22,7 @@ export async function replayPolicy(argv: readonly string[], env: NodeJS.ProcessE
   const file = configFile(positionals[0] ?? values.config, env);
   const config = readConfig(file);
   const since = systemClock.now() - sinceMs(values.since ?? "30d");
-  const replaying = new Replaying(config.policy);
+  const replaying = new PolicyReplayer(config.policy);
   let pruned = 0;
   for await (const line of await linesFrom(values.log, config, env)) {
     const record = prunedSeq(line) === null ? (JSON.parse(line) as AuditRecord) : null;
@@ -37,7 +37,7 @@ export async function replayPolicy(argv: readonly string[], env: NodeJS.ProcessE
 
 function sinceMs(text: string): number {
   const read = readDuration(text);
-  if (isRefusal(read)) throw new WrongWords(`--since: ${read.message} ${read.hint}`);
+  if (isRefusal(read)) throw new UsageError(`--since: ${read.message} ${read.hint}`);
   return read;
 }
 
@@ -48,7 +48,7 @@ async function linesFrom(
 ): Promise<AsyncIterable<string> | Iterable<string>> {
   if (log !== undefined) return linesOf(log);
   const bot = await findBot(config.dataDirectory);
-  return bot === null ? linesAtRest(config, env) : linesIn(bot.auditLog());
+  return bot === null ? readStoredAuditLines(config, env) : linesIn(bot.auditLog());
 }
 
 interface Outcome extends Replay {

@@ -12,14 +12,14 @@ import { visible } from "../core/text/visible.ts";
 import { casesContext, questionFor } from "./policy-question.ts";
 import { loadCases } from "./policy-tests/cases.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
 /** Exit status 1 when a case differs, or a file cannot be read. Throws for a configuration that is wrong. */
 export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const options = { config: { type: "string" } } as const;
   const { positionals, values } = parseOptions({ args: [...argv], options, allowPositionals: true });
   if (positionals.length === 0)
-    throw new WrongWords("policy test needs a file of cases: countersign policy test CASES.yaml");
+    throw new UsageError("policy test needs a file of cases: countersign policy test CASES.yaml");
   let failed = 0;
   let all = 0;
   for (const file of positionals) {
@@ -28,7 +28,7 @@ export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv
       process.stderr.write(`${renderConfigErrors(cases)}\n`);
       return 1;
     }
-    const results = cases.cases.map((each) => ({ each, result: heldTo(cases.config, each) }));
+    const results = cases.cases.map((each) => ({ each, result: runAgainst(cases.config, each) }));
     all += results.length;
     for (const { each, result } of results.filter((one) => one.result.differs.length > 0)) {
       failed += 1;
@@ -40,7 +40,7 @@ export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv
   return failed === 0 ? 0 : 1;
 }
 
-function heldTo(config: Config, { given, expect }: PolicyCase): CaseResult {
+function runAgainst(config: Config, { given, expect }: PolicyCase): CaseResult {
   return runCase(config.policy, questionFor(config, given), expect);
 }
 

@@ -1,13 +1,13 @@
 // `countersign policy why`: asks the policy one question, given by flags, and prints the tree of its reasons.
 
 import { explain } from "../approvals/policy/explain.ts";
-import { opensAt, opensWords } from "../approvals/policy/opens-at.ts";
+import { opensAt, formatOpensAt } from "../approvals/policy/opens-at.ts";
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import type { Problem } from "../config/problem.ts";
-import { suggested, suggestion } from "../config/suggestion.ts";
+import { withSuggestion, suggestion } from "../config/suggestion.ts";
 import type { Config } from "../core/config/config.ts";
 import { assurances } from "../core/person.ts";
-import type { Supposition } from "../core/policy/policy-case.ts";
+import type { SimulatedRequest } from "../core/policy/policy-case.ts";
 import type { RiskKind } from "../core/policy/risk.ts";
 import { ciResults } from "../core/records/ci.ts";
 import { severities } from "../core/records/incident.ts";
@@ -18,7 +18,7 @@ import { casesContext, questionFor } from "./policy-question.ts";
 import { readGiven } from "./policy-tests/given.ts";
 import type { GivenPerson, Given as Written } from "./policy-tests/schema.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
 const options = {
   config: { type: "string" },
@@ -55,10 +55,10 @@ const options = {
 export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const config = readConfig(configFile(values.config, env));
-  const question = questionFor(config, supposed(config, positionals.join(" "), values));
+  const question = questionFor(config, caseFromFlags(config, positionals.join(" "), values));
   const decision = decidePolicy(config.policy, question);
   const opens = opensAt(config.policy, question);
-  const lines = [...explain(decision), ...(opens === null ? [] : [opensWords(opens, question.now)])];
+  const lines = [...explain(decision), ...(opens === null ? [] : [formatOpensAt(opens, question.now)])];
   process.stdout.write(`${lines.map(visible).join("\n")}\n`);
   return decision.kind === "deny" ? 1 : 0;
 }
@@ -66,10 +66,10 @@ export async function whyPolicy(argv: readonly string[], env: NodeJS.ProcessEnv)
 type Given = ReturnType<typeof parseOptions<{ options: typeof options; allowPositionals: true }>>["values"];
 
 /** Parses and checks the flags like a test case. */
-function supposed(config: Config, text: string, given: Given): Supposition {
+function caseFromFlags(config: Config, text: string, given: Given): SimulatedRequest {
   const context = casesContext(config);
   const read = readGiven(rawGiven(text, given, context.verbs), [], context);
-  const [problem] = [...read.problems, ...context.check(read.given).map((one) => suggested(one))];
+  const [problem] = [...read.problems, ...context.check(read.given).map((one) => withSuggestion(one))];
   if (problem !== undefined) throw wrong(problem);
   return { ...read.given, now: momentOf(given.at) };
 }
@@ -77,7 +77,7 @@ function supposed(config: Config, text: string, given: Given): Supposition {
 function rawGiven(text: string, given: Given, verbs: readonly string[]): Written {
   const isVerb = verbs.some((verb) => verb === text || verb.replaceAll(" ", "-") === text);
   if (!isVerb && !text.includes(" "))
-    throw new WrongWords(
+    throw new UsageError(
       `Unknown verb “${text}”; ${suggestion(text, verbs)} Example: countersign policy why restart --on production:shop/deployment/checkout`,
     );
   const more = { ...labelsOf(given.label), ...replicasOf(given.replicas) };
@@ -102,7 +102,7 @@ function incidentOf(given: Given): Pick<Written, "incident"> {
   if ((given.severity ?? userId ?? groups ?? alert) === undefined) return {};
   const severity = severities.find((one) => one === given.severity);
   if (severity === undefined)
-    throw new WrongWords(`An incident needs --severity with one of ${severities.join(", ")}.`);
+    throw new UsageError(`An incident needs --severity with one of ${severities.join(", ")}.`);
   const setBy = { ...(userId && { userId }), ...(groups && { groups: listOf(groups) }) };
   return { incident: { severity, ...((userId || groups) && { setBy }), ...(alert && { alert }) } };
 }
@@ -112,7 +112,7 @@ function resultsOf(given: Given, flag: "ci" | "quality"): Pick<Written, "ci" | "
   const results = Object.entries(pairsOf(`--${flag}`, given[flag])).map(([name, typed]) => {
     const result = ciResults.find((one) => one === typed);
     if (result === undefined)
-      throw new WrongWords(`--${flag} ${name} must be ${ciResults.join(" or ")}, not “${typed}”.`);
+      throw new UsageError(`--${flag} ${name} must be ${ciResults.join(" or ")}, not “${typed}”.`);
     return [name, result] as const;
   });
   return results.length === 0 ? {} : { [flag]: Object.fromEntries(results) };
@@ -129,7 +129,7 @@ function personOf(given: Given, prefix: "" | "beneficiary-"): GivenPerson {
   const onCall = given[`${prefix}on-call`];
   const assurance = assurances.find((one) => one === named);
   if (named !== undefined && assurance === undefined)
-    throw new WrongWords(`--${prefix}assurance ${named} is not one of ${assurances.join(", ")}.`);
+    throw new UsageError(`--${prefix}assurance ${named} is not one of ${assurances.join(", ")}.`);
   return {
     ...(userId === undefined ? {} : { userId }),
     ...(groups === undefined ? {} : { groups: listOf(groups) }),
@@ -140,9 +140,9 @@ function personOf(given: Given, prefix: "" | "beneficiary-"): GivenPerson {
   };
 }
 
-function wrong({ path, says }: Problem): WrongWords {
+function wrong({ path, says }: Problem): UsageError {
   const flag = { places: "--on: ", args: "--arg: " }[String(path[0])] ?? "";
-  return new WrongWords(`${flag}${says}`);
+  return new UsageError(`${flag}${says}`);
 }
 
 function labelsOf(labels: readonly string[] | undefined) {
@@ -154,14 +154,14 @@ function replicasOf(text: string | undefined) {
   if (text === undefined) return {};
   const [, before, after] = /^(?:(\d{1,7}):)?(\d{1,7})$/.exec(text) ?? [];
   if (after === undefined)
-    throw new WrongWords(`--replicas “${text}” is not a number. Use 5, or 3:5 for before and after.`);
+    throw new UsageError(`--replicas “${text}” is not a number. Use 5, or 3:5 for before and after.`);
   return { replicas: { before: Number(before ?? 0), after: Number(after) } };
 }
 
 function momentOf(text: string | undefined): number {
   if (text === undefined) return systemClock.now();
   const at = Date.parse(text);
-  if (Number.isNaN(at)) throw new WrongWords(`--at “${text}” is not a time. Example: --at 2026-12-24T18:00:00+01:00`);
+  if (Number.isNaN(at)) throw new UsageError(`--at “${text}” is not a time. Example: --at 2026-12-24T18:00:00+01:00`);
   return at;
 }
 
@@ -169,9 +169,9 @@ function pairsOf(flag: string, pairs: readonly string[] = []): Record<string, st
   const values = new Map<string, string>();
   for (const pair of pairs) {
     const equals = pair.indexOf("=");
-    if (equals < 1) throw new WrongWords(`${flag} ${pair} is not NAME=VALUE.`);
+    if (equals < 1) throw new UsageError(`${flag} ${pair} is not NAME=VALUE.`);
     const [name, value] = [pair.slice(0, equals), pair.slice(equals + 1)];
-    if ((values.get(name) ?? value) !== value) throw new WrongWords(`${flag} gives ${name} two values. Keep one.`);
+    if ((values.get(name) ?? value) !== value) throw new UsageError(`${flag} gives ${name} two values. Keep one.`);
     values.set(name, value);
   }
   return Object.fromEntries(values);

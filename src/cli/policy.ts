@@ -12,7 +12,7 @@ import { testPolicy } from "./policy-test.ts";
 import { whyPolicy } from "./policy-why.ts";
 import { configFile, readIfThere } from "./settings.ts";
 
-const words: Readonly<Record<string, CliRun>> = {
+const subcommands: Readonly<Record<string, CliRun>> = {
   check: checkFile,
   test: testPolicy,
   why: whyPolicy,
@@ -21,9 +21,9 @@ const words: Readonly<Record<string, CliRun>> = {
 
 export const policy: CliRun = async (argv, env) => {
   const [word = "", ...rest] = argv;
-  const run = Object.hasOwn(words, word) ? words[word] : undefined;
+  const run = Object.hasOwn(subcommands, word) ? subcommands[word] : undefined;
   if (run !== undefined) return run(rest, env);
-  const known = Object.keys(words).join(", ");
+  const known = Object.keys(subcommands).join(", ");
   const says = word === "" ? "policy needs a subcommand." : `policy ${word} is not a command.`;
   process.stderr.write(problem(says, `Use countersign policy with one of ${known}.`));
   return 2;

@@ -5,7 +5,7 @@ import { readLimited } from "../core/files/read-limited.ts";
 import type { Enforcement } from "../kubernetes/enforcement.ts";
 import type { ListedKind } from "../kubernetes/rbac.ts";
 import { writingAccounts } from "../kubernetes/rbac-accounts.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
 export const enforceOptions = {
   enforce: { type: "string", multiple: true },
@@ -15,7 +15,7 @@ export const enforceOptions = {
   "webhook-ca": { type: "string" },
 } as const;
 
-interface Words {
+interface EnforceFlags {
   readonly enforce: readonly string[];
   readonly exempt?: readonly string[];
   readonly warn?: boolean;
@@ -24,7 +24,7 @@ interface Words {
   readonly listed: readonly ListedKind[];
 }
 
-const apart = (words: readonly string[] = []): readonly string[] => [
+const splitList = (words: readonly string[] = []): readonly string[] => [
   ...new Set(
     words
       .flatMap((one) => one.split(","))
@@ -33,21 +33,21 @@ const apart = (words: readonly string[] = []): readonly string[] => [
   ),
 ];
 
-export function enforcementOf(config: Config, { name: cluster }: ClusterConfig, words: Words): Enforcement {
-  const namespaces = apart(words.enforce);
+export function enforcementOf(config: Config, { name: cluster }: ClusterConfig, words: EnforceFlags): Enforcement {
+  const namespaces = splitList(words.enforce);
   const wrong =
     namespaces.length === 0 ? "" : namespaces.find((one) => !/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(one));
   if (wrong !== undefined)
-    throw new WrongWords(`--enforce “${wrong}” is not the name of a namespace. Example: --enforce shop payments`);
+    throw new UsageError(`--enforce “${wrong}” is not the name of a namespace. Example: --enforce shop payments`);
   if (namespaces.includes("kube-system"))
-    throw new WrongWords("kube-system can't be enforced: the cluster's own upgrades write there. Leave it out.");
+    throw new UsageError("kube-system can't be enforced: the cluster's own upgrades write there. Leave it out.");
   return {
     ...{
       cluster,
       namespaces,
       command: config.command,
       listed: words.listed,
-      exempt: apart(words.exempt),
+      exempt: splitList(words.exempt),
       onlyWarns: words.warn === true,
     },
     accounts: writingAccounts(config).map(({ user }) => user),
@@ -58,24 +58,24 @@ export function enforcementOf(config: Config, { name: cluster }: ClusterConfig, 
 function webhookOf(
   { http }: Config,
   cluster: string,
-  { webhook, warn, "webhook-ca": ca }: Words,
+  { webhook, warn, "webhook-ca": ca }: EnforceFlags,
 ): Enforcement["webhook"] {
   if (webhook === undefined) {
-    if (ca !== undefined) throw new WrongWords("--webhook-ca needs --webhook URL.");
+    if (ca !== undefined) throw new UsageError("--webhook-ca needs --webhook URL.");
     return null;
   }
   if (!/^https:\/\/[^?#@\s]+$/.test(webhook))
-    throw new WrongWords("--webhook must be the bot's HTTPS address, such as https://ops.example.com");
-  if (warn === true) throw new WrongWords("The webhook refuses changes, so it does not go with --warn. Add it later.");
+    throw new UsageError("--webhook must be the bot's HTTPS address, such as https://ops.example.com");
+  if (warn === true) throw new UsageError("The webhook refuses changes, so it does not go with --warn. Add it later.");
   if (!http.admissionWebhook)
-    throw new WrongWords("The bot would not answer the webhook. Set http.admissionWebhook to true first.");
+    throw new UsageError("The bot would not answer the webhook. Set http.admissionWebhook to true first.");
   const certificates =
     ca === undefined
       ? []
       : readLimited(ca)
           .toString()
           .match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g);
-  if (certificates === null) throw new WrongWords(`--webhook-ca “${ca}” holds no certificate in PEM.`);
+  if (certificates === null) throw new UsageError(`--webhook-ca “${ca}” holds no certificate in PEM.`);
   return {
     url: `${webhook.replace(/\/+$/, "")}/admission/${cluster}`,
     caBundle: ca === undefined ? null : btoa(certificates.join("\n")),

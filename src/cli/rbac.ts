@@ -8,7 +8,7 @@ import { roleOf } from "../core/kube/role.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { catalogueManifests, grantedRoles } from "../features/access/model/manifests.ts";
-import { examineCluster } from "../integrations/kubernetes/examine.ts";
+import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
 import { enforcementObjects } from "../kubernetes/enforcement.ts";
 import { type BotAccount, type ListedKind, type RbacInput, rbacObjects } from "../kubernetes/rbac.ts";
 import { accountObjects } from "../kubernetes/rbac-accounts.ts";
@@ -17,7 +17,7 @@ import { exactYaml } from "../kubernetes/yaml-text.ts";
 import type { CliRun } from "./commands.ts";
 import { enforcementHeading, enforcementOf, enforceOptions } from "./rbac-enforce.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { WrongWords } from "./words.ts";
+import { UsageError } from "./args.ts";
 
 const options = {
   ...enforceOptions,
@@ -97,7 +97,7 @@ function valuesOf(argv: readonly string[]) {
   const stray = Object.keys(values).find(
     (key) => !["config", "cluster", "kinds"].includes(key) && key in enforceOptions !== enforces,
   );
-  if (stray !== undefined) throw new WrongWords(`--${stray} ${enforces ? "does not go with" : "needs"} --enforce.`);
+  if (stray !== undefined) throw new UsageError(`--${stray} ${enforces ? "does not go with" : "needs"} --enforce.`);
   return { ...values, enforce: [...(values.enforce ?? []), ...positionals] };
 }
 
@@ -107,13 +107,13 @@ function clusterOf(config: Config, name: string | undefined): ClusterConfig {
   const found = name === undefined && others.length === 0 ? only : config.clusters.find((one) => one.name === name);
   if (found !== undefined) return found;
   if (name === undefined)
-    throw new WrongWords(`Which cluster? Add --cluster NAME. The clusters are ${names.join(", ")}.`);
-  throw new WrongWords(`There is no cluster “${name}”. The clusters are ${names.join(", ")}.`);
+    throw new UsageError(`Which cluster? Add --cluster NAME. The clusters are ${names.join(", ")}.`);
+  throw new UsageError(`There is no cluster “${name}”. The clusters are ${names.join(", ")}.`);
 }
 
 function mappingOf({ name, impersonation }: ClusterConfig): ImpersonationConfig {
   if (impersonation !== undefined) return impersonation;
-  throw new WrongWords(
+  throw new UsageError(
     `Cluster ${name} has no “impersonation” in the configuration, so the bot uses its own rights there. Set clusters[].impersonation first.`,
   );
 }
@@ -123,7 +123,7 @@ function botOf(values: Values): BotAccount {
   if (user !== undefined) return { kind: "User", name: user };
   const [namespace = "", name = "", ...more] = (values.bot ?? "countersign/countersign").split("/");
   if (namespace === "" || name === "" || more.length > 0)
-    throw new WrongWords(
+    throw new UsageError(
       `--bot “${values.bot}” is not NAMESPACE/NAME of a service account. For a user, use --bot-user NAME.`,
     );
   return { kind: "ServiceAccount", namespace, name };
@@ -136,7 +136,7 @@ const listOf = (text: string | undefined): readonly string[] =>
 function kindOf(word: string): ListedKind {
   const [resource = "", ...group] = word.split(".");
   if (!/^[a-z0-9-]+$/.test(resource))
-    throw new WrongWords(
+    throw new UsageError(
       `--kinds “${word}” is not a resource name. Use names as in kubectl api-resources, such as configmaps,deployments.apps.`,
     );
   return { resource, group: group.join(".") };
@@ -153,7 +153,7 @@ function groupsOf({ name }: ClusterConfig, mapping: ImpersonationConfig, values:
   const only = groups?.only ?? null;
   const isListed = groups === null || (only !== null && !only.some((pattern) => pattern.includes("*")));
   if (!isListed && values.groups === undefined)
-    throw new WrongWords(
+    throw new UsageError(
       `The groups of people in cluster ${name} are not listed. Add --groups NAME,NAME, or list them in clusters[].impersonation.groups.only, without *.`,
     );
   const mapped = isListed ? (only ?? []).map((group) => `${groups?.prefix ?? ""}${group}`) : [];
@@ -163,11 +163,11 @@ function groupsOf({ name }: ClusterConfig, mapping: ImpersonationConfig, values:
 async function isConstrained(cluster: ClusterConfig, values: Values): Promise<boolean> {
   if (values.constrained === true) return true;
   if (values["no-constrained"] === true) return false;
-  const seen = await examineCluster(cluster, { clock: systemClock, version: readVersion() });
+  const seen = await inspectCluster(cluster, { clock: systemClock, version: readVersion() });
   await seen.close();
   const constrains = constrainsImpersonation(seen.version);
   if (constrains === null)
-    throw new WrongWords(
+    throw new UsageError(
       `Can't read the version of cluster ${cluster.name} (${seen.trouble ?? "no answer"}). Add --constrained for 1.36 and later, else --no-constrained.`,
     );
   return constrains;

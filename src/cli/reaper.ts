@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { serveWeb } from "../app/server/serve.ts";
 import { readVersion } from "../app/version.ts";
 import type { ClusterConfig } from "../core/config/config.ts";
-import { answering, plain } from "../core/http/route.ts";
+import { makeRouter, plain } from "../core/http/route.ts";
 import type { Log } from "../core/ports/log.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
@@ -14,8 +14,8 @@ import { connect } from "../integrations/kubernetes/connect.ts";
 import { GrantObjects } from "../integrations/kubernetes/grant-objects.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
-import { toldToEnd } from "./told-to-end.ts";
-import { WrongWords } from "./words.ts";
+import { waitForStopSignal } from "./stop-signal.ts";
+import { UsageError } from "./args.ts";
 
 const options = {
   kubeconfig: { type: "string" },
@@ -47,8 +47,8 @@ export const reaper: CliRun = async (argv, env) => {
     if (values.once) return (await reapOnce(settings)).failed === 0 ? 0 : 1;
     const everyMs = ms("--every", values.every);
     if (everyMs > 30_000)
-      throw new WrongWords(`--every ${values.every} is too long: access would last after it expired.`);
-    return await reapUntilTold(startReaper({ ...settings, everyMs }), {
+      throw new UsageError(`--every ${values.every} is too long: access would last after it expired.`);
+    return await reapUntilSignal(startReaper({ ...settings, everyMs }), {
       ...values,
       port: portOf(values.port),
       log,
@@ -58,17 +58,17 @@ export const reaper: CliRun = async (argv, env) => {
   }
 };
 
-async function reapUntilTold(
+async function reapUntilSignal(
   running: Reaper,
   at: { readonly host: string; readonly port: number; readonly log: Log },
 ): Promise<number> {
-  const signal = toldToEnd();
+  const signal = waitForStopSignal();
   const startedAt = systemClock.now();
   const answer = () => {
     const ageMs = systemClock.now() - (running.lastWholePass() ?? startedAt);
     return ageMs <= staleMs ? plain(200, "ok\n") : plain(503, `no complete pass for ${Math.round(ageMs / 1_000)} s\n`);
   };
-  const health = await serveWeb({ ...at, answer: answering([{ method: "GET", path: "/healthz", answer }], at.log) });
+  const health = await serveWeb({ ...at, answer: makeRouter([{ method: "GET", path: "/healthz", answer }], at.log) });
   await signal;
   await running.stop();
   await health.close();
@@ -77,25 +77,25 @@ async function reapUntilTold(
 
 function accessOf(values: { readonly kubeconfig?: string; readonly context?: string }): ClusterConfig["access"] {
   if (values.kubeconfig === undefined) return { kind: "in-cluster" };
-  if (!existsSync(values.kubeconfig)) throw new WrongWords(`--kubeconfig ${values.kubeconfig}: file not found.`);
+  if (!existsSync(values.kubeconfig)) throw new UsageError(`--kubeconfig ${values.kubeconfig}: file not found.`);
   return { kind: "kubeconfig", file: values.kubeconfig, context: values.context ?? null };
 }
 
 function namespaceOf(text: string): string {
   if (/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(text)) return text;
-  throw new WrongWords(
+  throw new UsageError(
     `--namespace “${text}” is not a valid namespace name. Use access.namespace of the configuration.`,
   );
 }
 
 function ms(flag: string, text: string): number {
   const read = readDuration(text);
-  if (isRefusal(read)) throw new WrongWords(`${flag}: ${read.message} ${read.hint}`);
+  if (isRefusal(read)) throw new UsageError(`${flag}: ${read.message} ${read.hint}`);
   return read;
 }
 
 function portOf(text: string): number {
   const port = /^\d{1,5}$/.test(text) ? Number(text) : Number.NaN;
   if (port <= 65_535) return port;
-  throw new WrongWords(`--port “${text}” is not a port. Use a number from 0 to 65535.`);
+  throw new UsageError(`--port “${text}” is not a port. Use a number from 0 to 65535.`);
 }

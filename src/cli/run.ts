@@ -2,10 +2,10 @@
 
 import { readVersion } from "../app/version.ts";
 import { type CliCommand, findCommand, helpText } from "./commands.ts";
-import { logWritten, openLog } from "./log.ts";
+import { flushLog, openLog } from "./log.ts";
 import { problem } from "./output.ts";
-import { endInSpite } from "./standard-error.ts";
-import { WrongWords } from "./words.ts";
+import { killIfWriteHangs } from "./standard-error.ts";
+import { UsageError } from "./args.ts";
 
 export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const [word, ...rest] = argv;
@@ -31,32 +31,32 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
   try {
     return await (await command.load())(rest, env);
   } catch (error) {
-    return told(command, error);
+    return exitStatusAfter(command, error);
   } finally {
-    if (!(await logWritten(lastLinesWithinMs))) endInSpite();
+    if (!(await flushLog(lastLinesWithinMs))) killIfWriteHangs();
   }
 }
 
 /** An unread log or a hanging disk must not delay the exit. */
 const lastLinesWithinMs = 1_000;
 
-function told(command: CliCommand, error: unknown): number {
-  const isWrong = isWrongWords(error);
+function exitStatusAfter(command: CliCommand, error: unknown): number {
+  const isWrong = isUsageError(error);
   const hint = isWrong ? `Usage: ${command.usage}` : "To find the cause: countersign doctor";
-  tell(command, error instanceof Error ? error.message : String(error), hint);
+  printError(command, error instanceof Error ? error.message : String(error), hint);
   return isWrong ? 2 : 1;
 }
 
 /** Long-running commands print the error as a log line, except on a terminal. */
-function tell({ name }: CliCommand, why: string, hint: string): void {
+function printError({ name }: CliCommand, why: string, hint: string): void {
   const keepsLog = name === "start" || name === "reaper";
   if (keepsLog && !process.stderr.isTTY) openLog("error").error(`${name} failed`, { why, hint });
   else process.stderr.write(problem(why, hint));
 }
 
 /** Our own usage errors, and those of node:util's parseArgs. */
-function isWrongWords(error: unknown): boolean {
-  if (error instanceof WrongWords) return true;
+function isUsageError(error: unknown): boolean {
+  if (error instanceof UsageError) return true;
   const code = error instanceof Error ? (error as NodeJS.ErrnoException).code : undefined;
   return code?.startsWith("ERR_PARSE_ARGS") === true;
 }

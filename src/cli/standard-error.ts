@@ -1,8 +1,8 @@
 // Writes to the standard error output without blocking the event loop, whether it is a pipe or a file.
 import { fstatSync, write } from "node:fs";
-import type { Put } from "./log-lines.ts";
+import type { WriteChunk } from "./log-lines.ts";
 
-export function standardError(): Put {
+export function standardError(): WriteChunk {
   if (!isPipe()) return (piece, done) => writeAll({ piece, done }, 0);
   const { stderr } = process;
   // Each write gets its own error through its callback. A closed reader is no fault of the bot's.
@@ -11,7 +11,7 @@ export function standardError(): Put {
 }
 
 /** Kills the process: before it exits, Node waits for a write to a file or a terminal, for ever if that hangs. */
-export function endInSpite(): void {
+export function killIfWriteHangs(): void {
   if (!isPipe()) process.kill(process.pid, "SIGKILL");
 }
 
@@ -21,7 +21,7 @@ function isPipe(): boolean {
 }
 
 /** A nearly full disk accepts part of a write, and reports the error only for the rest. */
-function writeAll(of: { readonly piece: Buffer; readonly done: Parameters<Put>[1] }, from: number): void {
+function writeAll(of: { readonly piece: Buffer; readonly done: Parameters<WriteChunk>[1] }, from: number): void {
   const { piece, done } = of;
   write(2, piece, from, (error, bytes) => {
     if (error !== null) done(error, from);

@@ -7,10 +7,10 @@ import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { slackExitCode } from "../integrations/slack/connect.ts";
 import type { CliRun } from "./commands.ts";
-import { faultExitCode, lastFault } from "./last-fault.ts";
+import { faultExitCode, waitForUncaughtError } from "./uncaught-errors.ts";
 import { openLog } from "./log.ts";
 import { configFile, readConfig, readConfigFile, readDatabaseUrl, readSecrets } from "./settings.ts";
-import { toldToEnd } from "./told-to-end.ts";
+import { waitForStopSignal } from "./stop-signal.ts";
 
 /** After a fault parts may hang for ever: the stop is tried this long. */
 const stopWithinMs = 10_000;
@@ -22,8 +22,8 @@ export const start: CliRun = async (argv, env) => {
   const secrets = { ...readSecrets(env), databaseUrl: readDatabaseUrl(env, config.database) };
   const log = openLog(env.COUNTERSIGN_LOG_LEVEL ?? "info");
   for (const says of config.warnings ?? []) log.warn("policy warning", { says });
-  const fault = lastFault(process, log, () => randomBytes(5).toString("hex"));
-  const signal = toldToEnd();
+  const fault = waitForUncaughtError(process, log, () => randomBytes(5).toString("hex"));
+  const signal = waitForStopSignal();
   const bot = await Promise.race([
     fault,
     signal,

@@ -5,7 +5,7 @@ import type { VerbEntry } from "../core/ports/requests.ts";
 import { refuse } from "../core/refusal.ts";
 import { defineRead } from "../core/verbs/action.ts";
 import { optionalRest } from "../core/verbs/params.ts";
-import { isReplaced } from "../core/verbs/verb-words.ts";
+import { isReplaced } from "../core/verbs/verb-aliases.ts";
 
 export const help = defineRead({
   name: "help",

@@ -9,7 +9,7 @@ import { access } from "./access/index.ts";
 import { accessReviewVerbs } from "./access-reviews/index.ts";
 import { backupVerbs } from "./backups/index.ts";
 import { checkVerbs } from "./checks/index.ts";
-import { carriedOut, type Marks, releases, withMarks } from "./cluster/changes/marks.ts";
+import { requestMarks, type Marks, releaseMarks, withMarks } from "./cluster/changes/plot-marks.ts";
 import { cluster } from "./cluster/index.ts";
 import { drillVerbs } from "./drills/index.ts";
 import { emergencies } from "./emergencies/index.ts";
@@ -17,11 +17,11 @@ import { gitOpsVerbs } from "./gitops/index.ts";
 import { helmVerbs } from "./helm/index.ts";
 import { help } from "./help.ts";
 import { incidentVerbs } from "./incidents/index.ts";
-import { named, type VerbGroup } from "./named.ts";
+import { withUniqueVerbNames, type VerbGroup } from "./unique-names.ts";
 import { people } from "./people/index.ts";
 import { qualityVerbs } from "./quality/index.ts";
 import { queryClusterVerbs } from "./query-clusters/index.ts";
-import { record } from "./record/index.ts";
+import { auditVerbs } from "./record/index.ts";
 import { requests } from "./requests/index.ts";
 import { rolloutVerbs } from "./rollouts/index.ts";
 import { runbookVerbs } from "./runbooks/index.ts";
@@ -41,12 +41,12 @@ function withSystems(verb: AnyAction): AnyAction {
 
 /** The markers that each verb's plots get. A diagnosis reads the releases itself. */
 const marks: Readonly<Record<string, readonly Marks[]>> = {
-  diagnose: [carriedOut],
-  search: [releases, carriedOut],
-  metrics: [releases, carriedOut],
+  diagnose: [requestMarks],
+  search: [releaseMarks, requestMarks],
+  metrics: [releaseMarks, requestMarks],
 };
 
-function marking(verb: AnyAction): AnyAction {
+function withPlotMarks(verb: AnyAction): AnyAction {
   const those = marks[verb.name];
   return those === undefined ? verb : withMarks(verb, those);
 }
@@ -55,13 +55,13 @@ function marking(verb: AnyAction): AnyAction {
  * The verb groups in display order. `AnyAction` erases each verb's own types; only dispatch calls them, with the ports
  * that they ask for.
  */
-export const verbGroups: readonly VerbGroup[] = named([
+export const verbGroups: readonly VerbGroup[] = withUniqueVerbNames([
   { ...cluster, verbs: (cluster.verbs as unknown as readonly AnyAction[]).map(withSystems) },
   rolloutVerbs,
   gitOpsVerbs,
   secretVerbs,
   trafficVerbs,
-  ...[incidentVerbs, drillVerbs, runbookVerbs, backupVerbs, checkVerbs, requests, access, emergencies, people, record],
+  ...[incidentVerbs, drillVerbs, runbookVerbs, backupVerbs, checkVerbs, requests, access, emergencies, people, auditVerbs],
   ...[upgradeVerbs, accessReviewVerbs],
   helmVerbs,
   queryClusterVerbs,
@@ -69,7 +69,7 @@ export const verbGroups: readonly VerbGroup[] = named([
   qualityVerbs,
   ...systems.filter((system) => system.verbs.length > 0),
   { title: "Help", verbs: [help] },
-] as unknown as readonly VerbGroup[]).map((group) => ({ ...group, verbs: group.verbs.map(marking) }));
+] as unknown as readonly VerbGroup[]).map((group) => ({ ...group, verbs: group.verbs.map(withPlotMarks) }));
 
 const all = verbGroups.flatMap((group) => group.verbs);
 

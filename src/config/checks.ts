@@ -49,7 +49,7 @@ export function keysIn<Key extends string>(written: Json, keys: readonly Key[]):
 }
 
 /** Checks that the objects of a list have unique names. */
-export function ownNames(what: string): Check {
+export function uniqueNames(what: string): Check {
   return (written) => {
     const names = (written as readonly Json[]).map((one) => textAt(one, "name"));
     return names.flatMap((name, index) => {
@@ -61,11 +61,11 @@ export function ownNames(what: string): Check {
 }
 
 /** Reads a list of names. A single name counts as a list of one. */
-export function listed(written: Json, key: string): readonly string[] {
+export function namesAt(written: Json, key: string): readonly string[] {
   const single = textAt(written, key);
   return single === "" ? listAt(written, key).map(String) : [single];
 }
 
-export function within(path: Problem["path"], problems: readonly Problem[]): readonly Problem[] {
+export function prefixProblemPaths(path: Problem["path"], problems: readonly Problem[]): readonly Problem[] {
   return problems.map((one) => ({ ...one, path: [...path, ...one.path] }));
 }

@@ -2,7 +2,7 @@
 import { Ajv2020, type Options, type ValidateFunction } from "ajv/dist/2020.js";
 import type { Schema } from "../core/config/settings.ts";
 import { linearRegExp } from "./linear-reg-exp.ts";
-import { sharedSchema } from "./shared-schema.ts";
+import { deduplicateSchema } from "./deduplicate-schema.ts";
 
 const options: Options = {
   allErrors: true,
@@ -19,11 +19,11 @@ const options: Options = {
 /** Each file is validated once, so optimizing the generated code would cost more than it saves. */
 export function compileSchema<Raw>(schema: Schema): ValidateFunction<Raw> {
   const ajv = new Ajv2020({ ...options, code: { regExp: linearRegExp, optimize: false } });
-  return ajv.compile<Raw>(sharedSchema(schema));
+  return ajv.compile<Raw>(deduplicateSchema(schema));
 }
 
 /** Compiles the schema and keeps the source, from which `ajv/dist/standalone` makes a module. */
 export function schemaInSource(schema: Schema): { readonly ajv: Ajv2020; readonly validate: ValidateFunction } {
   const ajv = new Ajv2020({ ...options, code: { regExp: linearRegExp, source: true, esm: true } });
-  return { ajv, validate: ajv.compile(sharedSchema(schema)) };
+  return { ajv, validate: ajv.compile(deduplicateSchema(schema)) };
 }

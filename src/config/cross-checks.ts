@@ -2,22 +2,22 @@
 import type { Config } from "../core/config/config.ts";
 import type { Problem } from "../core/config/settings.ts";
 import { listAt, textAt } from "../core/json/json.ts";
-import { listed, within } from "./checks.ts";
+import { namesAt, prefixProblemPaths } from "./checks.ts";
 import { accessProblems } from "./sections/access-checks.ts";
 import { agentOAuthProblems } from "./sections/agent-oauth.ts";
-import { strangersIn } from "./sections/on-call.ts";
+import { foreignIssuerProblems } from "./sections/on-call.ts";
 import { priceProblems } from "./sections/prices.ts";
 import { retentionProblems } from "./sections/retention.ts";
 import { unlessKnown } from "./suggestion.ts";
 
-export function problemsBetween(config: Config): readonly Problem[] {
+export function crossSectionProblems(config: Config): readonly Problem[] {
   return [
     ...breakGlassProblems(config),
     ...impersonationProblems(config),
     ...agentOAuthProblems(config),
     ...groupProblems(config),
-    ...within(["onCall", "schedules"], strangersIn(config)),
-    ...within(["access"], accessProblems(config)),
+    ...prefixProblemPaths(["onCall", "schedules"], foreignIssuerProblems(config)),
+    ...prefixProblemPaths(["access"], accessProblems(config)),
     ...channelProblems(config),
     ...retentionProblems(config),
     ...priceProblems(config),
@@ -48,7 +48,7 @@ function groupProblems({ identity, file }: Config): readonly Problem[] {
       : "The bot does not read the provider's groups: write “groupsClaim” in identity.provider.";
   return listAt(file, "groups").flatMap((group, index) => {
     const schedule = textAt(group, "onCall");
-    const isUnread = listed(group, "idpGroups").length > 0 && (identity?.provider.groupsClaim ?? null) === null;
+    const isUnread = namesAt(group, "idpGroups").length > 0 && (identity?.provider.groupsClaim ?? null) === null;
     return [
       ...(isUnread ? [{ path: ["groups", index, "idpGroups"], says: missing }] : []),
       ...(schedule === "" ? [] : unlessKnown(["groups", index, "onCall"], "schedule", schedule, schedules)),

@@ -2,8 +2,8 @@
 import { isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import type { Json } from "../core/json/json.ts";
 import { withoutSecretsOf } from "../core/secrets/secrets.ts";
-import { type NoText, writtenText } from "../core/text/written.ts";
-import { causeNear, type Found } from "../core/text/yaml-causes.ts";
+import { type TextDecodeProblem, decodeText } from "../core/text/decode-text.ts";
+import { causeNear, type YamlMistake } from "../core/text/yaml-causes.ts";
 import type { Path, Problem } from "./problem.ts";
 
 export interface ConfigDocument {
@@ -15,11 +15,11 @@ export interface ConfigDocument {
 
 /** YAML warnings count as problems, so an ambiguous file is not loaded. */
 export function parseConfigText(written: string | Uint8Array): ConfigDocument {
-  const text = typeof written === "string" ? written : writtenText(written);
+  const text = typeof written === "string" ? written : decodeText(written);
   return typeof text === "string" ? parsed(text) : unreadable(text);
 }
 
-function unreadable({ line, says, hint }: NoText): ConfigDocument {
+function unreadable({ line, says, hint }: TextDecodeProblem): ConfigDocument {
   return { value: null, lineOf: () => line, problems: [{ path: [], line, says: `The file ${says}. ${hint}` }] };
 }
 
@@ -52,7 +52,7 @@ function parsed(text: string): ConfigDocument {
   return { value: jsonOf(document, text, problems), lineOf: (path) => lineAt(offsetOf(root, path)), problems };
 }
 
-function barePlaceholder(text: string): Found | null {
+function barePlaceholder(text: string): YamlMistake | null {
   const [placeholder] = /\{\{ *[\w-]+ *\}\}/.exec(text.replace(/"[^"]*"|'[^']*'/g, "")) ?? [];
   if (placeholder === undefined || !/(^\s*-|:) +[[{]/.test(text)) return null;
   return { says: `${placeholder} stands without quotes`, hint: "Put the whole text that holds it in double quotes." };

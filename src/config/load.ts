@@ -5,38 +5,38 @@ import type { Section } from "../core/config/settings.ts";
 import { at, type Json, type JsonObject, mapAt } from "../core/json/json.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { TraitsByVerb } from "../core/verbs/verb-traits.ts";
-import { checkShape } from "./checked.ts";
-import { completed, withCountersigned } from "./countersigned.ts";
-import { problemsBetween } from "./cross-checks.ts";
+import { checkShape } from "./validate.ts";
+import { completeApprovedParts, withApprovedParts } from "./approved-sections.ts";
+import { crossSectionProblems } from "./cross-checks.ts";
 import { parseConfigText } from "./document.ts";
-import { beyond, withPlaceholders } from "./placeholders.ts";
+import { problemsOutsidePlaceholders, withPlaceholders } from "./placeholders.ts";
 import { type ConfigErrors, errorsAt, errorText, type Problem } from "./problem.ts";
 import { type RunbookFiles, withRunbookFiles } from "./runbook-files.ts";
 import { configSchemaWith } from "./schema.ts";
 import { incidentProblems } from "./sections/incidents.ts";
 import { reportProblems } from "./sections/reports.ts";
 import { runbookProblems, type StepCommand } from "./sections/runbooks/checks.ts";
-import { misread } from "./sections/runbooks/texts.ts";
-import { suggested } from "./suggestion.ts";
+import { yamlPitfallProblems } from "./sections/runbooks/value-checks.ts";
+import { withSuggestion } from "./suggestion.ts";
 import { configOf } from "./typed.ts";
-import { pathIn, problemsIn, withNewNames } from "./written.ts";
+import { pathIn, problemsIn, withNewNames } from "./walk-schema.ts";
 
 /** The names that rules can refer to. A list that is absent is not checked. */
-type Words = Pick<PolicyFacts, "verbs" | "changing" | "params" | "systems">;
+type KnownNames = Pick<PolicyFacts, "verbs" | "changing" | "params" | "systems">;
 
-export interface LoadContext extends Words {
+export interface LoadContext extends KnownNames {
   /** Absent: no verb is known, so agents may use none. */
   readonly traits?: TraitsByVerb;
   /** The semantic check of the policy, from `approvals`. */
   readonly check: PolicyCheck;
   /** Returns why the bot can't run a command unattended, or null. If absent, commands of reports are not checked. */
-  readonly whyNoReport?: (command: string) => string | null;
+  readonly checkReportCommand?: (command: string) => string | null;
   /** The same check for a checklist item, whose target the incident supplies. */
-  readonly whyNoItem?: (command: string) => string | null;
+  readonly checkChecklistCommand?: (command: string) => string | null;
   /** Absent: commands of runbooks are not checked. */
   readonly stepCommand?: StepCommand;
   /** Refuses a command that would mean something else here than when it is typed. Otherwise returns null. */
-  readonly whyAmbiguous?: (command: string, isConfigured: (system: string) => boolean) => Refusal | null;
+  readonly checkUnambiguous?: (command: string, isConfigured: (system: string) => boolean) => Refusal | null;
   /** Reads the directory of `runbooksFrom`. An accepted policy contains its runbooks, so this is not called for it. */
   readonly runbookFiles?: RunbookFiles;
   /** Sections that are defined outside this folder. */
@@ -59,53 +59,53 @@ export function loadConfig(text: string | Uint8Array, fileName: string, context:
  * accepted policy next to the channels and ports of the current file.
  */
 export function withPolicy(config: Config, source: JsonObject, context: LoadContext): Config | ConfigErrors {
-  const accepted = withNewNames(configSchemaWith(context.sections), completed(source, config.file));
-  const file = withCountersigned(config.file, mapAt(accepted), context.sections);
+  const accepted = withNewNames(configSchemaWith(context.sections), completeApprovedParts(source, config.file));
+  const file = withApprovedParts(config.file, mapAt(accepted), context.sections);
   return configIn(file, context, (all) => errorsAt(() => 0, "the accepted policy", all));
 }
 
 type Errors = (problems: readonly Problem[]) => ConfigErrors;
 
 function configIn(value: Json, context: LoadContext, errors: Errors): Config | ConfigErrors {
-  const odd = misread(at(value, "runbooks"), ["runbooks"]);
+  const odd = yamlPitfallProblems(at(value, "runbooks"), ["runbooks"]);
   if (odd.length > 0) return errors(odd);
   const { file, problems: misshapen } = checkShape(value, context.sections);
   if (misshapen.length > 0) return errors([...misshapen, ...furtherProblems(value, misshapen, context)]);
-  const { config, problems, warnings } = found(file, context);
+  const { config, problems, warnings } = analyzeConfig(file, context);
   if (problems.length > 0) return errors([...problems, ...warnings]);
   return warnings.length === 0 ? config : { ...config, warnings: errors(warnings).errors.map(errorText) };
 }
 
 function furtherProblems(value: Json, known: readonly Problem[], context: LoadContext): readonly Problem[] {
-  const mended = withPlaceholders(value, known);
-  if (mended === null) return [];
-  const { file, problems } = checkShape(mended, context.sections);
-  return problems.length > 0 ? [] : beyond(found(file, context).problems, known);
+  const repaired = withPlaceholders(value, known);
+  if (repaired === null) return [];
+  const { file, problems } = checkShape(repaired, context.sections);
+  return problems.length > 0 ? [] : problemsOutsidePlaceholders(analyzeConfig(file, context).problems, known);
 }
 
-interface Found {
+interface Analysis {
   readonly config: Config;
   readonly problems: readonly Problem[];
   /** Names that match nothing. They don't stop the bot. */
   readonly warnings: readonly Problem[];
 }
 
-function found(
+function analyzeConfig(
   file: JsonObject,
-  { check, whyNoReport, whyNoItem, stepCommand, whyAmbiguous, sections, traits = {}, ...words }: LoadContext,
-): Found {
+  { check, checkReportCommand, checkChecklistCommand, stepCommand, checkUnambiguous, sections, traits = {}, ...knownNames }: LoadContext,
+): Analysis {
   const read = configOf(file, sections);
   const config = { ...read, policy: { ...read.policy, verbs: traits } };
-  const ofPolicy = check(policyFacts(config, words));
+  const ofPolicy = check(policyFacts(config, knownNames));
   const ofMeaning = (isWarning: boolean) =>
-    ofPolicy.filter((one) => (one.isWarning === true) === isWarning).map((one) => suggested(one));
+    ofPolicy.filter((one) => (one.isWarning === true) === isWarning).map((one) => withSuggestion(one));
   // Files of the first release may have break-glass hours that end when they begin, which means a whole day.
   const ofFile = problemsIn(configSchemaWith(sections), file).filter(
     ({ path: [first, second] }) => first !== "breakglass" || second !== "when",
   );
   const ambiguous = (command: string) =>
-    whyAmbiguous?.(command, (system) => [at(file, system) ?? []].flat().length > 0) ?? null;
-  const plain = (whyNot: LoadContext["whyNoReport"]) => (command: string) => {
+    checkUnambiguous?.(command, (system) => [at(file, system) ?? []].flat().length > 0) ?? null;
+  const plain = (whyNot: LoadContext["checkReportCommand"]) => (command: string) => {
     const refusal = ambiguous(command);
     return refusal === null ? (whyNot?.(command) ?? null) : `${refusal.message} ${refusal.hint}`;
   };
@@ -113,9 +113,9 @@ function found(
     config,
     problems: [
       ...ofFile,
-      ...problemsBetween(config),
-      ...reportProblems(config, plain(whyNoReport)),
-      ...incidentProblems(config, plain(whyNoItem)),
+      ...crossSectionProblems(config),
+      ...reportProblems(config, plain(checkReportCommand)),
+      ...incidentProblems(config, plain(checkChecklistCommand)),
       ...runbookProblems(config, stepCommand && ((command) => ambiguous(command) ?? stepCommand(command))),
       ...ofMeaning(false),
     ],
@@ -128,9 +128,9 @@ export function isConfigErrors(value: Config | ConfigErrors): value is ConfigErr
 }
 
 /** Collects the facts that a configuration's policy is checked against. */
-export function policyFacts(config: Config, words: Words): PolicyFacts {
+export function policyFacts(config: Config, knownNames: KnownNames): PolicyFacts {
   return {
-    ...words,
+    ...knownNames,
     policy: config.policy,
     clusters: config.clusters,
     ...(config.identity === null ? {} : { issuer: config.identity.provider.issuer }),
@@ -138,6 +138,6 @@ export function policyFacts(config: Config, words: Words): PolicyFacts {
     clients: config.agents?.clients.map(({ id }) => id) ?? [],
     schedules: config.onCall.schedules.map((schedule) => schedule.name),
     access: config.access,
-    saysWhoCounts: at(config.policySource, "policy", "onePersonMeets") !== undefined,
+    setsOnePersonMeets: at(config.policySource, "policy", "onePersonMeets") !== undefined,
   };
 }

@@ -14,14 +14,14 @@ export function withPlaceholders(value: Json, problems: readonly Problem[]): Jso
     faulty.add(index);
   }
   if (!isJsonObject(value) || !isJsonObject(value.policy) || !Array.isArray(value.policy.rules)) return null;
-  const mended = listAt(value.policy, "rules").map((rule, index) =>
+  const repaired = listAt(value.policy, "rules").map((rule, index) =>
     faulty.has(index) ? placeholder(rule, index) : rule,
   );
-  return { ...value, policy: { ...value.policy, rules: mended } };
+  return { ...value, policy: { ...value.policy, rules: repaired } };
 }
 
 /** Returns the problems that are not about a replaced rule. */
-export function beyond(problems: readonly Problem[], setAside: readonly Problem[]): readonly Problem[] {
+export function problemsOutsidePlaceholders(problems: readonly Problem[], setAside: readonly Problem[]): readonly Problem[] {
   const places = new Set(setAside.map(({ path }) => pathText(path.slice(0, 3))));
   return problems.filter(({ path }) => !places.has(pathText(path.slice(0, 3))));
 }

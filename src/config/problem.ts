@@ -66,7 +66,7 @@ export function errorText({ file, line, path, says }: ConfigError): string {
 }
 
 /** The value as JSON, at most 80 characters of it. */
-export function shown(value: unknown): string {
+export function formatConfigValue(value: unknown): string {
   // Masked before it is cut: half a secret has no shape.
   const text = value === undefined ? "nothing" : JSON.stringify(maskFields(value as Json, () => "***"));
   return text.length > 80 ? `${text.slice(0, 79)}…` : text;

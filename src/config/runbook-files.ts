@@ -12,13 +12,13 @@ export interface RunbookFile {
 export type RunbookFiles = (directory: string) => readonly RunbookFile[] | string;
 
 /** A configuration before it is checked. */
-export interface Written {
+export interface RawConfig {
   readonly value: Json;
   /** Gives problems their file and line. */
   readonly errors: (problems: readonly Problem[]) => ConfigErrors;
 }
 
-export function withRunbookFiles(main: Written, read: RunbookFiles | undefined): Written | ConfigErrors {
+export function withRunbookFiles(main: RawConfig, read: RunbookFiles | undefined): RawConfig | ConfigErrors {
   const directory = textAt(main.value, "runbooksFrom");
   const own = at(main.value, "runbooks") ?? [];
   if (directory === "" || !Array.isArray(own)) return main;

@@ -11,17 +11,17 @@ export function suggestion(given: string, names: readonly string[]): string {
   return names.length > 40 ? `there are ${names.length} to choose from.` : `there is ${names.join(", ")}.`;
 }
 
-export function unknown(path: Path, what: string, given: string, known: readonly string[]): Problem {
+export function unknownNameProblem(path: Path, what: string, given: string, known: readonly string[]): Problem {
   return { path, says: `There is no ${what} “${given}”; ${suggestion(given, known)}`, came: given };
 }
 
 /** Reports a problem unless the name is known. */
 export function unlessKnown(path: Path, what: string, given: string, known: readonly string[]): readonly Problem[] {
-  return known.includes(given) ? [] : [unknown(path, what, given, known)];
+  return known.includes(given) ? [] : [unknownNameProblem(path, what, given, known)];
 }
 
 /** Turns a policy problem into a configuration problem with a suggestion. */
-export function suggested({ path, says, known, came }: PolicyProblem, within: Path = []): Problem {
+export function withSuggestion({ path, says, known, came }: PolicyProblem, within: Path = []): Problem {
   const right = known === undefined ? "" : `; ${suggestion(came ?? "", known)}`;
   return { path: [...within, ...path], says: `${says}${right}`, came: came ?? "" };
 }

@@ -4,7 +4,7 @@ import { readSetting, type Section } from "../core/config/settings.ts";
 import { type Digest, digestOf } from "../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { mappedClaims } from "../core/kube/impersonation-claims.ts";
-import { countersignedIn } from "./countersigned.ts";
+import { partsNeedingApproval } from "./approved-sections.ts";
 import { configSchemaWith, configuration } from "./schema.ts";
 import { accessConfig } from "./sections/access.ts";
 import { clusterConfig } from "./sections/clusters.ts";
@@ -19,7 +19,7 @@ import { pricesConfig } from "./sections/prices.ts";
 import { reportConfigs } from "./sections/reports.ts";
 import { retentionConfig } from "./sections/retention.ts";
 import { runbookOf } from "./sections/runbooks/runbooks.ts";
-import { withOldNames } from "./written.ts";
+import { withOldNames } from "./walk-schema.ts";
 
 /** Expects a file that passed the schema. The other checks may still find problems in it. */
 export function configOf(file: JsonObject, more: readonly Section[] = []): Config {
@@ -27,10 +27,10 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
   const { command, dataDirectory, channels, audit, http, limits, identity, breakglass: breakGlass } = read;
   const clusters = read.clusters.map((cluster) => clusterConfig(cluster, read.clusters.length === 1));
   const access = accessConfig(read.access);
-  const policySource = countersignedIn(file, more);
+  const policySource = partsNeedingApproval(file, more);
   const assurance = identity === undefined ? "none" : "linked";
-  const around = { groups: groupConfigs(read.groups), assurance, breakGlass, agents: read.agents } as const;
-  const policy = policyOf(read.policy, around);
+  const policyContext = { groups: groupConfigs(read.groups), assurance, breakGlass, agents: read.agents } as const;
+  const policy = policyOf(read.policy, policyContext);
   const named = mappedClaims(
     clusters.map((cluster) => cluster.impersonation),
     [...access.targets, ...listAt(file, "dataos").map((server) => ({ claim: textAt(server, "claim") || "sub" }))],

@@ -32,7 +32,7 @@ export function isReservedName(name: string): boolean {
 }
 
 /** Refuses a change by an account. Only a person can make a request. */
-export function accountCannot(title: string): Refusal {
+export function accountReadOnlyRefusal(title: string): Refusal {
   return refuse(
     "not-a-member",
     `“${title}” is an account of the bot, and accounts can only read.`,

@@ -47,17 +47,17 @@ function sevenLetters(random: RandomBytes): string {
 
 /** What a person typed, as a request id, or null. Accepts capitals and look-alikes (o for 0, i and l for 1). */
 export function parseRequestId(text: string): RequestId | null {
-  const id = `r-${legible(text, "r")}`;
+  const id = `r-${normalizeTypedId(text, "r")}`;
   return requestIdPattern.test(id) ? (id as RequestId) : null;
 }
 
 /** The same for a delegation. */
 export function parseDelegationId(text: string): DelegationId | null {
-  const id = `d-${legible(text, "d")}`;
+  const id = `d-${normalizeTypedId(text, "d")}`;
   return delegationIdPattern.test(id) ? (id as DelegationId) : null;
 }
 
-function legible(text: string, letter: "r" | "d"): string {
+function normalizeTypedId(text: string, letter: "r" | "d"): string {
   const lower = text.trim().toLowerCase();
   const body = lower.startsWith(`${letter}-`) ? lower.slice(2) : lower;
   return body.replaceAll("o", "0").replaceAll("i", "1").replaceAll("l", "1");

@@ -64,8 +64,8 @@ export function refuse(code: RefusalCode, message: string, hint: string, choices
 }
 
 /** Attaches fixes to a refusal. Dispatch ends the hint with the corrected command, once for each fix. */
-export function mendedBy(ways: NonNullable<Refusal["instead"]>, refusal: Refusal): Refusal {
-  return { ...refusal, instead: ways };
+export function withFixes(fixes: NonNullable<Refusal["instead"]>, refusal: Refusal): Refusal {
+  return { ...refusal, instead: fixes };
 }
 
 /** Tests subscribe to this to check the text of every refusal that they reach. */

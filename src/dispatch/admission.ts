@@ -11,11 +11,11 @@ import type { ReleaseChange } from "../core/records/helm.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { objectChanges } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
-import type { TimedChange } from "../core/records/timed.ts";
+import type { TemporaryChange } from "../core/records/temporary-change.ts";
 import { withoutAllocated } from "../kubernetes/allocated.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { carriesToken } from "../kubernetes/gitops/operation.ts";
-import { meaningFor } from "../kubernetes/normalise.ts";
+import { normalizeForChange } from "../kubernetes/normalise.ts";
 import { splitPatch } from "../kubernetes/routes.ts";
 import type { Deps } from "./deps.ts";
 import { clusterConfig } from "./deps.ts";
@@ -66,7 +66,7 @@ function fieldsOf(
   { before, after }: Pick<Admission, "before" | "after">,
   change: Pick<PreviewedChange, "statusFields"> = {},
 ) {
-  return fieldDifferences(before && meaningFor(change, before), after && meaningFor(change, after));
+  return fieldDifferences(before && normalizeForChange(change, before), after && normalizeForChange(change, after));
 }
 
 function isOf({ cluster, kind, namespace, name, uid }: ObjectRef, write: Admission): boolean {
@@ -122,12 +122,12 @@ function asStored({ resource, after }: Admission): JsonObject | null {
 }
 
 /** A canary takes its later steps while its request is being verified. It stores each before it sends it. */
-function isNextStep(timed: TimedChange | null, write: Admission): boolean {
+function isNextStep(timed: TemporaryChange | null, write: Admission): boolean {
   const next = timed?.ending === null && timed.outcome === null ? timed.course?.next : null;
   return timed !== null && !!next && setsWeights(timed, next, write);
 }
 
-function setsWeights({ object, canary }: TimedChange, split: Json, write: Admission): boolean {
+function setsWeights({ object, canary }: TemporaryChange, split: Json, write: Admission): boolean {
   const { before, after } = write;
   if (canary === undefined || before === null || write.subresource !== "" || !isOf(object, write)) return false;
   const spec = { ...mapAt(before, "spec"), ...mapAt(splitPatch(before, canary.to, split), "spec") };
@@ -145,7 +145,7 @@ async function isWithdrawal({ requests, audit }: Store, write: Admission): Promi
   return (await audit.list({ request: request.id, code: "termination.intended", limit: 1 })).length > 0;
 }
 
-function isUndo(timed: TimedChange | null, write: Admission): boolean {
+function isUndo(timed: TemporaryChange | null, write: Admission): boolean {
   if (timed?.isUndoing !== true || write.operation !== "UPDATE" || !isOf(timed.object, write)) return false;
   if (timed.canary !== undefined) return setsWeights(timed, timed.before, write);
   const rest = (object: Json | undefined, [key, ...deeper]: readonly string[]): Json =>

@@ -6,12 +6,12 @@ import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
-import { append } from "./append.ts";
+import { appendAudit } from "./append-audit.ts";
 import type { Deps } from "./deps.ts";
 import { isFirst } from "./once.ts";
 import type { Parsed } from "./parse/parsed.ts";
-import { plainText } from "./parse/words.ts";
-import { plainEvent } from "./record.ts";
+import { plainText } from "./parse/tokens.ts";
+import { plainEvent } from "./audit-events.ts";
 
 /** Ask this before answering a command that was not understood: that answer would quote its words. */
 export function credentialInCommand(
@@ -47,7 +47,7 @@ export async function reportCredential(
     details: { command, refusal: refusal.code, says: refusal.message, userId, ...privacy },
   });
   await deps.store.transact(async (tx) => {
-    if (await isFirst(tx, `credential:${deliveryKey}`, deps.clock)) await append(tx, event, deps.channels.audit);
+    if (await isFirst(tx, `credential:${deliveryKey}`, deps.clock)) await appendAudit(tx, event, deps.channels.audit);
   });
   deps.nudge();
   return { kind: "refusal", refusal };

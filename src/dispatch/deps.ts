@@ -19,7 +19,7 @@ import type { OnCall } from "../core/ports/on-call.ts";
 import type { People } from "../core/ports/people.ts";
 import type { PolicyFile } from "../core/ports/policy-file.ts";
 import type { AuditView } from "../core/ports/requests.ts";
-import type { Rooms } from "../core/ports/rooms.ts";
+import type { IncidentChannels } from "../core/ports/incident-channels.ts";
 import type { Spans } from "../core/ports/spans.ts";
 import type { Statements } from "../core/ports/statements.ts";
 import type { Store } from "../core/ports/store.ts";
@@ -46,7 +46,7 @@ export interface Deps {
   readonly health: Health;
   readonly onCall: OnCall;
   readonly systems: Systems;
-  readonly rooms: Rooms;
+  readonly rooms: IncidentChannels;
   /** The configuration as it was accepted when the bot started. */
   readonly config: Config;
   /** Returns the configuration sections that follow an accepted change at once, such as access roles and limits. */
@@ -80,9 +80,9 @@ export interface Deps {
   /** The name of this process. It changes with every start. */
   readonly runner: string;
   /** Returns why changes are blocked (broken audit log, wrong clock), or null. */
-  readonly sealedBecause: () => Refusal | null;
+  readonly checkChangesAllowed: () => Refusal | null;
   /** Returns why nothing can be recorded, or null. Only this keeps access from ending. */
-  readonly recordSealedBecause: () => Refusal | null;
+  readonly checkAuditWritable: () => Refusal | null;
   /** Called after a request changed a setting. Cached copies are reloaded before it resolves. */
   readonly settingChanged: (setting: PlannedSetting) => Promise<void>;
   /** Wakes the workers after a job or an outbox row was written. */
@@ -94,7 +94,7 @@ export interface Deps {
 }
 
 /** A vote that is valid except that it needs a fresh sign-in. */
-export interface StepUpAsked {
+export interface PendingStepUp {
   readonly voter: Person;
   /** The request when the vote was refused. The sign-in is bound to its id, version and digest. */
   readonly request: Request;
@@ -108,7 +108,7 @@ export interface StepUpAsked {
  * Builds a message that links the voter to the sign-in. This casts no vote: `vote` is called once with the proof, and
  * checks everything again. Calling this twice makes two offers, and at most one becomes a vote.
  */
-export type StepUpOffer = (asked: StepUpAsked) => Promise<Message | Refusal>;
+export type StepUpOffer = (asked: PendingStepUp) => Promise<Message | Refusal>;
 
 export function clusterConfig(deps: Pick<Deps, "config">, name: string): ClusterConfig | undefined {
   return deps.config.clusters.find((cluster) => cluster.name === name);

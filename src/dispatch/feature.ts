@@ -2,7 +2,7 @@
 
 import type { Holder } from "../approvals/lifecycle/events.ts";
 import type { Config } from "../core/config/config.ts";
-import type { Answering, Route } from "../core/http/route.ts";
+import type { HttpHandler, Route } from "../core/http/route.ts";
 import type { RequestId } from "../core/ids.ts";
 import type { Json } from "../core/json/json.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
@@ -14,19 +14,19 @@ import type { Effect, EffectSystem } from "../core/ports/effects.ts";
 import type { Ports } from "../core/ports/index.ts";
 import type { JobHandler } from "../core/ports/jobs.ts";
 import type { AccountOf, ResourceServer } from "../core/ports/resource-server.ts";
-import type { ChatEvent } from "../core/ports/rooms.ts";
+import type { ChatEvent } from "../core/ports/incident-channels.ts";
 import type { Tx } from "../core/ports/store.ts";
 import type { JobKind } from "../core/ports/stored-jobs.ts";
 import type { TemporaryThing } from "../core/records/access.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
 import type { EffectChange, Goal, PlannedSetting } from "../core/records/plan.ts";
-import type { ProcedureChange } from "../core/records/procedure.ts";
+import type { RunbookChange } from "../core/records/planned-runbook.ts";
 import type { Request } from "../core/records/request.ts";
-import type { TimedChange } from "../core/records/timed.ts";
+import type { TemporaryChange } from "../core/records/temporary-change.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
-import type { Acting, CutShort, Handling, One, PortsFor, Stepped, Understood } from "./handling.ts";
+import type { ExecutionContext, CutShort, CommandDeps, ChangeStep, PortsFor, Stepped, ResolvedCommand } from "./handling.ts";
 
 type Done = Promise<void>;
 
@@ -39,7 +39,7 @@ export interface Feature {
   readonly name: string;
 
   /** Called once. The result gives one person's ports for one verb. A feature adds its port to `Ports` by declaration merging. */
-  readonly ports?: (handling: Handling) => (...forVerb: Parameters<PortsFor>) => Partial<Ports>;
+  readonly ports?: (handling: CommandDeps) => (...forVerb: Parameters<PortsFor>) => Partial<Ports>;
   /** Wraps those of its ports that return requests, so that a read leaves out the private ones. */
   readonly privatePorts?: { readonly [K in keyof Ports]?: (port: Ports[K], filter: PrivacyFilter) => Ports[K] };
   /** Verbs that stored requests can have, but that nobody can type. */
@@ -67,10 +67,10 @@ export interface Feature {
   readonly onSetting?: (deps: Deps, tx: Tx, request: Request, change: ChangedSetting) => Done;
 
   /** Runs before each change of a plan. Any result but null ends the execution. */
-  readonly beforeChange?: (acting: Acting, request: Request, next: NextChange) => Promise<CutShort | null>;
+  readonly beforeChange?: (acting: ExecutionContext, request: Request, next: NextChange) => Promise<CutShort | null>;
   /** Executes a kind of change that the kernel can't. A change without an executor fails. */
   readonly changes?: {
-    readonly procedure?: (acting: Acting, request: Request, one: One<ProcedureChange>) => Promise<Stepped | CutShort>;
+    readonly procedure?: (acting: ExecutionContext, request: Request, one: ChangeStep<RunbookChange>) => Promise<Stepped | CutShort>;
   };
   /** Returns the effect that makes this change in an outside system, or null where the change is not this feature's. */
   readonly effect?: (deps: Deps, id: RequestId, change: EffectChange) => Effect | Refusal | null;
@@ -83,9 +83,9 @@ export interface Feature {
   readonly timed?: TimedHooks;
 
   /** Can replace the answer of a read. */
-  readonly afterRead?: (deps: Deps, read: Understood, answer: Message | Refusal) => Promise<Message | Refusal>;
+  readonly afterRead?: (deps: Deps, read: ResolvedCommand, answer: Message | Refusal) => Promise<Message | Refusal>;
   /** Somebody joined, left, pinned, edited or deleted in a channel that the bot created. */
-  readonly onChatEvent?: (handling: Handling, event: ChatEvent) => Done;
+  readonly onChatEvent?: (handling: CommandDeps, event: ChatEvent) => Done;
   /** Slack has refused a message to this channel for good. Can throw `TryLater`. */
   readonly onUndelivered?: (deps: Deps, channelId: string) => Done;
   /** Returns the parts at the top of App Home. `mayRead` asks the policy about a verb. */
@@ -94,7 +94,7 @@ export interface Feature {
   readonly temporary?: (deps: Deps) => Promise<readonly TemporaryThing[]>;
 }
 
-export type FeatureJob = (handling: Handling, ...job: Parameters<JobHandler>) => ReturnType<JobHandler>;
+export type FeatureJob = (handling: CommandDeps, ...job: Parameters<JobHandler>) => ReturnType<JobHandler>;
 
 /** Leaves out what belongs to a private incident that the reader is not in. `idOf` gives the id of the item's request. */
 export interface PrivacyFilter {
@@ -103,7 +103,7 @@ export interface PrivacyFilter {
 }
 
 export interface ServeContext {
-  readonly handling: Handling;
+  readonly handling: CommandDeps;
   readonly version: string;
   /** The whole accepted configuration, as of now. */
   readonly inForce: () => Config;
@@ -116,7 +116,7 @@ export interface ServeContext {
 export interface Served {
   readonly routes: readonly Route[];
   /** For a path that needs the raw connection. It is asked before the routes, and stopped before the listener closes. */
-  readonly endpoint?: { readonly path: string; readonly answer: Answering; stop(): Done };
+  readonly endpoint?: { readonly path: string; readonly answer: HttpHandler; stop(): Done };
 }
 
 export interface ChangedSetting {
@@ -144,7 +144,7 @@ export interface FeatureGoals {
 }
 
 export type GoalWatcher<G> = (
-  acting: Acting,
+  acting: ExecutionContext,
   goal: G,
   watch: { readonly request: Request; readonly signal: AbortSignal },
 ) => Promise<GoalOutcome>;
@@ -152,13 +152,13 @@ export type GoalWatcher<G> = (
 /** Hooks into temporary changes. The kernel undoes each one at its end, whatever these do. */
 export interface TimedHooks {
   /** Runs at each poll before the change's end, and can end it early. */
-  readonly onPoll?: (deps: Deps, tx: Tx, timed: TimedChange) => Done;
+  readonly onPoll?: (deps: Deps, tx: Tx, timed: TemporaryChange) => Done;
   /** Takes the place of the kernel's watch until the change ends. Returns null where the change is not this feature's. */
-  readonly watch?: (deps: Deps, timed: TimedChange) => Done | null;
+  readonly watch?: (deps: Deps, timed: TemporaryChange) => Done | null;
   /** The change has begun to end, has ended, or could not be undone. */
-  readonly onChange?: (tx: Tx, timed: TimedChange) => Done;
+  readonly onChange?: (tx: Tx, timed: TemporaryChange) => Done;
   /** Posts a notice in place of the requester's channel. Returns false where it has no other place. */
-  readonly notify?: (deps: Deps, tx: Tx, timed: TimedChange, notice: Message) => Promise<boolean>;
+  readonly notify?: (deps: Deps, tx: Tx, timed: TemporaryChange, notice: Message) => Promise<boolean>;
   /** Runs after each poll. Returns true while the feature still needs the record. */
-  readonly afterPoll?: (deps: Deps, timed: TimedChange) => Promise<boolean>;
+  readonly afterPoll?: (deps: Deps, timed: TemporaryChange) => Promise<boolean>;
 }

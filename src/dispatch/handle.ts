@@ -6,41 +6,41 @@ import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { OwnForm } from "../core/verbs/action.ts";
-import type { Asking } from "../core/verbs/context.ts";
-import { askingOf } from "./asking.ts";
-import { change } from "./change.ts";
+import type { CommandContext } from "../core/verbs/context.ts";
+import { commandContextOf } from "./command-context.ts";
+import { handleChange } from "./handle-change.ts";
 import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
-import { whyNeverLet } from "./decide/never-let.ts";
+import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import { signInFirst } from "./decide/sign-in-first.ts";
-import type { Handling, Understood } from "./handling.ts";
+import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
 import { manifestForm } from "./parse/forms.ts";
 import { withNextCommand } from "./parse/next-command.ts";
 import { parse } from "./parse/parse.ts";
 import type { Parsed } from "./parse/parsed.ts";
-import { placeContext } from "./parse/place.ts";
+import { defaultScopeOf } from "./parse/default-scope.ts";
 import { respelled } from "./parse/respell.ts";
-import type { PlaceContext } from "./parse/target-query.ts";
-import { only } from "./plan/prepare.ts";
-import { questionOfOwn } from "./plan/question.ts";
+import type { DefaultScope } from "./parse/target-query.ts";
+import { pickPorts } from "./plan/prepare.ts";
+import { questionOfImmediate } from "./plan/question.ts";
 import { invokeCanI } from "./planned-question.ts";
 import { hiddenIn, withoutDetails } from "./privacy/commands.ts";
-import { privateRefusal } from "./privacy/words.ts";
-import { deniedCommand, readAs } from "./read.ts";
+import { privateRefusal } from "./privacy/messages.ts";
+import { deniedCommand, readAs } from "./handle-read.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
-import { invokeTyped } from "./rollback-way.ts";
+import { invokeTyped } from "./rollback-via-owner.ts";
 
 /** Pass `parsed` if the caller has already parsed the text. */
 export async function handle(
-  handling: Handling,
+  handling: CommandDeps,
   input: CommandInput,
   parsed: Parsed | Refusal = parse(input.text, handling.deps.verbs),
 ): Promise<Reply> {
   return signInFirst(handling.deps, input.origin.account.userId, await replyTo(handling, input, parsed));
 }
 
-async function replyTo(handling: Handling, typed: CommandInput, asTyped: Parsed | Refusal): Promise<Reply> {
+async function replyTo(handling: CommandDeps, typed: CommandInput, asTyped: Parsed | Refusal): Promise<Reply> {
   const { deps } = handling;
   const { origin } = typed;
   // The rate limit comes first and uses Slack's user id: a guest's refusals write audit records too.
@@ -60,7 +60,7 @@ async function replyTo(handling: Handling, typed: CommandInput, asTyped: Parsed 
   return refusal(withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, reply.refusal));
 }
 
-async function replyToWords(handling: Handling, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
+async function replyToWords(handling: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
   const { deps } = handling;
   const { origin } = input;
   if (isRefusal(parsed)) return refusal(parsed);
@@ -72,31 +72,31 @@ async function replyToWords(handling: Handling, input: CommandInput, parsed: Par
 
 /** Replies as a known person. Also used for accounts and agents, which have no Slack user. */
 export async function replyAs(
-  handling: Handling,
+  handling: CommandDeps,
   input: CommandInput,
-  { parsed, person }: Pick<Understood, "parsed" | "person">,
+  { parsed, person }: Pick<ResolvedCommand, "parsed" | "person">,
 ): Promise<Reply> {
   const { deps } = handling;
   const { origin } = input;
   const where = { userId: origin.account.userId, person, input };
   const channel = await deps.people.channel(origin.channelId);
   if (isRefusal(channel)) return recordedRefusal(handling, parsed, where, channel);
-  const never = whyNeverLet(deps, parsed.action, person);
+  const never = checkEverAllowed(deps, parsed.action, person);
   if (never !== null) return recordedRefusal(handling, parsed, where, never);
-  const asking = await askingOf(deps, input, { parsed, person, channel });
+  const asking = await commandContextOf(deps, input, { parsed, person, channel });
   if (isRefusal(asking)) return recordedRefusal(handling, parsed, where, asking);
   const hidden = await hiddenIn(deps, parsed, asking);
   // Privacy takes from nobody the right to stop something. A change would name it on a card.
   if (hidden !== null && !(parsed.action.kind === "own" && parsed.action.stops))
     return recordedRefusal(handling, parsed, where, privateRefusal(hidden));
-  const context = await placeContext(deps, origin, {
+  const context = await defaultScopeOf(deps, origin, {
     channelName: channel.name,
     service: asking.incident?.service ?? null,
   });
   const withDocument = await documentOf(handling, parsed, { input, context, person });
   if (withDocument.kind !== "parsed") return withDocument;
   const ports = handling.portsFor(person, parsed.action);
-  const settled = settle(withDocument.parsed, asking);
+  const settled = settleArguments(withDocument.parsed, asking);
   if (isRefusal(settled)) return recordedRefusal(handling, parsed, where, settled);
   const invoked = await (settled.action.name === "can-i"
     ? invokeCanI(deps.verbs, ports.clusters, { parsed: settled, context })
@@ -107,16 +107,16 @@ export async function replyAs(
     case "read":
       return read(handling, understood);
     case "change":
-      return change(handling, understood);
+      return handleChange(handling, understood);
     case "own":
       return hidden === null
-        ? own(handling, understood)
-        : withoutDetails(await own(handling, understood), parsed.action.name, hidden);
+        ? runImmediate(handling, understood)
+        : withoutDetails(await runImmediate(handling, understood), parsed.action.name, hidden);
   }
 }
 
 /** Makes arguments that depend on the current time or scope explicit, before anything uses them. */
-export function settle(parsed: Parsed, { person, requestedAt }: Asking): Parsed | Refusal {
+export function settleArguments(parsed: Parsed, { person, requestedAt }: CommandContext): Parsed | Refusal {
   const { action, typed, cluster, namespace } = parsed;
   const settled = action.settle?.(typed, { now: requestedAt, zone: person.zone, cluster, namespace }) ?? typed;
   return isRefusal(settled) ? settled : { ...parsed, typed: settled };
@@ -126,9 +126,9 @@ type WithDocument = { readonly kind: "parsed"; readonly parsed: Parsed } | Exclu
 
 /** A verb that takes a manifest gets the one that came along, or the surface opens a form for it. */
 async function documentOf(
-  handling: Handling,
+  handling: CommandDeps,
   parsed: Parsed,
-  said: { readonly input: CommandInput; readonly context: PlaceContext; readonly person: Person },
+  said: { readonly input: CommandInput; readonly context: DefaultScope; readonly person: Person },
 ): Promise<WithDocument> {
   const key = Object.entries(parsed.action.params).find(([, param]) => param.place === "document")?.[0];
   if (key === undefined) return { kind: "parsed", parsed };
@@ -143,7 +143,7 @@ async function documentOf(
   return { kind: "parsed", parsed: { ...parsed, typed: { ...parsed.typed, [key]: document.text } } };
 }
 
-async function read(handling: Handling, understood: Understood): Promise<Reply> {
+async function read(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
   const { deps } = handling;
   let answer = await readAs(handling, understood);
   for (const { afterRead } of deps.features)
@@ -152,12 +152,12 @@ async function read(handling: Handling, understood: Understood): Promise<Reply> 
   return { kind: "message", message: answer, audience: understood.asking.isShared ? "channel" : "asker" };
 }
 
-async function own(handling: Handling, understood: Understood): Promise<Reply> {
+async function runImmediate(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
   const { deps } = handling;
   const { invoked, asking, person, ports, parsed, input } = understood;
   const { action } = invoked;
   const where = { userId: person.account.userId, person, input };
-  const question = await questionOfOwn(deps, invoked, { person, now: asking.requestedAt, dryRun: false });
+  const question = await questionOfImmediate(deps, invoked, { person, now: asking.requestedAt, dryRun: false });
   if (isRefusal(question)) return recordedRefusal(handling, parsed, where, question);
   const decision = decidePolicy(deps.policy(), question);
   if (decision.kind === "deny")
@@ -173,7 +173,7 @@ async function own(handling: Handling, understood: Understood): Promise<Reply> {
   const { deliveryKey } = input.origin;
   // Marked outside the effect, which has its own transactions. After a crash in between, nothing was done or reported.
   if (!(await deps.store.transact((tx) => isFirst(tx, deliveryKey, deps.clock)))) return { kind: "nothing" };
-  const done = await action.run?.(only(ports, action.needs), invoked.args, asking);
+  const done = await action.run?.(pickPorts(ports, action.needs), invoked.args, asking);
   if (done === undefined) throw new Error(`${action.name} does nothing`);
   const isPressedThere = !isRefusal(done) && done.repeats === asking.channelId && asking.isPressed === true;
   if (isPressedThere) return { kind: "nothing" };
@@ -183,11 +183,11 @@ async function own(handling: Handling, understood: Understood): Promise<Reply> {
 }
 
 /** The form that a verb asks for first; null where it has none, or where this is what came out of it. */
-async function formOf({ ports, invoked, asking, input }: Understood): Promise<OwnForm | Refusal | null> {
+async function formOf({ ports, invoked, asking, input }: ResolvedCommand): Promise<OwnForm | Refusal | null> {
   const { action, args, invocation } = invoked;
   if (action.form === undefined) return null;
   const typed = Object.keys(invocation.args).filter((key) => action.params[key]?.place === "field");
-  if (typed.length === 0) return action.form(only(ports, action.needs), args, asking);
+  if (typed.length === 0) return action.form(pickPorts(ports, action.needs), args, asking);
   if (input.origin.surface === "form") return null;
   return refuse(
     "not-confirmed",

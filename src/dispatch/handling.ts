@@ -10,11 +10,11 @@ import type { PlannedChange } from "../core/records/plan.ts";
 import type { Request, StepRecord } from "../core/records/request.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
-import type { Asking } from "../core/verbs/context.ts";
+import type { CommandContext } from "../core/verbs/context.ts";
 import type { Deps } from "./deps.ts";
 import type { Invoked } from "./parse/invoke.ts";
 import type { Parsed } from "./parse/parsed.ts";
-import type { PlaceContext } from "./parse/target-query.ts";
+import type { DefaultScope } from "./parse/target-query.ts";
 import type { PersonRate } from "./rate.ts";
 
 /** Returns a verb's ports for one person. The clusters act as that person, so no verb can act as anybody else. */
@@ -23,7 +23,7 @@ export type PortsFor = (person: Person, action: Pick<AnyAction, "kind" | "name" 
 /** The requests that this process watches, and how to stop each watch. */
 export type Watchers = Map<RequestId, { readonly abort: AbortController; readonly ended: Promise<void> }>;
 
-export interface Executing {
+export interface ExecutionDeps {
   readonly deps: Deps;
   readonly portsFor: PortsFor;
   readonly watchers: Watchers;
@@ -32,13 +32,13 @@ export interface Executing {
 /**
  * An execution with its requester's current identity, and the clusters as that person sees them with the verb's role.
  */
-export interface Acting extends Executing {
+export interface ExecutionContext extends ExecutionDeps {
   /** A refusal if the person is no longer known and clusters see only the bot. Nothing is replanned then. */
   readonly requester: Person | Refusal;
   readonly clusters: Clusters;
 }
 
-export type Carried =
+export type ApplyOutcome =
   | { readonly kind: "all-written" }
   /** Stopped at a change. All earlier changes are written. */
   | { readonly kind: "stopped"; readonly outcome: "failed" | "unknown"; readonly says: string }
@@ -48,31 +48,31 @@ export type Carried =
   | { readonly kind: "lost"; readonly says: string };
 
 /** An outcome that ends an execution before everything is written. */
-export type CutShort = Extract<Carried, { readonly kind: "stopped" | "lost" }>;
+export type CutShort = Extract<ApplyOutcome, { readonly kind: "stopped" | "lost" }>;
 
-export interface One<C extends PlannedChange> {
+export interface ChangeStep<C extends PlannedChange> {
   readonly index: number;
   readonly change: C;
   readonly holder: Holder;
   readonly known?: StepRecord | undefined;
 }
 
-export interface Handling extends Executing {
+export interface CommandDeps extends ExecutionDeps {
   readonly reads: ReadLog;
   readonly commandRate: PersonRate;
   /** Kinds of credentials that a text holds outside of Secret objects; never the values. */
   readonly credentialsIn: (text: string) => Promise<readonly string[]>;
 }
 
-export interface Understood {
+export interface ResolvedCommand {
   readonly input: CommandInput;
   readonly person: Person;
   /** The ports, limited to what this person may use. */
   readonly ports: Ports;
   readonly parsed: Parsed;
   readonly invoked: Invoked;
-  readonly asking: Asking;
-  readonly context: PlaceContext;
+  readonly asking: CommandContext;
+  readonly context: DefaultScope;
 }
 
 export interface ReadNote {

@@ -2,14 +2,14 @@
 
 import type { Question } from "../core/policy/question.ts";
 import type { Tx } from "../core/ports/store.ts";
-import type { ProcedureChange } from "../core/records/procedure.ts";
+import type { RunbookChange } from "../core/records/planned-runbook.ts";
 import type { Request } from "../core/records/request.ts";
-import type { TimedChange } from "../core/records/timed.ts";
+import type { TemporaryChange } from "../core/records/temporary-change.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type { Feature, FeatureGoals, GoalWatcher, InTransition, NextChange } from "./feature.ts";
-import type { Acting, CutShort, One, Stepped } from "./handling.ts";
+import type { ExecutionContext, CutShort, ChangeStep, Stepped } from "./handling.ts";
 
 type WithFeatures = Pick<Deps, "features">;
 
@@ -37,7 +37,7 @@ export async function onTransition(deps: Deps, tx: Tx, request: Request): Promis
   for (const feature of deps.features) await feature.onTransition?.(deps, tx, request);
 }
 
-export async function beforeChange(acting: Acting, request: Request, next: NextChange): Promise<CutShort | null> {
+export async function beforeChange(acting: ExecutionContext, request: Request, next: NextChange): Promise<CutShort | null> {
   for (const feature of acting.deps.features) {
     const cutShort = (await feature.beforeChange?.(acting, request, next)) ?? null;
     if (cutShort !== null) return cutShort;
@@ -46,9 +46,9 @@ export async function beforeChange(acting: Acting, request: Request, next: NextC
 }
 
 export async function executeInFeature(
-  acting: Acting,
+  acting: ExecutionContext,
   request: Request,
-  one: One<ProcedureChange>,
+  one: ChangeStep<RunbookChange>,
 ): Promise<Stepped | CutShort> {
   const { kind } = one.change;
   const executor = firstOf(acting.deps, ({ changes }) => changes?.[kind]);
@@ -78,7 +78,7 @@ export async function confirmResult(deps: Deps, request: Request): Promise<Refus
   };
 }
 
-export async function onTimedChange({ features }: WithFeatures, tx: Tx, timed: TimedChange): Promise<void> {
+export async function onTimedChange({ features }: WithFeatures, tx: Tx, timed: TemporaryChange): Promise<void> {
   for (const feature of features) await feature.timed?.onChange?.(tx, timed);
 }
 

@@ -4,15 +4,15 @@ import type { Tx } from "../core/ports/store.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 
 /** Longer than Slack retries a delivery (hourly for a day at most), and longer than a Slack signature is valid. */
-const deliveryKeptMs = 25 * 3_600_000;
+const deliveryTtlMs = 25 * 3_600_000;
 
 /** Call this in the transaction of the effect. Returns false if the delivery was seen before. */
 export function isFirst(tx: Tx, deliveryKey: string, clock: Pick<Clock, "now">): Promise<boolean> {
-  return tx.seen.mark(deliveryKey, clock.now() + deliveryKeptMs);
+  return tx.seen.mark(deliveryKey, clock.now() + deliveryTtlMs);
 }
 
 /** null: it is the first time. */
-export async function whyNotAgain(tx: Tx, deliveryKey: string, clock: Pick<Clock, "now">): Promise<Refusal | null> {
+export async function checkFirstDelivery(tx: Tx, deliveryKey: string, clock: Pick<Clock, "now">): Promise<Refusal | null> {
   if (await isFirst(tx, deliveryKey, clock)) return null;
   return refuse("already-so", "Already recorded: this click was delivered twice.", "");
 }

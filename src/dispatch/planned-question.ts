@@ -4,31 +4,31 @@ import { newRequestId } from "../core/ids.ts";
 import { exactName } from "../core/kube/kube.ts";
 import type { Question } from "../core/policy/policy.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
-import type { Wondered } from "../core/ports/requests.ts";
+import type { SimulatedCommand } from "../core/ports/requests.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
-import type { Asking } from "../core/verbs/context.ts";
+import type { CommandContext } from "../core/verbs/context.ts";
 import { rolloutResource } from "../kubernetes/argo-rollout.ts";
-import { whyNeverLet } from "./decide/never-let.ts";
-import type { Executing } from "./handling.ts";
+import { checkEverAllowed } from "./decide/ever-allowed.ts";
+import type { ExecutionDeps } from "./handling.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
 import { parse } from "./parse/parse.ts";
 import type { Parsed, Verbs } from "./parse/parsed.ts";
-import type { PlaceContext } from "./parse/target-query.ts";
+import type { DefaultScope } from "./parse/target-query.ts";
 import { questionAbout } from "./plan/question.ts";
-import { invokeTyped, planTyped } from "./rollback-way.ts";
+import { invokeTyped, planTyped } from "./rollback-via-owner.ts";
 
 /** null where verb and target alone make no plan, such as `scale` without a number. */
 export async function plannedQuestion(
-  planner: Pick<Executing, "deps" | "portsFor">,
-  { verb, target, args, waiting }: Wondered,
-  asking: Asking,
+  planner: Pick<ExecutionDeps, "deps" | "portsFor">,
+  { verb, target, args, waiting }: SimulatedCommand,
+  asking: CommandContext,
 ): Promise<Question | Refusal | null> {
   const { deps, portsFor } = planner;
   const { person, requestedAt: now } = asking;
   if (target.kind !== "object" || waiting !== undefined || Object.keys(args).length > 0) return null;
   const parsed = parse(`${verb} ${exactName(target.object)}`, deps.verbs);
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.typed.target === undefined) return null;
-  if (whyNeverLet(deps, parsed.action, person) !== null) return null;
+  if (checkEverAllowed(deps, parsed.action, person) !== null) return null;
   const context = { objects: [], cluster: null, namespace: null };
   const typed = await invokeTyped(portsFor(person, parsed.action).clusters, parsed, context);
   if (isRefusal(typed)) return null;
@@ -41,7 +41,7 @@ export async function plannedQuestion(
 export async function invokeCanI(
   verbs: Verbs,
   clusters: Clusters,
-  { parsed, context }: { readonly parsed: Parsed; readonly context: PlaceContext },
+  { parsed, context }: { readonly parsed: Parsed; readonly context: DefaultScope },
 ): Promise<Invoked | Refusal> {
   const { action, typed } = parsed;
   const word = (typed.waiting ?? typed.verb)?.toLowerCase();

@@ -4,12 +4,12 @@ import type { Person } from "../core/person.ts";
 import type { CardOrigin, CommandInput, Origin, Reply } from "../core/ports/surface.ts";
 import { isRefusal, refuse } from "../core/refusal.ts";
 import { handle } from "./handle.ts";
-import type { Handling } from "./handling.ts";
-import { look } from "./request/looking.ts";
+import type { CommandDeps } from "./handling.ts";
+import { handleLookingButton } from "./request/looking.ts";
 import { isOwnCard, readCardValue, withdraw, withdrawnMessage } from "./vote/vote.ts";
 
-export async function press(
-  handling: Handling,
+export async function handleCardButton(
+  handling: CommandDeps,
   pressed: {
     readonly person: Person;
     readonly origin: Origin;
@@ -34,7 +34,7 @@ export async function press(
     case "start-looking":
     case "stop-looking":
       if (card === null || !(await isFromUs(handling, card.id, pressed.card))) break;
-      return look(handling.deps, {
+      return handleLookingButton(handling.deps, {
         person,
         origin,
         id: card.id,
@@ -55,7 +55,7 @@ export async function press(
 }
 
 /** Buttons on a forged card must not cancel or withdraw anything. App Home has no message, and is the bot's own. */
-async function isFromUs({ deps }: Handling, id: RequestId, card: CardOrigin): Promise<boolean> {
+async function isFromUs({ deps }: CommandDeps, id: RequestId, card: CardOrigin): Promise<boolean> {
   if (card.ts === "") return true;
   const request = await deps.store.requests.get(id);
   return request !== null && isOwnCard(deps, request, card);

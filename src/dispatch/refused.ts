@@ -4,13 +4,13 @@ import type { Person } from "../core/person.ts";
 import type { Question } from "../core/policy/policy.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { Refusal } from "../core/refusal.ts";
-import { append } from "./append.ts";
-import type { Handling } from "./handling.ts";
+import { appendAudit } from "./append-audit.ts";
+import type { CommandDeps } from "./handling.ts";
 import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { privacyOf } from "./privacy/commands.ts";
-import { plainEvent } from "./record.ts";
+import { plainEvent } from "./audit-events.ts";
 
 export function refusal(said: Refusal): Reply {
   return { kind: "refusal", refusal: said };
@@ -24,7 +24,7 @@ interface Refused {
 
 /** Each refusal gets its own audit record, except a person's refused read, which is batched with the other reads. */
 export async function recordedRefusal(
-  handling: Handling,
+  handling: CommandDeps,
   parsed: Parsed,
   refused: Refused,
   said: Refusal,
@@ -48,7 +48,7 @@ export async function recordedRefusal(
   // A deployment that waits for a gate is requested again at each poll, with the same key.
   const gated = said.code === "gate-closed" ? refused.input.origin.deliveryKey : null;
   await deps.store.transact(async (tx) => {
-    if (!gated || (await isFirst(tx, `gated:${gated}`, deps.clock))) await append(tx, event, deps.channels.audit);
+    if (!gated || (await isFirst(tx, `gated:${gated}`, deps.clock))) await appendAudit(tx, event, deps.channels.audit);
   });
   return refusal(said);
 }

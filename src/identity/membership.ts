@@ -4,7 +4,7 @@ import type { GroupName } from "../core/ids.ts";
 import type { Assurance, Link } from "../core/person.ts";
 import { groupsAbove } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
-import type { GroupStanding } from "../core/ports/identity.ts";
+import type { GroupMembershipStatus } from "../core/ports/identity.ts";
 
 export interface MembershipFacts {
   readonly groups: readonly GroupConfig[];
@@ -20,19 +20,19 @@ export interface MembershipFacts {
  * `weak`: by Slack's user groups alone, so that it counts below the top tiers. `lapsed`: by a sign-in alone that is too old, so
  * that it gives nothing.
  */
-export type Standing = "sure" | "weak" | "lapsed";
+export type MembershipStrength = "sure" | "weak" | "lapsed";
 
 /** Every group of the person, in the policy's order, each by the surest way in which it is known. */
-export function membership(facts: MembershipFacts): readonly { readonly group: GroupName; readonly is: Standing }[] {
+export function membership(facts: MembershipFacts): readonly { readonly group: GroupName; readonly is: MembershipStrength }[] {
   const { groups, userId, direct, link } = facts;
   const names = (among: (group: GroupConfig) => boolean) => groups.filter(among).map(({ name }) => name);
-  const told = names((group) => idpGroupsOf(group, link).length > 0);
-  const fresh = isStale(facts) ? [] : told;
+  const fromProvider = names((group) => idpGroupsOf(group, link).length > 0);
+  const fresh = isStale(facts) ? [] : fromProvider;
   const listed = names((group) => group.members.includes(userId));
   const sure = new Set(groupsAbove(groups, [...listed, ...fresh]));
   const counted = new Set(groupsAbove(groups, [...direct, ...fresh]));
-  const is = (group: GroupName): Standing => (sure.has(group) ? "sure" : counted.has(group) ? "weak" : "lapsed");
-  return groupsAbove(groups, [...direct, ...told]).map((group) => ({ group, is: is(group) }));
+  const is = (group: GroupName): MembershipStrength => (sure.has(group) ? "sure" : counted.has(group) ? "weak" : "lapsed");
+  return groupsAbove(groups, [...direct, ...fromProvider]).map((group) => ({ group, is: is(group) }));
 }
 
 /**
@@ -43,12 +43,12 @@ export function unknownGroups(facts: MembershipFacts): readonly GroupName[] {
   const { groups, link } = facts;
   if (link !== null && !isStale(facts)) return [];
   const known = new Set(membership(facts).flatMap(({ group, is }) => (is === "lapsed" ? [] : [group])));
-  const told = groups.filter(({ idpGroups = [] }) => idpGroups.length > 0).map(({ name }) => name);
-  return groupsAbove(groups, told).filter((name) => !known.has(name));
+  const fromProvider = groups.filter(({ idpGroups = [] }) => idpGroups.length > 0).map(({ name }) => name);
+  return groupsAbove(groups, fromProvider).filter((name) => !known.has(name));
 }
 
 /** Like `membership`, with the sources of each group as text. `provider` is the provider's title. */
-export function membershipWords(facts: MembershipFacts, provider: string): readonly GroupStanding[] {
+export function describeMembership(facts: MembershipFacts, provider: string): readonly GroupMembershipStatus[] {
   const mine = membership(facts);
   const isMine = (name: GroupName) => mine.some(({ group }) => group === name);
   return mine.map(({ group: name, is }) => {
@@ -83,16 +83,16 @@ export function isStale({
 }
 
 /** Returns a sentence with the command to type if the sign-in is outdated. Otherwise null. */
-export function tooOldWords(facts: MembershipFacts, provider: string): string | null {
+export function formatExpiredGroups(facts: MembershipFacts, provider: string): string | null {
   if (facts.link === null || !isStale(facts)) return null;
-  return `Your groups from ${provider} have expired: they are ${ageWords(facts.now - facts.link.seenAt)} old, and the limit is ${ageWords(facts.groupMaxAgeMs)}. To renew them, type \`/ops login\``;
+  return `Your groups from ${provider} have expired: they are ${formatSignInAge(facts.now - facts.link.seenAt)} old, and the limit is ${formatSignInAge(facts.groupMaxAgeMs)}. To renew them, type \`/ops login\``;
 }
 
-export function ageWords(ms: number): string {
+export function formatSignInAge(ms: number): string {
   const minutes = Math.max(0, Math.floor(ms / 60_000));
-  const words = (count: number, unit: string) => `${count} ${unit}${count === 1 ? "" : "s"}`;
-  if (minutes < 120) return words(minutes, "minute");
-  return minutes < 48 * 60 ? words(Math.floor(minutes / 60), "hour") : words(Math.floor(minutes / 1_440), "day");
+  const formatCount = (count: number, unit: string) => `${count} ${unit}${count === 1 ? "" : "s"}`;
+  if (minutes < 120) return formatCount(minutes, "minute");
+  return minutes < 48 * 60 ? formatCount(Math.floor(minutes / 60), "hour") : formatCount(Math.floor(minutes / 1_440), "day");
 }
 
 export function assuranceOf(link: Link | null, now: number, stepUpFreshForMs: number): Assurance {

@@ -7,18 +7,18 @@ import type { GroupConfig } from "../core/policy/policy.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Member, People } from "../core/ports/people.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
-import type { LinkBook } from "./book.ts";
-import { assuranceOf, isStale, membership, type Standing, unknownGroups } from "./membership.ts";
+import type { LinkCache } from "./link-cache.ts";
+import { assuranceOf, isStale, membership, type MembershipStrength, unknownGroups } from "./membership.ts";
 
 /** A directory that can also answer at once from its cache. */
-export interface KnowingPeople extends People {
+export interface CachingPeople extends People {
   known(userId: string): Person | Refusal | null;
   /** Looks up several people at once, if the directory has a cheaper way than one by one. */
   several?(userIds: readonly string[]): Promise<readonly (Person | Refusal)[]>;
 }
 
 export interface Overlay {
-  readonly book: LinkBook;
+  readonly book: LinkCache;
   /** Of the policy in force. */
   readonly groups: () => readonly GroupConfig[];
   readonly clock: Clock;
@@ -45,8 +45,8 @@ export function withLink(
     ...{ link, now: now.ms, groupMaxAgeMs },
   };
   const mine = membership(facts);
-  const among = (...standings: readonly Standing[]) =>
-    mine.flatMap(({ group, is }) => (standings.includes(is) ? [group] : []));
+  const among = (...strengths: readonly MembershipStrength[]) =>
+    mine.flatMap(({ group, is }) => (strengths.includes(is) ? [group] : []));
   const human = humanOf(person.account, link);
   const others = book.idsOf(person.account).filter((id) => id !== human);
   const [weak, lapsed, unknown] = [among("weak"), among("lapsed"), unknownGroups(facts)];
@@ -66,19 +66,19 @@ export function withLink(
 }
 
 /** Whoever the directory refuses stays refused: a link gives nothing to a deactivated account. */
-export function linkedPeople<D extends KnowingPeople>(directory: D, overlay: Overlay): D {
-  const laid = (person: Person | Refusal): Person | Refusal =>
+export function linkedPeople<D extends CachingPeople>(directory: D, overlay: Overlay): D {
+  const addLink = (person: Person | Refusal): Person | Refusal =>
     isRefusal(person) ? person : withLink(person, overlay, { ms: overlay.clock.now(), groups: overlay.groups() });
-  const person: People["person"] = async (userId) => laid(await directory.person(userId));
+  const person: People["person"] = async (userId) => addLink(await directory.person(userId));
   const several = async (userIds: readonly string[]): Promise<readonly (Person | Refusal)[]> =>
-    (await (directory.several?.(userIds) ?? Promise.all(userIds.map(directory.person)))).map(laid);
+    (await (directory.several?.(userIds) ?? Promise.all(userIds.map(directory.person)))).map(addLink);
   return {
     ...directory,
     person,
     several,
     known: (userId) => {
-      const kept = directory.known(userId);
-      return kept === null ? null : laid(kept);
+      const cached = directory.known(userId);
+      return cached === null ? null : addLink(cached);
     },
     members: async (group) => {
       const userIds = await membersOf(directory, overlay, group);

@@ -2,12 +2,12 @@
 import { timingSafeEqual } from "node:crypto";
 import type { SlackAccount } from "../core/person.ts";
 import type { Authentication, SignInSecrets } from "../core/ports/identity-provider.ts";
-import type { AccountLink, HalfSignIn, SignIn, SignInPurpose } from "../core/records/sign-in.ts";
+import type { AccountLink, SignInProgress, SignIn, SignInPurpose } from "../core/records/sign-in.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
-import { anewWords, doneWords } from "./anew.ts";
+import { formatNewLinkHint, formatSignInResultHint } from "./sign-in-hints.ts";
 
 /** Long enough for two sign-ins with a second factor on a phone. */
-export const signInTakesMs = 10 * 60_000;
+export const signInTimeoutMs = 10 * 60_000;
 
 export type SignInEvent =
   /** A browser took the link up; the same browser may come back to it while it is at Slack. */
@@ -30,7 +30,7 @@ export function beginSignIn(of: {
 }): SignIn {
   const { now, ...rest } = of;
   const untouched = { state: "begun", browserHash: null, half: null } as const;
-  return { ...rest, ...untouched, createdAt: now, expiresAt: now + signInTakesMs, revision: 1 };
+  return { ...rest, ...untouched, createdAt: now, expiresAt: now + signInTimeoutMs, revision: 1 };
 }
 
 const nextStates = {
@@ -41,29 +41,29 @@ const nextStates = {
 
 /** The next state, or why this cannot happen now; nothing follows a finished, refused or expired sign-in. */
 export function step(signIn: SignIn, event: SignInEvent, now: number): SignIn | Refusal {
-  const over = whyOver(signIn, now);
+  const over = checkSignInOpen(signIn, now);
   if (over !== null) return over;
   const next = (part: Partial<SignIn>): SignIn => ({ ...signIn, ...part, revision: signIn.revision + 1 });
   if (event.kind === "failed") return next({ state: "refused", half: null });
   if (event.kind === "opened") {
     const { browserHash, secrets } = event;
-    if (signIn.state === "begun" || (signIn.state === "at-slack" && isSame(signIn.browserHash, browserHash)))
+    if (signIn.state === "begun" || (signIn.state === "at-slack" && isSameSecret(signIn.browserHash, browserHash)))
       return next({ state: "at-slack", browserHash, half: { ...nothingYet, secrets } });
-    return taken(signIn);
+    return alreadyOpenedRefusal(signIn);
   }
   if (event.kind === "came-back") {
     const { half } = signIn;
-    return half?.secrets == null ? outOfTurn(signIn) : next({ half: { ...half, secrets: null } });
+    return half?.secrets == null ? outOfOrderRefusal(signIn) : next({ half: { ...half, secrets: null } });
   }
   const { from, to } = nextStates[event.kind];
   // A proof counts only after the browser came back, which uses up that visit's secrets.
   const isTurn = signIn.state === from && signIn.half !== null && signIn.half.secrets === null;
-  return isTurn ? next({ state: to, half: halfAfter(event) }) : outOfTurn(signIn);
+  return isTurn ? next({ state: to, half: halfAfter(event) }) : outOfOrderRefusal(signIn);
 }
 
-const nothingYet: HalfSignIn = { secrets: null, proven: null, formToken: null };
+const nothingYet: SignInProgress = { secrets: null, proven: null, formToken: null };
 
-function halfAfter(event: Extract<SignInEvent, { readonly kind: keyof typeof nextStates }>): HalfSignIn | null {
+function halfAfter(event: Extract<SignInEvent, { readonly kind: keyof typeof nextStates }>): SignInProgress | null {
   switch (event.kind) {
     case "slack-proven":
       return { ...nothingYet, secrets: event.secrets };
@@ -75,28 +75,28 @@ function halfAfter(event: Extract<SignInEvent, { readonly kind: keyof typeof nex
 }
 
 /** Refuses a sign-in that is finished, refused or expired. Otherwise returns null. */
-export function whyOver({ state, expiresAt, purpose }: SignIn, now: number): Refusal | null {
-  const anew = anewWords(purpose);
+export function checkSignInOpen({ state, expiresAt, purpose }: SignIn, now: number): Refusal | null {
+  const newLinkHint = formatNewLinkHint(purpose);
   if (state === "finished")
-    return refuse("sign-in-over", "This sign-in is already finished. A link works once.", doneWords(purpose));
-  if (state === "refused") return refuse("sign-in-over", "This sign-in was refused and can't be continued.", anew);
-  if (now >= expiresAt) return refuse("sign-in-over", "This sign-in link has expired: it works for ten minutes.", anew);
+    return refuse("sign-in-over", "This sign-in is already finished. A link works once.", formatSignInResultHint(purpose));
+  if (state === "refused") return refuse("sign-in-over", "This sign-in was refused and can't be continued.", newLinkHint);
+  if (now >= expiresAt) return refuse("sign-in-over", "This sign-in link has expired: it works for ten minutes.", newLinkHint);
   return null;
 }
 
-export function taken({ purpose }: Pick<SignIn, "purpose">): Refusal {
+export function alreadyOpenedRefusal({ purpose }: Pick<SignIn, "purpose">): Refusal {
   return refuse(
     "sign-in-over",
     "This sign-in link was already opened. It works once, in one browser.",
-    `If that was not you, tell your security team. ${anewWords(purpose)}`,
+    `If that was not you, tell your security team. ${formatNewLinkHint(purpose)}`,
   );
 }
 
-export function outOfTurn({ purpose }: Pick<SignIn, "purpose">): Refusal {
-  return refuse("sign-in-refused", "This sign-in page is out of order or already used.", anewWords(purpose));
+export function outOfOrderRefusal({ purpose }: Pick<SignIn, "purpose">): Refusal {
+  return refuse("sign-in-refused", "This sign-in page is out of order or already used.", formatNewLinkHint(purpose));
 }
 
-const ownWords = {
+const ownSignInHints = {
   link: "To link your own account, type in Slack: `/ops login`",
   vote: "To approve something yourself, open its card in Slack.",
   "hand-over": "To see your own grants, type in Slack: `/ops grants me`",
@@ -108,13 +108,13 @@ export function checkAccount(signIn: SignIn, slack: Authentication["slack"]): Re
     return refuse(
       "sign-in-refused",
       "Slack did not say which account signed in.",
-      `${anewWords(signIn.purpose)} If it happens again, tell the bot's admin to check identity.slack.`,
+      `${formatNewLinkHint(signIn.purpose)} If it happens again, tell the bot's admin to check identity.slack.`,
     );
   if (slack.teamId === signIn.account.teamId && slack.userId === signIn.account.userId) return null;
   return refuse(
     "sign-in-refused",
     `This link is for Slack account ${signIn.account.userId}, but you signed in with ${slack.userId}.`,
-    `If somebody sent you this link, stop and tell your security team. ${ownWords[signIn.purpose.kind]}`,
+    `If somebody sent you this link, stop and tell your security team. ${ownSignInHints[signIn.purpose.kind]}`,
   );
 }
 
@@ -131,12 +131,12 @@ export function checkSubject(signIn: SignIn, link: AccountLink | null, proven: A
   return refuse(
     "sign-in-refused",
     `You signed in as ${proven.name} (${proven.subject}), but Slack account ${userId} is linked to ${link.link.subject}.`,
-    `Sign in with the linked account. ${anewWords(signIn.purpose)} If you did not ask for this link in Slack, tell your security team.`,
+    `Sign in with the linked account. ${formatNewLinkHint(signIn.purpose)} If you did not ask for this link in Slack, tell your security team.`,
   );
 }
 
 /** Compares in constant time. */
-export function isSame(one: string | null, other: string | null): boolean {
+export function isSameSecret(one: string | null, other: string | null): boolean {
   if (one === null || other === null) return false;
   const [a, b] = [Buffer.from(one), Buffer.from(other)];
   return a.length === b.length && timingSafeEqual(a, b);

@@ -1,7 +1,7 @@
 // Runs due jobs straight from the store, without a queue. Each job pool has a timer, a nudge and a sweep.
 import type { Jobs, JobsOptions } from "../core/ports/jobs.ts";
-import { type Lane, laneOf, lanes } from "./lanes.ts";
-import { Work } from "./work.ts";
+import { type JobPool, jobPoolOf, jobPools } from "./pools.ts";
+import { JobRunner } from "./runner.ts";
 
 /** The longest time until a job is found that was stored without a nudge. */
 const sweepMs = 15_000;
@@ -11,27 +11,27 @@ const enoughRows = 200;
 
 /** Starts at once with what is due, which also recovers after a crash. */
 export function startEmbeddedJobs(options: JobsOptions): Jobs {
-  const work: Work = new Work(options, (lane) => rounds[lane].nudge());
-  const rounds = Object.fromEntries(lanes.map((lane) => [lane, new Round(options, work, lane)])) as Record<Lane, Round>;
-  const running = begin(options, work, Object.values(rounds));
+  const work: JobRunner = new JobRunner(options, (pool) => pollers[pool].nudge());
+  const pollers = Object.fromEntries(jobPools.map((pool) => [pool, new PoolPoller(options, work, pool)])) as Record<JobPool, PoolPoller>;
+  const running = begin(options, work, Object.values(pollers));
   return {
     nudge: (put) => {
-      const hit = new Set(put.map(({ kind }) => laneOf(kind)));
-      for (const lane of lanes) if (hit.has(lane) || rounds[lane].isLate()) rounds[lane].nudge();
+      const hit = new Set(put.map(({ kind }) => jobPoolOf(kind)));
+      for (const pool of jobPools) if (hit.has(pool) || pollers[pool].isLate()) pollers[pool].nudge();
     },
     standing: () => work.counted(),
     queue: () => ({ kind: "none" }),
     async stop() {
       const stopped = work.stop();
-      for (const round of Object.values(rounds)) round.nudge();
+      for (const poller of Object.values(pollers)) poller.nudge();
       await Promise.all([running, stopped]);
     },
   };
 }
 
-async function begin(options: JobsOptions, work: Work, rounds: readonly Round[]): Promise<void> {
+async function begin(options: JobsOptions, work: JobRunner, pollers: readonly PoolPoller[]): Promise<void> {
   if (options.isAlone) await releaseAll(options, work.signal);
-  await Promise.all(rounds.map((round) => round.loop()));
+  await Promise.all(pollers.map((poller) => poller.loop()));
 }
 
 /** Releases the claims that the previous process held when it ended. */
@@ -47,18 +47,18 @@ export async function releaseAll({ store, clock, log }: JobsOptions, signal: Abo
   }
 }
 
-class Round {
+class PoolPoller {
   readonly #options: JobsOptions;
-  readonly #work: Work;
-  readonly #lane: Lane;
+  readonly #work: JobRunner;
+  readonly #lane: JobPool;
   #nap = new AbortController();
   #nudged = false;
   #wakesAt = Number.POSITIVE_INFINITY;
 
-  constructor(options: JobsOptions, work: Work, lane: Lane) {
+  constructor(options: JobsOptions, work: JobRunner, pool: JobPool) {
     this.#options = options;
     this.#work = work;
-    this.#lane = lane;
+    this.#lane = pool;
   }
 
   nudge(): void {

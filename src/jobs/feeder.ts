@@ -1,11 +1,11 @@
 // Feeds one job pool's queue from the store: new jobs at once, and due, unclaimed jobs by a periodic sweep.
 import type { JobsOptions } from "../core/ports/jobs.ts";
-import type { Job, StandingJob } from "../core/ports/store.ts";
-import type { HintDesk } from "./desk.ts";
-import type { QueueKeeper } from "./keeper.ts";
-import type { Lane } from "./lanes.ts";
+import type { Job, QueuedJob } from "../core/ports/store.ts";
+import type { HintConsumer } from "./hint-consumer.ts";
+import type { QueueConnection } from "./queue-connection.ts";
+import type { JobPool } from "./pools.ts";
 import type { Hint } from "./queue.ts";
-import type { Work } from "./work.ts";
+import type { JobRunner } from "./runner.ts";
 
 export interface FeederTimes {
   /** The longest time until a job is found that nobody announced. */
@@ -16,22 +16,22 @@ export interface FeederTimes {
   readonly horizonMs: number;
 }
 
-export const usualTimes: FeederTimes = { sweepMs: 5_000, patienceMs: 4_000, horizonMs: 60_000 };
+export const defaultFeederTimes: FeederTimes = { sweepMs: 5_000, patienceMs: 4_000, horizonMs: 60_000 };
 
 const afterFaultMs = 1_000;
 const rowsAtOnce = 1_000;
 
 export interface FeederParts {
   readonly options: JobsOptions;
-  readonly work: Work;
-  readonly desk: HintDesk;
-  readonly keeper: QueueKeeper;
+  readonly work: JobRunner;
+  readonly desk: HintConsumer;
+  readonly keeper: QueueConnection;
   readonly times: FeederTimes;
 }
 
 export class Feeder {
   readonly #parts: FeederParts;
-  readonly #lane: Lane;
+  readonly #lane: JobPool;
   /** When each hint was added, so that a waiting hint is not added again at every sweep. */
   readonly #given = new Map<string, number>();
   #toGive: Job[] = [];
@@ -40,9 +40,9 @@ export class Feeder {
   #isAsked = false;
   #wakesAt = Number.POSITIVE_INFINITY;
 
-  constructor(parts: FeederParts, lane: Lane) {
+  constructor(parts: FeederParts, pool: JobPool) {
     this.#parts = parts;
-    this.#lane = lane;
+    this.#lane = pool;
   }
 
   /** Polls the store now. */
@@ -98,8 +98,8 @@ export class Feeder {
     const now = options.clock.now();
     const standing = await work.standing(this.#lane, now + times.horizonMs, rowsAtOnce);
     const free = standing.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
-    const isAway = keeper.state.kind === "away";
-    const mine = free.filter(({ dueAt }) => dueAt <= now && (isAway || now - dueAt >= times.patienceMs));
+    const isDown = keeper.state.kind === "away";
+    const mine = free.filter(({ dueAt }) => dueAt <= now && (isDown || now - dueAt >= times.patienceMs));
     const begun = await work.begin(
       this.#lane,
       mine.slice(0, Math.max(0, work.room(this.#lane))).map(({ id }) => id),
@@ -111,7 +111,7 @@ export class Feeder {
   }
 
   /** The time of the next poll. While the queue is down, that is when the next job is due. */
-  #wakes(standing: readonly StandingJob[], now: number): number {
+  #wakes(standing: readonly QueuedJob[], now: number): number {
     const { keeper, times } = this.#parts;
     if (keeper.state.kind !== "away") return now + times.sweepMs;
     const next = Math.min(...standing.map(({ dueAt }) => dueAt).filter((dueAt) => dueAt > now));

@@ -1,7 +1,7 @@
 // The interface of a job queue. It only has to tell one process, at a given time, to check a job.
 import type { JobLimits } from "../core/ports/jobs.ts";
 import type { Log } from "../core/ports/log.ts";
-import type { Lane } from "./lanes.ts";
+import type { JobPool } from "./pools.ts";
 
 /** A hint to check a job at its due time. It may be lost, and it may arrive twice. */
 export interface Hint {
@@ -11,16 +11,16 @@ export interface Hint {
 
 export interface Queue {
   /** Throws if the queue does not accept them. A duplicate of a waiting hint is ignored. */
-  add(lane: Lane, hints: readonly Hint[], now: number): Promise<void>;
+  add(pool: JobPool, hints: readonly Hint[], now: number): Promise<void>;
   /** Throws when the queue would not take anything now. */
   check(): Promise<void>;
   /** Waits briefly for active hints, then closes. Never rejects. */
   close(): Promise<void>;
 }
 
-export interface QueueNeeds {
+export interface QueueDeps {
   /** Resolves when the hint is handled. Called with the pool's concurrency. Never rejects. */
-  readonly take: (lane: Lane, hint: Hint) => Promise<void>;
+  readonly take: (pool: JobPool, hint: Hint) => Promise<void>;
   readonly limits: JobLimits;
   readonly log: Log;
 }
@@ -29,7 +29,7 @@ export interface QueueSource {
   /** Where it is, without anything secret. */
   readonly what: string;
   /** Throws when it cannot be reached or used now. */
-  open(needs: QueueNeeds): Promise<Queue>;
+  open(needs: QueueDeps): Promise<Queue>;
 }
 
 /** Adds a timeout to a promise that may hang forever. */

@@ -1,12 +1,12 @@
 // Runs due jobs by hints from a queue that several processes share, and from the store while the queue is down.
 import type { Jobs, JobsOptions } from "../core/ports/jobs.ts";
-import { HintDesk } from "./desk.ts";
+import { HintConsumer } from "./hint-consumer.ts";
 import { releaseAll } from "./embedded.ts";
-import { Feeder, type FeederTimes, usualTimes } from "./feeder.ts";
-import { QueueKeeper } from "./keeper.ts";
-import { type Lane, laneOf, lanes } from "./lanes.ts";
+import { Feeder, type FeederTimes, defaultFeederTimes } from "./feeder.ts";
+import { QueueConnection } from "./queue-connection.ts";
+import { type JobPool, jobPoolOf, jobPools } from "./pools.ts";
 import type { QueueSource } from "./queue.ts";
-import { Work } from "./work.ts";
+import { JobRunner } from "./runner.ts";
 
 export interface QueuedJobsOptions extends JobsOptions {
   readonly queue: QueueSource;
@@ -14,27 +14,27 @@ export interface QueuedJobsOptions extends JobsOptions {
 }
 
 export function startQueuedJobs(options: QueuedJobsOptions): Jobs {
-  const { clock, log, limits, queue, times = usualTimes } = options;
-  const work: Work = new Work(options, (lane) => feeders[lane].ended());
-  const desk = new HintDesk(options, work);
-  const lookEverywhere = (): void => {
+  const { clock, log, limits, queue, times = defaultFeederTimes } = options;
+  const work: JobRunner = new JobRunner(options, (pool) => feeders[pool].ended());
+  const desk = new HintConsumer(options, work);
+  const pollAll = (): void => {
     for (const feeder of Object.values(feeders)) feeder.look();
   };
-  const needs = { take: (lane: Lane, hint: Parameters<HintDesk["take"]>[1]) => desk.take(lane, hint), limits, log };
-  const keeper: QueueKeeper = new QueueKeeper(queue, needs, { clock, log, changed: lookEverywhere });
+  const needs = { take: (pool: JobPool, hint: Parameters<HintConsumer["take"]>[1]) => desk.take(pool, hint), limits, log };
+  const keeper: QueueConnection = new QueueConnection(queue, needs, { clock, log, changed: pollAll });
   const parts = { options, work, desk, keeper, times };
-  const feeders = Object.fromEntries(lanes.map((lane) => [lane, new Feeder(parts, lane)])) as Record<Lane, Feeder>;
+  const feeders = Object.fromEntries(jobPools.map((pool) => [pool, new Feeder(parts, pool)])) as Record<JobPool, Feeder>;
   const closing = new AbortController();
   const running = begin(options, work, { keeper, feeders: Object.values(feeders), closing: closing.signal });
   return {
     nudge(put) {
-      for (const lane of lanes) feeders[lane].put(put.filter(({ kind }) => laneOf(kind) === lane));
+      for (const pool of jobPools) feeders[pool].put(put.filter(({ kind }) => jobPoolOf(kind) === pool));
     },
     standing: () => work.counted(),
     queue: () => keeper.state,
     async stop() {
       const stopped = work.stop();
-      lookEverywhere();
+      pollAll();
       await stopped;
       closing.abort();
       await running;
@@ -43,12 +43,12 @@ export function startQueuedJobs(options: QueuedJobsOptions): Jobs {
 }
 
 interface Running {
-  readonly keeper: QueueKeeper;
+  readonly keeper: QueueConnection;
   readonly feeders: readonly Feeder[];
   readonly closing: AbortSignal;
 }
 
-async function begin(options: JobsOptions, work: Work, { keeper, feeders, closing }: Running): Promise<void> {
+async function begin(options: JobsOptions, work: JobRunner, { keeper, feeders, closing }: Running): Promise<void> {
   if (options.isAlone) await releaseAll(options, work.signal);
   await Promise.all([keeper.run(closing), ...feeders.map((feeder) => feeder.loop())]);
 }

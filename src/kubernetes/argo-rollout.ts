@@ -87,7 +87,7 @@ export function analysisLines({ status }: JsonObject): readonly string[] {
   });
 }
 
-export function stepWords(step: Json | undefined): string {
+export function formatRolloutStep(step: Json | undefined): string {
   const [kind = "empty"] = Object.keys(mapAt(step));
   if (kind === "setWeight") return `set weight ${numberAt(step, 0, kind)}`;
   if (kind !== "pause") return plainLine(kind);
@@ -97,9 +97,9 @@ export function stepWords(step: Json | undefined): string {
     : plainLine(`pause for ${String(duration).replace(/^\d+$/, "$&s")}`);
 }
 
-export function standingWords({ revision, weight, weightOf, step, steps, isAborted }: RolloutState): string {
+export function formatRolloutState({ revision, weight, weightOf, step, steps, isAborted }: RolloutState): string {
   const where =
-    step < steps.length && !isAborted ? `, at step ${step + 1} of ${steps.length} (${stepWords(steps[step])})` : "";
+    step < steps.length && !isAborted ? `, at step ${step + 1} of ${steps.length} (${formatRolloutStep(steps[step])})` : "";
   return `Revision ${revision} has ${weight}% of the ${weightOf}${where}.`;
 }
 

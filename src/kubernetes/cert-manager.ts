@@ -14,7 +14,7 @@ export const conditionOf = (object: Json, type: string): Json | undefined =>
 export const isTrue = (object: Json, type: string): boolean => textAt(conditionOf(object, type), "status") === "True";
 
 /** Without a full stop. */
-export function conditionWords(object: Json, type: string): string {
+export function formatCondition(object: Json, type: string): string {
   const condition = conditionOf(object, type);
   const words = textAt(condition, "message") || textAt(condition, "reason") || "its controller has not reported yet";
   return words.replace(/\.$/, "");

@@ -13,10 +13,10 @@ export interface Drained {
   readonly isUnmanaged: boolean;
 }
 
-export type Fate = Drained | { readonly kind: "leaving" | "daemon" | "static" };
+export type DrainOutcome = Drained | { readonly kind: "leaving" | "daemon" | "static" };
 
 /** `hasSet`: whether the DaemonSet that a pod names is there still; without it the pod counts as unmanaged. */
-export function fateOf(pod: JsonObject, hasSet: (namespace: string, name: string) => boolean): Fate {
+export function drainOutcomeOf(pod: JsonObject, hasSet: (namespace: string, name: string) => boolean): DrainOutcome {
   if (textAt(pod, "metadata", "deletionTimestamp") !== "") return { kind: "leaving" };
   const controller = controllerOf(pod);
   const hasEnded = isFinished(pod);

@@ -1,7 +1,7 @@
 // Reads the sync status and policies of an ExternalSecret.
 // Source: External Secrets, pkg/controllers/externalsecret/externalsecret_controller.go.
 import { at, type JsonObject, textAt } from "../core/json/json.ts";
-import { conditionOf, conditionWords, isTrue } from "./cert-manager.ts";
+import { conditionOf, formatCondition, isTrue } from "./cert-manager.ts";
 
 export const externalSecretKind = "externalsecrets.external-secrets.io";
 
@@ -26,7 +26,7 @@ const readyWithoutSync = [
 
 /** Why it is not synced, without a full stop. */
 export function syncProblem(external: JsonObject): string {
-  const message = conditionWords(external, "Ready");
+  const message = formatCondition(external, "Ready");
   return readyWithoutSync.find(([pattern]) => pattern.test(message))?.[1] ?? message;
 }
 
@@ -39,7 +39,7 @@ export function deletionWarnings(external: JsonObject): readonly string[] {
 }
 
 /** The setting that keeps new values out of the Secret, if there is one. */
-export function whyNeverRefreshed(external: JsonObject): string | null {
+export function checkRefreshable(external: JsonObject): string | null {
   if (textAt(external, "spec", "target", "creationPolicy") === "None") return "its creationPolicy is None";
   if (textAt(external, "status", "syncedResourceVersion") === "") return null;
   if (at(external, "spec", "target", "immutable") === true) return "its target is immutable";

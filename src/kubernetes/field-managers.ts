@@ -49,7 +49,7 @@ function earlierAppliers(object: JsonObject): Earlier {
  * Returns the managedFields with the earlier appliers' fields moved to `applyManager`, or null if there is nothing to
  * take over. As in kubectl, only fields of the same API version are merged, and the rest lose their owner.
  */
-export function takenOver(object: JsonObject, apiVersion: string): readonly Json[] | null {
+export function managedFieldsAfterTakeover(object: JsonObject, apiVersion: string): readonly Json[] | null {
   const { entries, others } = earlierAppliers(object);
   const [latest] = entries;
   if (!isJsonObject(latest)) return null;
@@ -95,7 +95,7 @@ function asStored({ "f:stringData": written, ...fields }: Fields): Fields {
 }
 
 /** Extracts the manager's name from text such as `"kubectl-edit" using apps/v1`. */
-export function managerWords(owner: string): string {
+export function formatFieldManager(owner: string): string {
   const name = /^"([^"]*)"/.exec(owner)?.[1] ?? owner;
   return name === fieldManager ? "an earlier request here" : name;
 }

@@ -2,7 +2,7 @@
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
-import { lastAppliedAnnotation, meaningOf } from "./normalise.ts";
+import { lastAppliedAnnotation, normalizeObject } from "./normalise.ts";
 
 export interface Revision {
   readonly revision: number;
@@ -82,14 +82,14 @@ const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
 
 /** Whether two templates start the same pods, ignoring the restart timestamp. */
 export function startsTheSame(a: JsonObject, b: JsonObject): boolean {
-  return canonicalJson(undated(a)) === canonicalJson(undated(b));
+  return canonicalJson(withoutRestartTime(a)) === canonicalJson(withoutRestartTime(b));
 }
 
 /** A template without the date that a restart writes. */
-export function undated(template: JsonObject): JsonObject {
+export function withoutRestartTime(template: JsonObject): JsonObject {
   const { [restartAnnotation]: _at, ...annotations } = mapAt(template, "metadata", "annotations");
   const { annotations: _all, ...metadata } = mapAt(withoutHash(template), "metadata");
-  return meaningOf({
+  return normalizeObject({
     ...template,
     metadata: { ...metadata, ...(Object.keys(annotations).length === 0 ? {} : { annotations }) },
   });
@@ -164,16 +164,16 @@ export function imagesOf(template: Json | undefined): readonly string[] {
   return containers.map((container) => textAt(container, "image"));
 }
 
-function revisionOf(keeper: JsonObject, revision: number, template: JsonObject, data: JsonObject | null): Revision {
-  const createdAt = Date.parse(textAt(keeper, "metadata", "creationTimestamp"));
+function revisionOf(source: JsonObject, revision: number, template: JsonObject, data: JsonObject | null): Revision {
+  const createdAt = Date.parse(textAt(source, "metadata", "creationTimestamp"));
   return {
     revision,
-    name: textAt(keeper, "metadata", "name"),
-    changeCause: textAt(keeper, "metadata", "annotations", "kubernetes.io/change-cause"),
+    name: textAt(source, "metadata", "name"),
+    changeCause: textAt(source, "metadata", "annotations", "kubernetes.io/change-cause"),
     template,
     images: imagesOf(template),
     createdAt: Number.isNaN(createdAt) ? 0 : createdAt,
-    annotations: mapAt(keeper, "metadata", "annotations"),
+    annotations: mapAt(source, "metadata", "annotations"),
     data,
   };
 }

@@ -16,7 +16,7 @@ export function takesPods(node: KubeObject): boolean {
 }
 
 /** Drops large fields that say nothing about health. Image names alone are most of a node object. */
-export function keptNode(node: JsonObject): KubeObject {
+export function trimNode(node: JsonObject): KubeObject {
   const { managedFields: _fields, ...metadata } = mapAt(node, "metadata");
   const { images: _images, volumesInUse: _used, volumesAttached: _attached, ...status } = mapAt(node, "status");
   return { apiVersion: "v1", kind: "Node", metadata, spec: mapAt(node, "spec"), status };

@@ -26,48 +26,48 @@ const uidLabels: ReadonlySet<string> = new Set(["controller-uid", "batch.kuberne
  * The object without status, managedFields and version fields. An annotations map that becomes empty is left out, and so is
  * the `creationTimestamp: null` that older servers write into pod templates. Doing it twice changes nothing.
  */
-export function meaningOf(object: JsonObject): JsonObject {
-  const meaning: Record<string, Json> = {};
+export function normalizeObject(object: JsonObject): JsonObject {
+  const normalized: Record<string, Json> = {};
   const isOwnUid = (key: string, item: Json): boolean => uidLabels.has(key) && item === at(object, "metadata", "uid");
   for (const [key, value] of Object.entries(object)) {
     if (key === "status") continue;
-    meaning[key] =
-      key === "metadata" && isJsonObject(value) ? metadataMeaning(value, isOwnUid) : without(value, isOwnUid);
+    normalized[key] =
+      key === "metadata" && isJsonObject(value) ? normalizeMetadata(value, isOwnUid) : without(value, isOwnUid);
   }
-  return meaning;
+  return normalized;
 }
 
 /**
  * Like `normalizeObject`, but keeps the status fields that a change names. False values are dropped, as controllers
  * drop them.
  */
-export function meaningFor({ statusFields }: Pick<ObjectChange, "statusFields">, object: JsonObject): JsonObject {
-  if (statusFields === undefined) return meaningOf(object);
+export function normalizeForChange({ statusFields }: Pick<ObjectChange, "statusFields">, object: JsonObject): JsonObject {
+  if (statusFields === undefined) return normalizeObject(object);
   const kept = Object.entries(mapAt(object, "status")).filter(
     ([key, value]) => statusFields.includes(key) && value !== false,
   );
-  return { ...meaningOf(object), status: Object.fromEntries(kept) };
+  return { ...normalizeObject(object), status: Object.fromEntries(kept) };
 }
 
 /** Whether two objects have the same canonical JSON after normalization. */
-export function sameMeaning(a: JsonObject, b: JsonObject): boolean {
-  return canonicalJson(meaningOf(a)) === canonicalJson(meaningOf(b));
+export function isSameNormalized(a: JsonObject, b: JsonObject): boolean {
+  return canonicalJson(normalizeObject(a)) === canonicalJson(normalizeObject(b));
 }
 
 type IsOwnUid = (key: string, item: Json) => boolean;
 
-function metadataMeaning(metadata: JsonObject, isOwnUid: IsOwnUid): JsonObject {
-  const meaning: Record<string, Json> = {};
+function normalizeMetadata(metadata: JsonObject, isOwnUid: IsOwnUid): JsonObject {
+  const normalized: Record<string, Json> = {};
   for (const [key, value] of Object.entries(metadata)) {
     if (versionFields.has(key)) continue;
     if (key !== "annotations" || !isJsonObject(value)) {
-      meaning[key] = key === "labels" ? without(value, isOwnUid) : value;
+      normalized[key] = key === "labels" ? without(value, isOwnUid) : value;
       continue;
     }
     const kept = Object.entries(value).filter(([name]) => !versionAnnotations.has(name));
-    if (kept.length > 0) meaning[key] = Object.fromEntries(kept);
+    if (kept.length > 0) normalized[key] = Object.fromEntries(kept);
   }
-  return meaning;
+  return normalized;
 }
 
 function without(value: Json, isOwnUid: IsOwnUid): Json {

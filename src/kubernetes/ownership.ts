@@ -73,9 +73,9 @@ function autoscalerFacts(object: JsonObject, name: string, autoscaler: JsonObjec
     groupOf(textAt(target, "apiVersion")) === groupOf(textAt(object, "apiVersion")) &&
     sameNamespace(object, autoscaler);
   if (!isTarget) return [];
-  const least = numberAt(autoscaler, 1, "spec", "minReplicas");
-  const most = numberAt(autoscaler, 1, "spec", "maxReplicas");
-  const says = `HorizontalPodAutoscaler ${textAt(autoscaler, "metadata", "name")} keeps the replicas from ${least} to ${most} and will override.`;
+  const min = numberAt(autoscaler, 1, "spec", "minReplicas");
+  const max = numberAt(autoscaler, 1, "spec", "maxReplicas");
+  const says = `HorizontalPodAutoscaler ${textAt(autoscaler, "metadata", "name")} keeps the replicas from ${min} to ${max} and will override.`;
   return [{ kind: "autoscaler-owns", level: "medium", says, object: name }];
 }
 

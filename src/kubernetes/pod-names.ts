@@ -5,7 +5,7 @@ import type { Locator } from "../core/kube/kube.ts";
 const random = "[bcdfghjklmnpqrstvwxz2456789]";
 const generated = `${random}{5}`;
 /** What stands before those five is cut to this length (apiserver pkg/storage/names). */
-const baseMost = 58;
+const maxBaseLength = 58;
 
 /** By kind: what stands between the workload's name with its dash and what is generated, and how long that can be. */
 const between: Readonly<Record<string, readonly [pattern: string, longest: number]>> = {
@@ -27,9 +27,9 @@ export function podsOf({ kind, name }: Pick<Locator, "kind" | "name">): string {
   const middle = between[kind.kind];
   if (middle === undefined) return exact(name);
   const base = `${name}-`;
-  const room = baseMost - base.length;
-  if (room >= middle[1]) return `${exact(base)}${middle[0]}${generated}`;
-  return `${exact(base.slice(0, baseMost))}[a-z0-9-]{0,${Math.max(0, room)}}${generated}`;
+  const remainingLength = maxBaseLength - base.length;
+  if (remainingLength >= middle[1]) return `${exact(base)}${middle[0]}${generated}`;
+  return `${exact(base.slice(0, maxBaseLength))}[a-z0-9-]{0,${Math.max(0, remainingLength)}}${generated}`;
 }
 
 /** Matches a whole pod name, and captures its workload's name. It can't tell a DaemonSet called `x-db` from `x`. */

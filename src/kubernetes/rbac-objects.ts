@@ -13,13 +13,13 @@ export interface Rule {
 /**
  * Rules by scope: the namespaces of approvals, the namespace of the grants' service accounts, and the whole cluster.
  */
-export interface Placed {
+export interface ScopedRules {
   readonly namespaces: readonly Rule[];
   readonly accounts: readonly Rule[];
   readonly cluster: readonly Rule[];
 }
 
-export interface Places {
+export interface RbacScopes {
   /** null: everywhere. */
   readonly namespaces: readonly string[] | null;
   /** null: there are none. */
@@ -30,10 +30,10 @@ const labels = { "app.kubernetes.io/managed-by": "countersign-rbac" };
 const api = { apiVersion: `${rbac}/v1` };
 
 /** The roles and their bindings; nothing where there are no rules. */
-export function placedObjects(
+export function scopedRbacObjects(
   name: string,
-  rules: Placed,
-  to: { readonly places: Places; readonly subject: JsonObject },
+  rules: ScopedRules,
+  to: { readonly places: RbacScopes; readonly subject: JsonObject },
 ): readonly JsonObject[] {
   const { places, subject } = to;
   const objects: JsonObject[] = [];

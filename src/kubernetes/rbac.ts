@@ -1,7 +1,7 @@
 // Generates the RBAC objects that a cluster needs: the bot's own rights, and those that an approval gives.
 
 import type { JsonObject } from "../core/json/json.ts";
-import { appKinds } from "../core/kube/app.ts";
+import { appKinds } from "../core/kube/gitops-app.ts";
 import { approvedGroup } from "../core/kube/role.ts";
 import type { AccessRule } from "../core/verbs/action.ts";
 import {
@@ -9,9 +9,9 @@ import {
   clusterRoleBinding,
   groupSubject,
   namespaceObject,
-  type Placed,
-  type Places,
-  placedObjects,
+  type ScopedRules,
+  type RbacScopes,
+  scopedRbacObjects,
   type Rule,
   rbac,
 } from "./rbac-objects.ts";
@@ -72,7 +72,7 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
   const roles = input.verbs
     .map(({ role, access }) => ({ name: approvedGroup(role), rules: writeRules(access, input) }))
     .filter(({ rules }) => [...rules.namespaces, ...rules.accounts, ...rules.cluster].length > 0);
-  const places: Places = { namespaces: input.namespaces, accounts: input.granted.accounts };
+  const places: RbacScopes = { namespaces: input.namespaces, accounts: input.granted.accounts };
   const names = roles.map(({ name }) => name);
   const bot = subjectOf(input.bot);
   const toBot = { places, subject: bot };
@@ -81,16 +81,16 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
     ...(places.accounts === null ? [] : [namespaceObject(places.accounts)]),
     clusterRole("countersign", [...cacheRules(input), ...impersonationRules(input, names)]),
     clusterRoleBinding("countersign", "countersign", bot),
-    ...(input.constrained ? placedObjects("countersign:acts", actRules(roles), toBot) : []),
+    ...(input.constrained ? scopedRbacObjects("countersign:acts", actRules(roles), toBot) : []),
     ...(shown.length === 0
       ? []
       : [
           clusterRole("countersign:catalogue", shown),
           clusterRoleBinding("countersign:catalogue", "countersign:catalogue", groupSubject("system:authenticated")),
         ]),
-    ...placedObjects("countersign:ends", endRules(input), toBot),
+    ...scopedRbacObjects("countersign:ends", endRules(input), toBot),
     ...(input.standing ? [] : roles).flatMap(({ name, rules }) =>
-      placedObjects(name, rules, { places, subject: groupSubject(name) }),
+      scopedRbacObjects(name, rules, { places, subject: groupSubject(name) }),
     ),
   ];
 }
@@ -154,7 +154,7 @@ function everyRole({ granted }: RbacInput): Pick<Granted, "clusterRoles" | "role
 }
 
 /** The bot ends grants with its own rights, so that this also works for people who have left. */
-function endRules({ granted }: RbacInput): Placed {
+function endRules({ granted }: RbacInput): ScopedRules {
   const verbs = ["get", "delete"];
   const one = (group: string, resources: readonly string[]): readonly Rule[] => [
     { apiGroups: [group], resources, verbs },
@@ -168,8 +168,8 @@ function endRules({ granted }: RbacInput): Placed {
 }
 
 /** Binding a role is a right and no call; reads are in the bot's own role. */
-function actRules(roles: readonly { readonly rules: Placed }[]): Placed {
-  const acts = (of: (rules: Placed) => readonly Rule[]): readonly Rule[] => {
+function actRules(roles: readonly { readonly rules: ScopedRules }[]): ScopedRules {
+  const acts = (of: (rules: ScopedRules) => readonly Rule[]): readonly Rule[] => {
     const called = roles.flatMap(({ rules }) => of(rules)).filter(({ verbs }) => !verbs.includes("bind"));
     const writes = called.map((rule) => ({ ...rule, verbs: rule.verbs.filter((verb) => !reads.includes(verb)) }));
     // A rule without a verb is no rule to the API server.
@@ -187,7 +187,7 @@ function actRules(roles: readonly { readonly rules: Placed }[]): Placed {
 
 type PlainRule = Exclude<AccessRule, { granted: true } | { listed: true }>;
 
-function writeRules(access: readonly AccessRule[], { listed, granted, clusterScoped }: RbacInput): Placed {
+function writeRules(access: readonly AccessRule[], { listed, granted, clusterScoped }: RbacInput): ScopedRules {
   const bound = access.flatMap((rule) => ("granted" in rule ? rule.verbs : []));
   const isEmpty = granted.clusterRoles.length + granted.roles.length + granted.wide.length === 0;
   if (bound.length > 0 && isEmpty) return { namespaces: [], accounts: [], cluster: [] };

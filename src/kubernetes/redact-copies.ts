@@ -2,10 +2,10 @@
 import { constants, inflateRawSync, unzipSync, zstdDecompressSync } from "node:zlib";
 
 /** The limit for everything that is packed in one text. A larger text is treated as a Secret without being read. */
-const mostBytes = 16_000_000;
-const deepest = 6;
+const maxBytes = 16_000_000;
+const maxDepth = 6;
 /** No Secret with a value is shorter, however it is packed. */
-const shortest = 24;
+const minPackedLength = 24;
 
 // A key as JSON, YAML, or either within JSON writes it: any number of backslashes stand before a quote or a line's end.
 const key = (name: string): string => `(?:^|[\\s{,'"\\\\]|\\\\[nrt])${name}\\\\*["']?\\s*:`;
@@ -20,22 +20,22 @@ const packed = /(?:[A-Za-z0-9+/_-]{60,}(?:\s|\\+[nr])+)+[A-Za-z0-9+/_-]*={0,2}|[
 
 /** Returns the text and every text packed in it as base64, compressed or not. null if that exceeds the limits. */
 export function layersOf(text: string): readonly string[] | null {
-  if (text.length < shortest) return [];
+  if (text.length < minPackedLength) return [];
   const layers: string[] = [];
   let bytes = 0;
-  const look = (layer: string, depth: number): boolean => {
+  const collect = (layer: string, depth: number): boolean => {
     bytes += layer.length;
-    if (bytes > mostBytes || depth > deepest) return false;
+    if (bytes > maxBytes || depth > maxDepth) return false;
     layers.push(layer);
     if (!mayPack(layer)) return true;
     for (const [run] of layer.matchAll(packed)) {
       // The next word after wrapped lines may look like their end.
       const inner = unpack(run) ?? unpack(run.replace(/(?:\s|\\+[nr])+\S*$/, ""));
-      if (inner === "too large" || (inner !== null && !look(inner.text, depth + 1))) return false;
+      if (inner === "too large" || (inner !== null && !collect(inner.text, depth + 1))) return false;
     }
     return true;
   };
-  return look(text, 0) ? layers : null;
+  return collect(text, 0) ? layers : null;
 }
 
 /** Whether the text contains a whole object of any kind, or a patch of a Secret's values. */
@@ -51,12 +51,12 @@ export function isSecretText(layer: string): boolean {
 /** Whether the text has a run of base64 characters that is long enough. Few texts do, and the full search is slow. */
 function mayPack(text: string): boolean {
   const isLetter = (at: number) => /[A-Za-z0-9+/_-]/.test(text.charAt(at));
-  for (let at = shortest - 1; at < text.length; at += shortest) {
+  for (let at = minPackedLength - 1; at < text.length; at += minPackedLength) {
     let [from, to] = [at, at];
-    while (from > at - shortest && isLetter(from)) from -= 1;
+    while (from > at - minPackedLength && isLetter(from)) from -= 1;
     if (from === at) continue;
-    while (to < from + shortest + 1 && isLetter(to)) to += 1;
-    if (to - from > shortest) return true;
+    while (to < from + minPackedLength + 1 && isLetter(to)) to += 1;
+    if (to - from > minPackedLength) return true;
   }
   return false;
 }
@@ -78,12 +78,12 @@ function unpack(run: string): { readonly text: string } | "too large" | null {
 function decompressed(bytes: Buffer): Buffer | null {
   if (bytes.length < 4) return null;
   // What was cut off is read as far as it goes.
-  const options = { maxOutputLength: mostBytes, finishFlush: constants.Z_SYNC_FLUSH };
+  const options = { maxOutputLength: maxBytes, finishFlush: constants.Z_SYNC_FLUSH };
   const start = bytes.readUInt32LE(0);
   if (start === 0x04034b50 && bytes.length > 30)
     return inflateRawSync(bytes.subarray(30 + bytes.readUInt16LE(26) + bytes.readUInt16LE(28)), options);
   if (start === 0xfd2fb528)
-    return zstdDecompressSync(bytes, { maxOutputLength: mostBytes, finishFlush: constants.ZSTD_e_flush });
+    return zstdDecompressSync(bytes, { maxOutputLength: maxBytes, finishFlush: constants.ZSTD_e_flush });
   // RFC 1950, section 2.2: the method is 8, and both bytes together are a multiple of 31.
   const isZlib = ((bytes[0] ?? 0) & 0x0f) === 8 && bytes.readUInt16BE(0) % 31 === 0;
   return isZlib || (start & 0xffff) === 0x8b1f ? unzipSync(bytes, options) : null;

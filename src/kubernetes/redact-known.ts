@@ -116,16 +116,16 @@ function everyText(value: Json, change: (text: string) => string): Json {
   return value === null ? value : change(typeof value === "string" ? value : JSON.stringify(value));
 }
 
-const saying: ReadonlySet<unknown> = new Set(["refusal", "refused", "stale", "unknown"]);
+const outcomeKinds: ReadonlySet<unknown> = new Set(["refusal", "refused", "stale", "unknown"]);
 
 /** How server-side apply says what a Secret holds instead of a text, however short (structured-merge-diff, `typed/helpers.go`). */
 const unexpected = /(Kind=Secret\b.*?: expected [^,;]+, got )[^;]+/gs;
 
 /** Hides secret values in a refusal or outcome. Webhooks and validation quote the values that they refuse. */
-export function hideWords<T>({ hide }: Pick<KnownSecrets, "hide">, said: T): T {
-  if (typeof said !== "object" || said === null || !("kind" in said) || !saying.has(said.kind)) return said;
+export function hideSecretsInOutcome<T>({ hide }: Pick<KnownSecrets, "hide">, said: T): T {
+  if (typeof said !== "object" || said === null || !("kind" in said) || !outcomeKinds.has(said.kind)) return said;
   const words = Object.entries(said).map(([field, value]): [string, unknown] => {
-    if (field === "refusal") return [field, hideWords({ hide }, value)];
+    if (field === "refusal") return [field, hideSecretsInOutcome({ hide }, value)];
     if (field === "faults") return [field, hide(value as Json)];
     return [
       field,

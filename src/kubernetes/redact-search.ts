@@ -1,9 +1,9 @@
 // Searches texts for known secret values in any common encoding.
 
 /** Shorter values are common words. Hiding them would hide text that is not secret, and reveal the value. */
-const shortest = 8;
+const minSecretLength = 8;
 /** A match of this length counts as the value, because messages are cut off and long values are wrapped. */
-const enough = 96;
+const sufficientMatchLength = 96;
 const head = 8;
 
 export interface Found {
@@ -32,7 +32,7 @@ export class SecretSearch {
 
   add(value: Buffer): void {
     const id = value.toString("base64");
-    if (value.length < shortest || this.#known.has(id)) return;
+    if (value.length < minSecretLength || this.#known.has(id)) return;
     this.#known.add(id);
     if (this.#begins === noMarks) this.#begins = new Uint8Array(1 << 16);
     for (const needle of needlesOf(value)) {
@@ -72,17 +72,17 @@ function endOf(text: string, at: number, { text: needle, isPacked }: Needle): nu
   while (length < needle.length && text[at + length] === needle[length]) length += 1;
   const end = at + length;
   const isCutOff = (end === text.length && length >= 2 * head) || /^(?:…|\.\.\.)/.test(text.slice(end, end + 3));
-  if (length < needle.length && length < enough && !isCutOff) return at;
+  if (length < needle.length && length < sufficientMatchLength && !isCutOff) return at;
   return isPacked ? end + (/^[A-Za-z0-9+/_-]?={0,2}/.exec(text.slice(end, end + 3))?.[0].length ?? 0) : end;
 }
 
 function needlesOf(value: Buffer): readonly Needle[] {
   const text = value.toString("utf8");
-  const plain = Buffer.from(text, "utf8").equals(value) ? writings(text) : [];
+  const plain = Buffer.from(text, "utf8").equals(value) ? textEncodings(text) : [];
   const unique = (texts: readonly string[]) => [...new Set(texts)].filter((one) => one.length >= head);
   return [
     ...unique(plain).map((one) => ({ text: one, value, isPacked: false })),
-    ...unique(packings(value)).map((one) => ({ text: one, value, isPacked: true })),
+    ...unique(base64Encodings(value)).map((one) => ({ text: one, value, isPacked: true })),
     ...unique(hex(value)).map((one) => ({ text: one, value, isPacked: false })),
   ];
 }
@@ -92,7 +92,7 @@ const entities: Readonly<Record<string, string>> = {
 };
 
 /** As it is, and as JSON, Go's JSON, JSON within JSON, JSON in ASCII, YAML's single quotes, HTML, shells and URLs write it. */
-function writings(text: string): readonly string[] {
+function textEncodings(text: string): readonly string[] {
   const inJson = (one: string): string => JSON.stringify(one).slice(1, -1);
   const inGo = (one: string): string =>
     inJson(one).replace(/[<>&]/g, (letter) => `\\u00${letter.charCodeAt(0).toString(16)}`);
@@ -120,7 +120,7 @@ function hex(value: Buffer): readonly string[] {
  * Base64 encodes the same bytes in three ways, depending on how many precede them (as in basic credentials). Characters
  * that depend on neighbouring bytes are left out.
  */
-function packings(value: Buffer): readonly string[] {
+function base64Encodings(value: Buffer): readonly string[] {
   const all = [0, 1, 2].map((before) => {
     const packed = Buffer.concat([Buffer.alloc(before), value]).toString("base64");
     const whole = Math.floor(((before + value.length) * 8) / 6);

@@ -30,14 +30,14 @@ function leaves(value: Json, encoding: "base64" | "utf8"): readonly Buffer[] {
 const assigned = /(?<![\w.-])([\w.-]{2,60})["']?\s{0,4}[:=]\s{0,4}["']?([^\s"',;]+)/g;
 const credentials = /:\/\/[^\s/:@]*:([^\s/@]+)@/g;
 
-const mostText = 100_000;
+const maxTextLength = 100_000;
 
 /** The value, without the line end that `echo` leaves, and the secrets within it. */
 function partsOf(value: Buffer): readonly Buffer[] {
   const text = value.toString("utf8");
   const named = [...text.matchAll(assigned)].flatMap(([, name = "", part = ""]) => (isSecretName(name) ? [part] : []));
   // Of keys and certificates each line, since they are written with an indentation elsewhere.
-  const lines = text.length > mostText ? [] : (text.match(/^[A-Za-z0-9+/=]{40,}$/gm) ?? []);
+  const lines = text.length > maxTextLength ? [] : (text.match(/^[A-Za-z0-9+/=]{40,}$/gm) ?? []);
   const inUrls = [...text.matchAll(credentials)].map(([, part = ""]) => part);
   return [value, ...[text.trim(), ...named, ...lines, ...inUrls].map((part) => Buffer.from(part, "utf8"))];
 }

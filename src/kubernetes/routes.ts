@@ -83,7 +83,7 @@ export function splitText(split: Json): string {
 }
 
 /** Why the route as it is now may not be in effect. Istio writes no status by default. */
-export function whyNotAccepted(route: JsonObject): string | null {
+export function checkRouteAccepted(route: JsonObject): string | null {
   if (isIstio(route)) return null;
   const parents = listAt(route, "status", "parents");
   if (parents.length < Math.max(1, listAt(route, "spec", "parentRefs").length))

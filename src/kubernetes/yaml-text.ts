@@ -5,7 +5,7 @@ import { visible, visibleLines } from "../core/text/visible.ts";
 
 // A scalar that every YAML reads as this very string, so that it needs no quotes.
 const plain = /^(?!.*: )[A-Za-z_/][A-Za-z0-9_./@:%+-]*(?: [A-Za-z0-9_./@:%+()-]+)*$/;
-const words: ReadonlySet<string> = new Set(["null", "true", "false", "yes", "no", "on", "off", "y", "n"]);
+const yamlKeywords: ReadonlySet<string> = new Set(["null", "true", "false", "yes", "no", "on", "off", "y", "n"]);
 
 /** YAML with `***` for every secret that is not masked yet. */
 export function yamlText(value: Json): string {
@@ -65,6 +65,6 @@ const blockLines = (text: string, indent: string): readonly string[] =>
 
 function scalar(value: Json): string {
   if (typeof value !== "string") return JSON.stringify(value);
-  if (plain.test(value) && !words.has(value.toLowerCase()) && !value.endsWith(":")) return value;
+  if (plain.test(value) && !yamlKeywords.has(value.toLowerCase()) && !value.endsWith(":")) return value;
   return visible(JSON.stringify(value));
 }

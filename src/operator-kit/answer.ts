@@ -1,7 +1,7 @@
 // Answers the bot's `get` and `list` queries for an operator.
 import type { JsonObject } from "../core/json/json.ts";
 import { needsWork, type Serving } from "./advance.ts";
-import type { Kept } from "./kept.ts";
+import type { StoredResource } from "./resource-store.ts";
 import { isName, type Place, type Row, type State } from "./protocol.ts";
 
 /** Well within the bot's deadline. */
@@ -9,7 +9,7 @@ const freshWithinMs = 4_000;
 
 export interface Answering extends Serving {
   /** Advances the resource's run, or joins the step that is in progress for it. Never rejects. */
-  readonly move: (kept: Kept) => Promise<void>;
+  readonly move: (kept: StoredResource) => Promise<void>;
 }
 
 export async function answerTo(query: JsonObject, answering: Answering): Promise<JsonObject> {
@@ -24,18 +24,18 @@ export async function answerTo(query: JsonObject, answering: Answering): Promise
 /** For a run in progress, polls the platform first. */
 async function stateOf(place: Place, { shelf, move, clock }: Answering): Promise<State> {
   const seen = await shelf.read(place);
-  if (!needsWork(seen)) return told(seen);
+  if (!needsWork(seen)) return publicState(seen);
   const over = new AbortController();
   const isFresh = await Promise.race([move(seen).then(() => true), clock.wait(freshWithinMs, over.signal)]);
   over.abort();
-  const now = told(await shelf.read(place));
+  const now = publicState(await shelf.read(place));
   return isFresh === true || now.doubt !== "" ? now : { ...now, doubt: "the platform has not answered yet" };
 }
 
 /** The handle stays with the operator. */
-const told = ({ start: _start, ...state }: Kept): State => state;
+const publicState = ({ start: _start, ...state }: StoredResource): State => state;
 
-function rowOf({ workspace, name, status, resource, run, doubt }: Kept): readonly Row[] {
+function rowOf({ workspace, name, status, resource, run, doubt }: StoredResource): readonly Row[] {
   if (resource === null || run === null) return [];
   const runtime = doubt === "" ? run.runtime : "unknown";
   return [{ workspace, name, version: resource.version, owner: resource.owner, status, runtime }];

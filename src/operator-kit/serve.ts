@@ -1,6 +1,6 @@
 // Serves an operator on a broker: consumes commands, answers queries and polls the runs in progress.
 
-import { severalAtOnce } from "../core/async/several-at-once.ts";
+import { mapConcurrently } from "../core/async/map-concurrently.ts";
 import type { Broker } from "../core/ports/broker.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
@@ -8,7 +8,7 @@ import { oneLine } from "../core/text/one-line.ts";
 import { afterCommand } from "./accept.ts";
 import { advance, needsWork, type Serving } from "./advance.ts";
 import { type Answering, answerTo } from "./answer.ts";
-import { shelfOf } from "./kept.ts";
+import { openResourceStore } from "./resource-store.ts";
 import { bucketOf, checkNames, natsApiOf } from "./manifest.ts";
 import type { Operator } from "./operator.ts";
 import { commandIn, messageIn, protocol } from "./protocol.ts";
@@ -26,9 +26,9 @@ export interface ServedOn {
   readonly log: Pick<Log, "warn">;
 }
 
-export const lookEveryMs = 10_000;
+export const pollEveryMs = 10_000;
 const reconnectMs = 1_000;
-const limits = { mostMessages: 10_000, duplicateWindowMs: 120_000 };
+const limits = { maxMessages: 10_000, duplicateWindowMs: 120_000 };
 
 /** Rejects where the broker can't be used at the start. Later it waits for it. */
 export async function serveOn(on: ServedOn): Promise<Served> {
@@ -39,11 +39,11 @@ export async function serveOn(on: ServedOn): Promise<Served> {
   await prepare();
   const ending = new AbortController();
   const { signal } = ending;
-  const warn = (what: string) => (error: unknown) => log.warn(what, { operator: name, says: wordsOf(error) });
+  const warn = (what: string) => (error: unknown) => log.warn(what, { operator: name, says: formatError(error) });
   const steps = new Map<string, Promise<void>>();
   const types = new Map(
     on.operators.map((operator) => {
-      const serving = { operator, clock, shelf: shelfOf(broker, bucketOf(name), operator.type) };
+      const serving = { operator, clock, shelf: openResourceStore(broker, bucketOf(name), operator.type) };
       return [operator.type, moving(serving, { steps, signal, failed: warn("a run was not moved on") })];
     }),
   );
@@ -63,13 +63,13 @@ export async function serveOn(on: ServedOn): Promise<Served> {
     const body =
       read === null || type === undefined
         ? { error: "it does not serve this type, or this version of the protocol" }
-        : await answerTo(read, type).catch((error: unknown) => ({ error: wordsOf(error) }));
+        : await answerTo(read, type).catch((error: unknown) => ({ error: formatError(error) }));
     return JSON.stringify({ protocol, operator: name, type: read?.type ?? "", ...body });
   }
 
-  async function look(): Promise<void> {
+  async function pollRuns(): Promise<void> {
     for (const { shelf, move } of types.values())
-      await severalAtOnce((await shelf.all(null)).filter(needsWork), 8, move);
+      await mapConcurrently((await shelf.all(null)).filter(needsWork), 8, move);
   }
 
   async function repeat(what: string, everyMs: number, work: () => Promise<void>): Promise<void> {
@@ -84,7 +84,7 @@ export async function serveOn(on: ServedOn): Promise<Served> {
     repeat("commands are not heard", reconnectMs, () =>
       prepare().then(() => broker.consume(command.stream, take, signal)),
     ),
-    repeat("runs were not looked at", lookEveryMs, look),
+    repeat("runs were not looked at", pollEveryMs, pollRuns),
   ];
   return {
     async stop() {
@@ -116,4 +116,4 @@ function moving(serving: Serving, { steps, signal, failed }: Steps): Answering {
   return { ...serving, move };
 }
 
-const wordsOf = (error: unknown): string => oneLine(error instanceof Error ? error.message : String(error), 300);
+const formatError = (error: unknown): string => oneLine(error instanceof Error ? error.message : String(error), 300);

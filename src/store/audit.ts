@@ -3,11 +3,11 @@
 import type { AuditReads, StoredLine } from "../core/ports/store.ts";
 import type { AuditEvent, AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import type { Database } from "./dialect.ts";
-import type { Statement } from "./messages.ts";
-import type { AuditHead, Transaction } from "./under-way.ts";
+import type { Statement } from "./worker-messages.ts";
+import type { AuditHead, Transaction } from "./backend.ts";
 
 /** Chains an event to the log: `recordOf` and `lineOf` of `audit/chain.ts`, supplied at start-up. */
-export type SealRecord = (
+export type HashRecord = (
   event: AuditEvent,
   previous: AuditHead,
   at: number,
@@ -20,7 +20,7 @@ export async function headQuery(database: Database): Promise<AuditHead> {
 export async function append(
   transaction: Transaction,
   event: AuditEvent,
-  by: { readonly seal: SealRecord; readonly now: number },
+  by: { readonly seal: HashRecord; readonly now: number },
 ): Promise<AuditRecord> {
   const head = await transaction.readHead();
   const { record, line } = by.seal(event, head, by.now);

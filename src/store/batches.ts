@@ -1,7 +1,7 @@
 // Group commit for SQLite: commits several finished transactions together while the next ones collect.
 import { StoreUnavailable } from "../core/ports/store.ts";
-import type { Link } from "./link.ts";
-import type { Statement } from "./messages.ts";
+import type { WorkerClient } from "./worker-client.ts";
+import type { Statement } from "./worker-messages.ts";
 
 /** The limit for one commit. More would only make the first transaction wait. */
 const maxStatements = 2000;
@@ -13,14 +13,14 @@ interface Member {
 }
 
 export class Batches {
-  readonly #link: Link;
+  readonly #link: WorkerClient;
   readonly #failed: () => void;
   #members: Member[] = [];
   #running: Promise<void> | null = null;
   #generation = 0;
 
   /** `failed` is called when a batch was not committed, before any of its members hears of it. */
-  constructor(link: Link, failed: () => void) {
+  constructor(link: WorkerClient, failed: () => void) {
     this.#link = link;
     this.#failed = failed;
   }

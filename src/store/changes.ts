@@ -1,14 +1,14 @@
 // Change counters for the data that every process caches, so that it notices writes by other processes.
-import type { Changes } from "../core/ports/store.ts";
+import type { ChangeCounters } from "../core/ports/store.ts";
 import type { Database } from "./dialect.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
-export function countChange(transaction: Transaction, of: keyof Changes): void {
+export function countChange(transaction: Transaction, of: keyof ChangeCounters): void {
   transaction.later({ sql: "UPDATE counters SET value = value + 1 WHERE name = ?", params: [of], mustChange: 1 });
 }
 
-export async function readChanges(database: Database): Promise<Changes> {
+export async function readChanges(database: Database): Promise<ChangeCounters> {
   const rows = await database.selectFrom("counters").selectAll().where("name", "in", ["links", "settings"]).execute();
-  const counted = (name: keyof Changes): number => rows.find((row) => row.name === name)?.value ?? 0;
+  const counted = (name: keyof ChangeCounters): number => rows.find((row) => row.name === name)?.value ?? 0;
   return { links: counted("links"), settings: counted("settings") };
 }

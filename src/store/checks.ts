@@ -1,12 +1,12 @@
 // Stores what each digest of checks has reported, and the last validations of each dataset, one row each.
 
-import { type CheckMemory, rememberedForMs } from "../core/records/check-memory.ts";
+import { type CheckMemory, checkMemoryTtlMs } from "../core/records/check-memory.ts";
 import type { QualityHistory } from "../core/records/quality.ts";
 import type { Database } from "./dialect.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 /** The limit applies separately to people, accounts and datasets, so people's runs never evict a scheduled digest. */
-const mostDigests = 500;
+const maxDigests = 500;
 
 type Row = Pick<CheckMemory, "id" | "at"> & { readonly reader: CheckMemory["reader"] | "dataset" };
 
@@ -34,8 +34,8 @@ async function putRow({ database }: Transaction, memory: Row): Promise<void> {
     .selectFrom("checks")
     .select("id")
     .where("reader", "=", reader)
-    .where("ran_at", ">", at - rememberedForMs)
+    .where("ran_at", ">", at - checkMemoryTtlMs)
     .orderBy("ran_at", "desc")
-    .limit(mostDigests);
+    .limit(maxDigests);
   await database.deleteFrom("checks").where("reader", "=", reader).where("id", "not in", kept).execute();
 }

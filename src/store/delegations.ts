@@ -5,7 +5,7 @@ import type { DelegationReads } from "../core/ports/store.ts";
 import type { Delegation } from "../core/records/delegation.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 export function insertDelegation(transaction: Transaction, delegation: Delegation): void {
   const { endedAt, ...body } = delegation;
@@ -34,34 +34,34 @@ export async function endDelegation(transaction: Transaction, id: DelegationId, 
   return ended.numUpdatedRows === 1n;
 }
 
-export interface KeptDelegations extends DelegationReads {
+export interface CachedDelegations extends DelegationReads {
   /** Clears the cache. Call it after each commit that touched delegations, before anybody learns of the commit. */
   forget(): void;
 }
 
 /** Other processes' commits are seen after this time at the latest, and this process's at once. */
-const keptMs = 1_000;
+const cacheMs = 1_000;
 
 /** Caches briefly, since every lookup of a person reads delegations. A failed query is not cached. */
-export function keptDelegations(database: Database): KeptDelegations {
-  let kept: { readonly answer: Promise<readonly Delegation[]>; readonly at: number } | null = null;
+export function cachedDelegations(database: Database): CachedDelegations {
+  let cached: { readonly answer: Promise<readonly Delegation[]>; readonly at: number } | null = null;
   const ask = (at: number): Promise<readonly Delegation[]> => {
     const asked = { answer: notOver(database, at), at };
-    kept = asked;
+    cached = asked;
     asked.answer.catch(() => {
-      if (kept === asked) kept = null;
+      if (cached === asked) cached = null;
     });
     return asked.answer;
   };
   return {
     async inForce(now) {
       // The age counts from the query. A query for an earlier time than the cached one is run again.
-      const isYoung = kept !== null && now >= kept.at && now - kept.at < keptMs;
-      const all = await (kept !== null && isYoung ? kept.answer : ask(now));
+      const isYoung = cached !== null && now >= cached.at && now - cached.at < cacheMs;
+      const all = await (cached !== null && isYoung ? cached.answer : ask(now));
       return all.filter((one) => one.madeAt <= now && one.until > now);
     },
     forget() {
-      kept = null;
+      cached = null;
     },
   };
 }

@@ -10,7 +10,7 @@ import {
   SqliteIntrospector,
   SqliteQueryCompiler,
 } from "kysely";
-import type { SqlValue, Statement, StatementResult } from "./messages.ts";
+import type { SqlValue, Statement, StatementResult } from "./worker-messages.ts";
 import type { Tables } from "./tables.ts";
 
 export type Database = Kysely<Tables>;
@@ -19,17 +19,17 @@ export type Database = Kysely<Tables>;
 export type RunStatement = (statement: Statement) => Promise<StatementResult>;
 
 /** The parts of a Kysely dialect that differ between databases. */
-export type Spoken = Pick<Dialect, "createAdapter" | "createIntrospector" | "createQueryCompiler">;
+export type DialectParts = Pick<Dialect, "createAdapter" | "createIntrospector" | "createQueryCompiler">;
 
-const sqlite: Spoken = {
+const sqlite: DialectParts = {
   createAdapter: () => new SqliteAdapter(),
   createIntrospector: (db) => new SqliteIntrospector(db),
   createQueryCompiler: () => new SqliteQueryCompiler(),
 };
 
 /** A Kysely whose every query goes through `run`. Transactions are the writer's matter, not Kysely's. */
-export function databaseOn(run: RunStatement, spoken: Spoken = sqlite): Database {
-  return new Kysely<Tables>({ dialect: { ...spoken, createDriver: () => driverOn(run) } });
+export function databaseOn(run: RunStatement, dialectParts: DialectParts = sqlite): Database {
+  return new Kysely<Tables>({ dialect: { ...dialectParts, createDriver: () => driverOn(run) } });
 }
 
 export function statementOf(query: CompiledQuery, mustChange?: number): Statement {

@@ -1,11 +1,11 @@
 // Stores each person's last digest of the requests that wait for them, one row per person.
-import type { Digested, DigestReads } from "../core/ports/store.ts";
+import type { SentDigest, DigestReads } from "../core/ports/store.ts";
 import type { Database } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 /** Returns false if the row's revision is not the one that was read (0 for a person without a row). */
-export async function putDigest(transaction: Transaction, next: Digested): Promise<boolean> {
+export async function putDigest(transaction: Transaction, next: SentDigest): Promise<boolean> {
   const { userId, revision, ...body } = next;
   const columns = { revision, quiet: next.requests.length === 0 ? 1 : 0, body: JSON.stringify(body) };
   const db = transaction.database;
@@ -39,7 +39,7 @@ export function digestReads(database: Database): DigestReads {
   };
 }
 
-export function digestedOf(row: Tables["digests"]): Digested {
-  const body = JSON.parse(row.body) as Omit<Digested, "userId" | "revision">;
+export function digestedOf(row: Tables["digests"]): SentDigest {
+  const body = JSON.parse(row.body) as Omit<SentDigest, "userId" | "revision">;
   return { ...body, userId: row.user_id, revision: row.revision };
 }

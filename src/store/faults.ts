@@ -1,5 +1,5 @@
 // Classifies SQLite errors as an unavailable store or a bug, and checks the free disk space.
-import type { WorkerOrders, WorkerReply } from "./messages.ts";
+import type { WorkerSettings, WorkerReply } from "./worker-messages.ts";
 
 /** SQLite's primary result codes that speak of the disk or the file (sqlite.org/rescode.html). */
 const unavailableCodes: ReadonlySet<number> = new Set([
@@ -15,7 +15,7 @@ const unavailableCodes: ReadonlySet<number> = new Set([
   26, // NOTADB
 ]);
 
-export function whyOf(error: unknown): Extract<WorkerReply, { kind: "failed" }>["why"] {
+export function failureKindOf(error: unknown): Extract<WorkerReply, { kind: "failed" }>["why"] {
   if (typeof error !== "object" || error === null) return "sql";
   const { errcode, code } = error as { errcode?: unknown; code?: unknown };
   if (typeof errcode === "number") return unavailableCodes.has(errcode & 0xff) ? "unavailable" : "sql";
@@ -24,9 +24,9 @@ export function whyOf(error: unknown): Extract<WorkerReply, { kind: "failed" }>[
 }
 
 /** Why there is too little space to begin, or null. */
-export function lackOf(
+export function checkFreeSpace(
   space: { readonly bavail: number; readonly bsize: number },
-  orders: Pick<WorkerOrders, "minFreeBytes" | "directory">,
+  orders: Pick<WorkerSettings, "minFreeBytes" | "directory">,
 ): string | null {
   const free = space.bavail * space.bsize;
   if (free >= orders.minFreeBytes) return null;

@@ -3,8 +3,8 @@ import type { RequestId } from "../core/ids.ts";
 import type { IssuedToken } from "../core/ports/clusters.ts";
 import type { GrantTokenReads, GrantTokenWrites } from "../core/ports/store.ts";
 import { type Database, statementOf } from "./dialect.ts";
-import { openHex, type Sealer, sealHex } from "./sealing.ts";
-import type { Transaction } from "./under-way.ts";
+import { decryptHex, type Encryptor, encryptHex } from "./encryption.ts";
+import type { Transaction } from "./backend.ts";
 
 export function grantTokenReads(database: Database): GrantTokenReads {
   return {
@@ -19,7 +19,7 @@ export function grantTokenReads(database: Database): GrantTokenReads {
   };
 }
 
-export function grantTokensIn(transaction: Transaction, sealer: Sealer): GrantTokenReads & GrantTokenWrites {
+export function grantTokensIn(transaction: Transaction, sealer: Encryptor): GrantTokenReads & GrantTokenWrites {
   return {
     expiresAt: (request) => grantTokenReads(transaction.database).expiresAt(request),
     async put(request, issued) {
@@ -27,7 +27,7 @@ export function grantTokensIn(transaction: Transaction, sealer: Sealer): GrantTo
       const row = {
         request,
         expires_at: issued.expiresAt,
-        sealed: sealHex(tokenOf(request), JSON.stringify(issued), sealer),
+        sealed: encryptHex(tokenOf(request), JSON.stringify(issued), sealer),
       };
       transaction.later(
         statementOf(database.deleteFrom("grant_tokens").where("request", "=", request).compile()),
@@ -41,7 +41,7 @@ export function grantTokensIn(transaction: Transaction, sealer: Sealer): GrantTo
         .where("request", "=", request)
         .executeTakeFirst();
       if (found === undefined) return null;
-      const issued = openHex(tokenOf(request), found.sealed, sealer.key);
+      const issued = decryptHex(tokenOf(request), found.sealed, sealer.key);
       if (issued === null) return null;
       erase(transaction, request);
       return JSON.parse(issued) as IssuedToken;

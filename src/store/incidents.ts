@@ -8,7 +8,7 @@ import type { Incident, TimelineEntry } from "../core/records/incident.ts";
 import { bodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 /** The database is asked for at each read, because a transaction begins only when it needs one. */
 export function incidentReads(of: { readonly database: Database }): IncidentReads {

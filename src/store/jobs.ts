@@ -1,9 +1,9 @@
 // Stores jobs, one row per id: what is due when, and which process has claimed it.
 import type { RequestId } from "../core/ids.ts";
-import type { Again, Claim, Job, JobKind, JobReads, StandingJob } from "../core/ports/store.ts";
+import type { JobRetry, Claim, Job, JobKind, JobReads, QueuedJob } from "../core/ports/store.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { JobTableRow } from "./tables.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 // The three statements that every job needs are plain SQL: building them each time took a fifth of a job's time.
 
@@ -57,7 +57,7 @@ const placesFor = (values: readonly unknown[]): string => `(${values.map(() => "
 export function postponeJob(
   transaction: Transaction,
   id: string,
-  { by, again }: { readonly by: string; readonly again: Again },
+  { by, again }: { readonly by: string; readonly again: JobRetry },
 ): void {
   const change = transaction.database
     .updateTable("jobs")
@@ -132,7 +132,7 @@ function jobOf(row: JobTableRow): Job {
   return { id: row.id, kind: row.kind as JobKind, request: row.request as RequestId, dueAt: row.due_at, ...targets };
 }
 
-function standingOf(row: JobTableRow): StandingJob {
+function standingOf(row: JobTableRow): QueuedJob {
   const claim = row.claimed_by === null ? null : { by: row.claimed_by, until: row.claimed_until };
   return { ...jobOf(row), since: row.since, failures: row.failures, claim };
 }

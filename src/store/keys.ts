@@ -1,21 +1,21 @@
 // Loads or creates the key that encrypts sensitive requests. It is kept next to the database, never in it.
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { keptOnce } from "../core/files/kept-once.ts";
+import { readOrCreateFile } from "../core/files/read-or-create.ts";
 import type { RandomBytes } from "../core/ids.ts";
 
 const keyBytes = 32;
 
 /** Reads `keys/requests.key`, or makes it with mode 0600. Throws when the file does not hold a key. */
 export function requestsKey(directory: string, random: RandomBytes): Uint8Array {
-  return keptKey(directory, "requests.key", random);
+  return loadOrCreateKey(directory, "requests.key", random);
 }
 
 /** Reads `keys/NAME`, or makes it with mode 0600. Throws when the file does not hold a key. */
-export function keptKey(directory: string, name: string, random: RandomBytes): Uint8Array {
+export function loadOrCreateKey(directory: string, name: string, random: RandomBytes): Uint8Array {
   const file = fileOf(directory, name);
   const make = (): string => `${Buffer.from(random(keyBytes)).toString("base64")}\n`;
-  const key = parse(keptOnce(file, { mode: 0o600, make }));
+  const key = parse(readOrCreateFile(file, { mode: 0o600, make }));
   if (key !== null) return key;
   throw new Error(`${file} is not a key of ${keyBytes} bytes: restore the file from the backup`);
 }

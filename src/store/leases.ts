@@ -1,6 +1,6 @@
 // Stores named leases that one process holds at a time. A lease expires, so a dead holder frees it.
 import { statementOf } from "./dialect.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 export interface LeaseQuestion {
   readonly name: string;

@@ -7,7 +7,7 @@ import { countChange } from "./changes.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { digestedOf } from "./digests.ts";
 import { oldIncidentCopies, oldIncidents, pruneIncidents } from "./pruned-incidents.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 const endedLinks = (before: number) => sql`ended_at IS NOT NULL AND ended_at < ${before} AND pruned = 0`;
 

@@ -4,7 +4,7 @@ import type { AccountLink } from "../core/records/sign-in.ts";
 import { countChange } from "./changes.ts";
 import type { Database } from "./dialect.ts";
 import type { LinkRow } from "./tables.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 export function linkReads(database: Database): LinkReads {
   return {

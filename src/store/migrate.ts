@@ -1,5 +1,5 @@
 // Applies the pending migrations to the SQLite database, each in its own transaction.
-import type { Link } from "./link.ts";
+import type { WorkerClient } from "./worker-client.ts";
 
 export interface Migration {
   /** e.g. `0001-first-tables`: the order and the identity. */
@@ -8,14 +8,14 @@ export interface Migration {
   readonly statements: readonly string[];
 }
 
-export interface Migrating {
+export interface MigrateOptions {
   readonly now: number;
   /** Throws a readable error if there is too little space to rewrite the existing tables. */
   readonly mustHaveRoom: () => void;
 }
 
 /** Doing it twice does nothing more. Throws when the database was written by a newer version. */
-export async function migrate(link: Link, list: readonly Migration[], { now, mustHaveRoom }: Migrating): Promise<void> {
+export async function migrate(link: WorkerClient, list: readonly Migration[], { now, mustHaveRoom }: MigrateOptions): Promise<void> {
   const read = await link.send({
     to: "writer",
     begin: false,

@@ -2,8 +2,8 @@
 import { closeSync, existsSync, fsyncSync, openSync, readdirSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
-import { keptOnce } from "../core/files/kept-once.ts";
-import { hasStore, storedHead } from "./at-rest.ts";
+import { readOrCreateFile } from "../core/files/read-or-create.ts";
+import { hasStore, storedHead } from "./offline.ts";
 
 const markName = "store.moved";
 
@@ -28,7 +28,7 @@ export function movedFile(directory: string): string | null {
  * file's new name, if there still was a file.
  */
 export function markMoved(directory: string, where: string): string | null {
-  keptOnce(join(directory, markName), { mode: 0o600, make: () => `${where}\n` });
+  readOrCreateFile(join(directory, markName), { mode: 0o600, make: () => `${where}\n` });
   const aside = hasStore(directory) ? setAside(directory) : null;
   const folder = openSync(directory, "r");
   try {
@@ -47,13 +47,13 @@ function setAside(directory: string): string {
   const name = storedHead(directory) === null ? "store.db.empty" : "store.db.moved";
   const last = lastOf(directory, name);
   const aside = last === null ? name : `${name}-${last.number + 1}`;
-  if (existsSync(`${file}-wal`)) takeJournalIn(file);
+  if (existsSync(`${file}-wal`)) checkpointWal(file);
   renameSync(file, join(directory, aside));
   return aside;
 }
 
 /** Merges a WAL left by a killed process. Otherwise the file would lose it, and the next store.db would adopt it. */
-function takeJournalIn(file: string): void {
+function checkpointWal(file: string): void {
   const database = new DatabaseSync(file);
   try {
     database.exec("PRAGMA wal_checkpoint(TRUNCATE)");

@@ -4,12 +4,12 @@ import type { RandomBytes } from "../core/ids.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
 import { databaseOn } from "./dialect.ts";
-import { Link } from "./link.ts";
-import type { Statement, StatementResult } from "./messages.ts";
+import { WorkerClient } from "./worker-client.ts";
+import type { Statement, StatementResult } from "./worker-messages.ts";
 import { migrate } from "./migrate.ts";
-import { mustHaveRoom } from "./migration-room.ts";
+import { mustHaveRoom } from "./migration-space.ts";
 import { migrations } from "./migrations/index.ts";
-import { keyOfStore, type Send } from "./same-key.ts";
+import { keyOfStore, type Send } from "./key-fingerprint.ts";
 import { type StoreOptions, storeOn } from "./store-on.ts";
 import { Writer } from "./writer.ts";
 
@@ -40,7 +40,7 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
   } catch {
     log.warn("data directory belongs to another user: its mode was not changed", { directory });
   }
-  const link = await Link.open({
+  const worker = await WorkerClient.open({
     directory,
     log,
     deadlineMs: options.deadlineMs ?? 2_500,
@@ -48,23 +48,23 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
     busyTimeoutMs: 1_000,
     maxPages: options.maxPages ?? null,
   });
-  options.onHangSwitch?.((on) => link.standStill(on));
+  options.onHangSwitch?.((on) => worker.standStill(on));
   try {
-    await migrate(link, migrations, { now: clock.now(), mustHaveRoom: () => mustHaveRoom(directory) });
-    const send: Send = (statements) => link.send({ to: "writer", begin: false, end: "none", statements });
+    await migrate(worker, migrations, { now: clock.now(), mustHaveRoom: () => mustHaveRoom(directory) });
+    const send: Send = (statements) => worker.send({ to: "writer", begin: false, end: "none", statements });
     const sealer = { key: await keyOfStore(send, { ...options, isShared: false }), random: options.random };
-    const database = databaseOn((statement) => readOn(link, statement));
-    const writer = new Writer(link);
+    const database = databaseOn((statement) => readOn(worker, statement));
+    const writer = new Writer(worker);
     const overwrite = (): Promise<void> => writer.overwrite();
-    return storeOn({ writer, database, sealer, exclusive: true, overwrite, close: () => link.close() }, options);
+    return storeOn({ writer, database, sealer, exclusive: true, overwrite, close: () => worker.close() }, options);
   } catch (error) {
-    await link.close();
+    await worker.close();
     throw error;
   }
 }
 
-async function readOn(link: Link, statement: Statement): Promise<StatementResult> {
-  const [result] = await link.send({ to: "reader", begin: false, end: "none", statements: [statement] });
+async function readOn(worker: WorkerClient, statement: Statement): Promise<StatementResult> {
+  const [result] = await worker.send({ to: "reader", begin: false, end: "none", statements: [statement] });
   if (result === undefined) throw new Error("the database gave no result");
   return result;
 }

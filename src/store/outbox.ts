@@ -5,10 +5,10 @@ import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
 import type { Database } from "./dialect.ts";
 import { type OutboxOptions, outboxMarks } from "./outbox-marks.ts";
 import type { OutboxTableRow } from "./tables.ts";
-import type { Transaction, Writes } from "./under-way.ts";
+import type { Transaction, Writes } from "./backend.ts";
 
 /** Messages per statement. */
-const together = 16;
+const rowsPerStatement = 16;
 
 /**
  * Stores one transaction's messages in order. A living (updatable) message replaces its own unsent row under a new id.
@@ -17,8 +17,8 @@ const together = 16;
  */
 export function putMessages(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
   const rows = newestForms(messages);
-  for (let first = 0; first < rows.length; first += together)
-    putSome(transaction, rows.slice(first, first + together), now);
+  for (let first = 0; first < rows.length; first += rowsPerStatement)
+    putSome(transaction, rows.slice(first, first + rowsPerStatement), now);
 }
 
 function putSome(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {

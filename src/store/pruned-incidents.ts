@@ -7,7 +7,7 @@ import type { Report } from "../core/records/incident-report.ts";
 import { bodies } from "./bodies.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { incidentReads, prunedCounter } from "./incidents.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 /**
  * Merged incidents share a timeline and a report, so each keeps the others.

@@ -3,7 +3,7 @@ import type { RequestId } from "../core/ids.ts";
 import type { OldRequest, PrunedRequest, PrunedRequestReads } from "../core/ports/pruning.ts";
 import { endStates } from "../core/records/request.ts";
 import { type Database, statementOf } from "./dialect.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 /** Not a state that any request has. */
 const prunedState = "pruned";

@@ -3,15 +3,15 @@
 import { fullName } from "../core/kube/kube.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
 import { proposalsOf } from "../core/records/agent.ts";
-import { asRead, asStored, type StoredPlan } from "../core/records/membership.ts";
+import { fromStoredPlan, toStoredPlan, type StoredPlan } from "../core/records/membership.ts";
 import { changedObjects, effectChanges } from "../core/records/plan.ts";
 import { openStates, type Request, type RequestState } from "../core/records/request.ts";
 import { statementIn } from "../core/records/statement.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
-import { type Sealer, seal, unseal } from "./sealing.ts";
+import { type Encryptor, encryptRequest, decryptRequest } from "./encryption.ts";
 import type { RequestRow } from "./tables.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 export function requestReads(database: Database, key: Uint8Array): RequestReads {
   return {
@@ -73,7 +73,7 @@ function unplaced(database: Database, after: Pick<Request, "createdAt" | "id"> |
   );
 }
 
-export async function insertRequest(transaction: Transaction, request: Request, sealer: Sealer): Promise<void> {
+export async function insertRequest(transaction: Transaction, request: Request, sealer: Encryptor): Promise<void> {
   const { secret = null, ...row } = rowOf(request, sealer);
   await transaction.database
     .insertInto("requests")
@@ -90,7 +90,7 @@ export async function replaceRequest(
     /** As this transaction read it, if it did. */
     readonly before: Request | undefined;
     readonly expectedRevision: number;
-    readonly sealer: Sealer;
+    readonly sealer: Encryptor;
   },
 ): Promise<boolean> {
   const { next, before, expectedRevision, sealer } = of;
@@ -137,8 +137,8 @@ function objectsOf(request: Request): string[] {
 }
 
 /** Without `secret` where that is to stay as it is stored. */
-function rowOf(request: Request, sealer: Sealer): Omit<RequestRow, "secret"> & Partial<Pick<RequestRow, "secret">> {
-  const { body, secret } = seal(request, sealer);
+function rowOf(request: Request, sealer: Encryptor): Omit<RequestRow, "secret"> & Partial<Pick<RequestRow, "secret">> {
+  const { body, secret } = encryptRequest(request, sealer);
   return {
     id: request.id,
     state: request.state,
@@ -149,7 +149,7 @@ function rowOf(request: Request, sealer: Sealer): Omit<RequestRow, "secret"> & P
     asked_ts: request.askedIn.ts,
     revision: request.revision,
     created_at: request.createdAt,
-    body: JSON.stringify({ ...body, plan: asStored(body.plan) }),
+    body: JSON.stringify({ ...body, plan: toStoredPlan(body.plan) }),
     ...(secret === "as-stored" ? {} : { secret: secret?.sealed ?? null }),
     pruned: null,
   };
@@ -159,7 +159,7 @@ type StoredRequest = Omit<Request, "plan"> & { readonly plan: StoredPlan };
 
 function requestOf(row: Pick<RequestRow, "body" | "secret">, key: Uint8Array): Request {
   const stored = JSON.parse(row.body) as StoredRequest;
-  return unseal({ ...stored, plan: asRead(stored.plan) }, row.secret, key);
+  return decryptRequest({ ...stored, plan: fromStoredPlan(stored.plan) }, row.secret, key);
 }
 
 /**

@@ -1,11 +1,11 @@
 // Stores runbook runs, their step results and schedules: a JSON document per row, plus columns to search by.
 
-import type { RunReads, ScheduleReads } from "../core/ports/procedures.ts";
+import type { RunReads, ScheduleReads } from "../core/ports/runbooks.ts";
 import type { Tx } from "../core/ports/store.ts";
 import type { Run, Schedule } from "../core/records/run.ts";
 import { bodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 export function runReads(database: Database): RunReads {
   return {

@@ -1,6 +1,6 @@
 // Remembers the keys of deliveries already seen, so that a repeated delivery has only one effect.
 import { statementOf } from "./dialect.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 /** True the first time, and again once the mark has run out; the mark then holds until `until`. */
 export async function markSeen(

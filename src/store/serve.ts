@@ -3,8 +3,8 @@ import { chmodSync, closeSync, openSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import type { MessagePort } from "node:worker_threads";
-import { lackOf, whyOf } from "./faults.ts";
-import type { NumberedErrand, Row, Statement, StatementResult, WorkerOrders, WorkerReply } from "./messages.ts";
+import { checkFreeSpace, failureKindOf } from "./faults.ts";
+import type { NumberedMessage, Row, Statement, StatementResult, WorkerSettings, WorkerReply } from "./worker-messages.ts";
 
 interface Prepared {
   readonly statement: StatementSync;
@@ -24,20 +24,20 @@ class Conflict extends Error {}
 class NoSpace extends Error {}
 class Stale extends Error {}
 
-function openDatabase(file: string, orders: WorkerOrders): DatabaseSync {
+function openDatabase(file: string, settings: WorkerSettings): DatabaseSync {
   closeSync(openSync(file, "a", 0o600));
   chmodSync(file, 0o600);
-  const db = new DatabaseSync(file, { timeout: orders.busyTimeoutMs, enableForeignKeyConstraints: true });
+  const db = new DatabaseSync(file, { timeout: settings.busyTimeoutMs, enableForeignKeyConstraints: true });
   db.exec(
     "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA secure_delete = ON; PRAGMA trusted_schema = OFF",
   );
-  if (orders.maxPages !== null) db.exec(`PRAGMA max_page_count = ${orders.maxPages}`);
+  if (settings.maxPages !== null) db.exec(`PRAGMA max_page_count = ${settings.maxPages}`);
   return db;
 }
 
 /** Held as long as the process lives, and given back by the kernel when it is killed. */
-function takeDirectory(orders: WorkerOrders): DatabaseSync {
-  const file = join(orders.directory, "store.lock");
+function lockDirectory(settings: WorkerSettings): DatabaseSync {
+  const file = join(settings.directory, "store.lock");
   closeSync(openSync(file, "a", 0o600));
   const db = new DatabaseSync(file, { timeout: 0 });
   db.exec("BEGIN EXCLUSIVE");
@@ -67,41 +67,41 @@ function run(connection: Connection, { sql, params, mustChange }: Statement): St
   return { rows: [], changes };
 }
 
-function carryOut(connection: Connection, errand: NumberedErrand, orders: WorkerOrders): readonly StatementResult[] {
+function runMessage(connection: Connection, errand: NumberedMessage, settings: WorkerSettings): readonly StatementResult[] {
   if (errand.begin) {
-    const lack = lackOf(statfsSync(orders.directory), orders);
+    const lack = checkFreeSpace(statfsSync(settings.directory), settings);
     if (lack !== null) throw new NoSpace(lack);
     connection.db.exec("BEGIN IMMEDIATE");
   }
   const results = errand.statements.map((statement) => run(connection, statement));
-  if (isStale(errand, orders)) throw new Stale("given up");
+  if (isStale(errand, settings)) throw new Stale("given up");
   if (errand.end === "commit") connection.db.exec("COMMIT");
   if (errand.end === "rollback") rollBack(connection);
   return results;
 }
 
-function isStale(errand: NumberedErrand, orders: WorkerOrders): boolean {
-  return Atomics.load(new Int32Array(orders.shared), 0) !== errand.epoch;
+function isStale(errand: NumberedMessage, settings: WorkerSettings): boolean {
+  return Atomics.load(new Int32Array(settings.shared), 0) !== errand.epoch;
 }
 
 function rollBack(connection: Connection): void {
   if (connection.db.isTransaction) connection.db.exec("ROLLBACK");
 }
 
-function whyHere(error: unknown): ReturnType<typeof whyOf> {
+function whyHere(error: unknown): ReturnType<typeof failureKindOf> {
   if (error instanceof Conflict) return "conflict";
   if (error instanceof NoSpace) return "unavailable";
-  return error instanceof Stale ? "stale" : whyOf(error);
+  return error instanceof Stale ? "stale" : failureKindOf(error);
 }
 
-function open(port: Port, orders: WorkerOrders): void {
-  const lock = takeDirectory(orders);
-  const file = join(orders.directory, "store.db");
-  const writer: Connection = { db: openDatabase(file, orders), prepared: new Map() };
-  const reader: Connection = { db: openDatabase(file, orders), prepared: new Map() };
-  const shared = new Int32Array(orders.shared);
+function open(port: Port, settings: WorkerSettings): void {
+  const lock = lockDirectory(settings);
+  const file = join(settings.directory, "store.db");
+  const writer: Connection = { db: openDatabase(file, settings), prepared: new Map() };
+  const reader: Connection = { db: openDatabase(file, settings), prepared: new Map() };
+  const shared = new Int32Array(settings.shared);
   let epoch = 0;
-  port.on("message", (errand: NumberedErrand | "close") => {
+  port.on("message", (errand: NumberedMessage | "close") => {
     while (Atomics.load(shared, 1) !== 0) Atomics.wait(shared, 1, Atomics.load(shared, 1));
     if (errand === "close") {
       for (const db of [reader.db, writer.db, lock]) db.close();
@@ -110,11 +110,11 @@ function open(port: Port, orders: WorkerOrders): void {
     }
     const connection = errand.to === "writer" ? writer : reader;
     try {
-      if (isStale(errand, orders)) throw new Stale("given up");
+      if (isStale(errand, settings)) throw new Stale("given up");
       // A transaction left open by an earlier epoch was abandoned.
       if (errand.epoch !== epoch) rollBack(writer);
       epoch = errand.epoch;
-      const results = carryOut(connection, errand, orders);
+      const results = runMessage(connection, errand, settings);
       port.postMessage({ kind: "done", id: errand.id, results } satisfies WorkerReply);
     } catch (error) {
       const why = whyHere(error);
@@ -131,9 +131,9 @@ function open(port: Port, orders: WorkerOrders): void {
 }
 
 /** Runs until it is told to close, or has reported why it cannot open. Then it closes the port. */
-export function serve(port: Port, orders: WorkerOrders): void {
+export function serve(port: Port, settings: WorkerSettings): void {
   try {
-    open(port, orders);
+    open(port, settings);
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     const why = /database is locked/.test(message) ? "in-use" : "cannot-open";

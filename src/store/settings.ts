@@ -3,7 +3,7 @@ import type { Json } from "../core/json/json.ts";
 import type { SettingName } from "../core/ports/store.ts";
 import { countChange } from "./changes.ts";
 import { type Database, statementOf } from "./dialect.ts";
-import type { Transaction } from "./under-way.ts";
+import type { Transaction } from "./backend.ts";
 
 export async function readSetting(database: Database, name: SettingName): Promise<Json | null> {
   const row = await database.selectFrom("settings").select("value").where("name", "=", name).executeTakeFirst();

@@ -2,10 +2,10 @@
 // They are looked up by the hash of what the browser holds.
 import { createHash } from "node:crypto";
 import type { SignInReads } from "../core/ports/store.ts";
-import type { HalfSignIn, SignIn } from "../core/records/sign-in.ts";
+import type { SignInProgress, SignIn } from "../core/records/sign-in.ts";
 import { type Database, statementOf } from "./dialect.ts";
-import { openHex, type Sealer, sealHex } from "./sealing.ts";
-import type { Transaction } from "./under-way.ts";
+import { decryptHex, type Encryptor, encryptHex } from "./encryption.ts";
+import type { Transaction } from "./backend.ts";
 
 /** For this long, a page can still say that a link is used or expired. */
 const keptAfterEndMs = 3_600_000;
@@ -24,7 +24,7 @@ export function signInReads(database: Database, key: Uint8Array): SignInReads {
 
 export function insertSignIn(
   transaction: Transaction,
-  { signIn, now, sealer }: { readonly signIn: SignIn; readonly now: number; readonly sealer: Sealer },
+  { signIn, now, sealer }: { readonly signIn: SignIn; readonly now: number; readonly sealer: Encryptor },
 ): void {
   const db = transaction.database;
   const { id, linkHash, browserHash, expiresAt, revision } = signIn;
@@ -58,7 +58,7 @@ export function insertSignIn(
 /** True, or false when the stored revision is another one. */
 export async function replaceSignIn(
   transaction: Transaction,
-  { next, expected, sealer }: { readonly next: SignIn; readonly expected: number; readonly sealer: Sealer },
+  { next, expected, sealer }: { readonly next: SignIn; readonly expected: number; readonly sealer: Encryptor },
 ): Promise<boolean> {
   if (next.revision !== expected + 1) {
     throw new Error(`revision ${next.revision} of sign-in ${next.id} cannot follow ${expected}`);
@@ -77,17 +77,17 @@ interface Columns {
   readonly secret: string | null;
 }
 
-function columnsOf({ half, ...clear }: SignIn, sealer: Sealer): Columns {
+function columnsOf({ half, ...clear }: SignIn, sealer: Encryptor): Columns {
   const body = JSON.stringify(clear);
-  return { body, secret: half === null ? null : sealHex(purposeOf(clear.id, body), JSON.stringify(half), sealer) };
+  return { body, secret: half === null ? null : encryptHex(purposeOf(clear.id, body), JSON.stringify(half), sealer) };
 }
 
 /** Returns null if its secrets can't be decrypted, so the person starts again. */
 function signInOf({ body, secret }: Columns, key: Uint8Array): SignIn | null {
   const clear = JSON.parse(body) as Omit<SignIn, "half">;
   if (secret === null) return { ...clear, half: null };
-  const half = openHex(purposeOf(clear.id, body), secret, key);
-  return half === null ? null : { ...clear, half: JSON.parse(half) as HalfSignIn };
+  const half = decryptHex(purposeOf(clear.id, body), secret, key);
+  return half === null ? null : { ...clear, half: JSON.parse(half) as SignInProgress };
 }
 
 /**

@@ -5,10 +5,10 @@ import type { Clock } from "../core/ports/clock.ts";
 import type { Job, Store, Tx } from "../core/ports/store.ts";
 import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { Request } from "../core/records/request.ts";
-import { append, auditReads, prune, type SealRecord } from "./audit.ts";
+import { append, auditReads, prune, type HashRecord } from "./audit.ts";
 import { readChanges } from "./changes.ts";
 import { putCheckMemory, putQualityHistory, readCheckMemory, readQualityHistory } from "./checks.ts";
-import { endDelegation, insertDelegation, keptDelegations } from "./delegations.ts";
+import { endDelegation, insertDelegation, cachedDelegations } from "./delegations.ts";
 import type { Database } from "./dialect.ts";
 import { digestReads, putDigest } from "./digests.ts";
 import { grantTokenReads, grantTokensIn } from "./grant-tokens.ts";
@@ -25,12 +25,12 @@ import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
 import { insertRequest, replaceRequest, requestReads } from "./requests.ts";
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
 import { runReads, runsIn, scheduleReads, schedulesIn } from "./runs.ts";
-import type { Sealer } from "./sealing.ts";
+import type { Encryptor } from "./encryption.ts";
 import { markSeen } from "./seen.ts";
 import { readSetting, writeSetting } from "./settings.ts";
 import { insertSignIn, replaceSignIn, signInReads } from "./sign-ins.ts";
-import { timedIn, timedReads } from "./timed.ts";
-import type { Transaction, Writes } from "./under-way.ts";
+import { timedIn, timedReads } from "./temporary-changes.ts";
+import type { Transaction, Writes } from "./backend.ts";
 
 export interface Wrote {
   readonly audit: number;
@@ -43,15 +43,15 @@ export interface Wrote {
 export interface StoreOptions {
   readonly clock: Clock;
   /** `hashRecord` of `audit/chain.ts`. It is passed in because the two folders do not import each other. */
-  readonly seal: SealRecord;
+  readonly seal: HashRecord;
   /** Called after each commit that wrote any of these, so that nobody needs to poll. Must not throw. */
   readonly committed?: (wrote: Wrote) => void;
   /** Called before anything is written to an audit log that lost records which this process saw. Must not throw. */
-  readonly wentBack?: (loss: Loss) => void;
+  readonly wentBack?: (loss: AuditLoss) => void;
 }
 
 /** Lost audit records: a lagging standby took over, or a backup was restored under the running process. */
-export interface Loss {
+export interface AuditLoss {
   readonly why: string;
   /** How many records the log holds now. */
   readonly size: number;
@@ -61,7 +61,7 @@ export interface Backend {
   readonly writer: Writes;
   /** Reads outside transactions: each sees the last commit. */
   readonly database: Database;
-  readonly sealer: Sealer;
+  readonly sealer: Encryptor;
   /** No other process can have it open. */
   readonly exclusive: boolean;
   /** See `Store.overwrite`. */
@@ -71,7 +71,7 @@ export interface Backend {
 }
 
 /** This process's own state for one transaction. */
-interface Holding extends Sealer {
+interface TxContext extends Encryptor {
   /** The id under which it holds leases and claims. */
   readonly holder: string;
   /** Collects the stored jobs until the commit. */
@@ -83,7 +83,7 @@ interface Holding extends Sealer {
 export function storeOn(backend: Backend, options: StoreOptions): Store {
   const { writer, database, sealer, exclusive } = backend;
   const holder = Buffer.from(sealer.random(9)).toString("base64url");
-  const delegations = keptDelegations(database);
+  const delegations = cachedDelegations(database);
   return {
     exclusive,
     async transact(work) {
@@ -133,7 +133,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
   };
 }
 
-function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: Holding): Tx {
+function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: TxContext): Tx {
   const read = new Map<RequestId, Request>();
   const reads = lazyReads(transaction, sealer.key);
   return {

@@ -3,14 +3,14 @@ import { StoreUnavailable } from "../core/ports/store.ts";
 import { headQuery } from "./audit.ts";
 import type { Batches } from "./batches.ts";
 import { type Database, databaseOn } from "./dialect.ts";
-import type { Link } from "./link.ts";
-import type { Statement, StatementResult } from "./messages.ts";
-import type { AuditHead } from "./under-way.ts";
+import type { WorkerClient } from "./worker-client.ts";
+import type { Statement, StatementResult } from "./worker-messages.ts";
+import type { AuditHead } from "./backend.ts";
 
 export class Transaction {
   /** For the store's `committed` listener, and for clearing cached reads. */
   readonly wrote = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
-  readonly #link: Link;
+  readonly #link: WorkerClient;
   readonly #batches: Batches;
   readonly #epoch: number;
   readonly #generation: number;
@@ -21,7 +21,7 @@ export class Transaction {
   #head: AuditHead | null;
   #database: Database | null = null;
 
-  constructor(link: Link, batches: Batches, head: AuditHead | null) {
+  constructor(link: WorkerClient, batches: Batches, head: AuditHead | null) {
     this.#link = link;
     this.#batches = batches;
     this.#epoch = link.epoch;

@@ -2,9 +2,9 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { StoreUnavailable } from "../core/ports/store.ts";
 import { Batches } from "./batches.ts";
-import type { Link } from "./link.ts";
+import type { WorkerClient } from "./worker-client.ts";
 import { Transaction } from "./transaction.ts";
-import type { AuditHead } from "./under-way.ts";
+import type { AuditHead } from "./backend.ts";
 
 /**
  * Transactions are serialised. One whose statements need no answer never goes to the disk by itself: its statements join
@@ -12,14 +12,14 @@ import type { AuditHead } from "./under-way.ts";
  * that commit.
  */
 export class Writer {
-  readonly #link: Link;
+  readonly #link: WorkerClient;
   readonly #batches: Batches;
   readonly #inside = new AsyncLocalStorage<{ over: boolean }>();
   #last: Promise<void> = Promise.resolve();
   /** The log's head as the last transaction leaves it, once its batch is committed; null when it must be read. */
   #head: AuditHead | null = null;
 
-  constructor(link: Link) {
+  constructor(link: WorkerClient) {
     this.#link = link;
     this.#batches = new Batches(link, () => {
       this.#head = null;

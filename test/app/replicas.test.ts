@@ -1,11 +1,11 @@
 // Tests replica coordination: a lease has one holder, changes are reloaded, and a stale view denies.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { holdOffice, ownOffice } from "../../src/app/office.ts";
-import { followOthers, nobodyElse } from "../../src/app/others.ts";
-import { type Seat, seats, takeSeat } from "../../src/app/seat.ts";
+import { holdLeaderLease, permanentLease } from "../../src/app/leader-lease.ts";
+import { startReplicaSync, noReplicaSync } from "../../src/app/replica-sync.ts";
+import { type SocketSlot, socketSlots, takeSocketSlot } from "../../src/app/socket-slot.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
-import type { Changes, Store, Tx } from "../../src/core/ports/store.ts";
+import type { ChangeCounters, Store, Tx } from "../../src/core/ports/store.ts";
 import { manualClock, silent, temporaryStore } from "../store/samples.ts";
 
 const turns = async (): Promise<void> => {
@@ -18,7 +18,7 @@ test("an office is held while it is prolonged, and lost in time when the store n
   let isAway = false;
   const transact: typeof store.transact = (work) => (isAway ? Promise.reject(new Error("away")) : store.transact(work));
   const began = clock.now();
-  const office = holdOffice("outbox", { store: { transact }, clock, log: silent });
+  const office = holdLeaderLease("outbox", { store: { transact }, clock, log: silent });
   while (office.heldSince() === null) await turns();
   assert.equal(office.heldSince(), began);
   clock.set(began + 4_000);
@@ -35,15 +35,15 @@ test("an office is held while it is prolonged, and lost in time when the store n
   isAway = false;
   await office.stop();
   assert.equal(office.heldSince(), null);
-  assert.equal(ownOffice(clock).heldSince(), clock.now());
+  assert.equal(permanentLease(clock).heldSince(), clock.now());
 });
 
 test("what another replica changed is read again within a second; a view older than ten seconds denies", async () => {
   const clock = manualClock();
-  let changes: Changes = { links: 0, settings: 0 };
+  let changes: ChangeCounters = { links: 0, settings: 0 };
   let isAway = false;
   const read = { links: 0, settings: 0 };
-  const others = await followOthers({
+  const others = await startReplicaSync({
     store: { changes: async () => (isAway ? Promise.reject(new Error("away")) : changes) },
     ...{ clock, log: silent },
     again: {
@@ -75,14 +75,14 @@ test("what another replica changed is read again within a second; a view older t
   await second();
   assert.equal(others.refusal(), null);
   await others.stop();
-  assert.equal(nobodyElse.refusal(), null);
+  assert.equal(noReplicaSync.refusal(), null);
 });
 
 test("what could not be read again is tried again, not taken for read", async () => {
   const clock = manualClock();
-  let changes: Changes = { links: 0, settings: 0 };
+  let changes: ChangeCounters = { links: 0, settings: 0 };
   let tries = 0;
-  const others = await followOthers({
+  const others = await startReplicaSync({
     store: { changes: async () => changes },
     ...{ clock, log: silent },
     again: {
@@ -124,14 +124,14 @@ function sharedLeases(clock: Clock) {
 test("in Socket Mode five replicas have a seat; the sixth is refused with the reason, until a seat is free", async () => {
   const clock = manualClock();
   const storeOf = sharedLeases(clock);
-  const sit = (by: number): Promise<Seat> => takeSeat({ store: storeOf(by), clock, log: silent });
+  const sit = (by: number): Promise<SocketSlot> => takeSocketSlot({ store: storeOf(by), clock, log: silent });
   const pass = async (ms: number): Promise<void> => {
     for (let passed = 0; passed < ms; passed += 1_000) {
       clock.set(clock.now() + 1_000);
       await turns();
     }
   };
-  const taken = await Promise.all(seats.map((_, index) => sit(index)));
+  const taken = await Promise.all(socketSlots.map((_, index) => sit(index)));
   const refused = assert.rejects(sit(9), /which is the limit: Slack allows ten sockets per app/);
   await pass(17_000);
   await refused;
@@ -147,10 +147,10 @@ test("a dead replica's seat is another's within the time that a start waits; who
   const away: Pick<Store, "transact"> = {
     transact: (work) => (isAway ? Promise.reject(new Error("away")) : storeOf(0).transact(work)),
   };
-  const first = await takeSeat({ store: away, clock, log: silent });
-  const rest = await Promise.all([1, 2, 3, 4].map((by) => takeSeat({ store: storeOf(by), clock, log: silent })));
+  const first = await takeSocketSlot({ store: away, clock, log: silent });
+  const rest = await Promise.all([1, 2, 3, 4].map((by) => takeSocketSlot({ store: storeOf(by), clock, log: silent })));
   isAway = true;
-  const waiting = takeSeat({ store: storeOf(9), clock, log: silent });
+  const waiting = takeSocketSlot({ store: storeOf(9), clock, log: silent });
   for (let second = 0; second < 14; second += 1) {
     clock.set(clock.now() + 1_000);
     await turns();

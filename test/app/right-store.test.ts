@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { copyFileSync, existsSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { headOfRightStore, type Stores } from "../../src/app/right-store.ts";
-import { storedHead } from "../../src/store/at-rest.ts";
+import { headOfRightStore, type Stores } from "../../src/app/store-check.ts";
+import { storedHead } from "../../src/store/offline.ts";
 import { markMoved, movedTo } from "../../src/store/moved.ts";
-import type { AuditHead } from "../../src/store/under-way.ts";
+import type { AuditHead } from "../../src/store/backend.ts";
 import { sampleEvent, silent, temporaryDirectory, temporaryStore } from "../store/samples.ts";
 
 const where = "db.example.com:5432/countersign";

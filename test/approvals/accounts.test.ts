@@ -1,22 +1,22 @@
 // Tests that a service account can read what a rule allows and can do nothing else on its own.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { step } from "../../src/approvals/lifecycle/life.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { accountPerson } from "../../src/core/account.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { whyNeverLet } from "../../src/dispatch/decide/never-let.ts";
+import { checkEverAllowed } from "../../src/dispatch/decide/ever-allowed.ts";
 import { readPerson } from "../../src/features/access/model/grantee.ts";
-import { codeOf, makeOpening, makePerson, makePolicy, makeRule, standingsOf, start } from "./make.ts";
-import { ballot, context, everyone, pending } from "./scene.ts";
+import { codeOf, makeOpening, makePerson, makePolicy, makeRule, eligibilityByHuman, start } from "./make.ts";
+import { ballot, context, everyone, pending } from "./fixtures.ts";
 
 const account = accountPerson({ name: "reports", title: "Reports", user: "countersign-reports", groups: [] }, "UTC");
 /** As it would be if somebody put it into groups. */
 const grouped = { ...account, groups: makePerson("x", ["platform", "leads"]).groups };
 
 test("Guarantee (accounts): An account can never approve or deny", () => {
-  const standings = standingsOf([...everyone, grouped]);
+  const standings = eligibilityByHuman([...everyone, grouped]);
   for (const choice of ["approve", "deny"] as const)
     assert.equal(codeOf(step(pending(), ballot(pending(), grouped, choice), context({ standings }))), "not-a-member");
 });
@@ -30,7 +30,7 @@ test("Guarantee (accounts): An account can only use commands that read, whatever
   const named = { subjects: ["account:reports"] };
   const rules = [...verbs.keys()].map((verb) => makeRule(verb, { ...named, verbs: [verb] }, { kind: "allow" }));
   const deps = { policy: () => makePolicy(rules), clock: { now: () => start, wait: async () => undefined } };
-  const lets = [...verbs.values()].filter((verb) => whyNeverLet(deps, verb, account) === null);
+  const lets = [...verbs.values()].filter((verb) => checkEverAllowed(deps, verb, account) === null);
   assert.ok(lets.some(({ name }) => name === "status") && lets.every(({ kind }) => kind === "read"));
 });
 

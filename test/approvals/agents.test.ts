@@ -2,19 +2,19 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { standingOf } from "../../src/approvals/lifecycle/events.ts";
-import { step } from "../../src/approvals/lifecycle/life.ts";
+import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
-import { mayBreak } from "../../src/approvals/policy/break-glass.ts";
+import { checkBreakGlass } from "../../src/approvals/policy/break-glass.ts";
 import { ciNeeded } from "../../src/approvals/policy/match-ci.ts";
-import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { withVotesOf } from "../../src/approvals/policy/steps.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
-import { needWords } from "../../src/approvals/quorum/needed.ts";
+import { formatNeed } from "../../src/approvals/quorum/format-need.ts";
 import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
-import { Replaying } from "../../src/approvals/simulate/replay.ts";
+import { PolicyReplayer } from "../../src/approvals/simulate/replay.ts";
 import { verbNames } from "../../src/commands/index.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
@@ -22,9 +22,9 @@ import type { Config } from "../../src/core/config/config.ts";
 import { refOf } from "../../src/core/person.ts";
 import type { Decision, Policy, Question } from "../../src/core/policy/policy.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
-import type { Under } from "../../src/core/records/request.ts";
+import type { ParentRun } from "../../src/core/records/request.ts";
 import { runCli } from "../cli/capture.ts";
-import { written } from "../support/written.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 import {
   codeOf,
   makeOpening,
@@ -76,7 +76,7 @@ const asked = (agent: string | null, more: Partial<Question> = {}) =>
   makeQuestion({ who: { userId: "U9", groups: [], assurance: "linked", ...(agent && { agent }) }, ...more });
 const short = (decision: Decision) =>
   decision.kind === "approvals"
-    ? needWords(decision.requirement.need)
+    ? formatNeed(decision.requirement.need)
     : decision.kind === "deny"
       ? decision.rule || decision.code
       : "allowed";
@@ -120,7 +120,7 @@ test("each step needs what it would need alone, and a run that was approved does
   assert.equal(short(run("rollback")), "2 of platform");
   assert.match(short(run("rollback", "restart")), /2 of platform.*1 of leads/);
   assert.match(JSON.stringify(run("restart", "freeze")), /Step “freeze”: An agent can't use “freeze”/);
-  const under = (count: number) => ({ met: makeRequirement(votes(count, "platform")) }) as Under;
+  const under = (count: number) => ({ met: makeRequirement(votes(count, "platform")) }) as ParentRun;
   assert.equal(withVotesOf(under(1), decidePolicy(policy, asked("cursor", { verb: "restart" }))).kind, "allow");
   assert.equal(withVotesOf(under(1), decidePolicy(policy, asked("cursor"))).kind, "approvals");
 });
@@ -135,7 +135,7 @@ test("a denial of logs to agents is told although their person only lacks a rule
   const denying = policyOf([free, "{ name: secret, when: { agent: true, verbs: logs }, deny: No }"]);
   const people = [ana, { ...ana, agent: { client: "cursor", title: "Cursor" } }];
   assert.deepEqual(
-    people.map((one) => mayEver(denying, "logs", "read", one)),
+    people.map((one) => mayEverUse(denying, "logs", "read", one)),
     [true, false],
   );
 });
@@ -179,7 +179,7 @@ test("Guarantee (agents): break-glass never starts what an agent proposed", () =
     [free],
     `${section}\nbreakglass: { groups: platform, notifyChannels: "#x", review: { group: platform } }`,
   );
-  const refused = mayBreak(breakGlass, {
+  const refused = checkBreakGlass(breakGlass, {
     request,
     by: { ...by, assurance: "linked-step-up" },
     question: makeQuestion(),
@@ -204,7 +204,7 @@ test("a second account of the agent's person is that person, and can't approve",
   const second = { ...makePerson("second", ["leads"]), alsoKnownAs: [requester.human] };
   const ben = makePerson("ben", ["leads"]);
   const { request } = ok(openRequest(makeOpening(makeRequirement(votes(1, "leads")), [second, ben], { requester })));
-  const candidates = [second, ben].map((one) => ({ person: refOf(one), ...standingOf(one) }));
+  const candidates = [second, ben].map((one) => ({ person: refOf(one), ...eligibilityOf(one) }));
   assert.deepEqual(
     waitingFor(request, candidates).eligible.map(({ name }) => name),
     ["ben"],
@@ -212,7 +212,7 @@ test("a second account of the agent's person is that person, and can't approve",
 });
 
 test("a replay asks as the agent that asked", () => {
-  const replaying = new Replaying(policyOf([free, "{ name: r, when: { agent: true, namespaces: data }, deny: No }"]));
+  const replaying = new PolicyReplayer(policyOf([free, "{ name: r, when: { agent: true, namespaces: data }, deny: No }"]));
   for (const namespace of ["shop", "data"]) {
     const question = recordedQuestion(asked("cursor", { places: [makePlace({ namespace })] }));
     replaying.take({ code: "request.created", details: { needs: "1 of leads", question } } as unknown as AuditRecord);
@@ -224,12 +224,12 @@ test("a replay asks as the agent that asked", () => {
 });
 
 test("cases and policy why ask as an agent", async (t) => {
-  const config = written(t, "countersign.yaml", textOf([free]));
+  const config = writeTemporaryFile(t, "countersign.yaml", textOf([free]));
   const given = "command: restart prod:shop/deployment/checkout";
   const cases = `cases:
   - { name: person, given: { ${given} }, expect: allow }
   - { name: agent, given: { ${given}, agent: cursor }, expect: { approvals: { need: 1 of leads, rules: "built-in:agents" } } }`;
-  const tested = await runCli(["policy", "test", written(t, "cases.yaml", cases), "--config", config]);
+  const tested = await runCli(["policy", "test", writeTemporaryFile(t, "cases.yaml", cases), "--config", config]);
   assert.match(tested.out + tested.err, /^All 2 cases are as expected/);
   const why = await runCli(["policy", "why", "restart", "--on", "prod:shop/", "--agent", "cursor", "--config", config]);
   assert.match(why.out, /^Needs 1 approval from leads: rule built-in:agents\.\n✓ built-in:agents asks for an approval/);

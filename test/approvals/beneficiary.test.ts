@@ -5,13 +5,13 @@ import fc from "fast-check";
 import { explain } from "../../src/approvals/policy/explain.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { questionOf } from "../../src/approvals/policy/question.ts";
-import { restrictingGroups } from "../../src/approvals/policy/restricting.ts";
+import { restrictingGroups } from "../../src/approvals/policy/restricting-groups.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Match } from "../../src/core/policy/match.ts";
-import type { Asker, Rule } from "../../src/core/policy/policy.ts";
+import type { PolicyRequester, Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRequirement, makeRule, start, votes } from "./make.ts";
 
-const person = (userId: string, groups: readonly string[] = [], more: Partial<Asker> = {}): Asker => ({
+const person = (userId: string, groups: readonly string[] = [], more: Partial<PolicyRequester> = {}): PolicyRequester => ({
   ...{ userId, groups: groups.map(asGroupName), assurance: "linked", subject: `https://idp#${userId}`, onCall: [] },
   ...more,
 });
@@ -26,7 +26,7 @@ const allow = { kind: "allow" } as const;
 const contractors = { groups: [asGroupName("contractors")] };
 const everything = makeRule("all", {}, allow);
 
-function decided(rules: readonly Rule[], who: Asker, beneficiary?: Asker) {
+function decided(rules: readonly Rule[], who: PolicyRequester, beneficiary?: PolicyRequester) {
   return decidePolicy(makePolicy(rules), makeQuestion({ who, ...(beneficiary === undefined ? {} : { beneficiary }) }));
 }
 

@@ -1,8 +1,8 @@
 // Tests who may use break-glass for what, who reviews a use, and when the next use must wait.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { reviewed, unreviewed } from "../../src/approvals/lifecycle/review.ts";
-import { checkGlassReason, mayBreak } from "../../src/approvals/policy/break-glass.ts";
+import { addVerdict, checkUnreviewedUses } from "../../src/approvals/lifecycle/break-glass-review.ts";
+import { checkBreakGlassReason, checkBreakGlass } from "../../src/approvals/policy/break-glass.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { Question } from "../../src/core/policy/policy.ts";
@@ -86,20 +86,20 @@ for (const one of cases)
   test(`break-glass reaches, or not: ${one.what}`, () => {
     const question = makeQuestion({ verb: "rollback", places: [place], ...one.question });
     const asked = { request: one.request ?? request, by: one.by ?? onCall, question };
-    assert.equal(codeOf(mayBreak(one.rule === null ? undefined : (one.rule ?? rule), asked)), one.code);
+    assert.equal(codeOf(checkBreakGlass(one.rule === null ? undefined : (one.rule ?? rule), asked)), one.code);
   });
 
 test("Guarantee (emergencies): Break-glass always needs a reason", () => {
-  assert.equal(codeOf(checkGlassReason({ ...rule, reason: { kind: "optional" } }, " ")), "reason-required");
+  assert.equal(codeOf(checkBreakGlassReason({ ...rule, reason: { kind: "optional" } }, " ")), "reason-required");
   const pattern = { kind: "pattern", pattern: "INC-[0-9]+", example: "INC-7" } as const;
-  assert.equal(codeOf(checkGlassReason({ ...rule, reason: pattern }, "because")), "reason-pattern");
-  assert.equal(checkGlassReason({ ...rule, reason: pattern }, "INC-12"), null);
+  assert.equal(codeOf(checkBreakGlassReason({ ...rule, reason: pattern }, "because")), "reason-pattern");
+  assert.equal(checkBreakGlassReason({ ...rule, reason: pattern }, "INC-12"), null);
 });
 
 function after(review: Review, verdicts: readonly (readonly [string, boolean, string?])[]): string {
   let now = review;
   for (const [name, ok, group = "leads"] of verdicts) {
-    const next = reviewed(now, { by: makePerson(name, [group]), ok, reason: "seen" }, 5);
+    const next = addVerdict(now, { by: makePerson(name, [group]), ok, reason: "seen" }, 5);
     if (isRefusal(next)) return next.code;
     now = next;
   }
@@ -157,18 +157,18 @@ test("a review takes two other people, each once, and one who says no decides", 
   ];
   for (const [verdicts, end] of table) assert.equal(after(review, verdicts), end, JSON.stringify(verdicts));
   assert.equal(
-    codeOf(reviewed(review, { by: makePerson("bob", ["leads"]), ok: true, reason: " " }, 5)),
+    codeOf(addVerdict(review, { by: makePerson("bob", ["leads"]), ok: true, reason: " " }, 5)),
     "reason-required",
   );
 });
 
 test("as many open uses as the policy allows, and none beside an overdue one", () => {
   const open = sampleReview("r:1");
-  assert.equal(unreviewed([], 1, open.at), null);
-  assert.equal(codeOf(unreviewed([open], 1, open.at)), "review-missing");
-  assert.equal(unreviewed([open], 2, open.dueAt - 1), null);
+  assert.equal(checkUnreviewedUses([], 1, open.at), null);
+  assert.equal(codeOf(checkUnreviewedUses([open], 1, open.at)), "review-missing");
+  assert.equal(checkUnreviewedUses([open], 2, open.dueAt - 1), null);
   assert.match(
-    JSON.stringify(unreviewed([open], 2, open.dueAt)),
+    JSON.stringify(checkUnreviewedUses([open], 2, open.dueAt)),
     /still needs 2 reviews from leads, and it is overdue/,
   );
 });

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { windowsOf } from "../../src/approvals/freezes/calendar-windows.ts";
 import { isOnCalendar } from "../../src/approvals/freezes/freeze.ts";
-import { timesOf, windowsToCome, zoneOf } from "../../src/approvals/freezes/freeze-times.ts";
+import { freezeTimesOf, upcomingWindows, zoneOf } from "../../src/approvals/freezes/freeze-times.ts";
 
 const day = 86_400_000;
 const first = Date.parse("2026-10-20T00:00:00Z");
@@ -44,9 +44,9 @@ test("people are told the window in force or next, those after it, and the zone 
   const utc = { name: "b", zone: "UTC", days: [{ from: "2026-12-24", until: "2026-12-24" }] };
   const window = { kind: "calendars", calendars: [utc, berlin] } as const;
   const [from, until] = [Date.parse("2026-10-24T00:00+02:00"), Date.parse("2026-10-26T00:00+01:00")];
-  assert.deepEqual(timesOf(window, first), { inForce: false, begins: from, ends: until });
-  assert.deepEqual(timesOf(window, from), { inForce: true, begins: null, ends: until });
-  assert.deepEqual(windowsToCome(window, until), [{ from: Date.parse("2026-12-24"), until: Date.parse("2026-12-25") }]);
+  assert.deepEqual(freezeTimesOf(window, first), { inForce: false, begins: from, ends: until });
+  assert.deepEqual(freezeTimesOf(window, from), { inForce: true, begins: null, ends: until });
+  assert.deepEqual(upcomingWindows(window, until), [{ from: Date.parse("2026-12-24"), until: Date.parse("2026-12-25") }]);
   assert.deepEqual([zoneOf(window), zoneOf({ ...window, calendars: [berlin] })], [null, "Europe/Berlin"]);
-  assert.deepEqual(timesOf(window, Date.parse("2026-12-25")), { inForce: false, begins: null, ends: null });
+  assert.deepEqual(freezeTimesOf(window, Date.parse("2026-12-25")), { inForce: false, begins: null, ends: null });
 });

@@ -2,16 +2,16 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { alwaysGives } from "../../src/approvals/cel/constant.ts";
+import { constantResult } from "../../src/approvals/cel/constant.ts";
 import { readExpression } from "../../src/approvals/cel/expression.ts";
 import { groupsAskedIn } from "../../src/approvals/cel/groups.ts";
 import { typeCheck } from "../../src/approvals/cel/type-check.ts";
 import { ifConditions } from "../../src/approvals/policy/match-if.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { restrictingGroups } from "../../src/approvals/policy/restricting.ts";
+import { restrictingGroups } from "../../src/approvals/policy/restricting-groups.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Question } from "../../src/core/policy/policy.ts";
-import { ownWorkMs } from "../support/own-work.ts";
+import { threadCpuMs } from "../support/cpu-time.ts";
 import { makeMatch, makePlace, makePolicy, makeQuestion, makeRule } from "./make.ts";
 
 function problem(text: string): string {
@@ -107,7 +107,7 @@ describe("what is refused when a policy is loaded", () => {
   test("what gives the same whatever is asked is seen", () => {
     const gives = (text: string) => {
       const read = readExpression(text);
-      return read.kind === "bad" ? assert.fail(read.says) : alwaysGives(read.expression.root);
+      return read.kind === "bad" ? assert.fail(read.says) : constantResult(read.expression.root);
     };
     assert.equal(gives("1 > 2"), false);
     assert.equal(gives("verb == 'scale' && 1 > 2"), false);
@@ -145,7 +145,7 @@ describe("hostile expressions and patterns are refused or decided within 50 ms",
   for (const [index, text] of texts.entries())
     test(text.slice(0, 30), () => {
       let run = 0;
-      const took = ownWorkMs(() => {
+      const took = threadCpuMs(() => {
         run += 1;
         return readExpression(`${" ".repeat(run + 2 * index)}${text}`.slice(0, 500));
       });
@@ -154,7 +154,7 @@ describe("hostile expressions and patterns are refused or decided within 50 ms",
   for (const pattern of patterns)
     test(pattern, () => {
       const asked = makeQuestion({ reason: long });
-      const took = ownWorkMs(() => evaluate(`reason.matches('${pattern}')`, { ...asked }));
+      const took = threadCpuMs(() => evaluate(`reason.matches('${pattern}')`, { ...asked }));
       assert.ok(took < 50, `${took} ms`);
     });
 

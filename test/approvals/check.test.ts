@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { needProblems } from "../../src/approvals/lint/need.ts";
 import { pairProblems } from "../../src/approvals/lint/pairs.ts";
-import { neverReached } from "../../src/approvals/lint/reach.ts";
+import { unreachableRuleProblems } from "../../src/approvals/lint/unreachable.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asClusterName, asGroupName } from "../../src/core/ids.ts";
 import type { Match } from "../../src/core/policy/match.ts";
@@ -60,7 +60,7 @@ describe("rules that never count", () => {
     let found = 0;
     fc.assert(
       fc.property(rulesOf, (rules) => {
-        for (const { path } of neverReached(rules)) {
+        for (const { path } of unreachableRuleProblems(rules)) {
           found += 1;
           const left = rules.filter((_, index) => index !== path[2]);
           const before = outcomes(rules).map((outcome) => JSON.stringify(outcome));

@@ -5,7 +5,7 @@ import { demoConfig } from "../../demo/config.ts";
 import { ciNeeded } from "../../src/approvals/policy/match-ci.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
-import { Replaying } from "../../src/approvals/simulate/replay.ts";
+import { PolicyReplayer } from "../../src/approvals/simulate/replay.ts";
 import { casesContext, questionFor } from "../../src/cli/policy-question.ts";
 import { readGiven } from "../../src/cli/policy-tests/given.ts";
 import { given } from "../../src/cli/policy-tests/schema.ts";
@@ -13,7 +13,7 @@ import { readConfig } from "../../src/cli/settings.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import type { CiResult } from "../../src/core/records/ci.ts";
-import { written } from "../support/written.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { makePolicy, makeQuestion, makeRule } from "./make.ts";
 
 const workflow = "acme/shop/ci.yml";
@@ -51,7 +51,7 @@ test("the steps of a runbook get the CI result too", () => {
 
 test("a replay uses the recorded CI result", () => {
   const differences = [asked("passed"), asked()].map((question) => {
-    const replaying = new Replaying(red);
+    const replaying = new PolicyReplayer(red);
     replaying.take({
       code: "request.created",
       details: { needs: "", question: recordedQuestion(question) },
@@ -67,7 +67,7 @@ test("a case gives the CI result, and a configuration that can't work is refused
   ]);
   const load = (verb: string, more = "") =>
     readConfig(
-      written(
+      writeTemporaryFile(
         t,
         "c.yaml",
         text.replace(

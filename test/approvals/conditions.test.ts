@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { explain } from "../../src/approvals/policy/explain.ts";
-import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Match } from "../../src/core/policy/match.ts";
@@ -317,16 +317,16 @@ describe("who has not signed in", () => {
       const decision = decide(verb, rules);
       assert.equal(decision.kind, "allow", verb);
       assert.equal(explain(decision, { rules: "deciding" })[0], "Allowed for everybody.");
-      assert.ok(mayEver(makePolicy(rules), verb, "read", makePerson("eve")), verb);
+      assert.ok(mayEverUse(makePolicy(rules), verb, "read", makePerson("eve")), verb);
     }
     assert.equal(decide("status", rules).kind, "deny");
     assert.equal(decide("login", [makeRule("no", { subjects: ["U1"] }, deny)]).kind, "allow");
   });
 
   test("sees in help only what a rule lets them without it", () => {
-    assert.ok(!mayEver(makePolicy(rules), "rollback", "change", makePerson("eve")));
+    assert.ok(!mayEverUse(makePolicy(rules), "rollback", "change", makePerson("eve")));
     const linked = { ...makePerson("ana"), assurance: "linked" } as const;
-    assert.ok(mayEver(makePolicy(rules), "rollback", "change", linked));
+    assert.ok(mayEverUse(makePolicy(rules), "rollback", "change", linked));
   });
 });
 

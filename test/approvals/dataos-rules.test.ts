@@ -1,7 +1,7 @@
 // Tests that rules which name dataos as an access target keep their meaning beside the dataos verbs.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import type { Match } from "../../src/core/policy/match.ts";
 import type { Rule } from "../../src/core/policy/policy.ts";
@@ -28,7 +28,7 @@ test("Guarantee (policy): A rule that was written for grants in DataOS opens non
     const rules = [makeRule("old", match, allow)];
     assert.equal(decided(rules).kind, "deny", JSON.stringify(match));
     assert.equal(decided(rules, "schedule").kind, "deny", JSON.stringify(match));
-    assert.equal(mayEver(makePolicy(rules), "dataos delete", "change", makePerson("ana"), "dataos"), false);
+    assert.equal(mayEverUse(makePolicy(rules), "dataos delete", "change", makePerson("ana"), "dataos"), false);
   }
 });
 

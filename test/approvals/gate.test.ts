@@ -11,7 +11,7 @@ import { readConfig } from "../../src/cli/settings.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
 import type { Policy, Question } from "../../src/core/policy/policy.ts";
 import type { GateResult } from "../../src/core/records/quality.ts";
-import { written } from "../support/written.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { makePolicy, makeQuestion, makeRule } from "./make.ts";
 
 const dataset = "production:data/orders";
@@ -68,7 +68,7 @@ test("a case gives the gate, and a configuration that can't work is refused", (t
     { name: "production", environment: "production", kubeconfig: "/k", context: null },
   ]);
   const load = (when: string, more = "") =>
-    readConfig(written(t, "c.yaml", text.replace("verbs: delete, kinds: namespace", when) + more));
+    readConfig(writeTemporaryFile(t, "c.yaml", text.replace("verbs: delete, kinds: namespace", when) + more));
   const gate = `verbs: restart, quality: { dataset: "${dataset}", is: not-passed }`;
   const config = load(gate);
   const decisions = ["passed", "not-passed"].map((result) => {

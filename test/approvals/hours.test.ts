@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { step } from "../../src/approvals/lifecycle/life.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
-import { isOpenAt, nextOpening, openingWords } from "../../src/approvals/quorum/hours.ts";
+import { isOpenAt, nextOpening, formatNextOpening } from "../../src/approvals/quorum/hours.ts";
 import type { WeeklyWindow } from "../../src/core/policy/policy.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { codeOf, makeOpening, makeRequirement, minute, ok, start, votes } from "./make.ts";
-import { ann, ballot, claim, context, everyone, pending } from "./scene.ts";
+import { ann, ballot, claim, context, everyone, pending } from "./fixtures.ts";
 
 const hour = 60 * minute;
 const window = (days: readonly number[], from: number, until: number, zone = "UTC"): WeeklyWindow => ({
@@ -39,7 +39,7 @@ describe("when approvals are taken", () => {
   for (const [what, now, opens, words] of openings)
     test(`${what}: next ${words}`, () => {
       assert.equal(nextOpening(office, utc(now)), utc(opens));
-      if (now !== opens) assert.equal(openingWords(office, utc(now)), words);
+      if (now !== opens) assert.equal(formatNextOpening(office, utc(now)), words);
     });
 
   test("a beginning that is skipped as clocks go forward is the first minute after the gap", () => {
@@ -52,7 +52,7 @@ describe("when approvals are taken", () => {
     assert.equal(nextOpening([...office, ...tokyo], utc("2026-11-21T10:00")), utc("2026-11-23T07:00"));
     const never = [...tokyo, [window([2], 60, 120)]];
     assert.equal(nextOpening(never, start), null);
-    assert.match(openingWords(never, start), /never/);
+    assert.match(formatNextOpening(never, start), /never/);
   });
 
   test("law: the next opening is open, and nothing before it is", () => {

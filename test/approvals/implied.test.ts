@@ -1,9 +1,9 @@
 // Tests that a plan's implied verbs, and the data that a read shows, can restrict a decision but never allow it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mayBreak } from "../../src/approvals/policy/break-glass.ts";
+import { checkBreakGlass } from "../../src/approvals/policy/break-glass.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { impliedByPlan } from "../../src/changes/implied.ts";
+import { impliedByPlan } from "../../src/changes/implied-verbs.ts";
 import { imagesIn } from "../../src/kubernetes/images-in.ts";
 import {
   makeMatch,
@@ -169,7 +169,7 @@ test("break-glass reaches a rollback through its owner only if all that the owne
     ];
     const request = { requester: {}, plan: { ...makePlan("one"), changes: [app], typedAs } };
     return (
-      mayBreak(rule, {
+      checkBreakGlass(rule, {
         request,
         by: makePerson("ana", ["platform"]),
         question: makeQuestion({ verb: "sync", places }),
@@ -192,7 +192,7 @@ test("break-glass for one workload does not reach the owner's other workloads", 
   };
   const mayWith = (other) => {
     const question = makeQuestion({ verb: "helm rollback", places: [makePlace(), makePlace(other)] });
-    return mayBreak(rule, { request, by: makePerson("ana", ["platform"]), question }) === null;
+    return checkBreakGlass(rule, { request, by: makePerson("ana", ["platform"]), question }) === null;
   };
   assert.deepEqual([mayWith({ kind: "service", name: "web" }), mayWith({ name: "payments" })], [true, false]);
 });

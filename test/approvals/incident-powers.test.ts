@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { features } from "../../src/app/features.ts";
-import { step } from "../../src/approvals/lifecycle/life.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { explain } from "../../src/approvals/policy/explain.ts";
-import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { neededWords } from "../../src/approvals/quorum/needed.ts";
-import { Replaying } from "../../src/approvals/simulate/replay.ts";
+import { formatRemainingNeed } from "../../src/approvals/quorum/format-need.ts";
+import { PolicyReplayer } from "../../src/approvals/simulate/replay.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
-import { askerOf, type Question, type Rule } from "../../src/core/policy/policy.ts";
+import { policyRequesterOf, type Question, type Rule } from "../../src/core/policy/policy.ts";
 import { type Incident, severities } from "../../src/core/records/incident.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { incidentGuard } from "../../src/dispatch/decide/incident-guard.ts";
@@ -25,7 +25,7 @@ import {
   makeRule,
   ok,
   opened,
-  standingsOf,
+  eligibilityByHuman,
   start,
   votes,
 } from "./make.ts";
@@ -102,7 +102,7 @@ test("Guarantee (incidents): An incident relaxes a rule only if another eligible
     [{ incident: by(ana) }, /^usual \| .*requested this/],
     [{ incident: by(twin) }, /^usual \| .*requested this/],
     [{ origin: { authors: [refOf(ben)] } }, /^usual \| .*wrote it/],
-    [{ question: { beneficiary: askerOf(ben) } }, /^usual \| .*gets the access/],
+    [{ question: { beneficiary: policyRequesterOf(ben) } }, /^usual \| .*gets the access/],
     [{ incident: by(dev) }, /^usual \| .*can't approve/],
     [{ incident: by(makePerson("left", ["ops"])) }, /^usual \| .*can't approve/],
     [{ rules: [usual, linked] }, /^usual \| .*can't approve/],
@@ -135,7 +135,7 @@ test("Guarantee (incidents): A rule that restricts counts every open incident ab
     assert.equal(await kindOf(scene), "approvals");
   assert.match((await decided({ ...elsewhere, rules: [usual, { ...p0, effect: needs(3) }] })).says, /^usual,p0/);
   assert.equal(decidePolicy(makePolicy(rules), makeQuestion()).kind, "deny", "nobody has looked");
-  assert.ok(mayEver(makePolicy(rules), "rollback", "change", ana));
+  assert.ok(mayEverUse(makePolicy(rules), "rollback", "change", ana));
 });
 
 test("a decision names a private incident by its id only", async () => {
@@ -156,7 +156,7 @@ test("a policy without such conditions reads no incident", async () => {
 
 test("Guarantee (incidents): A relaxed request does not start on one approval once its incident is over", async () => {
   const { powers = assert.fail("not relaxed") } = await decided({});
-  const context = { now: start, standings: standingsOf([ana, ben]), halted: false };
+  const context = { now: start, standings: eligibilityByHuman([ana, ben]), halted: false };
   const { request } = ok(
     step({ ...opened(needs(1).requirement, [ana, ben]), powers }, { kind: "posted", cardTs: "1" }, context),
   );
@@ -206,7 +206,7 @@ test("a grant that becomes active after the resolution is ended at once", async 
 test("replay counts the recorded incident, with the groups of the new policy", async () => {
   const details = JSON.parse(JSON.stringify({ question: (await decided({})).question, needs: "1 of ops" }));
   const differing = (members: readonly string[]) => {
-    const replaying = new Replaying({
+    const replaying = new PolicyReplayer({
       ...makePolicy([usual, p0]),
       groups: ben.groups.map((name) => ({ name, members, slackUserGroup: null })),
     });
@@ -218,7 +218,7 @@ test("replay counts the recorded incident, with the groups of the new policy", a
 
 test("two approvals that meet both the relaxed and the usual rule do not read like three", () => {
   const words = (kind: "each" | "all", ...groups: string[]) =>
-    neededWords({ kind, of: [votes(1, "ops"), votes(2, ...groups)] }, []);
+    formatRemainingNeed({ kind, of: [votes(1, "ops"), votes(2, ...groups)] }, []);
   assert.equal(words("each", "ops", "leads"), "2 approvals from ops or leads, at least 1 of them from ops");
   assert.equal(words("each", "leads"), "1 approval from ops and 2 approvals from leads");
   assert.equal(words("all", "ops", "leads"), "1 approval from ops and 2 approvals from ops or leads");

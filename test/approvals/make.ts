@@ -1,8 +1,8 @@
 // Builds requests, people and policies for the approval tests.
 
 import type { Stepped } from "../../src/approvals/lifecycle/events.ts";
-import { type Standing, standingOf } from "../../src/approvals/lifecycle/events.ts";
-import { type Opening, openRequest } from "../../src/approvals/lifecycle/open-request.ts";
+import { type Eligibility, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import { type OpenRequestInput, openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { verbTraits } from "../../src/commands/index.ts";
 import { asClusterName, asGroupName, asHumanId, type Nonce, type RequestId } from "../../src/core/ids.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
@@ -29,8 +29,8 @@ export function makePerson(name: string, groups: readonly string[] = []): Person
   };
 }
 
-export function standingsOf(people: readonly Person[]): ReadonlyMap<Person["human"], Standing> {
-  return new Map(people.map((person) => [person.human, standingOf(person)]));
+export function eligibilityByHuman(people: readonly Person[]): ReadonlyMap<Person["human"], Eligibility> {
+  return new Map(people.map((person) => [person.human, eligibilityOf(person)]));
 }
 
 export function makePlan(title: string, changes = 1): Plan {
@@ -83,8 +83,8 @@ export const nonceOf = (version: number) => `nonce-${version}` as Nonce;
 export function makeOpening(
   requirement: Requirement | null,
   people: readonly Person[],
-  more: Partial<Opening> = {},
-): Opening {
+  more: Partial<OpenRequestInput> = {},
+): OpenRequestInput {
   return {
     ...{
       id: requestId,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { momentOf } from "../../src/approvals/freezes/local-time.ts";
-import { opensAt, opensWords } from "../../src/approvals/policy/opens-at.ts";
+import { opensAt, formatOpensAt } from "../../src/approvals/policy/opens-at.ts";
 import type { Freeze, Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "./make.ts";
 
@@ -24,7 +24,7 @@ function freeze(window: Freeze["window"]): Freeze {
 function says(at: string, rules: readonly Rule[], freezes: readonly Freeze[] = []): string | null {
   const question = makeQuestion({ now: Date.parse(at) });
   const opens = opensAt(makePolicy(rules, freezes), question);
-  return opens === null ? null : opensWords(opens, question.now);
+  return opens === null ? null : formatOpensAt(opens, question.now);
 }
 
 test("hours that begin later today, tomorrow, and after the weekend", () => {

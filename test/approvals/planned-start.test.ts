@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import type { Effect } from "../../src/approvals/lifecycle/events.ts";
-import { step } from "../../src/approvals/lifecycle/life.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { codeOf, makeOpening, makePlan, makeRequirement, minute, ok, start, votes } from "./make.ts";
-import { ann, ballot, claim, codes, context, everyone } from "./scene.ts";
+import { ann, ballot, claim, codes, context, everyone } from "./fixtures.ts";
 
 const hour = 60 * minute;
 const tonight = start + 10 * hour;

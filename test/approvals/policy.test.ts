@@ -4,8 +4,8 @@ import { describe, test } from "node:test";
 import fc from "fast-check";
 import { isInForce } from "../../src/approvals/freezes/freeze.ts";
 import { explain } from "../../src/approvals/policy/explain.ts";
-import { covers, fits } from "../../src/approvals/policy/glob.ts";
-import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { wildcardCovers, matchesWildcard } from "../../src/approvals/policy/glob.ts";
+import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Match } from "../../src/core/policy/match.ts";
@@ -203,11 +203,11 @@ describe("conditions", () => {
           : p[0] === v[0] && slow(p.slice(1), v.slice(1));
     const value = fc.stringMatching(/^[ab]{0,8}$/);
     fc.assert(
-      fc.property(text, value, (p, v) => fits(p, v) === slow(p, v)),
+      fc.property(text, value, (p, v) => matchesWildcard(p, v) === slow(p, v)),
       { numRuns: 2_000 },
     );
     fc.assert(
-      fc.property(text, text, value, (o, i, v) => !(covers(o, i) && fits(i, v)) || fits(o, v)),
+      fc.property(text, text, value, (o, i, v) => !(wildcardCovers(o, i) && matchesWildcard(i, v)) || matchesWildcard(o, v)),
       { numRuns: 2_000 },
     );
   });
@@ -249,14 +249,14 @@ describe("what cannot wait for votes", () => {
       "what may match lets nothing here either",
     );
     const ann = makePerson("ann");
-    assert.equal(mayEver(makePolicy(rules), "can-i", "read", ann), true);
+    assert.equal(mayEverUse(makePolicy(rules), "can-i", "read", ann), true);
   });
 
   test("what is done at once is refused alike, and help lists neither", () => {
     const rules = [makeRule("all", {}, asks)];
     assert.match(said(rules, { verb: "revoke", verbKind: "own", places: [] }), /^cannot-wait: “revoke” runs at once/);
     const ann = makePerson("ann");
-    const listed = (kind: Question["verbKind"]) => mayEver(makePolicy(rules), "x", kind, ann);
+    const listed = (kind: Question["verbKind"]) => mayEverUse(makePolicy(rules), "x", kind, ann);
     assert.deepEqual([listed("read"), listed("own"), listed("change")], [false, false, true]);
   });
 });
@@ -345,9 +345,9 @@ describe("reasons and help", () => {
 
   test("help lists what some rule could let, and not what a rule denies everywhere", () => {
     const nobody = makePerson("x");
-    assert.ok(mayEver(policy, "rollback", "change", nobody));
+    assert.ok(mayEverUse(policy, "rollback", "change", nobody));
     const closed = makePolicy([rules.all, makeRule("closed", { verbs: ["delete"] }, deny)]);
-    assert.ok(!mayEver(closed, "delete", "change", nobody));
-    assert.ok(!mayEver(makePolicy([makeRule("g", { groups: [asGroupName("g")] }, allow)]), "get", "read", nobody));
+    assert.ok(!mayEverUse(closed, "delete", "change", nobody));
+    assert.ok(!mayEverUse(makePolicy([makeRule("g", { groups: [asGroupName("g")] }, allow)]), "get", "read", nobody));
   });
 });

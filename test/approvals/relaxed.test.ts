@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { standingOf } from "../../src/approvals/lifecycle/events.ts";
-import { step } from "../../src/approvals/lifecycle/life.ts";
+import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { meetingEach, stricter } from "../../src/approvals/policy/strictest.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { runs } from "../support/property-runs.ts";
 import { makePerson, makeRequirement, minute, ok, opened, policyDigest, start, votes } from "./make.ts";
-import { type Cast, groups, isMet, requirement, world } from "./requirements.ts";
+import { type CastVote, groups, isMet, requirement, world } from "./requirements.ts";
 
 const seeded = { numRuns: runs(1_000), seed: 59 };
 const mode = fc.constantFrom({ onePersonMeets: "several-rules" } as const, {});
@@ -30,7 +30,7 @@ const atNight = { kind: "weekly", zone: "UTC", days: [2], fromMinute: 60, untilM
 const sure = { groups, assurance: "linked", proof: { at: start - 1, acr: "x", amr: ["k", "l"] } } as const;
 
 /** Approved by these people, each as they are. */
-function approved(asked: Requirement, voters: readonly Cast[]): Request {
+function approved(asked: Requirement, voters: readonly CastVote[]): Request {
   const request = { ...opened(null, []), requirement: asked };
   return {
     ...{ ...request, state: "approved", postedAt: start, quorumAt: start, startBy: start + 15 * minute },
@@ -42,10 +42,10 @@ function approved(asked: Requirement, voters: readonly Cast[]): Request {
   };
 }
 
-function claimed(request: Request, now: Requirement, voters: readonly Cast[]): Request {
+function claimed(request: Request, now: Requirement, voters: readonly CastVote[]): Request {
   const standings = voters.map(({ human, groups: of, assurance }) => {
     const person = { ...makePerson(human, of), assurance };
-    return [human, standingOf(person)] as const;
+    return [human, eligibilityOf(person)] as const;
   });
   const decision = { kind: "approvals", requirement: now, rules: ["now"], because: [], policy: policyDigest } as const;
   const event = {
@@ -94,7 +94,7 @@ describe("a policy that changes while an approval is complete", () => {
 
   test("a wider rule of other hours takes nothing back; one that asks for somebody else does", () => {
     const { human, assurance, groups: of } = makePerson("ben", ["platform"]);
-    const cast: readonly Cast[] = [{ human, assurance, groups: of, proof: undefined, at: start }];
+    const cast: readonly CastVote[] = [{ human, assurance, groups: of, proof: undefined, at: start }];
     const before = makeRequirement(votes(1, "platform"));
     const other = { kind: "weekly", zone: "UTC", days: [6], fromMinute: 540, untilMinute: 1_200 } as const;
     const wider = makeRequirement(votes(1, "platform", "security"), { hours: [[other]] });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { demandsOf } from "../../src/approvals/quorum/demands.ts";
 import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
-import { Replaying } from "../../src/approvals/simulate/replay.ts";
+import { PolicyReplayer } from "../../src/approvals/simulate/replay.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { GroupConfig, Policy, Question, Requirement, Rule } from "../../src/core/policy/policy.ts";
@@ -30,7 +30,7 @@ const asks = (count: number): Rule =>
   makeRule("production", {}, { kind: "approvals", requirement: makeRequirement(votes(count, "platform")) });
 
 function replay(policy: Policy, records: readonly AuditRecord[]) {
-  const replaying = new Replaying(policy);
+  const replaying = new PolicyReplayer(policy);
   for (const one of records) replaying.take(one);
   return replaying.result();
 }

@@ -1,14 +1,14 @@
 // Generates random approval requirements and sets of votes for property tests.
 import fc from "fast-check";
 import { checkReason } from "../../src/approvals/policy/reason.ts";
-import { isAtLeast, leastAssurance, shows } from "../../src/approvals/quorum/assured.ts";
-import { waysToCast } from "../../src/approvals/quorum/casting.ts";
+import { isAtLeast, minAssurance, meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
+import { voteModesOf } from "../../src/approvals/quorum/vote-conditions.ts";
 import { isOpenAt } from "../../src/approvals/quorum/hours.ts";
 import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { assurances } from "../../src/core/person.ts";
 import type { ReasonRule } from "../../src/core/policy/match.ts";
-import type { ApproverHours, Casting, Need, Requirement, StepUp } from "../../src/core/policy/policy.ts";
+import type { ApproverHours, VoteConditions, Need, Requirement, StepUp } from "../../src/core/policy/policy.ts";
 import type { StepUpProof } from "../../src/core/records/request.ts";
 import { makeRequirement, minute, start } from "./make.ts";
 
@@ -67,16 +67,16 @@ export const requirement: fc.Arbitrary<Requirement> = fc
 
 /** Everything that a requirement could be met with. */
 export interface World {
-  readonly voters: readonly Cast[];
+  readonly voters: readonly CastVote[];
   readonly reason: string;
   readonly denials: number;
 }
-export interface Cast extends Voter {
+export interface CastVote extends Voter {
   readonly assurance: (typeof assurances)[number];
   readonly proof: StepUpProof | undefined;
   readonly at: number;
 }
-const voter: fc.Arbitrary<Cast> = fc.record({
+const voter: fc.Arbitrary<CastVote> = fc.record({
   human: fc.nat({ max: 5 }).map((n) => asHumanId(`h${n}`)),
   groups: fc.subarray(groups),
   assurance: fc.constantFrom(...assurances),
@@ -97,12 +97,12 @@ export const world: fc.Arbitrary<World> = fc.record({
 });
 
 /** Of a vote only what the requirement asks of it counts. */
-export function isMet(asked: Requirement, voters: readonly Cast[]): boolean {
-  const isCast = (one: Casting, { assurance, proof, at }: Cast): boolean =>
-    isAtLeast(assurance, leastAssurance(one)) &&
-    (one.stepUp === undefined || shows(one.stepUp, proof, start)) &&
+export function isMet(asked: Requirement, voters: readonly CastVote[]): boolean {
+  const isCast = (one: VoteConditions, { assurance, proof, at }: CastVote): boolean =>
+    isAtLeast(assurance, minAssurance(one)) &&
+    (one.stepUp === undefined || meetsStepUp(one.stepUp, proof, start)) &&
     isOpenAt(one.hours ?? [], at);
-  const ways = waysToCast(asked);
+  const ways = voteModesOf(asked);
   const counting = voters.flatMap((one) => {
     const its = ways.filter((way) => isCast(way.asked, one));
     return its.length === 0 ? [] : [{ human: one.human, groups: its.flatMap((way) => way.as(one.groups)) }];

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
 import { stricter } from "../../src/approvals/policy/strictest.ts";
-import { mapVotes } from "../../src/approvals/quorum/casting.ts";
+import { mapVotes } from "../../src/approvals/quorum/vote-conditions.ts";
 import type { GroupName } from "../../src/core/ids.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";
 import { runs } from "../support/property-runs.ts";

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { type Effect, standingOf } from "../../src/approvals/lifecycle/events.ts";
-import { step } from "../../src/approvals/lifecycle/life.ts";
+import { type Effect, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
-import { neededWords, needWords } from "../../src/approvals/quorum/needed.ts";
+import { formatRemainingNeed, formatNeed } from "../../src/approvals/quorum/format-need.ts";
 import {
   canFill,
   countAlternatives,
@@ -17,16 +17,16 @@ import {
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { refOf } from "../../src/core/person.ts";
 import type { Need } from "../../src/core/policy/policy.ts";
-import { standingVotes } from "../../src/core/records/request.ts";
+import { activeVotes } from "../../src/core/records/request.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { runs } from "../support/property-runs.ts";
 import { codeOf, makeRequirement, ok, start, votes } from "./make.ts";
 import { meets } from "./model.ts";
-import { ann, asker, ballot, ben, claim, cleo, context, everyone, pending } from "./scene.ts";
+import { ann, asker, ballot, ben, claim, cleo, context, everyone, pending } from "./fixtures.ts";
 
 const platformFirst: Need = { kind: "stages", of: [votes(1, "platform"), votes(1, "leads")] };
 const staged = makeRequirement(platformFirst);
-const candidates = everyone.map((person) => ({ ...standingOf(person), person: refOf(person) }));
+const candidates = everyone.map((person) => ({ ...eligibilityOf(person), person: refOf(person) }));
 const jobs = (effects: readonly Effect[]) =>
   effects.flatMap((effect) => (effect.kind === "schedule" && effect.job === "remind" ? [effect.dueAt] : []));
 
@@ -68,7 +68,7 @@ describe("stages", () => {
     assert.equal(twice.says, "1 approval from sales");
     const back = ok(step(twice, { kind: "withdraw", by: ann }, context())).request;
     assert.deepEqual(
-      [back.says, standingVotes(back).length],
+      [back.says, activeVotes(back).length],
       ["1 approval from platform, then 1 approval from sales", 1],
     );
     const again = ok(step(back, ballot(back, cleo), context({ now: start + 1 })));
@@ -90,16 +90,16 @@ describe("stages", () => {
   });
 
   test("in words", () => {
-    assert.equal(needWords(platformFirst), "1 of platform, then 1 of leads");
+    assert.equal(formatNeed(platformFirst), "1 of platform, then 1 of leads");
     const either: Need = { kind: "any", of: [votes(1, "b"), { kind: "all", of: [votes(1, "c"), votes(2, "d")] }] };
     const all: Need = { kind: "stages", of: [votes(2, "a"), either] };
-    assert.equal(needWords(all), "2 of a, then (1 of b or (1 of c and 2 of d))");
+    assert.equal(formatNeed(all), "2 of a, then (1 of b or (1 of c and 2 of d))");
     assert.equal(
-      neededWords(all, []),
+      formatRemainingNeed(all, []),
       "2 approvals from a, then (1 approval from b or (1 approval from c and 2 approvals from d))",
     );
     const beside: Need = { kind: "all", of: [votes(1, "x"), platformFirst] };
-    assert.equal(neededWords(beside, []), "1 approval from x and 1 approval from platform, then 1 approval from leads");
+    assert.equal(formatRemainingNeed(beside, []), "1 approval from x and 1 approval from platform, then 1 approval from leads");
   });
 });
 
@@ -198,7 +198,7 @@ describe("different groups", () => {
   });
 
   test("in words, and in how many ways", () => {
-    assert.equal(needWords(two), "2 of platform or leads or sales, from at least 2 of these groups");
+    assert.equal(formatNeed(two), "2 of platform or leads or sales, from at least 2 of these groups");
     assert.equal(countAlternatives(two), 3);
     assert.ok(!solve({ ...votes(1, "a", "b"), distinctGroups: 2 }, [{ human: asHumanId("x"), groups }]).met);
   });

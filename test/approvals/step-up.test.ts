@@ -1,21 +1,21 @@
 // Tests that a vote counts only for the rules whose step-up requirement the voter's sign-in met.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { standingOf } from "../../src/approvals/lifecycle/events.ts";
-import { step } from "../../src/approvals/lifecycle/life.ts";
+import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { stricter } from "../../src/approvals/policy/strictest.ts";
-import { shows } from "../../src/approvals/quorum/assured.ts";
+import { meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
 import { stepUpFor } from "../../src/approvals/quorum/step-up.ts";
 import type { StepUp } from "../../src/core/policy/policy.ts";
-import { unmet } from "../../src/integrations/oidc/step-up.ts";
+import { checkStepUp } from "../../src/integrations/oidc/step-up.ts";
 import { codeOf, makeOpening, makeRequirement, minute, start, votes } from "./make.ts";
-import { ballot, cleo, context, everyone, pending } from "./scene.ts";
+import { ballot, cleo, context, everyone, pending } from "./fixtures.ts";
 
 const asking = (group: string, stepUp?: Partial<StepUp>) =>
   makeRequirement(votes(1, group), stepUp && { stepUp: { maxAgeMs: 5 * minute, acr: [], amr: [], ...stepUp } });
 const known = context({
-  standings: new Map(everyone.map((one) => [one.human, { ...standingOf(one), assurance: "linked" }])),
+  standings: new Map(everyone.map((one) => [one.human, { ...eligibilityOf(one), assurance: "linked" }])),
 });
 
 const cases = [
@@ -51,11 +51,11 @@ for (const [what, one, other] of cases)
 
     test("whoever looks at the sign-in itself lets it pass as well, and nothing that is older", () => {
       assert.ok(asked !== null);
-      assert.ok(shows(asked, { at: start, acr: "a", amr: ["pwd"] }, start));
-      assert.ok(!shows(asked, { at: start - 9 * minute, acr: "a", amr: ["pwd"] }, start));
+      assert.ok(meetsStepUp(asked, { at: start, acr: "a", amr: ["pwd"] }, start));
+      assert.ok(!meetsStepUp(asked, { at: start - 9 * minute, acr: "a", amr: ["pwd"] }, start));
       const claims = { auth_time: start / 1_000, acr: "a", amr: ["pwd"] };
-      assert.equal(unmet({ claims, stepUp: asked, now: start, skewMs: 0 }), null);
-      assert.notEqual(unmet({ claims, stepUp: asked, now: start + 9 * minute, skewMs: 0 }), null);
+      assert.equal(checkStepUp({ claims, stepUp: asked, now: start, skewMs: 0 }), null);
+      assert.notEqual(checkStepUp({ claims, stepUp: asked, now: start + 9 * minute, skewMs: 0 }), null);
     });
   });
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
 import { stricter } from "../../src/approvals/policy/strictest.ts";
-import { shows } from "../../src/approvals/quorum/assured.ts";
+import { meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
 import { bothNeeds } from "../../src/approvals/quorum/both-needs.ts";
 import { isOpenAt } from "../../src/approvals/quorum/hours.ts";
 import { solve } from "../../src/approvals/quorum/quorum.ts";
@@ -99,7 +99,7 @@ describe("in particular", () => {
     const never = stepUpOf(["x"], ["y"]);
     assert.ok(never !== undefined && never.impossible === true);
     const still = joined({ stepUp: never }, { stepUp: { maxAgeMs: 9, acr: ["x"], amr: [] } }).stepUp;
-    assert.ok(still !== undefined && !shows(still, { at: start, acr: "x", amr: ["k", "l"] }, start));
+    assert.ok(still !== undefined && !meetsStepUp(still, { at: start, acr: "x", amr: ["k", "l"] }, start));
   });
 
   test("hours of both must be open", () => {

@@ -1,8 +1,8 @@
 // Tests that a policy opens no external system that it does not name.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { neverReached } from "../../src/approvals/lint/reach.ts";
-import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { unreachableRuleProblems } from "../../src/approvals/lint/unreachable.ts";
+import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy, freezes } from "../../src/approvals/policy/policy.ts";
 import type { Match } from "../../src/core/policy/match.ts";
 import type { Rule } from "../../src/core/policy/policy.ts";
@@ -24,7 +24,7 @@ test("who may use nothing there is told which word the policy lacks", () => {
 test("help lists a system's verbs only to whom a rule lets that names it, and such a rule lets nothing else", () => {
   const ana = makePerson("ana");
   const listed = (rules: readonly Rule[], verb: string, system?: string) =>
-    mayEver(makePolicy(rules), verb, "read", ana, system);
+    mayEverUse(makePolicy(rules), verb, "read", ana, system);
   const [all, one] = [makeRule("all", {}, allow), makeRule("one", named, allow)];
   assert.deepEqual([listed([all], "metrics", "prometheus"), listed([one], "metrics", "prometheus")], [false, true]);
   assert.deepEqual([listed([all], "get"), listed([one], "get"), listed([one], "grant")], [true, false, true]);
@@ -44,6 +44,6 @@ test("a freeze of everything holds in systems, and one may name them", () => {
 test("a rule that names no system replaces none that does, so that one still counts", () => {
   const inner = makeRule("inner", named, allow);
   const outer: Rule = { ...makeRule("outer", {}, allow), replaces: "inner" };
-  assert.deepEqual(neverReached([inner, outer]), []);
-  assert.equal(neverReached([inner, { ...outer, match: makeMatch(named) }]).length, 1);
+  assert.deepEqual(unreachableRuleProblems([inner, outer]), []);
+  assert.equal(unreachableRuleProblems([inner, { ...outer, match: makeMatch(named) }]).length, 1);
 });

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { isWithin, localTime, type Turn, turnOf } from "../../src/approvals/freezes/freeze.ts";
-import { timesOf } from "../../src/approvals/freezes/freeze-times.ts";
+import { isWithin, localTime, type HoursStatus, hoursStatusAt } from "../../src/approvals/freezes/freeze.ts";
+import { freezeTimesOf } from "../../src/approvals/freezes/freeze-times.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { isOpenAt, nextOpening } from "../../src/approvals/quorum/hours.ts";
 import type { WeeklyWindow } from "../../src/core/policy/policy.ts";
@@ -75,7 +75,7 @@ describe("weekly hours", () => {
         // The walk's first and last day may cut hours in two.
         for (let index = 24 * 60 + offset; index < 5 * 24 * 60; index += 61) {
           const now: number = walk.from + index * minute;
-          const turn: Turn = turnOf(hours, now);
+          const turn: HoursStatus = hoursStatusAt(hours, now);
           assert.equal(isWithin(hours, now), within[index], new Date(now).toISOString());
           assert.equal(turn.isWithin, within[index]);
           const next = within.findIndex((one, later) => later > index && one !== within[index]);
@@ -94,9 +94,9 @@ describe("weekly hours", () => {
       fromMinute: 0,
       untilMinute: 1_440,
     };
-    assert.deepEqual(turnOf(all, at("2026-10-24T12:00")), { isWithin: true, at: null });
+    assert.deepEqual(hoursStatusAt(all, at("2026-10-24T12:00")), { isWithin: true, at: null });
     const skipped: WeeklyWindow = { ...all, zone: "Europe/Berlin", days: [7], fromMinute: 130, untilMinute: 170 };
-    assert.deepEqual(turnOf(skipped, at("2026-03-28T12:00")), { isWithin: false, at: at("2026-04-05T00:10") });
+    assert.deepEqual(hoursStatusAt(skipped, at("2026-03-28T12:00")), { isWithin: false, at: at("2026-04-05T00:10") });
   });
 });
 
@@ -112,7 +112,7 @@ describe("Saturday 23:00 to 02:30 in Berlin, when clocks go back", () => {
     const decided = (now: number) => decidePolicy(policy, makeQuestion({ now })).kind;
     for (const moment of moments) {
       assert.equal(decided(at(moment)), "deny", moment);
-      assert.equal(timesOf(night, at(moment)).ends, end, moment);
+      assert.equal(freezeTimesOf(night, at(moment)).ends, end, moment);
     }
     assert.equal(decided(end), "allow");
   });

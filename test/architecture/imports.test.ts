@@ -96,7 +96,7 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "src/integrations/operators": [
     "src/core",
     "src/integrations/system",
-    "src/integrations/nats/stand-in.ts",
+    "src/integrations/nats/fake.ts",
     "src/operator-kit",
     "src/core/time/system-clock.ts",
   ],

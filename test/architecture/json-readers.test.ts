@@ -14,14 +14,14 @@ const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   "one string of a text that the reader has taken": { "src/features/approval-service/model/strict-json.ts": 1 },
   "in a worker with its own limits": { "src/integrations/yaml/split.ts": 1 },
   "written by the same code a moment before": {
-    "src/changes/procedure.ts": 2,
+    "src/changes/runbook.ts": 2,
     "src/features/runbooks/model/step-verbs.ts": 1,
     "src/features/approval-service/model/verb.ts": 1,
     "src/config/sections/runbooks/runbooks.ts": 1,
     "src/integrations/slack/own-posts.ts": 1,
     "src/integrations/slack/render/check.ts": 2,
     "src/kubernetes/drifted.ts": 1,
-    "src/features/agents/mcp/kept-pages.ts": 1,
+    "src/features/agents/mcp/page-cache.ts": 1,
     "src/features/agents/mcp/tools.ts": 1,
   },
   "the program's own files, records and control socket": {

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
-import { fileAcceptance, lineFor } from "../../src/audit/acceptance.ts";
+import { fileAcceptance, acceptanceLineFor } from "../../src/audit/acceptance.ts";
 import { recordOf } from "../../src/audit/chain.ts";
 import { openCheckpoint } from "../../src/audit/checkpoint.ts";
 import { Checkpointer } from "../../src/audit/checkpointer.ts";
@@ -15,7 +15,7 @@ import type { Signer } from "../../src/audit/note.ts";
 import { openSigner } from "../../src/audit/signer.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { auditView } from "../../src/audit/view.ts";
-import { directoryWitness } from "../../src/audit/witness.ts";
+import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import type { Json } from "../../src/core/json/json.ts";
 import type { Store } from "../../src/core/ports/store.ts";
@@ -42,7 +42,7 @@ async function start(t: TestContext, at: Place, over: { readonly signer?: Signer
     committed: (wrote) => checkpointer?.appended(wrote.audit),
   });
   const signer = over.signer ?? openSigner({ folder: join(at.data, "keys"), random });
-  const witness = directoryWitness(at.outside);
+  const witness = directoryCheckpointStore(at.outside);
   const told: number[] = [];
   const made = new Checkpointer({
     store,
@@ -155,7 +155,7 @@ test("what another replica signs while this one looks is no fork, and no missing
 
 test("several replicas keep the same checkpoint at once: it is there once and whole, and nothing is left beside it", async (t) => {
   const at = place(t);
-  const witness = directoryWitness(at.outside);
+  const witness = directoryCheckpointStore(at.outside);
   await Promise.all(Array.from({ length: 20 }, () => witness.keep("a note\n", 7)));
   assert.deepEqual(readdirSync(join(at.outside, "000000000000")), ["000000000007.checkpoint"]);
   assert.equal(await witness.latest(), "a note\n");
@@ -257,7 +257,7 @@ test("a record altered in place is refused, and that no person can accept", asyn
   const second = await start(t, at);
   const why = "entry 1 of the audit log is missing or was altered";
   assert.ok(second.checkpointer.refusal()?.message.includes(why));
-  writeFileSync(join(at.data, "audit-accept"), lineFor(why));
+  writeFileSync(join(at.data, "audit-accept"), acceptanceLineFor(why));
   await second.checkpointer.check();
   assert.ok(second.checkpointer.refusal()?.message.includes(why));
   await second.checkpointer.close();
@@ -376,7 +376,7 @@ async function overtaken(t: TestContext) {
   const primary = await temporaryStore(t, { directory: at.data, clock });
   const standby = await temporaryStore(t, { clock });
   const signer = openSigner({ folder: join(at.data, "keys"), random });
-  const witness = directoryWitness(at.outside);
+  const witness = directoryCheckpointStore(at.outside);
   const acceptance = fileAcceptance({ file: join(at.data, "audit-accept"), witness, clock });
   let now = primary;
   const store: Store = {

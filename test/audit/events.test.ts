@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import { eventKinds, notRecorded } from "../../src/audit/events/index.ts";
 import { recordSchema } from "../../src/audit/events/schema.ts";
 import type { Digest } from "../../src/core/json/digest.ts";
@@ -11,7 +11,7 @@ import { type AuditCode, type AuditEvent, auditCodes } from "../../src/core/reco
 const codes = Object.keys(auditCodes) as AuditCode[];
 
 function recordOf(event: AuditEvent) {
-  return sealRecord(event, { size: 7, hash: `sha256:${"a".repeat(64)}` as Digest }, 1_793_000_000_000).record;
+  return hashRecord(event, { size: 7, hash: `sha256:${"a".repeat(64)}` as Digest }, 1_793_000_000_000).record;
 }
 
 // `required` stands in if/then apart from `properties`, and enums without a type are meant: the rest stays strict.

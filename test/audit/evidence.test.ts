@@ -13,7 +13,7 @@ import type { RequestId } from "../../src/core/ids.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { AuditCode, AuditEvent } from "../../src/core/records/audit.ts";
 import { checkpointAt, linesOf, newSigner, timeOf } from "./logs.ts";
-import { detailsFor, pruned, withoutWords } from "./pruned-logs.ts";
+import { detailsFor, pruned, prunedLineAt } from "./pruned-logs.ts";
 
 const signer = newSigner("countersign.dev/log/evidence");
 const event = (id: string, code: AuditCode, details: JsonObject = {}): AuditEvent =>
@@ -103,7 +103,7 @@ test("Guarantee (delivery): Signing a bundle again does not hide an altered, add
   assert.match(await resigned(log.toSpliced(13, 1)), /record 13 is missing/);
   assert.match(await resigned(log.slice(15), { first: 15 }), /start of the period is missing/);
   assert.match(await resigned(log.slice(0, 12), { last: 11 }), /end of the period is missing/);
-  assert.match(await resigned(log.with(13, withoutWords(log, 13))), /no recorded pruning covers record 13/);
+  assert.match(await resigned(log.with(13, prunedLineAt(log, 13))), /no recorded pruning covers record 13/);
   assert.match(
     await resigned(log, {}, text("exceptions.csv").replace(/.*r-glass.*\r\n/, "")),
     /exceptions.csv does not follow/,
@@ -112,7 +112,7 @@ test("Guarantee (delivery): Signing a bundle again does not hide an altered, add
 
 test("pruned records are named, and a damaged log gives no bundle", async () => {
   const whole = linesOf([...events, pruned(detailsFor(log, [[9, 10]], signer))]);
-  const made = await make(whole.with(9, withoutWords(log, 9)).with(10, withoutWords(log, 10)), whole);
+  const made = await make(whole.with(9, prunedLineAt(log, 9)).with(10, prunedLineAt(log, 10)), whole);
   assert.ok(typeof made !== "string");
   assert.match((await checkBundle(made, signer)).says, /is intact.*Pruned, and so in no table: records 9-10/s);
   assert.match(String(await make(log.with(2, "{"), log)), /Entry 2 is not an audit log entry/);

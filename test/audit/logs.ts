@@ -1,6 +1,6 @@
 // Builds in-memory audit logs for tests: events, lines, keys and checkpoints.
 import { generateKeyPairSync } from "node:crypto";
-import { type ChainHead, emptyChain, sealRecord } from "../../src/audit/chain.ts";
+import { type ChainHead, emptyChain, hashRecord } from "../../src/audit/chain.ts";
 import { signCheckpoint } from "../../src/audit/checkpoint.ts";
 import { type Signer, verifierOf } from "../../src/audit/note.ts";
 import { leafHash } from "../../src/audit/tree.ts";
@@ -32,7 +32,7 @@ export const timeOf = (index: number): number => 1_800_000_000_000 + index * 100
 export function linesOf(events: readonly AuditEvent[], from: ChainHead = emptyChain): string[] {
   let head = from;
   return events.map((event) => {
-    const { record, line } = sealRecord(event, head, timeOf(head.size));
+    const { record, line } = hashRecord(event, head, timeOf(head.size));
     head = { size: record.seq + 1, hash: record.hash };
     return line;
   });

@@ -9,7 +9,7 @@ import type { JsonObject } from "../../src/core/json/json.ts";
 import type { AuditEvent, AuditRecord } from "../../src/core/records/audit.ts";
 import { sampleEvent } from "../store/samples.ts";
 
-export function withoutWords(lines: readonly string[], seq: number): string {
+export function prunedLineAt(lines: readonly string[], seq: number): string {
   return prunedLine(seq, leafHash(lines[seq] ?? ""));
 }
 

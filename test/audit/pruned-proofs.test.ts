@@ -11,7 +11,7 @@ import { verifyConsistency } from "../../src/audit/tree-verify.ts";
 import { verifyAgainst, verifyLog } from "../../src/audit/verify.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import { checkpointAt, eventNumber, linesOf, newSigner } from "./logs.ts";
-import { detailsFor, headOf, pruned, withoutWords } from "./pruned-logs.ts";
+import { detailsFor, headOf, pruned, prunedLineAt } from "./pruned-logs.ts";
 
 const signer = newSigner("countersign.dev/log/laws");
 
@@ -44,7 +44,7 @@ function storyOf(chapters: readonly { readonly events: number; readonly take: re
     lines.push(...linesOf([pruned(detailsFor(lines, spansOf(taken), signer))], headOf(lines)));
     for (const seq of taken) gone.add(seq);
   }
-  return { whole: lines, gone, left: lines.map((line, seq) => (gone.has(seq) ? withoutWords(lines, seq) : line)) };
+  return { whole: lines, gone, left: lines.map((line, seq) => (gone.has(seq) ? prunedLineAt(lines, seq) : line)) };
 }
 
 const stories = fc
@@ -125,7 +125,7 @@ test("words taken away on top of any prunings are found, and the first of them i
       const seq = at % whole.length;
       fc.pre(!gone.has(seq));
       const checkpoints = [checkpointAt(whole, whole.length, signer)];
-      const shown = left.with(seq, withoutWords(whole, seq));
+      const shown = left.with(seq, prunedLineAt(whole, seq));
       const verdict = await verifyLog({ lines: shown, checkpoints, verifier: signer });
       assert.equal(verdict.ok, false);
       // Of a pruning that lost its words, what it covered is not covered any more: the first of that is named.

@@ -6,8 +6,8 @@ import { Pruner } from "../../src/audit/pruning/pruner.ts";
 import { isSignedBy } from "../../src/audit/pruning/record.ts";
 import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts";
 import type { AccountLink } from "../../src/core/records/sign-in.ts";
-import { makeLinkBook } from "../../src/identity/book.ts";
-import { dayMs, dyingAfter, isOnDisk, neverAborted, type PruningPlace, pruningPlace } from "./pruning-place.ts";
+import { makeLinkCache } from "../../src/identity/link-cache.ts";
+import { dayMs, dyingAfter, isOnDisk, neverAborted, type PruningFixture, pruningFixture } from "./pruning-fixture.ts";
 
 const issuer = "https://id.example.test";
 const account = (userId: string) => ({ enterpriseId: null, teamId: "T1", userId });
@@ -21,7 +21,7 @@ function link(id: string, userId: string, at: number): AccountLink {
 }
 
 /** Ana was U1 and is U2; she lent her groups to Ben once; a message to a channel that is gone; all of it old. */
-async function past(place: PruningPlace) {
+async function past(place: PruningFixture) {
   const process = await place.start({ retention: () => ({ requestsMs: 7 * dayMs, recordsMs: null, archive: null }) });
   const at = place.clock.now();
   const person = (name: string) => ({ human: asHumanId(`slack:T1/${name}`), userId: name, name });
@@ -38,9 +38,9 @@ async function past(place: PruningPlace) {
 }
 
 test("it is recorded and signed, and then gone from the disk; that two accounts were one human stays known", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const process = await past(place);
-  const would = await process.pruner.wouldGo();
+  const would = await process.pruner.previewPruning();
   assert.deepEqual(would, { kind: "pruned", records: 0, requests: 0, others: 2, under: [] });
   assert.ok(isOnDisk(place.data, "word-of-ana"));
   const done = await process.pruner.prune(neverAborted);
@@ -61,7 +61,7 @@ test("it is recorded and signed, and then gone from the disk; that two accounts 
   assert.equal(isOnDisk(place.data, "word-of-ana"), false);
   const [over, holds] = await process.store.links.all();
   assert.deepEqual([over?.link.groups, holds?.link.groups], [[], ["word-of-the-provider"]]);
-  const book = makeLinkBook(await process.store.links.all(), issuer);
+  const book = makeLinkCache(await process.store.links.all(), issuer);
   assert.ok(
     book.idsOf(account("U1")).includes(asHumanId("slack:T1/U2")),
     "a former id still counts as the same person",
@@ -73,7 +73,7 @@ test("it is recorded and signed, and then gone from the disk; that two accounts 
 
 test("no row goes before a checkpoint vouches for the record of it; killed in between, the next start goes on", async (t) => {
   for (let kill = 0; ; kill += 1) {
-    const place = pruningPlace(t);
+    const place = pruningFixture(t);
     const process = await past(place);
     const killed = await new Pruner({ ...process.settings, store: dyingAfter(process.store, kill) })
       .prune(neverAborted)

@@ -9,12 +9,12 @@ import { configText } from "../cli/config.ts";
 import { freshDatabase, sql, storeAt } from "../postgres/fresh.ts";
 import { partsOf, sampleIncident, storeWhole } from "../store/incident-samples.ts";
 import { requestId, sampleRequest, temporaryDirectory } from "../store/samples.ts";
-import { dayMs, neverAborted, type PruningPlace, pruningPlace } from "./pruning-place.ts";
+import { dayMs, neverAborted, type PruningFixture, pruningFixture } from "./pruning-fixture.ts";
 
 const word = (index: number) => `word-${index}-${"x".repeat(40)}`;
 
 /** 250 old records and an old request, then a young record. */
-async function grownOld(place: PruningPlace) {
+async function grownOld(place: PruningFixture) {
   const process = await place.start();
   const request = sampleRequest({ state: "done", endedAt: place.clock.now(), reason: word(999) });
   await process.store.transact((tx) => tx.requests.insert(request));
@@ -28,7 +28,7 @@ async function grownOld(place: PruningPlace) {
 
 test("old words go from the rows, under a record that the key signed, and the log verifies", async (t) => {
   const url = await freshDatabase(t);
-  const process = await grownOld(pruningPlace(t, ({ directory, clock }) => storeAt(t, url, { directory, clock })));
+  const process = await grownOld(pruningFixture(t, ({ directory, clock }) => storeAt(t, url, { directory, clock })));
   const done = await process.pruner.prune(neverAborted);
   assert.deepEqual(done, { kind: "pruned", records: 250, requests: 1, others: 0, under: [251, 252] });
   const held = async (table: string) => sql(url, `SELECT * FROM ${table} WHERE ${table}::text LIKE '%word-%'`);
@@ -46,7 +46,7 @@ test("old words go from the rows, under a record that the key signed, and the lo
 
 test("two that prune at once, since one was taken for dead, take nothing twice away that is not recorded", async (t) => {
   const url = await freshDatabase(t);
-  const place = pruningPlace(t, ({ directory, clock }) => storeAt(t, url, { directory, clock }));
+  const place = pruningFixture(t, ({ directory, clock }) => storeAt(t, url, { directory, clock }));
   const one = await grownOld(place);
   const two = await place.start();
   await Promise.allSettled([one.pruner.prune(neverAborted), two.pruner.prune(neverAborted)]);
@@ -59,7 +59,7 @@ test("two that prune at once, since one was taken for dead, take nothing twice a
 });
 
 test("incidents move with their timelines, reports and alerts, and a pruned one's id stays used", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const process = await place.start();
   await storeWhole(process.store, sampleIncident("inc-1", { state: "open", endedAt: null }));
   await storeWhole(process.store, sampleIncident("inc-2"));
@@ -78,7 +78,7 @@ test("incidents move with their timelines, reports and alerts, and a pruned one'
 });
 
 test("a store with pruned records moves, and its log is the same there", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const process = await grownOld(place);
   await process.pruner.prune(neverAborted);
   const lines = await process.lines();

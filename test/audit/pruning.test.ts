@@ -6,20 +6,20 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { prunedSeq } from "../../src/audit/entry.ts";
 import { Pruner } from "../../src/audit/pruning/pruner.ts";
-import { restored } from "../../src/audit/pruning/restored.ts";
+import { withRestoredRecords } from "../../src/audit/pruning/restored.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { AuditEvent } from "../../src/core/records/audit.ts";
 import type { SettingChange } from "../../src/core/records/plan.ts";
 import { requestId, sampleEvent, sampleGrant, sampleRequest, sampleReview } from "../store/samples.ts";
 import { checkpointAt, eventNumber, linesOf, newSigner } from "./logs.ts";
-import { detailsFor, headOf, pruned, withoutWords } from "./pruned-logs.ts";
-import { dayMs, dyingAfter, isOnDisk, neverAborted, pruningPlace } from "./pruning-place.ts";
+import { detailsFor, headOf, pruned, prunedLineAt } from "./pruned-logs.ts";
+import { dayMs, dyingAfter, isOnDisk, neverAborted, pruningFixture } from "./pruning-fixture.ts";
 
 const word = (index: number) => `word-${index}-${"x".repeat(40)}`;
 
 test("old words go, from the disk too, under a record of it; the log verifies and says so", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const process = await place.start();
   await process.append(Array.from({ length: 300 }, (_, index) => ({ details: { says: word(index) } })));
   await process.checkpointer.check();
@@ -51,12 +51,12 @@ test("old words go, from the disk too, under a record of it; the log verifies an
 });
 
 test("words that somebody took away are found as anything else that was tampered with, at the start and by verify", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const process = await place.start();
   await process.append(Array.from({ length: 9 }, (_, index) => ({ details: { says: word(index) } })));
   await process.checkpointer.check();
   const lines = await process.lines();
-  await process.store.transact((tx) => tx.audit.prune([{ seq: 4, line: withoutWords(lines, 4) }]));
+  await process.store.transact((tx) => tx.audit.prune([{ seq: 4, line: prunedLineAt(lines, 4) }]));
   const verdict = await process.verdict();
   assert.deepEqual([verdict.ok, verdict.firstBad], [false, 4]);
   const why = "Entry 4 has no content, and no recorded and signed pruning covers it";
@@ -85,7 +85,7 @@ test("a pruning that was stretched, altered, unsigned, or signed by another key 
   const check = async (given: JsonObject, gone: readonly number[]) => {
     const log = [...lines, ...linesOf([pruned(given)], headOf(lines))];
     const checkpoints = [checkpointAt(log, log.length, signer)];
-    const shown = log.map((line, seq) => (gone.includes(seq) ? withoutWords(log, seq) : line));
+    const shown = log.map((line, seq) => (gone.includes(seq) ? prunedLineAt(log, seq) : line));
     const { ok, firstBad, says } = await verifyLog({ lines: shown, checkpoints, verifier: signer });
     return { ok, firstBad, says };
   };
@@ -123,7 +123,7 @@ test("a pruning by a former key counts where a person's acceptance of the change
   const gone = pruned(detailsFor(lines, [[1, 3]], former));
   const verdict = async (events: readonly AuditEvent[]) => {
     const log = [...lines, ...linesOf(events, headOf(lines))];
-    const shown = log.map((line, seq) => (seq >= 1 && seq <= 3 ? withoutWords(log, seq) : line));
+    const shown = log.map((line, seq) => (seq >= 1 && seq <= 3 ? prunedLineAt(log, seq) : line));
     return verifyLog({ lines: shown, checkpoints: [checkpointAt(log, log.length, signer)], verifier: signer });
   };
   assert.equal((await verdict([gone, accepted])).ok, true);
@@ -132,7 +132,7 @@ test("a pruning by a former key counts where a person's acceptance of the change
 });
 
 test("no word goes before a checkpoint outside vouches for the record of it", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const process = await place.start();
   await process.append(Array.from({ length: 5 }, (_, index) => ({ details: { says: word(index) } })));
   await process.checkpointer.check();
@@ -156,7 +156,7 @@ test("no word goes before a checkpoint outside vouches for the record of it", as
 
 test("killed after any of its transactions, the next start finishes what was begun, and records nothing twice", async (t) => {
   for (let kill = 0; ; kill += 1) {
-    const place = pruningPlace(t);
+    const place = pruningFixture(t);
     const process = await place.start();
     await process.append(Array.from({ length: 250 }, (_, index) => ({ details: { says: word(index) } })));
     place.clock.set(place.clock.now() + 31 * dayMs);
@@ -182,7 +182,7 @@ test("killed after any of its transactions, the next start finishes what was beg
 });
 
 test("another key changes nothing until a person accepts it; then what the former one pruned stays lawful", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const former = await place.start();
   await former.append(Array.from({ length: 5 }, (_, index) => ({ details: { says: word(index) } })));
   place.clock.set(place.clock.now() + 31 * dayMs);
@@ -204,12 +204,12 @@ test("another key changes nothing until a person accepts it; then what the forme
 });
 
 test("a log that lacks words is accepted with no key: what nothing covers is never waved through", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const former = await place.start();
   await former.append(Array.from({ length: 5 }, (_, index) => ({ details: { says: word(index) } })));
   await former.checkpointer.check();
   const lines = await former.lines();
-  await former.store.transact((tx) => tx.audit.prune([{ seq: 2, line: withoutWords(lines, 2) }]));
+  await former.store.transact((tx) => tx.audit.prune([{ seq: 2, line: prunedLineAt(lines, 2) }]));
   await former.stop();
   for (const half of ["audit.pem", "audit.vkey"]) rmSync(join(place.data, "keys", half));
   const next = await place.start();
@@ -221,7 +221,7 @@ test("a log that lacks words is accepted with no key: what nothing covers is nev
 });
 
 test("somebody with the database and another key makes nothing lawful: the bot signs nothing from its next start on", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const process = await place.start();
   await process.append(Array.from({ length: 5 }, (_, index) => ({ details: { says: word(index) } })));
   const lines = await process.lines();
@@ -232,7 +232,7 @@ test("somebody with the database and another key makes nothing lawful: the bot s
   });
   await process.checkpointer.check();
   // As the one who can write the database: the record stands under the bot's own checkpoint by now.
-  await process.store.transact((tx) => tx.audit.prune([{ seq: 2, line: withoutWords(lines, 2) }]));
+  await process.store.transact((tx) => tx.audit.prune([{ seq: 2, line: prunedLineAt(lines, 2) }]));
   await process.stop();
   const next = await place.start();
   assert.match(
@@ -245,7 +245,7 @@ test("somebody with the database and another key makes nothing lawful: the bot s
 });
 
 test("a record that is not the one that was checked stops the pruning before it is recorded", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const process = await place.start();
   await process.append(Array.from({ length: 5 }, (_, index) => ({ details: { says: word(index) } })));
   place.clock.set(place.clock.now() + 31 * dayMs);
@@ -263,7 +263,7 @@ test("a record that is not the one that was checked stops the pruning before it 
 });
 
 test("with an archive the words are there before they go, hashed in the record, and put back where they belong", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const archive = join(place.outside, "..", "archive");
   const retention = () => ({ requestsMs: 7 * dayMs, recordsMs: 30 * dayMs, archive });
   const process = await place.start({ retention });
@@ -296,17 +296,17 @@ test("with an archive the words are there before they go, hashed in the record, 
   assert.equal((await process.store.requests.pruned(request.id))?.archive, requests?.file);
   const pruned = await process.lines();
   const whole = [];
-  for await (const line of restored(pruned, archive)) whole.push(line);
+  for await (const line of withRestoredRecords(pruned, archive)) whole.push(line);
   assert.deepEqual(whole.slice(0, 5), before);
   const file = join(archive, records?.file ?? "");
   writeFileSync(file, readFileSync(file, "utf8").replace("word-3", "word-4"));
   const doubtful = [];
-  for await (const line of restored(pruned, archive)) doubtful.push(line);
+  for await (const line of withRestoredRecords(pruned, archive)) doubtful.push(line);
   assert.deepEqual(doubtful.slice(0, 5), [...before.slice(0, 3), pruned[3], before[4]]);
 });
 
 test("what is alive is kept: open and young requests, living grants, due reviews, jobs to come, and all records of theirs", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const process = await place.start({ freezes: async () => new Set(["fz-1"]) });
   const old = { state: "done", createdAt: place.clock.now(), endedAt: place.clock.now() + 1 } as const;
   const young = { ...old, endedAt: place.clock.now() + 30 * dayMs };
@@ -341,7 +341,7 @@ test("what is alive is kept: open and young requests, living grants, due reviews
   await process.append([{ request: requestId("9") }, ...keptAlways]);
   place.clock.set(place.clock.now() + 31 * dayMs);
   await process.append([{}]);
-  const would = await process.pruner.wouldGo();
+  const would = await process.pruner.previewPruning();
   const done = await process.pruner.prune(neverAborted);
   assert.ok(would.kind === "pruned" && done.kind === "pruned");
   assert.deepEqual([would.records, would.requests], [done.records, done.requests]);
@@ -372,7 +372,7 @@ test("what is alive is kept: open and young requests, living grants, due reviews
 });
 
 test("a halt of agents stays through pruning, with its request and record until it ends", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const { store, pruner, append } = await place.start();
   const halt = { by: "ana", at: 1, reason: "a loop", of: "agents" };
   const changes = [{ kind: "setting", setting: "agents-halted", before: null, after: halt }] as const;

@@ -16,7 +16,7 @@ import { textOf } from "../support/mcp.ts";
 import { approve, cardOf } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
 import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
-import { Desk } from "./desk.ts";
+import { SlackPage } from "./slack-page.ts";
 import { press, signIn } from "./signing-in.ts";
 
 const { cli } = await installedPackage();
@@ -37,7 +37,7 @@ after(async () => {
 });
 
 /** `countersign login`, with the address that it prints opened in the browser. */
-async function logIn(desk: Desk, mcpUrl: string): Promise<void> {
+async function logIn(desk: SlackPage, mcpUrl: string): Promise<void> {
   const login = spawn(process.execPath, [cli, "login", mcpUrl], { env, stdio: ["ignore", "pipe", "inherit"] });
   const ended = once(login, "exit");
   for await (const line of createInterface({ input: login.stdout })) {
@@ -55,7 +55,7 @@ async function logIn(desk: Desk, mcpUrl: string): Promise<void> {
 test("an agent finds the cause and proposes the rollback, two people approve, and it reads the result", async (t) => {
   const mcpUrl = /http:\S+\/mcp/.exec(demo.output())?.[0] ?? assert.fail(demo.output());
   const context = await browser.newContext({ viewport: { width: 390, height: 844 } });
-  const desk = new Desk(await context.newPage(), { folder: pictures, prefix: "agent" });
+  const desk = new SlackPage(await context.newPage(), { folder: pictures, prefix: "agent" });
   await desk.open(demo.pageUrl, "ana");
   await desk.closeGreeting();
   await signIn(desk, "Ana");

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approve } from "./approving.ts";
-import type { Desk } from "./desk.ts";
+import type { SlackPage } from "./slack-page.ts";
 import { demoOnPhones } from "./phones.ts";
 
-const look = (desk: Desk, step: string, ...message: (string | RegExp)[]) =>
+const look = (desk: SlackPage, step: string, ...message: (string | RegExp)[]) =>
   desk.step(step, () => desk.message(...message).evaluate((element) => element.scrollIntoView()));
 
 test("a canary passes its first step, fails the second and goes back by itself", async (t) => {

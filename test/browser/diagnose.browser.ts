@@ -8,7 +8,7 @@ import type { Browser } from "playwright-core";
 import { approve, cardOf } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
 import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
-import { Desk } from "./desk.ts";
+import { SlackPage } from "./slack-page.ts";
 
 const pictures = process.env.PICTURES ?? mkdtempSync(join(tmpdir(), "countersign-diagnose-pictures-"));
 
@@ -29,7 +29,7 @@ after(async () => {
 
 test("from “why is checkout broken” to “looks well”", async () => {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
-  const desk = new Desk(await context.newPage(), { folder: pictures, prefix: "diagnose" });
+  const desk = new SlackPage(await context.newPage(), { folder: pictures, prefix: "diagnose" });
   await desk.open(demo.pageUrl, "ana");
   await desk.closeGreeting();
   await desk.openChannel("payments");

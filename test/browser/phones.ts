@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { openChromium } from "./chromium.ts";
 import { startInstalledDemo } from "./demo-process.ts";
-import { Desk, type PersonName } from "./desk.ts";
+import { SlackPage, type PersonName } from "./slack-page.ts";
 
 export async function demoOnPhones(t: TestContext, story: string) {
   const directory = mkdtempSync(join(tmpdir(), `countersign-${story}-`));
@@ -16,9 +16,9 @@ export async function demoOnPhones(t: TestContext, story: string) {
     await demo.stop();
     rmSync(directory, { recursive: true, force: true });
   });
-  return async (name: PersonName, channel: string): Promise<Desk> => {
+  return async (name: PersonName, channel: string): Promise<SlackPage> => {
     const context = await browser.newContext({ viewport: { width: 390, height: 844 } });
-    const desk = new Desk(await context.newPage(), {
+    const desk = new SlackPage(await context.newPage(), {
       folder: process.env.PICTURES ?? directory,
       prefix: `${story}-${name}`,
     });

@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { approve, cardOf } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
 import { startDemoProcess } from "./demo-process.ts";
-import { Desk } from "./desk.ts";
+import { SlackPage } from "./slack-page.ts";
 
 const repository = fileURLToPath(new URL("../..", import.meta.url));
 const picture = join(repository, "docs", "images", "demo.png");
@@ -22,7 +22,7 @@ const demo = await startDemoProcess({
 });
 try {
   const page = await browser.newPage({ viewport: { width: 1360, height: 940 } });
-  const desk = new Desk(page, { folder: directory, prefix: "picture" });
+  const desk = new SlackPage(page, { folder: directory, prefix: "picture" });
   await desk.open(demo.pageUrl, "ana");
   await desk.closeGreeting();
   await desk.openChannel("payments");

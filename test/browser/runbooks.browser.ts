@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approve } from "./approving.ts";
-import { mendNightlyLoad } from "./nightly-load.ts";
+import { fixNightlyLoad } from "./nightly-load.ts";
 import { demoOnPhones } from "./phones.ts";
 
 test("the nightly pipeline is run with one approval, scheduled, and its schedule moved", async (t) => {
@@ -11,7 +11,7 @@ test("the nightly pipeline is run with one approval, scheduled, and its schedule
   const ana = await phoneOf("ana", "payments");
   const ben = await phoneOf("ben", "platform-approvals");
   await t.test("the failed nightly load is explained, and run again with approval", () =>
-    mendNightlyLoad(phoneOf, ben),
+    fixNightlyLoad(phoneOf, ben),
   );
   /** Its id, once Ben has approved the card that says so. */
   const approved = async (command: string, says: string): Promise<string> => {

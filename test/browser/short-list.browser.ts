@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { openChromium } from "./chromium.ts";
 import { startInstalledDemo } from "./demo-process.ts";
-import { Desk } from "./desk.ts";
+import { SlackPage } from "./slack-page.ts";
 
 test("with the welcome open, no place that the list can be scrolled to has the day's label over a button", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "countersign-short-list-"));
@@ -18,7 +18,7 @@ test("with the welcome open, no place that the list can be scrolled to has the d
   const demo = await startInstalledDemo(directory);
   t.after(() => demo.stop());
   const page = await browser.newPage({ viewport: { width: 1280, height: 720 } });
-  const desk = new Desk(page, { folder: directory, prefix: "short-list" });
+  const desk = new SlackPage(page, { folder: directory, prefix: "short-list" });
   await desk.open(demo.pageUrl, "ana");
   await desk.openChannel("payments");
   await desk.type("/ops rollback checkout because checkout fails since 42");

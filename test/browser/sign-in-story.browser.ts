@@ -9,7 +9,7 @@ import { signInGreeting } from "../../demo/greeting.ts";
 import { approve, cardOf, openCard } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
 import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
-import { Desk } from "./desk.ts";
+import { SlackPage } from "./slack-page.ts";
 import { press, signIn, throughBoth } from "./signing-in.ts";
 
 const clocks = new URL("ten-minutes-later.ts", import.meta.url).href;
@@ -48,14 +48,14 @@ test("the demo's page of docs tells a newcomer to type exactly what is played he
   for (const text of [typed.login, typed.remove, typed.grant, typed.temp]) assert.ok(greeted.includes(text), text);
 });
 
-let desk: Desk;
+let desk: SlackPage;
 let context: BrowserContext;
 /** Of the ten-minute grant. */
 let granted: { readonly id: string; readonly token: string; readonly server: string };
 
 test("two people sign in, and whoever has not is told what it takes", async () => {
   context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
-  desk = new Desk(await context.newPage(), { folder: pictures, prefix: "sign-in" });
+  desk = new SlackPage(await context.newPage(), { folder: pictures, prefix: "sign-in" });
   await desk.open(demo.pageUrl, "ana");
   await desk.step("the page greets with the sign-in too", async () => {
     await desk.page.getByTestId("step-7").waitFor();
@@ -103,7 +103,7 @@ test("ten minutes of what she lacks: countersigned by two, and the kubeconfig co
     await link.click();
     return opened;
   });
-  const pages = new Desk(tab, { folder: pictures, prefix: "kubeconfig" });
+  const pages = new SlackPage(tab, { folder: pictures, prefix: "kubeconfig" });
   await throughBoth(pages, "Ana");
   await press(pages, "the page says what it is and until when", "Show my kubeconfig");
   await pages.step("the kubeconfig is shown", () => tab.locator("pre").waitFor());
@@ -155,7 +155,7 @@ test("a delete is approved with a key: the match code stands in Slack and in the
   const opened = context.waitForEvent("page");
   await desk.modal.getByRole("link", { name: `Sign in and approve ${id}` }).click();
   const tab = await opened;
-  const pages = new Desk(tab, { folder: pictures, prefix: "step-up" });
+  const pages = new SlackPage(tab, { folder: pictures, prefix: "step-up" });
   await pages.step("the page shows the same code", () => tab.getByText(`Match code: ${shown}`).waitFor());
   await throughBoth(pages, "Finn", "Confirm with your security key");
   await pages.step("and once more before he approves", () => tab.getByText(`Match code: ${shown}`).waitFor());
@@ -224,7 +224,7 @@ async function podsBy({ server, token }: typeof granted): Promise<number> {
   return (await fetch(`${server}/api/v1/namespaces/data/pods`, { headers })).status;
 }
 
-async function countersigned(desk: Desk, id: string, names: readonly ("ben" | "finn")[]): Promise<void> {
+async function countersigned(desk: SlackPage, id: string, names: readonly ("ben" | "finn")[]): Promise<void> {
   for (const name of names)
     await desk.step(`${name} countersigns`, async () => {
       await desk.be(name);
@@ -237,7 +237,7 @@ async function countersigned(desk: Desk, id: string, names: readonly ("ben" | "f
 }
 
 /** Its request's story says so. */
-async function ended(desk: Desk, id: string, withinMs: number): Promise<void> {
+async function ended(desk: SlackPage, id: string, withinMs: number): Promise<void> {
   await desk.openChannel("platform-approvals");
   await cardOf(desk, id).getByTestId("replies").click();
   await desk.page.getByTestId("thread-messages").getByText("has ended").waitFor({ timeout: withinMs });

@@ -1,9 +1,9 @@
 // Browser steps that sign a user in.
 import type { Locator, Page } from "playwright-core";
-import type { Desk } from "./desk.ts";
+import type { SlackPage } from "./slack-page.ts";
 
 /** As somebody clicks it: the link of the answer in a tab of its own, both sign-ins, and the consent. */
-export async function signIn(desk: Desk, firstName: string): Promise<void> {
+export async function signIn(desk: SlackPage, firstName: string): Promise<void> {
   const tab = await desk.step(`${firstName} gets a link to sign in`, async () => {
     await desk.type("/ops login");
     const opened = desk.page.context().waitForEvent("page");
@@ -18,7 +18,7 @@ export async function signIn(desk: Desk, firstName: string): Promise<void> {
 }
 
 /** From the bot's page to Slack's and the company's sign-in, and back. */
-export async function throughBoth(pages: Desk, firstName: string, key?: string): Promise<void> {
+export async function throughBoth(pages: SlackPage, firstName: string, key?: string): Promise<void> {
   await press(pages, "the bot sends on to Slack", /with Slack/);
   await press(pages, "Slack asks who it is", new RegExp(firstName));
   await press(pages, "the company asks who it is", new RegExp(`(Sign in|Continue) as ${firstName}`));
@@ -26,7 +26,7 @@ export async function throughBoth(pages: Desk, firstName: string, key?: string):
 }
 
 /** The picture is of the page before it is pressed. */
-export async function press(pages: Desk, name: string, words: RegExp | string): Promise<void> {
+export async function press(pages: SlackPage, name: string, words: RegExp | string): Promise<void> {
   const button = buttonOf(pages.page, words);
   await pages.step(name, () => button.waitFor());
   await button.click();

@@ -7,7 +7,7 @@ import type { Browser } from "playwright-core";
 import { approve, cardOf } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
 import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
-import { Desk } from "./desk.ts";
+import { SlackPage } from "./slack-page.ts";
 
 const pictures = process.env.PICTURES ?? mkdtempSync(join(tmpdir(), "countersign-spark-pictures-"));
 
@@ -28,7 +28,7 @@ after(async () => {
 
 test("the demo's Spark job completes with the advised memory", async () => {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
-  const desk = new Desk(await context.newPage(), { folder: pictures, prefix: "spark" });
+  const desk = new SlackPage(await context.newPage(), { folder: pictures, prefix: "spark" });
   await desk.open(demo.pageUrl, "ana");
   await desk.closeGreeting();
   await desk.openChannel("payments");

@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Locator } from "playwright-core";
 import { approve, cardOf, openCard } from "./approving.ts";
-import type { Desk } from "./desk.ts";
-import { openStage, type Stage } from "./story.ts";
+import type { SlackPage } from "./slack-page.ts";
+import { openBrowserEnv, type BrowserEnv } from "./story.ts";
 
-let stage: Stage;
+let stage: BrowserEnv;
 before(async () => {
-  stage = await openStage();
+  stage = await openBrowserEnv();
 });
 after(async () => {
   await stage?.close();
@@ -214,7 +214,7 @@ async function isInSight(of: Locator): Promise<boolean> {
 }
 
 /** Nothing makes the page itself wider than the phone. */
-async function assertNoSideways(desk: Desk): Promise<void> {
+async function assertNoSideways(desk: SlackPage): Promise<void> {
   const wide = await desk.page.locator("html").evaluate((element) => element.scrollWidth - element.clientWidth);
   assert.ok(wide <= 0, `the page is ${wide} pixels wider than the screen`);
 }

@@ -6,14 +6,14 @@ import { fileURLToPath } from "node:url";
 import type { Browser } from "playwright-core";
 import { openChromium } from "./chromium.ts";
 import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
-import { Desk, type PersonName } from "./desk.ts";
+import { SlackPage, type PersonName } from "./slack-page.ts";
 
 const pictures = fileURLToPath(new URL("./out/", import.meta.url));
 
-export interface Stage {
+export interface BrowserEnv {
   readonly demo: DemoProcess;
   /** A new browser window of its own, as that person. */
-  desk(prefix: string, name: PersonName, screen?: "desktop" | "phone"): Promise<Desk>;
+  desk(prefix: string, name: PersonName, screen?: "desktop" | "phone"): Promise<SlackPage>;
   close(): Promise<void>;
 }
 
@@ -22,7 +22,7 @@ const screens = {
   phone: { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2, isMobile: true, hasTouch: true },
 } as const;
 
-export async function openStage(): Promise<Stage> {
+export async function openBrowserEnv(): Promise<BrowserEnv> {
   rmSync(pictures, { recursive: true, force: true });
   mkdirSync(pictures, { recursive: true });
   const browser = await openChromium();
@@ -48,9 +48,9 @@ async function openDesk(
   browser: Browser,
   demo: DemoProcess,
   of: { readonly prefix: string; readonly name: PersonName; readonly screen: "desktop" | "phone" | undefined },
-): Promise<Desk> {
+): Promise<SlackPage> {
   const context = await browser.newContext(screens[of.screen ?? "desktop"]);
-  const desk = new Desk(await context.newPage(), { folder: pictures, prefix: of.prefix });
+  const desk = new SlackPage(await context.newPage(), { folder: pictures, prefix: of.prefix });
   await desk.open(demo.pageUrl, of.name);
   return desk;
 }

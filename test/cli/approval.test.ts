@@ -4,10 +4,10 @@ import { randomBytes } from "node:crypto";
 import { type TestContext, test } from "node:test";
 import { readConfig } from "../../src/cli/settings.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
-import { startParts } from "../../src/core/policy/policy-sections.ts";
-import { checkedCallers, fitCallersOf } from "../../src/features/approval-service/callers.ts";
+import { startupSettingsOf } from "../../src/core/policy/policy-sections.ts";
+import { checkedCallers, usableCallersOf } from "../../src/features/approval-service/callers.ts";
 import { statementKeys } from "../../src/features/approval-service/model/keys.ts";
-import { written } from "../support/written.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { runCli } from "./capture.ts";
 import { configText } from "./config.ts";
 
@@ -24,14 +24,14 @@ test("Guarantee (statements): the offline check exits with 0 only for a valid ap
   const [header, payload, signature] = good.split(".");
   const encoded = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
   const decoded = JSON.parse(Buffer.from(header ?? "", "base64url").toString());
-  const jwks = written(t, "jwks.json", JSON.stringify(keys.jwks("approval")));
+  const jwks = writeTemporaryFile(t, "jwks.json", JSON.stringify(keys.jwks("approval")));
   const meant = ["--keys", jwks, "--caller", "ci", "--action", "migrate", "--at", "2029-12-31T23:59:59Z"];
-  const bound = [...meant, "--parameters", written(t, "parameters.json", '\uFEFF{\r\n "to": 42.0\r\n}')];
+  const bound = [...meant, "--parameters", writeTemporaryFile(t, "parameters.json", '\uFEFF{\r\n "to": 42.0\r\n}')];
   const cases: readonly [string, readonly string[], number, RegExp][] = [
     [good, bound, 0, /r-4k7m2qx: approved by ben/],
     [good, [...meant, "--digest", digest], 0, /approved/],
     [good, [...meant, "--digest", digestOf({})], 1, /its digest is/],
-    [good, [...meant, "--parameters", written(t, "other.json", '{"to":"42"}')], 1, /its parameters_digest is/],
+    [good, [...meant, "--parameters", writeTemporaryFile(t, "other.json", '{"to":"42"}')], 1, /its parameters_digest is/],
     [good, [...bound, "--caller", "gateway"], 1, /its aud is “ci”, not “gateway”/],
     [good, [...bound, "--issuer", "https://other.example"], 1, /its iss is/],
     [good, [...bound, "--at", "2030-01-01T00:00:00Z"], 1, /It expired at 2030-01-01/],
@@ -46,7 +46,7 @@ test("Guarantee (statements): the offline check exits with 0 only for a valid ap
     [JSON.stringify({ statement: good }), bound, 1, /Give the value of “statement” alone/],
   ];
   for (const [jws, words, code, says] of cases) {
-    const ran = await runCli(["approval", "verify", written(t, "statement.jwt", jws), ...words]);
+    const ran = await runCli(["approval", "verify", writeTemporaryFile(t, "statement.jwt", jws), ...words]);
     assert.deepEqual([ran.code, ran.out !== ""], [code, code === 0], ran.err);
     assert.match(ran.err, says);
   }
@@ -65,7 +65,7 @@ const caller = { name: "ci", tokenEnv: "CI_TOKEN" };
 function configWith(t: TestContext, rules: readonly object[], callers: readonly object[] = [caller]): string {
   const more = `approval-service: ${JSON.stringify({ issuer: "https://bot.example", callers })}\n`;
   const lines = rules.map((rule, index) => `  - ${JSON.stringify({ name: `rule-${index}`, ...rule })}`).join("\n");
-  return written(
+  return writeTemporaryFile(
     t,
     "countersign.yaml",
     configText({ dataDirectory: "data", checkpoints: "checks", rules: lines, more }),
@@ -93,7 +93,7 @@ test("Guarantee (statements): only a rule that names the service and asks for an
 
 test("callers are part of what is approved, and the first of them opens the port", (t) => {
   const { policySource } = readConfig(configWith(t, [{ allow: true }]));
-  assert.equal(startParts(policySource)["approval-service"], true);
+  assert.equal(startupSettingsOf(policySource)["approval-service"], true);
 });
 
 test("callers that could not work, or could pass for each other, are refused with the cause", (t) => {
@@ -111,7 +111,7 @@ test("callers that could not work, or could pass for each other, are refused wit
 
 test("a replica that lacks one caller's token serves the others, and never takes an empty one", (t) => {
   const config = readConfig(configWith(t, [{ allow: true }], [caller, { name: "cd", tokenEnv: "OTHER" }]));
-  const fit = fitCallersOf(config, { named: (name) => (name === "OTHER" ? undefined : "a-token-of-enough-length") });
+  const fit = usableCallersOf(config, { named: (name) => (name === "OTHER" ? undefined : "a-token-of-enough-length") });
   assert.deepEqual(
     fit.map(({ name }) => name),
     ["ci"],

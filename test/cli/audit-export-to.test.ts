@@ -9,19 +9,19 @@ import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
 import { createServer as createTlsServer } from "node:tls";
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import { exportTo } from "../../src/cli/audit-export-to.ts";
-import { plainEvent } from "../../src/dispatch/record.ts";
-import { withoutWords } from "../audit/pruned-logs.ts";
+import { plainEvent } from "../../src/dispatch/audit-events.ts";
+import { prunedLineAt } from "../audit/pruned-logs.ts";
 import { issue, newAuthority, validAround } from "../cluster/certificates.ts";
-import { startS3 } from "../support/stand-in-s3.ts";
+import { startS3 } from "../support/fake-s3.ts";
 
 function logOf(count: number): readonly string[] {
   const lines: string[] = [];
   let head = { size: 0, hash: "" };
   for (let seq = 0; seq < count; seq += 1) {
     const event = plainEvent("post.altered", { actor: null, details: { how: `edited "]\\ ${seq} ü\u2028` } });
-    const { record, line } = sealRecord(event, head, Date.UTC(2026, 0, 1) + seq);
+    const { record, line } = hashRecord(event, head, Date.UTC(2026, 0, 1) + seq);
     lines.push(line);
     head = { size: seq + 1, hash: record.hash };
   }
@@ -121,7 +121,7 @@ test("syslog gets RFC 5424 messages over TLS, each with the record's very line",
   t.after(() => server.close());
   writeFileSync(ca, made.ca);
   const whole = logOf(4);
-  const log = whole.with(3, withoutWords(whole, 3));
+  const log = whole.with(3, prunedLineAt(whole, 3));
   const to = `syslog+tls://127.0.0.1:${portOf(server)}`;
   assert.equal(await send(to, log), `4 entries sent to syslog at 127.0.0.1:${portOf(server)}.\n`);
   const messages = messagesIn(Buffer.concat(chunks));
@@ -163,7 +163,7 @@ test("an OTLP collector gets log records; what it rejects is written down and ne
   t.after(() => server.close());
   writeFileSync(ca, made.ca);
   const whole = logOf(2);
-  const log = [withoutWords(whole, 0), ...whole.slice(1)];
+  const log = [prunedLineAt(whole, 0), ...whole.slice(1)];
   const to = `otlp+https://127.0.0.1:${portOf(server)}/v1/logs`;
   rejected = 1;
   const title = `the collector at 127.0.0.1:${portOf(server)}`;

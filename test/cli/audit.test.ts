@@ -14,13 +14,13 @@ import {
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { controlPath, listenForControl } from "../../src/app/server/control.ts";
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import { signCheckpoint } from "../../src/audit/checkpoint.ts";
 import { exportLines } from "../../src/audit/export.ts";
 import { LogTree } from "../../src/audit/log-tree.ts";
 import { vkeyOf } from "../../src/audit/note.ts";
 import { openSigner } from "../../src/audit/signer.ts";
-import { directoryWitness } from "../../src/audit/witness.ts";
+import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import { markMoved } from "../../src/store/moved.ts";
 import { openStore } from "../../src/store/open.ts";
 import { eventNumber } from "../audit/logs.ts";
@@ -38,11 +38,11 @@ async function installation(t: TestContext) {
     clock: manualClock(),
     random,
     log: silent,
-    seal: sealRecord,
+    seal: hashRecord,
     minFreeBytes: 0,
   });
   const signer = openSigner({ folder: join(data, "keys"), random });
-  const witness = directoryWitness(outside);
+  const witness = directoryCheckpointStore(outside);
   const tree = new LogTree(store, signer);
   const sign = async () => {
     await tree.catchUp();

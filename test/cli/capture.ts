@@ -1,14 +1,14 @@
 // Runs a CLI command in this process and returns what it printed.
 import { run } from "../../src/cli/run.ts";
 
-export interface Ran {
+export interface CliResult {
   readonly code: number;
   readonly out: string;
   readonly err: string;
 }
 
 /** One at a time: standard output and error are this process's own. The test runner's events pass as bytes, and go on. */
-export async function runCli(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<Ran> {
+export async function runCli(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<CliResult> {
   const said = { out: "", err: "" };
   const { stdout, stderr } = process;
   const [out, err] = [stdout.write, stderr.write];

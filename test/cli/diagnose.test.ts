@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
-import { writesOf } from "../support/town.ts";
+import { writesOf } from "../support/test-env.ts";
 import { runCli } from "./capture.ts";
 import { configText } from "./config.ts";
 

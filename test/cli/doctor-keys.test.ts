@@ -4,13 +4,13 @@ import { chmodSync, copyFileSync, readdirSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { openSigner } from "../../src/audit/signer.ts";
-import type { Finding, Patient } from "../../src/cli/doctor/finding.ts";
+import type { Finding, CheckContext } from "../../src/cli/doctor/finding.ts";
 import { checkKeys } from "../../src/cli/doctor/keys.ts";
-import { keptKey } from "../../src/store/keys.ts";
+import { loadOrCreateKey } from "../../src/store/keys.ts";
 import { random, sampleEvent, sampleRequest, temporaryDirectory, temporaryStore } from "../store/samples.ts";
 
-function look(dataDirectory: string, bot: Patient["bot"] = null): Promise<readonly Finding[]> {
-  return checkKeys({ config: { dataDirectory }, database: null, bot } as unknown as Patient);
+function look(dataDirectory: string, bot: CheckContext["bot"] = null): Promise<readonly Finding[]> {
+  return checkKeys({ config: { dataDirectory }, database: null, bot } as unknown as CheckContext);
 }
 
 /** A stopped bot's directory, with a request, and all its keys. */
@@ -19,7 +19,7 @@ async function stopped(t: TestContext) {
   const store = await temporaryStore(t, { directory });
   const folder = join(directory, "keys");
   const signer = openSigner({ folder, random });
-  keptKey(directory, "secret-tags.key", random);
+  loadOrCreateKey(directory, "secret-tags.key", random);
   await store.transact(async (tx) => {
     await tx.requests.insert(sampleRequest());
     await tx.audit.append(sampleEvent());
@@ -52,7 +52,7 @@ for (const name of ["requests.key", "secret-tags.key", "audit.pem"])
     const [lost] = await look(directory);
     assert.equal(lost?.saw, `${key(name)} is missing, and the store was written with it.`);
     assert.match(lost?.mend ?? "", new RegExp(`^Put ${name} back from the backup\\. .*“accept new ${name}”`));
-    const running = await look(directory, {} as Patient["bot"]);
+    const running = await look(directory, {} as CheckContext["bot"]);
     assert.match(running[0]?.mend ?? "", /^The bot still runs with the keys in memory: do not stop it yet/);
   });
 

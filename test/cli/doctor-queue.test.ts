@@ -1,18 +1,18 @@
 // Tests how `doctor` reports each Redis problem, and the fix it suggests.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Patient } from "../../src/cli/doctor/finding.ts";
+import type { CheckContext } from "../../src/cli/doctor/finding.ts";
 import { checkQueue, queueFindings, schemaFinding } from "../../src/cli/doctor/queue.ts";
 import { jobs, jobsConfig } from "../../src/config/sections/jobs.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
-import { examined } from "../../src/jobs/bullmq/examine.ts";
+import { parseRedisInfo } from "../../src/jobs/bullmq/inspect-redis.ts";
 import { freePorts } from "../cluster/ports.ts";
 
 const info = (lines: Readonly<Record<string, string | number>>): string =>
   ["# Server", ...Object.entries(lines).map(([name, value]) => `${name}:${value}`)].join("\r\n");
 const good = { redis_version: "7.0.15", maxmemory_policy: "noeviction", used_memory: 1_048_576, maxmemory: 0 };
 const found = (lines: Readonly<Record<string, string | number>>) =>
-  queueFindings(examined(info({ ...good, ...lines })), { where: "cache:6379" }).map(({ level, saw }) => [level, saw]);
+  queueFindings(parseRedisInfo(info({ ...good, ...lines })), { where: "cache:6379" }).map(({ level, saw }) => [level, saw]);
 
 const cases: readonly [string, Readonly<Record<string, string | number>>, string, RegExp][] = [
   ["is right", {}, "ok", /version 7\.0\.15, maxmemory-policy noeviction/],
@@ -34,12 +34,12 @@ for (const [says, lines, level, saw] of cases)
     assert.match(first?.[1] ?? "", saw);
   });
 
-const patient = (url: string): Patient =>
+const patient = (url: string): CheckContext =>
   ({
     config: { jobs: jobsConfig(readSetting(jobs, {})) },
     secrets: { named: () => url },
     database: null,
-  }) as unknown as Patient;
+  }) as unknown as CheckContext;
 
 test("doctor: no Redis, one that is not there, an address that is none", async () => {
   const [none] = await checkQueue(patient(""));

@@ -11,12 +11,12 @@ import type { LocalSlack } from "../../demo/slack/local-slack.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { scopesWithoutIncidents } from "../../demo/slack/web-api/scopes.ts";
 import { checkClocks } from "../../src/cli/doctor/clocks.ts";
-import type { Patient } from "../../src/cli/doctor/finding.ts";
+import type { CheckContext } from "../../src/cli/doctor/finding.ts";
 import { checkTokens } from "../../src/cli/doctor/tokens.ts";
 import { botScopes } from "../../src/integrations/slack/scopes.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { printedRights } from "../support/linked.ts";
-import { startTown } from "../support/town.ts";
+import { startTestEnv } from "../support/test-env.ts";
 import { runCli } from "./capture.ts";
 import { type ConfigParts, configText } from "./config.ts";
 
@@ -108,7 +108,7 @@ test("where everything is right it says so, exits with 0, and changes nothing", 
 });
 
 test("a running bot is asked through its socket, and its log verified", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
   const { slack } = town;
   const ran = await runCli(["doctor", "--config", town.configFile], {
@@ -400,7 +400,7 @@ test("sign-in: what lacks for it is named, and a provider that names itself is r
 
 test("more than five seconds of skew fail, in either direction", async () => {
   const at = async (aheadMs: number) => {
-    const patient = { slack: { auth: { aheadMs } }, clusters: [] } as unknown as Patient;
+    const patient = { slack: { auth: { aheadMs } }, clusters: [] } as unknown as CheckContext;
     return (await checkClocks(patient)).map(({ level, saw }) => [level, saw]);
   };
   assert.deepEqual(await at(600), [["ok", "The difference is under 1 s."]]);

@@ -1,12 +1,12 @@
 // Tests that logging never blocks when its output is full, closed or hanging.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { boundedLines, type Put } from "../../src/cli/log-lines.ts";
+import { boundedLines, type WriteChunk } from "../../src/cli/log-lines.ts";
 
 /** A disk with so much room; null: it never answers. */
 function disk(room: number | null) {
   const has = { room, text: "" };
-  const put: Put = (piece, done) => {
+  const put: WriteChunk = (piece, done) => {
     if (has.room === null) return;
     const bytes = Math.min(has.room, piece.length);
     has.text += piece.subarray(0, bytes).toString();

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { existsSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { after, test } from "node:test";
-import { mayOf } from "../../src/cli/login.ts";
+import { grantedScopes } from "../../src/cli/login.ts";
 import { connectedBySdk, newMachine, pressing } from "../support/agent-sign-in.ts";
 import { nativeClient } from "../support/certified-api.ts";
 import { startCertifiedProvider } from "../support/certified-provider.ts";
 import { startProtectedBot } from "../support/protected-bot.ts";
-import { startRelay } from "../support/relayed.ts";
-import { identitySecrets } from "../support/town.ts";
+import { startRelay } from "../support/relay.ts";
+import { identitySecrets } from "../support/test-env.ts";
 import { runCli } from "./capture.ts";
 
 const bot = await startProtectedBot();
@@ -129,9 +129,9 @@ test("with scopes as Entra ID names them, login sends a resource only where that
 
 test("a token that may do more than was asked for is not kept; one that may do less says so", () => {
   const offer = { scopePrefix: "api://1f2e/", scopes: { read: "api://1f2e/read", propose: "api://1f2e/propose" } };
-  assert.throws(() => mayOf({ scopes: ["api://1f2e/read", "propose"] }, offer, ["read"]), /asked to read only/);
-  assert.throws(() => mayOf({ scopes: ["profile"] }, offer, ["read"]), /did not grant the scope/);
-  assert.deepEqual(mayOf({ scopes: ["read"] }, offer, ["read", "propose"]), ["read"]);
+  assert.throws(() => grantedScopes({ scopes: ["api://1f2e/read", "propose"] }, offer, ["read"]), /asked to read only/);
+  assert.throws(() => grantedScopes({ scopes: ["profile"] }, offer, ["read"]), /did not grant the scope/);
+  assert.deepEqual(grantedScopes({ scopes: ["read"] }, offer, ["read", "propose"]), ["read"]);
 });
 
 test("a call at the loopback port without the sign-in's state ends nothing", async (t) => {

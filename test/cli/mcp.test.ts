@@ -9,7 +9,7 @@ import { textAt } from "../../src/core/json/json.ts";
 import { newMachine } from "../support/agent-sign-in.ts";
 import { eventually } from "../support/hand-clock.ts";
 import { startProtectedBot } from "../support/protected-bot.ts";
-import { startRelay } from "../support/relayed.ts";
+import { startRelay } from "../support/relay.ts";
 import { runCli } from "./capture.ts";
 
 const [bot, other, idp] = await Promise.all([

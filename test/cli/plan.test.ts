@@ -8,7 +8,7 @@ import { type SampleCluster, startSampleCluster } from "../../demo/cluster/clust
 import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import { findBot } from "../../src/app/server/control-client.ts";
 import { linesIn } from "../../src/audit/files.ts";
-import { ana, startTown, writesOf } from "../support/town.ts";
+import { ana, startTestEnv, writesOf } from "../support/test-env.ts";
 import { runCli } from "./capture.ts";
 import { configText } from "./config.ts";
 
@@ -175,7 +175,7 @@ test("nothing is made in the data directory, which need not exist where plans ar
 });
 
 test("the digest is the one that the bot computes for the same words", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
   const commands = ["scale shop/cart 5", "rollback checkout"];
   for (const command of commands) await town.slack.as(ana).command("#payments", "/ops", `${command} --dry-run`);

@@ -1,11 +1,11 @@
 // Tests incident conditions in `policy check`, `policy why` and `policy test`.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { written } from "../support/written.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { runCli } from "./capture.ts";
 
 const configWith = (...rules: readonly string[]) =>
-  written(
+  writeTemporaryFile(
     { after },
     "countersign.yaml",
     `clusters: [{ name: production, environment: production }]
@@ -59,7 +59,7 @@ test("policy why and policy test suppose an incident", async () => {
   const { out, err } = await runCli([
     "policy",
     "test",
-    written({ after }, "cases.yaml", JSON.stringify({ cases })),
+    writeTemporaryFile({ after }, "cases.yaml", JSON.stringify({ cases })),
     "--config",
     config,
   ]);

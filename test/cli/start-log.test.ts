@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { openLog } from "../../src/cli/log.ts";
 import { freePorts } from "../cluster/ports.ts";
-import { ana, startTown, type Town } from "../support/town.ts";
+import { ana, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 /** A pipe with no room left, and nobody who reads it; the file descriptor of its writing end. */
-function fullPipe(town: Town, t: TestContext): number {
+function fullPipe(town: TestEnv, t: TestContext): number {
   const file = join(town.directory, "log-pipe");
   execFileSync("mkfifo", [file]);
   const filling = openSync(file, constants.O_RDWR | constants.O_NONBLOCK);
@@ -23,7 +23,7 @@ function fullPipe(town: Town, t: TestContext): number {
   return openSync(file, "w");
 }
 
-const places: readonly (readonly [string, (town: Town, t: TestContext) => number])[] = [
+const places: readonly (readonly [string, (town: TestEnv, t: TestContext) => number])[] = [
   ["a full disk", () => openSync("/dev/full", "w")],
   ["a full pipe that nobody reads", fullPipe],
 ];
@@ -31,7 +31,7 @@ const places: readonly (readonly [string, (town: Town, t: TestContext) => number
 for (const [name, place] of places)
   test(`with its log on ${name} the bot answers, and SIGTERM ends it with 0`, async (t) => {
     const [port = 0] = await freePorts(1);
-    const town = await startTown(t, { config: (text) => text.replace("port: 0 # health", `port: ${port} # health`) });
+    const town = await startTestEnv(t, { config: (text) => text.replace("port: 0 # health", `port: ${port} # health`) });
     const { botToken, appToken, apiUrl } = town.slack;
     const env = {
       ...process.env,

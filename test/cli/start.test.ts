@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type TestContext, test } from "node:test";
-import { startTown, type Town } from "../support/town.ts";
+import { startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const loses = "process.on('SIGUSR2', () => { Promise.reject(new Error('lost on the way')) })";
 
-async function ended(t: TestContext, town: Town, signal: NodeJS.Signals): Promise<{ code: unknown; log: string }> {
+async function ended(t: TestContext, town: TestEnv, signal: NodeJS.Signals): Promise<{ code: unknown; log: string }> {
   const preload = `data:text/javascript,${encodeURIComponent(loses)}`;
   const args = ["--import", preload, "src/cli.ts", "start", "--config", town.configFile];
   const { botToken, appToken, apiUrl } = town.slack;
@@ -24,7 +24,7 @@ async function ended(t: TestContext, town: Town, signal: NodeJS.Signals): Promis
 }
 
 test("a fault that nothing caught is logged with an id, and the process stops cleanly with a status of its own", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { code, log } = await ended(t, town, "SIGUSR2");
   assert.equal(code, 70, log);
   const line = log.split("\n").find((one) => one.includes("uncaught error"));
@@ -35,7 +35,7 @@ test("a fault that nothing caught is logged with an id, and the process stops cl
 });
 
 test("told to stop, it stops with 0", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { code, log } = await ended(t, town, "SIGTERM");
   assert.equal(code, 0, log);
   assert.equal((await town.records()).at(-1)?.code, "bot.stopped");

@@ -4,7 +4,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { startRedis } from "../queues/redis-server.ts";
-import type { Ending } from "../support/town.ts";
+import type { Teardown } from "../support/test-env.ts";
 import { type Started, startProcess, tailsOf } from "./component-process.ts";
 import { filesOfModule } from "./operator-crds.ts";
 import { freePorts } from "./ports.ts";
@@ -54,7 +54,7 @@ async function install(cluster: TestCluster): Promise<void> {
 
 /** All of it listens on loopback only. The controller is not started yet. */
 export async function installArgoCd(
-  t: Ending,
+  t: Teardown,
   cluster: TestCluster,
   { program, directory }: { readonly program: string; readonly directory: string },
 ) {

@@ -6,7 +6,7 @@ import { asClusterName } from "../../src/core/ids.ts";
 import { isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { Api, usualTiming } from "../../src/integrations/kubernetes/api.ts";
+import { Api, defaultTiming } from "../../src/integrations/kubernetes/api.ts";
 import { connect } from "../../src/integrations/kubernetes/connect.ts";
 import { ClusterHttp } from "../../src/integrations/kubernetes/request.ts";
 import { appLabel } from "../../src/kubernetes/spark/application.ts";
@@ -15,7 +15,7 @@ const nameOf = (object: JsonObject): string => textAt(object, "metadata", "name"
 
 export async function startSparkOperator(kubeconfig: string, namespace: string) {
   const connection = await connect({ kind: "kubeconfig", file: kubeconfig, context: null }, undefined);
-  const api = new Api(asClusterName("stand-in"), new ClusterHttp(connection, systemClock, "stand-in"), usualTiming);
+  const api = new Api(asClusterName("stand-in"), new ClusterHttp(connection, systemClock, "stand-in"), defaultTiming);
   const [core, spark] = ["/api/v1", "/apis/sparkoperator.k8s.io/v1beta2"].map(
     (root) => `${root}/namespaces/${namespace}`,
   );

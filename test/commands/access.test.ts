@@ -13,12 +13,12 @@ import type { Access } from "../../src/core/kube/access.ts";
 import { accessesOf } from "../../src/core/kube/call-access.ts";
 import { isEviction, pathOf } from "../../src/core/kube/kube.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { type Bench, openBench } from "./bench.ts";
+import { type VerbHarness, openVerbHarness } from "./harness.ts";
 import { startMs } from "./make.ts";
 
-let bench: Bench;
+let bench: VerbHarness;
 before(async () => {
-  bench = await openBench({}, [
+  bench = await openVerbHarness({}, [
     rolloutDefinition,
     ...sparkDefinitions,
     ...definitions,

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Plan } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import { writesOf } from "../support/town.ts";
-import { type Bench, openBench } from "./bench.ts";
-import { said } from "./make.ts";
+import { writesOf } from "../support/test-env.ts";
+import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { plainTextOf } from "./make.ts";
 
-let bench: Bench;
+let bench: VerbHarness;
 before(async () => {
-  bench = await openBench();
+  bench = await openVerbHarness();
 });
 after(() => bench.close());
 
@@ -191,7 +191,7 @@ const wrong: readonly (readonly [string, string, RegExp])[] = [
 for (const [name, document, says] of wrong) {
   test(`refused: ${name}`, async () => {
     const text = name.startsWith("a cluster") ? "apply --cluster nope" : "apply";
-    assert.match(said(await refused(text, document)), says);
+    assert.match(plainTextOf(await refused(text, document)), says);
   });
 }
 
@@ -242,7 +242,7 @@ test("what is being deleted already is not deleted again, and it is said what it
   bench.sample.objects.delete({ kind: "ConfigMap", namespace: "shop", name: "going" });
   const plan = await bench.plan("delete cm/going");
   assert.match(
-    isRefusal(plan) ? said(plan) : "planned",
+    isRefusal(plan) ? plainTextOf(plan) : "planned",
     /^already-so: .*being deleted, since .*waiting for acme\.example\/backup/,
   );
 });
@@ -254,7 +254,7 @@ test("a DaemonSet and a StatefulSet scale to zero only with the risk fact on the
     ["scale-to-zero"],
   );
   assert.match(
-    said((await bench.plan("scale node-agent 2")) as Refusal),
+    plainTextOf((await bench.plan("scale node-agent 2")) as Refusal),
     /^wrong-kind: scale does not support DaemonSet .*production:monitoring\/daemonset\/node-agent/,
   );
 });

@@ -7,10 +7,10 @@ import { at } from "../../src/core/json/json.ts";
 import { objectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { cnpg, definitions, objectOf, velero } from "../support/backup-tools.ts";
-import { openBench } from "./bench.ts";
-import { said, startMs } from "./make.ts";
+import { openVerbHarness } from "./harness.ts";
+import { plainTextOf, startMs } from "./make.ts";
 
-const bench = await openBench({}, definitions);
+const bench = await openVerbHarness({}, definitions);
 after(() => bench.close());
 
 const put = (group: string, path: string, more?: JsonObject) => bench.sample.objects.put(objectOf(group, path, more));
@@ -27,7 +27,7 @@ function scheduled(name: string, statuses: readonly JsonObject[], more?: JsonObj
 
 async function planned(name: string, ...path: readonly string[]): Promise<unknown> {
   const plan = await bench.plan(`backup ${name}`);
-  return isRefusal(plan) ? said(plan) : at(objectChanges(plan.changes)[0]?.call.body, ...path);
+  return isRefusal(plan) ? plainTextOf(plan) : at(objectChanges(plan.changes)[0]?.call.body, ...path);
 }
 
 test("the last good backup is held against the RPO, and the worst comes first", async () => {

@@ -8,7 +8,7 @@ import type { Requests } from "../../src/core/ports/requests.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { makePlan, opened, requestId } from "../approvals/make.ts";
-import { asking, said, startMs } from "./make.ts";
+import { commandContext, plainTextOf, startMs } from "./make.ts";
 
 const minute = 60_000;
 const clock = { now: () => startMs, wait: async () => {} };
@@ -45,8 +45,8 @@ async function answer({ seen = {}, requests = [], may = ["deployments"], since, 
   const clusters = { all: () => [cluster.info], get: () => cluster } as unknown as Clusters;
   const port = { list: async () => requests } as unknown as Requests;
   const args = { target: { kind: "cluster", cluster: "production" }, since } as const;
-  const facts = await changes.observe({ clusters, requests: port, clock }, args, asking);
-  return isRefusal(facts) ? said(facts) : said(changes.answer(facts, args, asking));
+  const facts = await changes.observe({ clusters, requests: port, clock }, args, commandContext);
+  return isRefusal(facts) ? plainTextOf(facts) : plainTextOf(changes.answer(facts, args, commandContext));
 }
 
 const carriedOut = (minutesAgo: number, more: Partial<Request> = {}): Request => ({

@@ -1,7 +1,7 @@
 // Tests how check results are classed as new, known or fine between runs, and what counts as drift.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { digestOf, mostRemembered } from "../../src/commands/checks/findings/digest.ts";
+import { digestOf, maxRememberedFindings } from "../../src/commands/checks/findings/digest.ts";
 import { render } from "../../src/commands/checks/findings/render.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Verdict } from "../../src/core/verbs/check.ts";
@@ -41,9 +41,9 @@ test("Guarantee (incidents): A source that a check can't read is never counted a
 
 test("the memory is bounded in time and size, and a noisy check does not push out a quiet one", () => {
   assert.match(counts([wrong("a")], [unread], [unread], [unread], [unread], [wrong("a")]), /1 0 0$/);
-  const noisy = { name: "noisy", verdicts: Array.from({ length: mostRemembered }, (_, n) => wrong(`${n}`)) };
+  const noisy = { name: "noisy", verdicts: Array.from({ length: maxRememberedFindings }, (_, n) => wrong(`${n}`)) };
   const { remembered, forgotten } = digestOf([noisy, { name: "quiet", verdicts: [wrong("a")] }], {}, 1);
-  assert.deepEqual([remembered.noisy?.length, remembered.quiet?.length, forgotten], [mostRemembered - 1, 1, 1]);
+  assert.deepEqual([remembered.noisy?.length, remembered.quiet?.length, forgotten], [maxRememberedFindings - 1, 1, 1]);
 });
 
 test("what fails comes first, and further findings are a button away", () => {

@@ -18,8 +18,8 @@ import { parse } from "../../src/dispatch/parse/parse.ts";
 import { checksPort } from "../../src/features/checks/port.ts";
 import { makePolicy, makeRule } from "../approvals/make.ts";
 import { issue, newAuthority } from "../cluster/certificates.ts";
-import { openBench } from "./bench.ts";
-import { asking, startMs } from "./make.ts";
+import { openVerbHarness } from "./harness.ts";
+import { commandContext, startMs } from "./make.ts";
 
 const dayMs = 86_400_000;
 const of = (name: string) => ({ namespace: "lab", name, image: "app:1", replicas: 1 });
@@ -71,7 +71,7 @@ const weakOnes = [
   inWeak(role(reads("secrets", { resourceNames: ["'; reboot; '"] })), "quoted"),
 ];
 
-const bench = await openBench({}, [
+const bench = await openVerbHarness({}, [
   namespace("lab", {}),
   ...weakOnes,
   applied("same", {}),
@@ -167,7 +167,7 @@ async function digest(words: string, { denied, cluster }: Options = {}) {
   const ports = {
     ...bench.ports,
     clusters: { ...clusters, get: (name: string) => ({ ...clusters.get(name), ...cluster }) },
-    checks: checksPort(deps as never, asking.person),
+    checks: checksPort(deps as never, commandContext.person),
     policy: { suppose: async () => ({}), decide: async () => ({ kind: "allow" }) },
     systems: {
       instances: () => [
@@ -183,7 +183,7 @@ async function digest(words: string, { denied, cluster }: Options = {}) {
     },
     grants: { list: async () => grants },
   } as unknown as Ports;
-  const facts = await checks.observe(ports, (await invoked(`checks ${words}`)).args as never, asking);
+  const facts = await checks.observe(ports, (await invoked(`checks ${words}`)).args as never, commandContext);
   assert.ok(!isRefusal(facts));
   return facts.found;
 }

@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { startLinkedTown } from "../support/linked.ts";
-import { approve, ask, cardSays, oneApproval, tell } from "../support/talk.ts";
-import { ana, ben, writesOf } from "../support/town.ts";
-import { type Bench, openBench } from "./bench.ts";
+import { startLinkedTestEnv } from "../support/linked.ts";
+import { approve, requestChange, waitForCardText, oneApproval, sendCommand } from "../support/chat.ts";
+import { ana, ben, writesOf } from "../support/test-env.ts";
+import { type VerbHarness, openVerbHarness } from "./harness.ts";
 import { refusedAs } from "./make.ts";
 
-let bench: Bench;
+let bench: VerbHarness;
 before(async () => {
-  bench = await openBench();
+  bench = await openVerbHarness();
 });
 after(() => bench.close());
 
@@ -70,7 +70,7 @@ const nodeReaders = [
 
 test("an approved cordon is the person's own write, read back, and only a rule that is not about a namespace lets it", async (t) => {
   const shopOnly = "    - { name: shop-only, when: { namespaces: shop, verbs: uncordon }, allow: true }\n";
-  const town = await startLinkedTown(t, {
+  const town = await startLinkedTestEnv(t, {
     rbac: ["--namespaces", "shop", "--cluster-scoped"],
     config: (text) => oneApproval(text).replace(/^ {2}rules:\n/m, (rules) => `${rules}${shopOnly}`),
   });
@@ -78,18 +78,18 @@ test("an approved cordon is the person's own write, read back, and only a rule t
   await town.startBot();
   const isClosed = () =>
     town.cluster.objects.get({ kind: "Node", name: "node-2" })?.spec as { unschedulable?: boolean };
-  const card = await ask(town, ana, "cordon node-2 because its disk fails");
+  const card = await requestChange(town, ana, "cordon node-2 because its disk fails");
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.equal(isClosed().unschedulable, true);
   const [write] = writesOf(town.cluster).filter(({ user }) => user === "countersign");
   assert.deepEqual(write?.impersonated?.groups.slice(0, 2), ["oidc:readers", "countersign:approved:cordon"]);
   assert.match(
-    await tell(town, ana, "can-i uncordon node/node-2"),
+    await sendCommand(town, ana, "can-i uncordon node/node-2"),
     /Yes, after approval[\s\S]*namespace: none; the rule asks for shop/,
   );
-  const back = await ask(town, ana, "uncordon node-2");
+  const back = await requestChange(town, ana, "uncordon node-2");
   await approve(town, ben, back);
-  await cardSays(town, back, /is done and verified/);
+  await waitForCardText(town, back, /is done and verified/);
   assert.equal(isClosed().unschedulable ?? false, false);
 });

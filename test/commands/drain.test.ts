@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import { objectChanges, type Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { type Bench, openBench } from "./bench.ts";
+import { type VerbHarness, openVerbHarness } from "./harness.ts";
 import { refusedAs } from "./make.ts";
 
 const pod = (name: string, spec: JsonObject = {}): JsonObject => ({
@@ -13,9 +13,9 @@ const pod = (name: string, spec: JsonObject = {}): JsonObject => ({
 });
 const scratch = { volumes: [{ name: "scratch", emptyDir: {} }] };
 
-let bench: Bench;
+let bench: VerbHarness;
 before(async () => {
-  bench = await openBench();
+  bench = await openVerbHarness();
 });
 after(() => bench.close());
 

@@ -15,20 +15,20 @@ import { noEffects } from "../../src/core/ports/effects.ts";
 import { releaseIn } from "../../src/core/records/helm.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { lookAtRelease } from "../../src/dispatch/execute/carry-release.ts";
+import { inspectRelease } from "../../src/dispatch/execute/apply-release.ts";
 import { lockKeys } from "../../src/dispatch/plan/lock-keys.ts";
 import { questionAbout } from "../../src/dispatch/plan/question.ts";
-import { Api, usualTiming } from "../../src/integrations/kubernetes/api.ts";
+import { Api, defaultTiming } from "../../src/integrations/kubernetes/api.ts";
 import { connect } from "../../src/integrations/kubernetes/connect.ts";
 import { approvedWrites } from "../../src/integrations/kubernetes/helm/approved-writes.ts";
 import { chartFiles } from "../../src/integrations/kubernetes/helm/chart.ts";
 import { integerArgs, typingsToTry } from "../../src/integrations/kubernetes/helm/integers.ts";
-import { type HelmWrite, turnedDown, withProxy } from "../../src/integrations/kubernetes/helm/proxy.ts";
+import { type HelmWrite, errorReply, withProxy } from "../../src/integrations/kubernetes/helm/proxy.ts";
 import { changedTemplates } from "../../src/integrations/kubernetes/helm/same-render.ts";
 import { ClusterHttp } from "../../src/integrations/kubernetes/request.ts";
 import { helmReleaseJudge } from "../../src/kubernetes/judges/helm-release.ts";
-import { type Bench, openBench } from "./bench.ts";
-import { asking, said } from "./make.ts";
+import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { commandContext, plainTextOf } from "./make.ts";
 
 const settings = (name: string, data = {}, metadata = {}) => ({
   apiVersion: "v1",
@@ -49,7 +49,7 @@ const privileged = {
 };
 
 const directory = mkdtempSync(join(tmpdir(), "helm-"));
-let bench: Bench;
+let bench: VerbHarness;
 let api: Api;
 let denial: string | null = null;
 before(async () => {
@@ -74,7 +74,7 @@ before(async () => {
     }),
     stored("bomb", 1, "deployed", { values: { air: " ".repeat(17_000_000) } }),
   ];
-  bench = await openBench(
+  bench = await openVerbHarness(
     { checks: { denies: () => denial, risksOf: () => [], memory: async () => null } },
     releases,
     directory,
@@ -82,7 +82,7 @@ before(async () => {
   const file = join(directory, "kubeconfig");
   bench.sample.kubeconfig("admin", file);
   const connection = await connect({ kind: "kubeconfig", file, context: null });
-  api = new Api("production", new ClusterHttp(connection, systemClock, "0"), usualTiming);
+  api = new Api("production", new ClusterHttp(connection, systemClock, "0"), defaultTiming);
 });
 after(async () => {
   await bench.close();
@@ -100,7 +100,7 @@ async function planned(name: string) {
 async function refusalOf(command: string): Promise<string> {
   const plan = await bench.plan(command);
   assert.ok(isRefusal(plan));
-  return said(plan);
+  return plainTextOf(plan);
 }
 
 test("list, history and status read a release", async () => {
@@ -171,7 +171,7 @@ test("Guarantee (delivery): The policy sees each object, hook and risk of a Helm
   const { plan } = await planned("wide");
   const world = { ...bench.ports, effects: noEffects };
   const verb = { action: helmRollback, invocation: { verb: helmRollback.name, args: {} } };
-  const question = await questionAbout(world, verb, plan, { person: asking.person, now: 0, dryRun: false });
+  const question = await questionAbout(world, verb, plan, { person: commandContext.person, now: 0, dryRun: false });
   assert.ok(!isRefusal(question));
   assert.ok(question.risks.includes("pod-privileged"));
   assert.ok(question.places.some(({ labels }) => labels.tier === "gold"));
@@ -262,7 +262,7 @@ test("--set reads values as Helm does, and takes no credential", () => {
     'a="hunter2"',
   ]) {
     const read = readSet(wrong);
-    assert.ok(isRefusal(read) && !said(read).includes("hunter2"), wrong);
+    assert.ok(isRefusal(read) && !plainTextOf(read).includes("hunter2"), wrong);
   }
 });
 
@@ -278,7 +278,7 @@ test("a stored chart is refused if it has subcharts or reaches outside its direc
 });
 
 /** Sends what Helm would send for an approved rollback. */
-async function running(name: string, whyNotSend = async (): Promise<string | null> => null) {
+async function running(name: string, checkBeforeSend = async (): Promise<string | null> => null) {
   const { change } = await planned(name);
   const helm = await bench.ports.clusters.get("production")?.helm(bench.ports.manifests);
   assert.ok(helm !== undefined);
@@ -289,7 +289,7 @@ async function running(name: string, whyNotSend = async (): Promise<string | nul
       key: Buffer.alloc(32, 3),
       requestId: "r-1234567",
       requester: "Ana",
-      whyNotSend,
+      checkBeforeSend,
     });
     return async (method: HelmWrite["method"], path: string, object: object) => {
       const body = Buffer.from(JSON.stringify(object));
@@ -304,7 +304,7 @@ async function running(name: string, whyNotSend = async (): Promise<string | nul
       ).status;
     };
   };
-  return { start, look: async () => (await lookAtRelease(helm, change, "r-1234567")).kind };
+  return { start, look: async () => (await inspectRelease(helm, change, "r-1234567")).kind };
 }
 
 test("Guarantee (delivery): Helm can store only the approved revision, once, and write only the approved objects", async () => {
@@ -346,7 +346,7 @@ test("a revision whose answer was lost is found again, and names its requester",
 });
 
 test("the proxy answers only at its random path", async () => {
-  await withProxy({ api, write: async () => turnedDown("no") }, async (server) => {
+  await withProxy({ api, write: async () => errorReply("no") }, async (server) => {
     assert.equal((await fetch(`${server}/version`)).status, 200);
     assert.equal((await fetch(`${new URL(server).origin}/${"0".repeat(48)}/version`)).status, 403);
   });

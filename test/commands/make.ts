@@ -6,13 +6,13 @@ import type { Kind, KubeObject, ObjectRef } from "../../src/core/kube/kube.ts";
 import type { Message, Part, Span } from "../../src/core/messages/message.ts";
 import type { Draft } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import type { Asking } from "../../src/core/verbs/context.ts";
+import type { CommandContext } from "../../src/core/verbs/context.ts";
 import type { WorkloadWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
 import { makePerson } from "../approvals/make.ts";
 import { kind } from "../dispatch/clusters.ts";
 
 export const startMs = Date.UTC(2026, 10, 21, 3);
-export const asking: Asking = {
+export const commandContext: CommandContext = {
   person: makePerson("U0ANA0001", ["engineers"]),
   requestedAt: startMs,
   channelId: "C1",
@@ -88,7 +88,7 @@ export function bodyOf(draft: Draft): unknown {
 }
 
 /** A message as plain text, tables with bars; a refusal as `code: message hint`. */
-export function said(message: Message | Refusal): string {
+export function plainTextOf(message: Message | Refusal): string {
   if (isRefusal(message)) return `${message.code}: ${message.message} ${message.hint}`;
   const files = message.attachments.map((file) => `${file.title}\n${file.text}`);
   return [message.summary, ...message.parts.map(partText), ...files].join("\n");

@@ -5,17 +5,17 @@ import { networkPolicyParts } from "../../src/commands/cluster/pages/network-pol
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { message } from "../../src/core/messages/message.ts";
 import { requestOf } from "../../src/kubernetes/pod-requests.ts";
-import { type Bench, openBench } from "./bench.ts";
-import { said } from "./make.ts";
+import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { plainTextOf } from "./make.ts";
 
 const shop = (apiVersion: string, kind: string, name: string, more: object) => ({
   ...{ apiVersion, kind, metadata: { name, namespace: "shop" } },
   ...more,
 });
 
-let bench: Bench;
+let bench: VerbHarness;
 before(async () => {
-  bench = await openBench({}, [
+  bench = await openVerbHarness({}, [
     shop("v1", "ResourceQuota", "team", {
       spec: { hard: { "requests.cpu": "10", pods: "20" } },
       status: { hard: { "requests.cpu": "10", pods: "20" }, used: { "requests.cpu": "2500m", pods: "20" } },
@@ -86,7 +86,7 @@ test("a node that is cordoned, tainted or in trouble says so first", async () =>
 });
 
 const policy = (spec: JsonObject): string =>
-  said(message("", networkPolicyParts({ metadata: { name: "p" }, spec }, [])));
+  plainTextOf(message("", networkPolicyParts({ metadata: { name: "p" }, spec }, [])));
 
 test("a network policy is read as Kubernetes reads it: what has no rule is closed, what has an empty one is open", () => {
   const closed = policy({ podSelector: {}, policyTypes: ["Ingress", "Egress"] });

@@ -7,13 +7,13 @@ import { help } from "../../src/commands/help.ts";
 import { verbGroups, verbs } from "../../src/commands/index.ts";
 import { whoami } from "../../src/commands/people/whoami.ts";
 import type { Clusters, Overview } from "../../src/core/ports/clusters.ts";
-import type { PartHealth } from "../../src/core/ports/health.ts";
+import type { ComponentHealth } from "../../src/core/ports/health.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { entryOf } from "../../src/dispatch/parse/usage.ts";
 import { makePerson } from "../approvals/make.ts";
 import { noIdentity } from "../support/no-identity.ts";
-import { type Bench, openBench } from "./bench.ts";
-import { asking, live, said, startMs } from "./make.ts";
+import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { commandContext, live, plainTextOf, startMs } from "./make.ts";
 
 const also: readonly JsonObject[] = [
   {
@@ -52,9 +52,9 @@ const also: readonly JsonObject[] = [
   },
 ];
 
-let bench: Bench;
+let bench: VerbHarness;
 before(async () => {
-  bench = await openBench({}, also);
+  bench = await openVerbHarness({}, also);
 });
 after(() => bench.close());
 
@@ -211,12 +211,12 @@ function overview(more: Partial<Overview> = {}): Overview {
   };
 }
 
-const down = (name: string): PartHealth => ({
+const down = (name: string): ComponentHealth => ({
   ...{ kind: "cluster", name, title: `Cluster ${name}`, stops: true, says: "It was not heard.", since: startMs },
 });
-const loading = (name: string): PartHealth => ({ ...down(name), stops: false, says: "Reading.", isLoading: true });
+const loading = (name: string): ComponentHealth => ({ ...down(name), stops: false, says: "Reading.", isLoading: true });
 
-async function statusOf(overviews: readonly (Overview | null)[], parts: readonly PartHealth[] = []): Promise<string> {
+async function statusOf(overviews: readonly (Overview | null)[], parts: readonly ComponentHealth[] = []): Promise<string> {
   const names = overviews.map((_one, index) => `c${index}`);
   const clusters = {
     all: () => names.map((name) => ({ name })),
@@ -227,12 +227,12 @@ async function statusOf(overviews: readonly (Overview | null)[], parts: readonly
     }),
   } as unknown as Clusters;
   const health = { parts: () => parts };
-  const ready = status.ready?.({ clusters, health }, { target: { kind: "everything" } }, asking) ?? null;
+  const ready = status.ready?.({ clusters, health }, { target: { kind: "everything" } }, commandContext) ?? null;
   assert.equal(ready === null, overviews.includes(null), "what is not known yet is not ready");
-  if (ready !== null) return said(ready);
-  const facts = await status.observe({ clusters, health }, { target: { kind: "everything" } }, asking);
+  if (ready !== null) return plainTextOf(ready);
+  const facts = await status.observe({ clusters, health }, { target: { kind: "everything" } }, commandContext);
   assert.ok(!isRefusal(facts));
-  return said(status.answer(facts, { target: { kind: "everything" } }, asking));
+  return plainTextOf(status.answer(facts, { target: { kind: "everything" } }, commandContext));
 }
 
 test("status never says healthy of a cluster that it does not know", async () => {
@@ -298,9 +298,9 @@ test("help begins with what everybody needs, and has the rest one tap away, but 
 
 async function openHelp(): Promise<(verb: string) => string> {
   const catalogue = { verbs: [...verbs.values()].map(entryOf) };
-  const facts = await help.observe({ catalogue, policy, identity: noIdentity }, { verb: undefined }, asking);
+  const facts = await help.observe({ catalogue, policy, identity: noIdentity }, { verb: undefined }, commandContext);
   assert.ok(!isRefusal(facts));
-  return (verb) => said(help.answer(facts, { verb: verb === "" ? undefined : verb }, asking));
+  return (verb) => plainTextOf(help.answer(facts, { verb: verb === "" ? undefined : verb }, commandContext));
 }
 
 test("whoami says the account, the groups and how it knows", async () => {
@@ -308,7 +308,7 @@ test("whoami says the account, the groups and how it knows", async () => {
   const nobody = whoami.answer(
     { provider: null, groups: [], tooOld: null },
     {},
-    { ...asking, person: { ...makePerson("U9"), assurance: "none" } },
+    { ...commandContext, person: { ...makePerson("U9"), assurance: "none" } },
   );
-  assert.match(said(nobody), /Identified by: your Slack account \(none\)\nGroups: none that the policy uses/);
+  assert.match(plainTextOf(nobody), /Identified by: your Slack account \(none\)\nGroups: none that the policy uses/);
 });

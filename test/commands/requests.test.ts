@@ -11,15 +11,15 @@ import { request as requestVerb } from "../../src/commands/requests/request.ts";
 import { why } from "../../src/commands/requests/why.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import type { Decision } from "../../src/core/policy/policy.ts";
-import type { BreakGlasses } from "../../src/core/ports/break-glass.ts";
+import type { BreakGlassPort } from "../../src/core/ports/break-glass.ts";
 import type { PrunedRequest } from "../../src/core/ports/pruning.ts";
-import type { AuditQuestion, AuditView, Requests, Standing } from "../../src/core/ports/requests.ts";
+import type { AuditQuestion, AuditView, Requests, ApprovalStatus } from "../../src/core/ports/requests.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { makePlan, makeQuestion, opened, policyDigest, requestId } from "../approvals/make.ts";
-import { asking, drafted, refusedAs, said } from "./make.ts";
+import { commandContext, drafted, refusedAs, plainTextOf } from "./make.ts";
 
-const standing: Standing = {
+const standing: ApprovalStatus = {
   missing: "1 approval from payments-leads; 2 people can",
   eligible: [{ userId: "U0ANA0001", name: "ana" }],
   because: "It needs 1 approval from payments-leads.",
@@ -36,14 +36,14 @@ const prunedSays =
 test("request, why and audit say of a pruned request what it was, when its words went and where they are", async () => {
   const clock = { now: () => 0, wait: async () => {} };
   const ports = { requests: requests([]), breakGlass: noGlass, clock };
-  assert.equal(refusedAs(await requestVerb.observe(ports, { id: prunedId }, asking)), prunedSays);
-  assert.equal(refusedAs(await why.observe(ports, { request: prunedId }, asking)), prunedSays);
+  assert.equal(refusedAs(await requestVerb.observe(ports, { id: prunedId }, commandContext)), prunedSays);
+  assert.equal(refusedAs(await why.observe(ports, { request: prunedId }, commandContext)), prunedSays);
   const log: AuditView = {
     search: async () => ({ kind: "nothing", says: "", hint: "" }),
     verify: async () => ({ ok: true, says: "", records: 0 }),
   };
   const args = { filter: prunedId, since: undefined, until: undefined, limit: undefined };
-  assert.equal(refusedAs(await audit.observe({ audit: log, requests: requests([]), clock }, args, asking)), prunedSays);
+  assert.equal(refusedAs(await audit.observe({ audit: log, requests: requests([]), clock }, args, commandContext)), prunedSays);
 });
 
 function requests(list: readonly Request[]): Requests {
@@ -63,7 +63,7 @@ function found(list: readonly Request[], id: string): Request {
   return one;
 }
 
-const noGlass: BreakGlasses = {
+const noGlass: BreakGlassPort = {
   offer: async () => refuse("breakglass-forbidden", "no", "no"),
   use: async () => refuse("breakglass-forbidden", "no", "no"),
   review: async () => refuse("no-review", "no", "no"),
@@ -74,20 +74,20 @@ const noGlass: BreakGlasses = {
 const pending: Request = { ...opened(null, []), state: "pending" };
 
 test("approvals put what waits for oneself first, and count what they leave out", async () => {
-  const facts = await approvals.observe({ requests: requests([pending]) }, { mine: false }, asking);
+  const facts = await approvals.observe({ requests: requests([pending]) }, { mine: false }, commandContext);
   assert.ok(!isRefusal(facts));
   assert.match(
-    said(approvals.answer(facts, { mine: false }, asking)),
+    plainTextOf(approvals.answer(facts, { mine: false }, commandContext)),
     /^1 open, 1 waiting for you\nWaiting for you\nr-4k7m2qx/,
   );
-  assert.match(said(approvals.answer([], { mine: false }, asking)), /No open requests/);
+  assert.match(plainTextOf(approvals.answer([], { mine: false }, commandContext)), /No open requests/);
   const many = await approvals.observe(
     { requests: requests(Array.from({ length: 130 }, () => pending)) },
     { mine: false },
-    asking,
+    commandContext,
   );
   assert.ok(!isRefusal(many));
-  assert.match(said(approvals.answer(many, { mine: false }, asking)), /^100 or more open/);
+  assert.match(plainTextOf(approvals.answer(many, { mine: false }, commandContext)), /^100 or more open/);
 });
 
 test("a request is told in full: what is needed, its votes, and every object of a run that stopped", async () => {
@@ -96,27 +96,27 @@ test("a request is told in full: what is needed, its votes, and every object of 
   ] as const;
   const execution = { runner: "r", fence: 1, leaseUntil: 0, startedAt: 0, steps };
   const failed: Request = { ...pending, state: "failed", plan: makePlan("Apply two", 2), execution };
-  const text = said(
-    requestVerb.answer({ found: failed, standing: null, reviews: [], now: 0 }, { id: requestId }, asking),
+  const text = plainTextOf(
+    requestVerb.answer({ found: failed, standing: null, reviews: [], now: 0 }, { id: requestId }, commandContext),
   );
   assert.match(text, /a was refused\. No\.\n.*was not touched\./);
   assert.match(
-    said(requestVerb.answer({ found: pending, standing, reviews: [], now: 0 }, { id: requestId }, asking)),
+    plainTextOf(requestVerb.answer({ found: pending, standing, reviews: [], now: 0 }, { id: requestId }, commandContext)),
     /Still needed: 1 approval from payments-leads; 2 people can/,
   );
   const none = await requestVerb.observe(
     { requests: requests([]), breakGlass: noGlass, clock: { now: () => 0, wait: async () => {} } },
     { id: requestId },
-    asking,
+    commandContext,
   );
   assert.match(refusedAs(none), /^no-such-request: There is no request r-4k7m2qx\. Open requests: `\/ops approvals`/);
 });
 
 test("why names the rules, what is missing and who can approve now", async () => {
-  const facts = await why.observe({ requests: requests([pending]) }, { request: requestId }, asking);
+  const facts = await why.observe({ requests: requests([pending]) }, { request: requestId }, commandContext);
   assert.ok(!isRefusal(facts));
   assert.match(
-    said(why.answer(facts, { request: requestId }, asking)),
+    plainTextOf(why.answer(facts, { request: requestId }, commandContext)),
     /It needs 1 approval from payments-leads\.[\s\S]*Still needed[\s\S]*Can approve now: @U0ANA0001/,
   );
 });
@@ -138,12 +138,12 @@ for (const [typed, reason] of [
         return pending;
       },
     };
-    await cancel.run({ requests: port }, { request: requestId, reason: typed }, asking);
+    await cancel.run({ requests: port }, { request: requestId, reason: typed }, commandContext);
     assert.equal(given, reason);
   });
 }
 
-const noWindow = { opens: () => null, couldCountersign: async () => [] };
+const noWindow = { opens: () => null, eligibleApproversFor: async () => [] };
 
 const decisions: readonly (readonly [Decision, RegExp])[] = [
   [
@@ -191,11 +191,11 @@ for (const [decision, says] of decisions) {
     } as const;
     const unsaid = { person: undefined, role: undefined, for: undefined, as: undefined, waiting: undefined };
     const args = { verb: "Set-Image", target: { kind: "everything" }, ...unsaid } as const;
-    const facts = await canI.observe(ports, args, asking);
+    const facts = await canI.observe(ports, args, commandContext);
     assert.ok(!isRefusal(facts));
-    assert.match(said(canI.answer(facts, args, asking)), says);
+    assert.match(plainTextOf(canI.answer(facts, args, commandContext)), says);
     assert.match(
-      refusedAs(await canI.observe(ports, { ...args, verb: "constructor" }, asking)),
+      refusedAs(await canI.observe(ports, { ...args, verb: "constructor" }, commandContext)),
       /^no-such-verb: .*Commands are set-image\./,
     );
   });
@@ -203,20 +203,20 @@ for (const [decision, says] of decisions) {
 
 test("halt and unhalt are each other's undo and refuse what is already so", () => {
   const halted = { by: "ben", at: 5, reason: "a loop" };
-  const on = drafted(halt.decide({ halted: null, agents: null }, { only: undefined }, asking));
+  const on = drafted(halt.decide({ halted: null, agents: null }, { only: undefined }, commandContext));
   assert.deepEqual(on.goals, [{ kind: "setting", setting: "halted", value: true }]);
   assert.deepEqual(
     on.risks.map((risk) => risk.kind),
     ["stops-execution"],
   );
   assert.match(
-    refusedAs(halt.decide({ halted, agents: null }, { only: undefined }, asking)),
+    refusedAs(halt.decide({ halted, agents: null }, { only: undefined }, commandContext)),
     /^already-so: ben has already halted all changes \(“a loop”\).*unhalt/,
   );
-  const off = drafted(unhalt.decide({ halted, agents: null }, { only: undefined }, asking));
+  const off = drafted(unhalt.decide({ halted, agents: null }, { only: undefined }, commandContext));
   assert.equal(off.title, "Allow changes again (halted by ben: a loop)");
   assert.match(
-    refusedAs(unhalt.decide({ halted: null, agents: null }, { only: undefined }, asking)),
+    refusedAs(unhalt.decide({ halted: null, agents: null }, { only: undefined }, commandContext)),
     /^already-so: Changes are not halted/,
   );
 });
@@ -239,25 +239,25 @@ test("the audit log is searched as asked; many sentences also come as a file", a
   const clock = { now: () => 100_000_000, wait: async () => {} };
   const read = async (filter: string, more: { since?: number; until?: number; limit?: number } = {}) => {
     const args = { filter, since: more.since, until: more.until, limit: more.limit };
-    const facts = await audit.observe({ audit: log, requests: requests([]), clock }, args, asking);
+    const facts = await audit.observe({ audit: log, requests: requests([]), clock }, args, commandContext);
     assert.ok(!isRefusal(facts));
-    const answer = audit.answer(facts, args, asking);
+    const answer = audit.answer(facts, args, commandContext);
     assert.ok(!isRefusal(answer));
     return answer;
   };
   assert.match(
-    said(await read("payments by me", { since: 60_000, until: 1_000 })),
+    plainTextOf(await read("payments by me", { since: 60_000, until: 1_000 })),
     /^1 found[\s\S]*Deed 0\. r-4k7m2qx/,
   );
-  const { userId } = asking.person.account;
+  const { userId } = commandContext.person.account;
   assert.deepEqual(asked, [{ words: `payments by ${userId}`, since: 99_940_000, until: 99_999_000, limit: 20 }]);
   count = 30;
   const many = await read("payments", { limit: 30 });
-  assert.match(said(many), /There are more/);
+  assert.match(plainTextOf(many), /There are more/);
   assert.match(many.attachments[0]?.text ?? "", /^1970-01-01 00:00 UTC {2}Deed 0\. r-4k7m2qx\n[\s\S]*Deed 29\./);
-  assert.match(said(await read("verify")), /All 7 records verify/);
+  assert.match(plainTextOf(await read("verify")), /All 7 records verify/);
   const half = { kind: "found", rows: [], isMore: false, lookedBackTo: null, without: [requestId] } as const;
-  const answer = audit.answer(half, { filter: "", since: undefined, until: undefined, limit: undefined }, asking);
+  const answer = audit.answer(half, { filter: "", since: undefined, until: undefined, limit: undefined }, commandContext);
   assert.ok(!isRefusal(answer));
-  assert.match(said(answer), /The audit log has no entries about r-4k7m2qx\./);
+  assert.match(plainTextOf(answer), /The audit log has no entries about r-4k7m2qx\./);
 });

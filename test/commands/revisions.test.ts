@@ -8,18 +8,18 @@ import { after, test } from "node:test";
 import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { rolloutDefinition, seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
 import { extend } from "../../src/commands/access/extend.ts";
-import { whySyncedSince, withBadRevision } from "../../src/commands/gitops/apps/argo-revisions.ts";
+import { checkSyncedSince, withBadRevision } from "../../src/commands/gitops/apps/argo-revisions.ts";
 import { releaseIn } from "../../src/core/records/helm.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
-import { openBench } from "./bench.ts";
-import { asking, refTo, said } from "./make.ts";
+import { openVerbHarness } from "./harness.ts";
+import { commandContext, refTo, plainTextOf } from "./make.ts";
 
 // Planning a rollback only looks whether the program exists.
 const directory = mkdtempSync(join(tmpdir(), "helm-"));
 writeFileSync(join(directory, "helm"), "");
 const checks = { denies: () => null, risksOf: () => [], memory: async () => null };
-const bench = await openBench({ checks }, [rolloutDefinition, ...helmSample()], directory);
+const bench = await openVerbHarness({ checks }, [rolloutDefinition, ...helmSample()], directory);
 after(async () => {
   await bench.close();
   rmSync(directory, { recursive: true });
@@ -47,7 +47,7 @@ test("Guarantee (delivery): A Helm rollback keeps its revision, and one that fai
   assert.deepEqual(badIn(asked), []);
   store(2, "superseded", "two");
   store(3, "deployed", "one", "Rollback to 1");
-  assert.match(said(await bench.plan(command, undefined, asked.changes)), /^already-done.*back at revision 1/);
+  assert.match(plainTextOf(await bench.plan(command, undefined, asked.changes)), /^already-done.*back at revision 1/);
   assert.deepEqual(badIn(await planned(command)), ["high Revision 2 was rolled back."]);
   store(3, "superseded", "one", "Rollback to 1");
   store(4, "failed", "four");
@@ -75,7 +75,7 @@ for (const where of [
     const asked = await planned(command);
     assert.deepEqual(badIn(asked), []);
     roll(where, good);
-    assert.match(said(await bench.plan(command, undefined, asked.changes)), /^already-done/);
+    assert.match(plainTextOf(await bench.plan(command, undefined, asked.changes)), /^already-done/);
     assert.match(badIn(await planned(command)).join(), /^high Revision \d+ was rolled back\.$/);
     roll(where, `${good}-next`);
     assert.deepEqual(badIn(await planned(command)), [], "going forward again marks nothing");
@@ -94,7 +94,7 @@ test("the revision of a Rollout that was replaced before its promotion is a high
 test("a sync to a commit that was rolled back is a high risk, and one that happened since is not made again", () => {
   const [good, bad] = ["a".repeat(40), "b".repeat(40)];
   const app = (...revisions: string[]) => {
-    const deployedAt = new Date(asking.requestedAt + 5_000).toISOString();
+    const deployedAt = new Date(commandContext.requestedAt + 5_000).toISOString();
     const status = { sync: { revision: bad }, history: revisions.map((revision) => ({ revision, deployedAt })) };
     return { ref: refTo("Deployment"), object: { kind: "Application", metadata: { name: "site" }, status } };
   };
@@ -104,8 +104,8 @@ test("a sync to a commit that was rolled back is a high risk, and one that happe
   for (const to of [bad, "bbbbbbb", undefined])
     assert.deepEqual(risks(to, good, bad, good), ["high Revision bbbbbbb was rolled back."]);
   assert.deepEqual(risks(good, good, bad, good, bad), []);
-  assert.equal(whySyncedSince(app(good, bad, good), good, { ...asking, approved: [] })?.code, "already-done");
-  assert.equal(whySyncedSince(app(good, bad), good, { ...asking, approved: [] }), null);
+  assert.equal(checkSyncedSince(app(good, bad, good), good, { ...commandContext, approved: [] })?.code, "already-done");
+  assert.equal(checkSyncedSince(app(good, bad), good, { ...commandContext, approved: [] }), null);
 });
 
 test("Guarantee (approvals): What becomes known against a revision voids no vote", () => {
@@ -132,7 +132,7 @@ test("an extension that is planned again keeps the end that was asked for", () =
       objects: [],
       rules: [],
     };
-    return extend.decide(facts, { for: hour }, { ...asking, approvedLengthMs: 2 * hour });
+    return extend.decide(facts, { for: hour }, { ...commandContext, approvedLengthMs: 2 * hour });
   };
   assert.equal(again(1.5 * hour).access.lengthMs, 2 * hour);
   assert.equal(again(2 * hour).code, "already-done");

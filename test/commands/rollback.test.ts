@@ -5,7 +5,7 @@ import { rollback } from "../../src/commands/cluster/rollback.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Refusal } from "../../src/core/refusal.ts";
 import type { Revision } from "../../src/kubernetes/history.ts";
-import { asking, autoscaler, bodyOf, drafted, live, refTo, refusedAs, template } from "./make.ts";
+import { commandContext, autoscaler, bodyOf, drafted, live, refTo, refusedAs, template } from "./make.ts";
 
 function revision(number: number, data: JsonObject | null = null): Revision {
   return {
@@ -22,7 +22,7 @@ function revision(number: number, data: JsonObject | null = null): Revision {
 
 const revisions = [revision(40), revision(41), revision(42)];
 const decide = (facts: Parameters<typeof rollback.decide>[0], to?: number) =>
-  rollback.decide(facts, { target: refTo("Deployment"), to }, asking);
+  rollback.decide(facts, { target: refTo("Deployment"), to }, commandContext);
 
 test("a Deployment goes back to the revision before the current one, by kubectl's JSON patch", () => {
   const annotations = { "deployment.kubernetes.io/revision": "42", own: "gone" };

@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import { after, beforeEach, describe, test } from "node:test";
 import { asObject, clone, type JsonObject } from "../../demo/cluster/json.ts";
 import { rolloutDefinition, seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
-import { whyNotAsApproved } from "../../src/changes/drafts/argo-rollout.ts";
+import { checkAsApproved } from "../../src/changes/drafts/argo-rollout.ts";
 import { objectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { mayBeOverwritten, sameChange, showsDone, writeChange } from "../../src/dispatch/execute/write-change.ts";
 import { argoRollout } from "../../src/kubernetes/judges/argo-rollout.ts";
-import { openBench } from "./bench.ts";
-import { asking, said } from "./make.ts";
+import { openVerbHarness } from "./harness.ts";
+import { commandContext, plainTextOf } from "./make.ts";
 
-const bench = await openBench({}, [rolloutDefinition]);
+const bench = await openVerbHarness({}, [rolloutDefinition]);
 after(() => bench.close());
 const { objects } = bench.sample;
 seedRollouts(objects);
@@ -36,7 +36,7 @@ async function planned(verb: string) {
 async function refused(command: string): Promise<string> {
   const plan = await bench.plan(command);
   assert.ok(isRefusal(plan), command);
-  return said(plan);
+  return plainTextOf(plan);
 }
 
 const analysis = (status: string, message = "") => ({
@@ -65,7 +65,7 @@ describe("the verbs on Rollouts", () => {
 
   test("Guarantee (delivery): A promotion is approved for one step of one revision", async () => {
     const { plan, change } = await planned("promote");
-    const whyNot = () => whyNotAsApproved({ ref: change.object, object: now() }, { ...asking, approved: [change] });
+    const whyNot = () => checkAsApproved({ ref: change.object, object: now() }, { ...commandContext, approved: [change] });
     set({ availableReplicas: 3 });
     assert.equal((await planned("promote")).plan.digest, plan.digest);
     assert.equal(whyNot(), null);
@@ -77,7 +77,7 @@ describe("the verbs on Rollouts", () => {
       assert.notEqual(next.plan.digest, plan.digest);
       assert.ok(!sameChange(next.change, change));
       assert.equal(whyNot()?.code, "plan-drifted");
-      const writing = { requestId: "r-1", deadlineMs: 10_000, unstablePaths: [], whyNotSend: async () => null };
+      const writing = { requestId: "r-1", deadlineMs: 10_000, unstablePaths: [], checkBeforeSend: async () => null };
       assert.equal((await writeChange({ cluster, change, ...writing })).kind, "stale");
     }
     assert.match(await refused("promote recommender --revision 2 --step 4"), /changed since you looked/);

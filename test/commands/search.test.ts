@@ -9,25 +9,25 @@ import { emptyScope } from "../../src/core/config/cluster-scope.ts";
 import type { Access } from "../../src/core/kube/access.ts";
 import type { Message } from "../../src/core/messages/message.ts";
 import type { Caller, Clusters } from "../../src/core/ports/clusters.ts";
-import type { LogLine, LogSearch, Sought } from "../../src/core/ports/log-search.ts";
+import type { LogLine, LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import type { LogServer } from "../../src/core/ports/systems.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../src/core/refusal.ts";
 import { redactedStart } from "../../src/core/secrets/redacted-start.ts";
 import { oneLine } from "../../src/core/text/one-line.ts";
 import type { Target } from "../../src/core/verbs/params.ts";
-import { asking, refTo, refusedAs, said } from "./make.ts";
+import { commandContext, refTo, refusedAs, plainTextOf } from "./make.ts";
 
-const line = (text: string): LogLine => ({ atMs: asking.requestedAt, namespace: "shop", pod: "checkout-1", text });
+const line = (text: string): LogLine => ({ atMs: commandContext.requestedAt, namespace: "shop", pod: "checkout-1", text });
 
-class Kept implements LogSearch {
-  readonly asked: Sought[] = [];
+class FakeLogSearch implements LogSearch {
+  readonly asked: LogSearchQuery[] = [];
   lost: Refusal | null = null;
   readonly all: readonly LogLine[];
   constructor(all: readonly LogLine[] = [line("timeout after 20 ms")]) {
     this.all = all;
   }
-  async lines(sought: Sought, most: number) {
+  async lines(sought: LogSearchQuery, most: number) {
     this.asked.push(sought);
     return { found: this.all.slice(0, most), warnings: [] };
   }
@@ -66,19 +66,19 @@ async function searched(
   { target = shop, system }: { readonly target?: Target; readonly system?: string } = {},
 ): Promise<Message | Refusal> {
   const args = { ...{ text: "timeout", since: undefined, level: undefined }, target, system };
-  const facts = await search.observe({ clusters, systems: { ...noSystems, logs: () => servers } }, args, asking);
-  return isRefusal(facts) ? facts : search.answer(facts, args, asking);
+  const facts = await search.observe({ clusters, systems: { ...noSystems, logs: () => servers } }, args, commandContext);
+  return isRefusal(facts) ? facts : search.answer(facts, args, commandContext);
 }
 
 test("Guarantee (kubernetes): Logs are searched only where the cluster lets the person read the logs of pods", async () => {
-  const [kept, reviews] = [new Kept(), [] as unknown[]];
+  const [kept, reviews] = [new FakeLogSearch(), [] as unknown[]];
   const servers = [serverOf(kept, "one", ["production"])];
   const clusters = clustersWith({ production: ["data"] }, reviews);
   assert.match(refusedAs(await searched(servers, clusters)), /cluster-forbids: production does not let you read logs/);
   assert.match(refusedAs(await searched(servers, clusters, { target: { kind: "everything" } })), /all namespaces/);
   assert.deepEqual(kept.asked, []);
   const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace: "shop" };
-  assert.deepEqual(reviews[0], ["production", { kind: "person", person: asking.person, role: null }, access]);
+  assert.deepEqual(reviews[0], ["production", { kind: "person", person: commandContext.person, role: null }, access]);
   assert.ok(!isRefusal(await searched(servers, clustersWith({ production: ["shop"] }))));
   assert.deepEqual(
     kept.asked.map(({ namespace }) => namespace),
@@ -87,8 +87,8 @@ test("Guarantee (kubernetes): Logs are searched only where the cluster lets the 
 });
 
 test("a server with the logs of several clusters is asked only for whom each of them lets read", async () => {
-  const both = [serverOf(new Kept(), "both", ["production", "staging"])];
-  const unknown = [serverOf(new Kept(), "unknown")];
+  const both = [serverOf(new FakeLogSearch(), "both", ["production", "staging"])];
+  const unknown = [serverOf(new FakeLogSearch(), "unknown")];
   for (const servers of [both, unknown]) {
     const one = clustersWith({ production: ["shop"], staging: [] });
     assert.match(refusedAs(await searched(servers, one)), /staging does not let you read logs in namespace shop/);
@@ -106,7 +106,7 @@ test("a server with the logs of several clusters is asked only for whom each of 
 });
 
 test("with a cluster label the right in that cluster is enough, and only its lines are asked for", async () => {
-  const kept = new Kept();
+  const kept = new FakeLogSearch();
   const clusterScope = { ...emptyScope, clusters: ["production", "staging"], label: "site" };
   const servers = [{ ...serverOf(kept, "both"), clusterScope }];
   assert.match(
@@ -118,14 +118,14 @@ test("with a cluster label the right in that cluster is enough, and only its lin
 });
 
 test("lines of another cluster's server are headed as that cluster's", async () => {
-  const servers = [serverOf(new Kept(), "west", ["staging"])];
+  const servers = [serverOf(new FakeLogSearch(), "west", ["staging"])];
   const answer = await searched(servers, clustersWith({ production: ["shop"], staging: ["shop"] }), { system: "west" });
   assert.match(isRefusal(answer) ? answer.message : answer.summary, /found in shop\/ of staging$/);
 });
 
 test("of several log systems the cluster's own is asked, or the named one", async () => {
   const clusters = clustersWith({ production: ["shop"], staging: ["shop"] });
-  const [east, west, edge] = [new Kept(), new Kept(), new Kept()];
+  const [east, west, edge] = [new FakeLogSearch(), new FakeLogSearch(), new FakeLogSearch()];
   const servers = [serverOf(east, "east", ["production"]), serverOf(west, "west", ["staging"]), serverOf(edge, "edge")];
   await searched(servers, clusters);
   await searched(servers, clusters, { system: "edge" });
@@ -136,7 +136,7 @@ test("of several log systems the cluster's own is asked, or the named one", asyn
 });
 
 test("a workload is its pods, and not those of another whose name begins like it", async () => {
-  const kept = new Kept();
+  const kept = new FakeLogSearch();
   const target: Target = { kind: "object", object: refTo("Deployment") };
   await searched([serverOf(kept, "one")], clustersWith({ production: ["shop"] }), { target });
   const pods = new RegExp(`^(${kept.asked[0]?.pods})$`);
@@ -145,9 +145,9 @@ test("a workload is its pods, and not those of another whose name begins like it
 });
 
 test("lines are shown also where they could not be counted, which is said", async () => {
-  const kept = new Kept(Array.from({ length: 1_200 }, (_, index) => line(`order ${index} failed`)));
+  const kept = new FakeLogSearch(Array.from({ length: 1_200 }, (_, index) => line(`order ${index} failed`)));
   kept.lost = refuse("target-unreachable", "Loki cannot be asked: it answered 503.", "");
-  const answer = said(await searched([serverOf(kept, "one")], clustersWith({ production: ["shop"] })));
+  const answer = plainTextOf(await searched([serverOf(kept, "one")], clustersWith({ production: ["shop"] })));
   assert.match(answer, /At least 10 lines[\s\S]*Loki cannot be asked: it answered 503[\s\S]*1000 {2}order <N> failed/);
 });
 

@@ -6,10 +6,10 @@ import { certManager, externalSecrets, type Writes } from "../../demo/secrets/co
 import { portalObjects, portalPod } from "../../demo/secrets/portal.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { renew } from "../../src/commands/secrets/renew.ts";
-import { problemOf } from "../../src/commands/secrets/values/held.ts";
-import { whyNotVerified } from "../../src/commands/secrets/values/one-secret.ts";
+import { problemOf } from "../../src/commands/secrets/values/cluster-certificates.ts";
+import { checkRotated } from "../../src/commands/secrets/values/one-secret.ts";
 import { rotationOf } from "../../src/commands/secrets/values/rotation.ts";
-import { syncWords } from "../../src/commands/secrets/values/stored.ts";
+import { formatSyncState } from "../../src/commands/secrets/values/stored.ts";
 import { useBy, usesSecret, writtenAt } from "../../src/commands/secrets/values/users.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import { type Json, type JsonObject, listAt, mapAt } from "../../src/core/json/json.ts";
@@ -20,10 +20,10 @@ import { credentialInCommand } from "../../src/dispatch/credentials.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { addNote } from "../../src/features/incidents/notes.ts";
 import { chatMessage } from "../../src/integrations/slack/receive/chat-message.ts";
-import { deletionWarnings, whyNeverRefreshed } from "../../src/kubernetes/external-secrets.ts";
+import { deletionWarnings, checkRefreshable } from "../../src/kubernetes/external-secrets.ts";
 import { refreshed, syncOf } from "../../src/kubernetes/judges/refreshed.ts";
 import { issuanceOf, renewed } from "../../src/kubernetes/judges/renewed.ts";
-import { asking } from "./make.ts";
+import { commandContext } from "./make.ts";
 
 const now = Date.parse("2026-12-01T00:00:00Z");
 const day = (days: number): number => now + days * 86_400_000;
@@ -95,8 +95,8 @@ test("Guarantee (delivery): A Secret for which the store returned nothing is nei
     assert.match(result.says, says);
     const ref = refOf("Secret", "database");
     const stored = { ref, name: "database", created: now, written: now, external: { ref, object } };
-    assert.match(whyNotVerified(stored, noUsers)?.message ?? "", /not synced from its store/);
-    assert.match(syncWords(stored.external, now), says);
+    assert.match(checkRotated(stored, noUsers)?.message ?? "", /not synced from its store/);
+    assert.match(formatSyncState(stored.external, now), says);
   }
   for (const message of ["secret synced", "Secret was synced"])
     assert.equal(refreshed.read(withReady("SecretSynced", message), { version: "1-old" }).kind, "succeeded");
@@ -107,7 +107,7 @@ test("Guarantee (delivery): The card of a renewal says when the private key is k
   const planned = (privateKey: JsonObject, reason: string) => {
     const ref = refOf("Certificate", "www");
     const object = { ...certificate, spec: { ...mapAt(certificate, "spec"), privateKey } };
-    const made = renew.decide({ ref, object }, { target: ref }, { ...asking, reason });
+    const made = renew.decide({ ref, object }, { target: ref }, { ...commandContext, reason });
     assert.ok(!isRefusal(made));
     assert.deepEqual([...new Set(made.risks.map(({ kind }) => kind))], ["secret-change"]);
     return [...made.risks.map(({ level, says }) => `${level}: ${says}`), ...(made.highlights ?? [])].join("\n");
@@ -120,7 +120,7 @@ test("Guarantee (delivery): The card of a renewal says when the private key is k
 });
 
 test("settings that keep new values out are named", () => {
-  const why = (spec: JsonObject) => whyNeverRefreshed({ spec, status: { syncedResourceVersion: "1-a" } });
+  const why = (spec: JsonObject) => checkRefreshable({ spec, status: { syncedResourceVersion: "1-a" } });
   assert.equal(why({ refreshPolicy: "CreatedOnce" }), "its refreshPolicy is CreatedOnce");
   assert.equal(why({ refreshInterval: "0s" }), "its refreshInterval is 0");
   assert.equal(why({ target: { immutable: true } }), "its target is immutable");

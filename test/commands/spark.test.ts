@@ -7,15 +7,15 @@ import { riskFactsOf } from "../../src/approvals/risks/risks.ts";
 import { mapAt } from "../../src/core/json/json.ts";
 import { objectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { openBench } from "./bench.ts";
-import { said } from "./make.ts";
+import { openVerbHarness } from "./harness.ts";
+import { plainTextOf } from "./make.ts";
 
 function app(name: string, more: JsonObject, needs = "for ever"): JsonObject {
   const usual = sparkApplication(name, needs);
   return { ...usual, spec: { ...asObject(usual.spec), ...more } };
 }
 
-const bench = await openBench({}, sparkDefinitions);
+const bench = await openVerbHarness({}, sparkDefinitions);
 after(() => bench.close());
 seedSpark(bench.sample.objects);
 const privileged = { driver: { securityContext: { privileged: true } } };
@@ -69,7 +69,7 @@ test("a refusal names the value and what to type", async () => {
   };
   for (const [text, words] of Object.entries(refusals)) {
     const answer = await bench.plan(text);
-    assert.match(isRefusal(answer) ? said(answer) : answer.title, words, text);
+    assert.match(isRefusal(answer) ? plainTextOf(answer) : answer.title, words, text);
   }
   assert.match(await bench.read("spark logs stream --executor 9"), /no executor 9.*\/ops spark executors/s);
   assert.match(await bench.read("spark logs daily-revenue"), /has no run yet/);

@@ -8,22 +8,22 @@ import type { Access } from "../../src/core/kube/access.ts";
 import type { Message } from "../../src/core/messages/message.ts";
 import type { Caller, Clusters } from "../../src/core/ports/clusters.ts";
 import type { Systems, TraceServer } from "../../src/core/ports/systems.ts";
-import type { FoundTrace, SoughtTraces, TraceSearch } from "../../src/core/ports/trace-search.ts";
+import type { FoundTrace, TraceSearchQuery, TraceSearch } from "../../src/core/ports/trace-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { readArgs } from "../../src/core/verbs/params.ts";
-import { asking, refusedAs, said } from "./make.ts";
+import { commandContext, refusedAs, plainTextOf } from "./make.ts";
 
-const span = { service: "checkout", name: "GET /", startMs: asking.requestedAt, tookMs: 1_250, hasFailed: true };
+const span = { service: "checkout", name: "GET /", startMs: commandContext.requestedAt, tookMs: 1_250, hasFailed: true };
 const trace: FoundTrace = { id: "4bf9", span, cause: span, page: null };
 
-class Kept implements TraceSearch {
-  readonly asked: SoughtTraces[] = [];
+class FakeTraceSearch implements TraceSearch {
+  readonly asked: TraceSearchQuery[] = [];
   listed = 0;
   async services() {
     this.listed += 1;
     return ["checkout"];
   }
-  async find(sought: SoughtTraces) {
+  async find(sought: TraceSearchQuery) {
     this.asked.push(sought);
     const found = { failed: [trace], failedCount: 1, slow: [], hasMoreFailed: true, hasSlower: true };
     return { ...found, warnings: ["Tempo searched only 3 of 5 parts, so traces may be missing."] };
@@ -31,7 +31,7 @@ class Kept implements TraceSearch {
 }
 
 const serverOf = (system: string, name: string, clusters: readonly string[] = []) => {
-  const kept = new Kept();
+  const kept = new FakeTraceSearch();
   const key = name === system ? name : `${system}/${name}`;
   return {
     ...{ system, name, key, title: `${system} ${name}`, clusters, port: null, traces: kept },
@@ -66,8 +66,8 @@ async function shown(
   typed: Readonly<Record<string, string>> = {},
 ): Promise<Message | Refusal> {
   const args = argsOf(typed);
-  const facts = await traces.observe({ clusters, systems: systemsOf(servers) }, args, asking);
-  return isRefusal(facts) ? facts : traces.answer(facts, args, asking);
+  const facts = await traces.observe({ clusters, systems: systemsOf(servers) }, args, commandContext);
+  return isRefusal(facts) ? facts : traces.answer(facts, args, commandContext);
 }
 
 const looked = (servers: readonly TraceServer[], clusters: Clusters, typed: Readonly<Record<string, string>> = {}) =>
@@ -80,7 +80,7 @@ test("Guarantee (kubernetes): Traces of a namespace are shown only where the clu
   assert.match(refused, /cluster-forbids: staging does not let you read logs in namespace shop/);
   assert.deepEqual([server.kept.asked.length, server.kept.listed], [0, 0]);
   const access = { verb: "get", group: "", resource: "pods", subresource: "log", namespace: "shop" };
-  assert.deepEqual(reviews[0], ["production", { kind: "person", person: asking.person, role: null }, access]);
+  assert.deepEqual(reviews[0], ["production", { kind: "person", person: commandContext.person, role: null }, access]);
   const both = clustersWith({ production: ["shop"], staging: ["shop"] });
   assert.ok(!isRefusal(await shown([server], both, { namespace: "shop" })));
   assert.equal(server.kept.asked[0]?.namespace, "shop");
@@ -122,7 +122,7 @@ test("of several trace systems the cluster's own is asked, or the named one", as
 });
 
 test("an answer that is not whole says so, and a trace without a page is named by its id", async () => {
-  const text = said(await shown([serverOf("tempo", "tempo")], clustersWith({ production: [] })));
+  const text = plainTextOf(await shown([serverOf("tempo", "tempo")], clustersWith({ production: [] })));
   assert.match(
     text,
     /at least 1 failed[\s\S]*only 3 of 5 parts[\s\S]*1\.25 s[\s\S]*4bf9[\s\S]*There may be slower ones/,

@@ -7,18 +7,18 @@ import { mutualTls } from "../../src/commands/traffic/routing/mutual-tls.ts";
 import { emptyView } from "../../src/core/config/cluster-scope.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { followEndpoints } from "../../src/dispatch/execute/follow-endpoints.ts";
+import { watchEndpoints } from "../../src/dispatch/execute/watch-endpoints.ts";
 import { verdictOf } from "../../src/features/canary/verdict.ts";
 import { gauge } from "../../src/integrations/prometheus/gauge.ts";
-import { splitAt, splitPatch, whyNotAccepted } from "../../src/kubernetes/routes.ts";
-import { type Bench, openBench } from "./bench.ts";
+import { splitAt, splitPatch, checkRouteAccepted } from "../../src/kubernetes/routes.ts";
+import { type VerbHarness, openVerbHarness } from "./harness.ts";
 
 const to = (host: string, subset?: string) => ({ destination: { host, ...(subset && { subset }) }, weight: 1 });
 const named = galleryService("named", { version: "v1" });
 
-let bench: Bench;
+let bench: VerbHarness;
 before(async () => {
-  bench = await openBench({}, [
+  bench = await openVerbHarness({}, [
     ...[...meshDefinitions(), ...storefront("readers"), galleryRoute("half", 50)],
     galleryRoute("three", 0, { route: ["v1", "v2", "v3"].map((subset) => to("gallery", subset)) }),
     galleryRoute("mixed", 0, { route: [to("gallery"), to("gallery", "v3")] }),
@@ -93,7 +93,7 @@ test("Guarantee (delivery): A switch is done only when the EndpointSlices list t
     const items = [{ endpoints: pods.map((name) => ({ targetRef: { name } })) }];
     const list: typeof cluster.list = async (query) =>
       query.kind.kind === "EndpointSlice" ? { items, resourceVersion: "1", remaining: 0 } : cluster.list(query);
-    return (await followEndpoints({ ...cluster, list }, goal, { clock: systemClock, signal: AbortSignal.abort() }))
+    return (await watchEndpoints({ ...cluster, list }, goal, { clock: systemClock, signal: AbortSignal.abort() }))
       .kind;
   };
   const all = bench.sample.objects.list("Pod", "storefront").map(({ metadata }) => metadata.name);
@@ -164,8 +164,8 @@ test("a preview rule keeps its backend, and a gateway's status counts only for t
   assert.deepEqual(splitPatch(route, "new", splitAt(route, "new", 5)), { spec: { rules: rules(95, 5) } });
   const why = (observedGeneration: number, status: string) => {
     const conditions = ["Accepted", "ResolvedRefs"].map((type) => ({ type, status, observedGeneration }));
-    return whyNotAccepted({ ...route, status: { parents: [{ conditions }] } });
+    return checkRouteAccepted({ ...route, status: { parents: [{ conditions }] } });
   };
-  assert.match(`${whyNotAccepted(route)} ${why(1, "True")} ${why(2, "False")}`, /not accepted.*not confirmed.*rejects/);
+  assert.match(`${checkRouteAccepted(route)} ${why(1, "True")} ${why(2, "False")}`, /not accepted.*not confirmed.*rejects/);
   assert.equal(why(2, "True"), null);
 });

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { holdersOf } from "../../src/kubernetes/who-can.ts";
-import { startLinkedTown } from "../support/linked.ts";
-import { tell } from "../support/talk.ts";
-import { ana } from "../support/town.ts";
-import { type Bench, openBench } from "./bench.ts";
+import { startLinkedTestEnv } from "../support/linked.ts";
+import { sendCommand } from "../support/chat.ts";
+import { ana } from "../support/test-env.ts";
+import { type VerbHarness, openVerbHarness } from "./harness.ts";
 
 const apiGroup = "rbac.authorization.k8s.io";
 const role = (name: string, rule: Readonly<Record<string, string[]>>, namespace?: string) => ({
@@ -21,9 +21,9 @@ const binding = (name: string, to: string, subject: Readonly<Record<string, stri
 });
 const deployer = { kind: "ServiceAccount", name: "deployer" };
 
-let bench: Bench;
+let bench: VerbHarness;
 before(async () => {
-  bench = await openBench({}, [
+  bench = await openVerbHarness({}, [
     role("own-evict", { resources: ["pods/eviction"], verbs: ["create"] }, "shop"),
     role("one-secret", { resources: ["secrets"], resourceNames: ["db"], verbs: ["get"] }),
     binding("evicts", "own-evict", deployer, "shop"),
@@ -59,14 +59,14 @@ test("a rule on every subresource of that name counts, one on the resource alone
 });
 
 test("what the asker may not read is said, and nothing is answered with the bot's rights", async (t) => {
-  const town = await startLinkedTown(t);
+  const town = await startLinkedTestEnv(t);
   await town.startBot();
-  assert.match(await tell(town, ana, "who-can get pods -n shop"), /Forbidden by cluster production/);
+  assert.match(await sendCommand(town, ana, "who-can get pods -n shop"), /Forbidden by cluster production/);
   town.cluster.objects.put(
     role("see-bindings", { apiGroups: [apiGroup], resources: ["rolebindings", "clusterroles"], verbs: ["list"] }),
   );
   town.cluster.objects.put(binding("see-bindings", "see-bindings", { kind: "Group", name: "oidc:readers", apiGroup }));
-  const said = await tell(town, ana, "who-can get pods -n shop");
+  const said = await sendCommand(town, ana, "who-can get pods -n shop");
   assert.match(said, /oidc:readers/);
   assert.match(said, /incomplete: you have no permission to list ClusterRoleBindings, Roles/);
 });

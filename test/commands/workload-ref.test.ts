@@ -13,12 +13,12 @@ import type { Cluster, Clusters } from "../../src/core/ports/clusters.ts";
 import { objectChanges, type Plan } from "../../src/core/records/plan.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { followTemplate } from "../../src/dispatch/execute/follow-template.ts";
+import { watchTemplate } from "../../src/dispatch/execute/watch-template.ts";
 import { throughRollouts } from "../../src/dispatch/plan/through-rollouts.ts";
 import { argoRollout } from "../../src/kubernetes/judges/argo-rollout.ts";
 import { readWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
-import { type Bench, openBench } from "./bench.ts";
-import { said } from "./make.ts";
+import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { plainTextOf } from "./make.ts";
 
 const deployment = (name: string, tag: string, replicas = 0) => ({
   apiVersion: "apps/v1",
@@ -35,7 +35,7 @@ const referring = (name: string, to: string) => ({
 });
 
 const directory = mkdtempSync(join(tmpdir(), "workload-ref-"));
-let bench: Bench;
+let bench: VerbHarness;
 before(async () => {
   // Planning a rollback only looks whether the program exists.
   writeFileSync(join(directory, "helm"), "");
@@ -43,7 +43,7 @@ before(async () => {
     revisionSecret({ name: "till", revision: index + 1, status, objects: [deployment("till", `v${index + 1}`)] }),
   );
   const objects = [deployment("till", "v2"), referring("cash", "till"), deployment("plain", "v1", 1)];
-  bench = await openBench(
+  bench = await openVerbHarness(
     { checks: { denies: () => null, risksOf: () => [], memory: async () => null } },
     [rolloutDefinition, namespace("web", {}), ...objects, ...revisions],
     directory,
@@ -63,7 +63,7 @@ async function planned(command: string, ...documents: readonly object[]): Promis
 async function refusalOf(command: string): Promise<string> {
   const plan = await bench.plan(command);
   assert.ok(isRefusal(plan), command);
-  return said(plan);
+  return plainTextOf(plan);
 }
 
 const followed = ({ goals }: Plan) =>
@@ -158,5 +158,5 @@ test("a Rollout is not done before it has seen the new template, nor with a temp
   })).get("production");
   assert.ok(cluster !== null);
   const following = { clock: systemClock, signal: new AbortController().signal, progress: () => undefined };
-  assert.match((await followTemplate(cluster, goal, following)).says, /changed the template of Deployment till again/);
+  assert.match((await watchTemplate(cluster, goal, following)).says, /changed the template of Deployment till again/);
 });

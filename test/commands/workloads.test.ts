@@ -8,14 +8,14 @@ import { scale } from "../../src/commands/cluster/scale.ts";
 import { setImage } from "../../src/commands/cluster/set-image.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { WorkloadWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
-import { asking, autoscaler, bodyOf, drafted, live, refTo, refusedAs, template } from "./make.ts";
+import { commandContext, autoscaler, bodyOf, drafted, live, refTo, refusedAs, template } from "./make.ts";
 
 const target = refTo("Deployment");
 const restartedAt = "kubectl.kubernetes.io/restartedAt";
 
 test("a restart is kubectl's annotation, at the time of the request", () => {
   const draft = drafted(
-    restart.decide(live("DaemonSet"), { target }, { ...asking, requestedAt: Date.UTC(2026, 0, 2, 3, 4, 5, 678) }),
+    restart.decide(live("DaemonSet"), { target }, { ...commandContext, requestedAt: Date.UTC(2026, 0, 2, 3, 4, 5, 678) }),
   );
   assert.deepEqual(bodyOf(draft), {
     spec: { template: { metadata: { annotations: { [restartedAt]: "2026-01-02T03:04:05Z" } } } },
@@ -23,35 +23,35 @@ test("a restart is kubectl's annotation, at the time of the request", () => {
 });
 
 test("a second restart within the same second is refused, as the patch would change nothing", () => {
-  const annotations = { [restartedAt]: new Date(asking.requestedAt).toISOString().replace(".000", "") };
+  const annotations = { [restartedAt]: new Date(commandContext.requestedAt).toISOString().replace(".000", "") };
   const now = live("Deployment", { template: template("app:42", { annotations }) });
-  assert.match(refusedAs(restart.decide(now, { target }, asking)), /^already-so: .*was restarted this second/);
-  assert.ok("changes" in restart.decide(now, { target }, { ...asking, isAhead: true }));
+  assert.match(refusedAs(restart.decide(now, { target }, commandContext)), /^already-so: .*was restarted this second/);
+  assert.ok("changes" in restart.decide(now, { target }, { ...commandContext, isAhead: true }));
 });
 
 test("a paused or OnDelete workload would replace no pod, so restart says what to do instead", () => {
   assert.match(
-    refusedAs(restart.decide(live("Deployment", { paused: true }), { target }, asking)),
+    refusedAs(restart.decide(live("Deployment", { paused: true }), { target }, commandContext)),
     /^paused: .*First type `\/ops resume production:shop\/deployment\/checkout/,
   );
   const byHand = live("StatefulSet", { updateStrategy: { type: "OnDelete" } });
   assert.match(
-    refusedAs(restart.decide(byHand, { target }, asking)),
+    refusedAs(restart.decide(byHand, { target }, commandContext)),
     /^unsupported-strategy: .*OnDelete.*delete pod\//,
   );
 });
 
 test("pause and resume are each other's undo, and refuse what is already so", () => {
   const paused = live("Deployment", { paused: true });
-  assert.deepEqual(bodyOf(drafted(pause.decide(live(), { target }, asking))), { spec: { paused: true } });
-  assert.deepEqual(bodyOf(drafted(resume.decide(paused, { target }, asking))), { spec: { paused: false } });
-  assert.match(refusedAs(pause.decide(paused, { target }, asking)), /^already-so: .*To continue: `\/ops resume/);
-  assert.match(refusedAs(resume.decide(live(), { target }, asking)), /^already-so: .*is not paused/);
+  assert.deepEqual(bodyOf(drafted(pause.decide(live(), { target }, commandContext))), { spec: { paused: true } });
+  assert.deepEqual(bodyOf(drafted(resume.decide(paused, { target }, commandContext))), { spec: { paused: false } });
+  assert.match(refusedAs(pause.decide(paused, { target }, commandContext)), /^already-so: .*To continue: `\/ops resume/);
+  assert.match(refusedAs(resume.decide(live(), { target }, commandContext)), /^already-so: .*is not paused/);
 });
 
 const scaleOf = (replicas: number): JsonObject => ({ kind: "Scale", spec: replicas === 0 ? {} : { replicas } });
 const scaled = (from: number, to: number, one: WorkloadWithRollouts = live()) =>
-  scale.decide({ live: one, scale: scaleOf(from) }, { target, replicas: to }, asking);
+  scale.decide({ live: one, scale: scaleOf(from) }, { target, replicas: to }, commandContext);
 
 test("scaling patches the scale subresource and can be taken back", () => {
   const draft = drafted(scaled(3, 1));
@@ -105,8 +105,8 @@ test("the risks of scaling are those of this very change", () => {
 test("a pause replaces no pod, so no disruption budget is named", () => {
   const neighbours = { autoscalers: [], disruptionBudgets: [budget({ disruptionsAllowed: 0, expectedPods: 3 })] };
   const facts = { ...live(), neighbours };
-  assert.deepEqual(drafted(pause.decide(facts, { target }, asking)).risks, []);
-  assert.equal(drafted(restart.decide(facts, { target }, asking)).risks[0]?.kind, "pdb-blocks");
+  assert.deepEqual(drafted(pause.decide(facts, { target }, commandContext)).risks, []);
+  assert.equal(drafted(restart.decide(facts, { target }, commandContext)).risks[0]?.kind, "pdb-blocks");
 });
 
 test("a StatefulSet that deletes the claims of pods that go says so, on the way down only", () => {
@@ -118,7 +118,7 @@ test("a StatefulSet that deletes the claims of pods that go says so, on the way 
   assert.deepEqual(drafted(scaled(3, 4, losing)).risks, []);
 });
 
-const image = (images: string, one: WorkloadWithRollouts = live()) => setImage.decide(one, { target, images }, asking);
+const image = (images: string, one: WorkloadWithRollouts = live()) => setImage.decide(one, { target, images }, commandContext);
 
 const images: readonly (readonly [string, JsonObject])[] = [
   ["app=app:43", { containers: [{ name: "app", image: "app:43" }] }],
@@ -188,12 +188,12 @@ test("the undo of set image names the images of before; a paused rollout is not 
 test("a StatefulSet with a broken pod says what its controller does not do, and a whole partition is refused", () => {
   const status = { replicas: 3, readyReplicas: 2 };
   const broken = { ...live("StatefulSet"), object: { ...live("StatefulSet").object, status } };
-  const { notes } = drafted(restart.decide(broken, {} as never, asking) as never);
+  const { notes } = drafted(restart.decide(broken, {} as never, commandContext) as never);
   assert.match(notes.join(" "), /A pod is not ready\. A StatefulSet replaces a broken pod only after you delete it/);
   const parallel = { ...broken, object: { ...broken.object, spec: { replicas: 3, podManagementPolicy: "Parallel" } } };
-  assert.deepEqual(drafted(restart.decide(parallel, {} as never, asking) as never).notes, []);
+  assert.deepEqual(drafted(restart.decide(parallel, {} as never, commandContext) as never).notes, []);
   const updateStrategy = { type: "RollingUpdate", rollingUpdate: { partition: 3 } };
-  const refusal = restart.decide(live("StatefulSet", { updateStrategy }), {} as never, asking);
+  const refusal = restart.decide(live("StatefulSet", { updateStrategy }), {} as never, commandContext);
   assert.match(
     refusedAs(refusal),
     /^unsupported-strategy: .*would replace no pod\. The update strategy has partition 3/,

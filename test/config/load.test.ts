@@ -12,7 +12,7 @@ import { suggestion } from "../../src/config/suggestion.ts";
 import type { Config } from "../../src/core/config/config.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import { makePlace, makeQuestion } from "../approvals/make.ts";
-import { ownWorkMs } from "../support/own-work.ts";
+import { threadCpuMs } from "../support/cpu-time.ts";
 
 const verbs = [
   "get",
@@ -332,7 +332,7 @@ test("Guarantee (input): No pattern in the configuration can stall the bot", () 
   for (const pattern of ["(a+)+$", "(a|a)*b", "(.*)*x", "((((a*)*)*)*)*b"]) {
     const reason = `{ pattern: '${pattern}', example: ${"a".repeat(400)} }`;
     const text = rule(`approvals: { count: 1, from: platform, reasonToAsk: ${reason} }`);
-    assert.ok(ownWorkMs(() => errors(text)) < 50, pattern);
+    assert.ok(threadCpuMs(() => errors(text)) < 50, pattern);
   }
 });
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { verbs } from "../../src/commands/index.ts";
-import { isSamePolicy } from "../../src/config/countersigned.ts";
+import { isSamePolicy } from "../../src/config/approved-sections.ts";
 import { isConfigErrors, loadConfig, withPolicy } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { Config } from "../../src/core/config/config.ts";

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
-import { costFormula, costPerHour, money } from "../../src/core/config/prices.ts";
+import { costFormula, costPerHour, formatMoney } from "../../src/core/config/prices.ts";
 
 const load = (prices: string) =>
   loadConfig(
@@ -47,11 +47,11 @@ test("a decimal comma, a negative price and an unknown cluster are refused with 
 test("a cost shows its formula, names what has no price, and is never rounded to nothing", () => {
   const prices = { currency: "EUR", cpuHour: 0.04, memoryGiBHour: 0.005, gpuHour: null };
   const requested = { cores: 4, memoryBytes: 16 * 2 ** 30, gpus: 1 };
-  assert.equal(money(costPerHour(requested, prices), prices), "0.24 EUR");
-  assert.equal(money(costPerHour(requested, { ...prices, gpuHour: 1250 }), prices), "1,250.24 EUR");
+  assert.equal(formatMoney(costPerHour(requested, prices), prices), "0.24 EUR");
+  assert.equal(formatMoney(costPerHour(requested, { ...prices, gpuHour: 1250 }), prices), "1,250.24 EUR");
   assert.equal(
     costFormula(requested, prices),
     "4 cores × 0.04 + 16 GiB × 0.005, without 1 GPU: prices.gpuHour is not set",
   );
-  assert.equal(money(0.001, prices), "less than 0.01 EUR");
+  assert.equal(formatMoney(0.001, prices), "less than 0.01 EUR");
 });

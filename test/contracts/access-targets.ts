@@ -7,7 +7,7 @@ import type { AccessTarget, Member, OpenedTarget } from "../../src/core/ports/ac
 import { isRefusal } from "../../src/core/refusal.ts";
 import type { TlsApi } from "../support/tls-api.ts";
 
-export interface TargetBench {
+export interface TargetHarness {
   readonly target: OpenedTarget;
   readonly api: TlsApi;
   /** The claims by which the system knows the two. */
@@ -45,8 +45,8 @@ async function observed(target: AccessTarget, member: Member, role: string): Pro
   return isRefusal(seen) ? `${seen.code}: ${seen.message}` : seen.isMember ? "member" : "no member";
 }
 
-export function accessTargetContract(system: string, open: (t: TestContext) => Promise<TargetBench>): void {
-  const rule = (name: string, run: (bench: TargetBench, ana: Member) => Promise<void>) =>
+export function accessTargetContract(system: string, open: (t: TestContext) => Promise<TargetHarness>): void {
+  const rule = (name: string, run: (bench: TargetHarness, ana: Member) => Promise<void>) =>
     test(`${system}: ${name}`, async (t) => {
       const bench = await open(t);
       await run(bench, await memberOf(bench, "ana"));
@@ -170,7 +170,7 @@ export function accessTargetContract(system: string, open: (t: TestContext) => P
   });
 }
 
-async function memberOf(bench: TargetBench, who: "ana" | "ben"): Promise<Member> {
+async function memberOf(bench: TargetHarness, who: "ana" | "ben"): Promise<Member> {
   const member = await bench.target.memberOf(signedIn(who, bench[who]));
   if (isRefusal(member)) throw new Error(member.message);
   return member;

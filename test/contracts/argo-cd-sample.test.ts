@@ -5,14 +5,14 @@ import { test } from "node:test";
 import { definitions, revisions, surroundings, website } from "../../demo/gitops/seed.ts";
 import { startControllers } from "../../demo/gitops/start.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { printedRights, startLinkedTown } from "../support/linked.ts";
-import { pace } from "../support/procedures.ts";
-import { oneApproval } from "../support/talk.ts";
-import { ana } from "../support/town.ts";
+import { printedRights, startLinkedTestEnv } from "../support/linked.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { oneApproval } from "../support/chat.ts";
+import { ana } from "../support/test-env.ts";
 import { appReaders, argoContract, onlyDefaultProject } from "./argo-cd.ts";
 
 test("the fake Argo CD", async (t) => {
-  const place = await startLinkedTown(t, {
+  const place = await startLinkedTestEnv(t, {
     config: (text) => `${oneApproval(text)}limits: { commandsPerMinute: 1000 }\n`,
   });
   const { cluster, links } = place;
@@ -30,7 +30,7 @@ test("the fake Argo CD", async (t) => {
   const kubeconfig = join(place.directory, "argo-cd.kubeconfig");
   cluster.kubeconfig("admin", kubeconfig);
   const clock = new JumpClock();
-  await place.startBot({ pace, clock });
+  await place.startBot({ pace: noRateLimit, clock });
   const link = links.get(ana) ?? assert.fail("Ana has signed in");
   const errors: unknown[] = [];
   await argoContract(t, {
@@ -45,7 +45,7 @@ test("the fake Argo CD", async (t) => {
     async restartBot(meanwhile) {
       await place.stopBot();
       meanwhile();
-      await place.startBot({ pace, clock });
+      await place.startBot({ pace: noRateLimit, clock });
     },
     setLinked: (isLinked) => void (isLinked ? links.set(ana, link) : links.delete(ana)),
   });

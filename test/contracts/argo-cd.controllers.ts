@@ -12,9 +12,9 @@ import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { pace } from "../support/procedures.ts";
-import { oneApproval } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { oneApproval } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
 import { appReaders, argoContract, onlyDefaultProject } from "./argo-cd.ts";
 
 /** In an earlier wave, so that a sync takes several passes and resumes from its stored state. */
@@ -44,7 +44,7 @@ test("the real Argo CD", async (t) => {
   const kubeconfig = join(directory, "bot.kubeconfig");
   writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"), { mode: 0o600 });
   const config = (text: string) => `${withMapping(oneApproval(text))}limits: { commandsPerMinute: 1000 }\n`;
-  const place = await startPlace(t, {
+  const place = await startBotEnv(t, {
     directory: mkdtempSync(join(directory, "bot-")),
     kubeconfig,
     context: "bot",
@@ -71,7 +71,7 @@ test("the real Argo CD", async (t) => {
     [ben, linkOf("ben@acme.example", ["readers"])],
   ]);
   const clock = new JumpClock();
-  const startBot = () => place.startBot({ knownOf: linkedPeople(links), pace, clock });
+  const startBot = () => place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit, clock });
   await startBot();
   await argoContract(t, {
     place,

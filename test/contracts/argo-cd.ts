@@ -8,14 +8,14 @@ import { rolloutWithinMs } from "../../src/changes/drafts/change.ts";
 import { at, type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";
 import { blockedWithinMs } from "../../src/kubernetes/judges/gitops.ts";
 import { until } from "../cluster/until.ts";
-import { becomes } from "../support/gitops-story.ts";
+import { waitForMatch } from "../support/gitops-story.ts";
 import type { JumpClock } from "../support/jump-clock.ts";
-import { leap } from "../support/procedures.ts";
-import { approve, ask, cardOf, cardSays, carriedOut, idOf, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, type Place } from "../support/town.ts";
+import { jumpWhenIdle } from "../support/runbooks.ts";
+import { approve, requestChange, cardOf, waitForCardText, requestAndComplete, idOf, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, type BotEnv } from "../support/test-env.ts";
 
-export interface ArgoBed {
-  readonly place: Place;
+export interface ArgoHarness {
+  readonly place: BotEnv;
   readonly clock: JumpClock;
   /** Its folder apps/website has the Deployment at v1.0.0 in the first commit and at v1.1.0 in the second. */
   readonly repoURL: string;
@@ -59,7 +59,7 @@ export const onlyDefaultProject = (role: object) =>
     ),
   );
 
-export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> {
+export async function argoContract(t: TestContext, bed: ArgoHarness): Promise<void> {
   const { place, clock, repoURL } = bed;
   const [first = "", last = ""] = bed.revisions;
   const app = () => bed.get("Application", "argocd", "website");
@@ -86,18 +86,18 @@ export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> 
     place.slack
       .messages(card.channel)
       .filter(({ ts }) => ts >= card.ts)
-      .map(wordsOf)
+      .map(messageText)
       .join("\n");
   const startSync = async (command: string): Promise<Message> => {
-    const card = await ask(place, ana, command);
+    const card = await requestChange(place, ana, command);
     await approve(place, ben, card);
-    await becomes("the sync is followed", () => said(card), /Argo CD (has not reported|is syncing)/);
+    await waitForMatch("the sync is followed", () => said(card), /Argo CD (has not reported|is syncing)/);
     return card;
   };
   const stopped = (card: Message) =>
-    becomes(
+    waitForMatch(
       "the stop is told",
-      () => place.slack.messages("#general").map(wordsOf).join("\n"),
+      () => place.slack.messages("#general").map(messageText).join("\n"),
       new RegExp(`is stopped, and will not run later.*${idOf(card)}`),
     );
 
@@ -121,7 +121,7 @@ export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> 
     "Guarantee (delivery): A sync inherits neither pruning nor a choice of objects from the last one",
     async () => {
       await syncByHand({ revision: last, prune: true, resources: [{ kind: "ConfigMap", name: "settings" }] });
-      await carriedOut(place, ana, `sync website --to ${first}`);
+      await requestAndComplete(place, ana, `sync website --to ${first}`);
       assert.match(await image(), /v1\.0\.0/);
       const { prune, resources } = mapAt(await app(), "status", "operationState", "operation", "sync");
       assert.deepEqual([prune, resources], [undefined, undefined]);
@@ -131,20 +131,20 @@ export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> 
   await check(
     "Guarantee (delivery): A sync window refuses a sync before the approval and again before the write",
     async () => {
-      const card = await ask(place, ana, `sync website --to ${first}`);
+      const card = await requestChange(place, ana, `sync website --to ${first}`);
       await setWindows("default", always);
       const named = /AppProject argocd\/default blocks all syncs now: it is inside the deny window .*stocktaking/;
-      assert.match(await tell(place, ana, "sync website"), named);
+      assert.match(await sendCommand(place, ana, "sync website"), named);
       assert.match(
-        await tell(place, ana, "apps website"),
+        await sendCommand(place, ana, "apps website"),
         /Sync windows.*You may not read AppProject argocd\/default/s,
       );
       await approve(place, ben, card);
-      await becomes("it is refused", () => said(card), /Nothing was changed.*deny window/);
+      await waitForMatch("it is refused", () => said(card), /Nothing was changed.*deny window/);
       assert.equal(at(await app(), "status", "operationState", "operation", "info"), undefined);
 
       await setWindows("default", { ...always, manualSync: true });
-      assert.match(await carriedOut(place, ana, `sync website --to ${first}`), /allows only manual syncs/);
+      assert.match(await requestAndComplete(place, ana, `sync website --to ${first}`), /allows only manual syncs/);
       assert.match(await image(), /v1\.0\.0/);
     },
   );
@@ -154,11 +154,11 @@ export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> 
     async () => {
       await setWindows("hidden", always);
       await editApp({ spec: { project: "hidden" } });
-      const card = await ask(place, ana, `sync website --to ${first}`);
+      const card = await requestChange(place, ana, `sync website --to ${first}`);
       await approve(place, ben, card);
-      await becomes("it is blocked", () => said(card), /blocked by sync window/);
+      await waitForMatch("it is blocked", () => said(card), /blocked by sync window/);
       clock.expire(blockedWithinMs);
-      await cardSays(place, card, /not confirmed/);
+      await waitForCardText(place, card, /not confirmed/);
       assert.match(said(card), /Not checked\. You may not read AppProject argocd\/hidden.*countersign rbac/);
       await stopped(card);
       await setWindows("hidden");
@@ -172,11 +172,11 @@ export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> 
     async () => {
       await controller.stop();
       const card = await startSync(`sync website --to ${first}`);
-      await tell(place, ana, `cancel ${idOf(card)}`);
+      await sendCommand(place, ana, `cancel ${idOf(card)}`);
       await idle().finally(async () => {
         controller = await bed.startController();
       });
-      assert.match(await tell(place, ana, `audit ${idOf(card)}`), /the bot withdraws its sync/);
+      assert.match(await sendCommand(place, ana, `audit ${idOf(card)}`), /the bot withdraws its sync/);
       await stopped(card);
       await syncByHand({ revision: last, resources: [{ kind: "ConfigMap", name: "settings" }] });
       assert.match(await image(), /v1\.1\.0/);
@@ -188,10 +188,10 @@ export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> 
     try {
       const card = await startSync(`sync website --to ${first}`);
       const operation = mapAt(await app(), "operation");
-      await tell(place, ana, `cancel ${idOf(card)}`);
+      await sendCommand(place, ana, `cancel ${idOf(card)}`);
       await stopped(card);
       await editApp({ status: { operationState: { operation, phase: "Running", startedAt: "2026-01-01T00:00:00Z" } } });
-      await leap(place, clock, () => 15_000);
+      await jumpWhenIdle(place, clock, () => 15_000);
       await idle();
     } finally {
       controller = await bed.startController();
@@ -206,8 +206,8 @@ export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> 
       bed.edit("RoleBinding", role, { subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "Group", name }] });
     try {
       await bind("nobody");
-      await tell(place, ana, `cancel ${idOf(card)}`);
-      await becomes("the problem is told", () => said(card), /may still run.*terminate-op argocd\/website/);
+      await sendCommand(place, ana, `cancel ${idOf(card)}`);
+      await waitForMatch("the problem is told", () => said(card), /may still run.*terminate-op argocd\/website/);
       await bind(role);
       await stopped(card);
       await idle();
@@ -222,10 +222,10 @@ export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> 
     const card = await startSync(`sync website --to ${"0".repeat(40)}`);
     await appWhere("a retry", (_, { retryCount }) => Number(retryCount) > 0);
     clock.expire(rolloutWithinMs);
-    await cardSays(place, card, /not confirmed/);
+    await waitForCardText(place, card, /not confirmed/);
     await idle();
     await stopped(card);
-    assert.match(await tell(place, ana, `audit ${idOf(card)}`), /the bot terminates its sync/);
+    assert.match(await sendCommand(place, ana, `audit ${idOf(card)}`), /the bot terminates its sync/);
   });
 
   await check(
@@ -233,13 +233,13 @@ export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> 
     async () => {
       await controller.stop();
       const card = await startSync(`sync website --to ${first}`);
-      assert.match(await tell(place, ben, "halt because of a test"), /halt/i);
+      assert.match(await sendCommand(place, ben, "halt because of a test"), /halt/i);
       await bed.restartBot(() => bed.setLinked(false));
-      await leap(place, clock, () => 21 * 60_000);
+      await jumpWhenIdle(place, clock, () => 21 * 60_000);
       await idle().finally(async () => {
         bed.setLinked(true);
         controller = await bed.startController();
-        await carriedOut(place, ana, "unhalt");
+        await requestAndComplete(place, ana, "unhalt");
       });
       await stopped(card);
     },
@@ -248,12 +248,12 @@ export async function argoContract(t: TestContext, bed: ArgoBed): Promise<void> 
   await check(
     "Guarantee (delivery): A sync is approved for the app's source, and a new card names what changed",
     async () => {
-      const card = await ask(place, ana, `sync website --to ${first}`);
+      const card = await requestChange(place, ana, `sync website --to ${first}`);
       await editApp({
         spec: { source: { directory: { exclude: "settings.json" } }, destination: { namespace: "sales" } },
       });
       await approve(place, ben, card);
-      await becomes(
+      await waitForMatch(
         "the card is replaced",
         () => said(card),
         /spec\.source\.directory changed.*namespace: marketing → sales/s,

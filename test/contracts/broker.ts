@@ -7,7 +7,7 @@ import { until } from "../cluster/until.ts";
 export const soon = <T>(what: string, ask: () => Promise<T | undefined | false>): Promise<T> =>
   until({ what, withinMs: 60_000, everyMs: 5 }, async () => (await ask()) || undefined);
 
-const roomy = { mostMessages: 100, duplicateWindowMs: 120_000 };
+const roomy = { maxMessages: 100, duplicateWindowMs: 120_000 };
 
 function listening(t: TestContext, listen: (signal: AbortSignal) => Promise<void>): () => Promise<void> {
   const ending = new AbortController();
@@ -52,7 +52,7 @@ export function brokerContract(called: string, broker: Broker): void {
 
   test(`${called}: a full stream refuses, and so does a subject without a stream`, async () => {
     const route = { stream: "full", subject: "full.a" };
-    await broker.makeStream(route, { ...roomy, mostMessages: 1 });
+    await broker.makeStream(route, { ...roomy, maxMessages: 1 });
     await broker.makeStream(route, roomy);
     await broker.publish(route, "1", "a");
     await assert.rejects(broker.publish(route, "2", "b"), { kind: "refused", message: "the stream is full" });

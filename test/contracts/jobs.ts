@@ -4,14 +4,14 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { jobs, jobsConfig } from "../../src/config/sections/jobs.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
-import type { Behind, JobHandler, JobHandlers, Jobs, JobsOptions } from "../../src/core/ports/jobs.ts";
+import type { JobWaitReason, JobHandler, JobHandlers, Jobs, JobsOptions } from "../../src/core/ports/jobs.ts";
 import type { Job, JobKind, Store } from "../../src/core/ports/store.ts";
 import { requestId } from "../store/samples.ts";
 import { pause } from "../support/pause.ts";
 
 export const defaultLimits = jobsConfig(readSetting(jobs, {})).limits;
 
-export interface JobsBed {
+export interface JobsHarness {
   readonly store: Store;
   readonly now: () => number;
   /** The longest time until something is found that nobody told of. */
@@ -27,7 +27,7 @@ export interface JobsBed {
 export type StartOptions = Pick<JobsOptions, "handlers"> &
   Partial<Pick<JobsOptions, "limits" | "isAlone" | "waits" | "runner">>;
 
-export type OpenJobs = (t: TestContext) => Promise<JobsBed>;
+export type OpenJobs = (t: TestContext) => Promise<JobsHarness>;
 
 const kinds: readonly JobKind[] = [
   ...(["execute", "expire", "remind", "recover", "follow-up", "look-over", "digest"] as const),
@@ -84,10 +84,10 @@ export async function until(what: string, holds: () => boolean | Promise<boolean
   }
 }
 
-const isEmpty = async ({ store }: JobsBed): Promise<boolean> => (await store.jobs.next()) === null;
+const isEmpty = async ({ store }: JobsHarness): Promise<boolean> => (await store.jobs.next()) === null;
 
 export function jobsContract(name: string, open: OpenJobs): void {
-  const rule = (text: string, check: (bed: JobsBed) => Promise<void>) =>
+  const rule = (text: string, check: (bed: JobsHarness) => Promise<void>) =>
     test(`jobs, ${name}: ${text}`, async (t) => check(await open(t)));
 
   rule("what was due before the start is done, once", async (bed) => {
@@ -173,7 +173,7 @@ export function jobsContract(name: string, open: OpenJobs): void {
     await bed.start({ handlers: handledBy(handler) });
     await put(bed.store, aJob("a", bed.now()));
     await until("it has run", () => ran.length === 1);
-    await until("it is put away", async () => (await standing(bed.store, "a"))?.claim === null);
+    await until("it is put away", async () => (await jobStatus(bed.store, "a"))?.claim === null);
     await bed.pass(400);
     await until("no row is left", () => isEmpty(bed));
     assert.ok((ran[1] ?? 0) - (ran[0] ?? 0) >= 400);
@@ -194,7 +194,7 @@ export function jobsContract(name: string, open: OpenJobs): void {
     await started.opened;
     await jobs.stop();
     assert.deepEqual(ended, ["a"]);
-    const row = await standing(bed.store, "a");
+    const row = await jobStatus(bed.store, "a");
     assert.deepEqual([row?.claim, row?.failures], [null, 0]);
     await put(bed.store, aJob("b", bed.now()));
     await bed.pass(100);
@@ -256,7 +256,7 @@ export function jobsContract(name: string, open: OpenJobs): void {
 
   rule("what has to wait for its turn is told what it waits for, and goes when that has ended", async (bed) => {
     const first = gate();
-    const told: [string, Behind["kind"], string][] = [];
+    const told: [string, JobWaitReason["kind"], string][] = [];
     const ran: string[] = [];
     await bed.start({
       limits: { ...defaultLimits, executionsPerCluster: 1 },
@@ -359,12 +359,12 @@ export function jobsContract(name: string, open: OpenJobs): void {
   );
 }
 
-export async function standing(store: Store, id: string) {
+export async function jobStatus(store: Store, id: string) {
   const rows = await store.jobs.standing({ kinds, by: Number.MAX_SAFE_INTEGER, limit: 10_000 });
   return rows.find((row) => row.id === id) ?? null;
 }
 
 async function failures(store: Store, id: string): Promise<number> {
-  const row = await standing(store, id);
+  const row = await jobStatus(store, id);
   return row?.claim === null ? row.failures : 0;
 }

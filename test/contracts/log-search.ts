@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";
-import type { Kept, LogSearch, Sought } from "../../src/core/ports/log-search.ts";
+import type { LogSearchResult, LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import { sampleCluster, sampleLines } from "../../src/integrations/system/sample-logs.ts";
 import { podsOf } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
-import { openedOn, refused, replacing, troubles } from "./systems.ts";
+import { openedOn, refused, replacing, apiFailures } from "./systems.ts";
 
-export interface LogBed {
+export interface LogHarness {
   readonly logs: LogSearch;
   /** The end of the hour. */
   readonly untilMs: number;
@@ -18,13 +18,13 @@ export interface LogBed {
 
 const hourMs = 3_600_000;
 
-export function given<Of>(answer: Kept<Of> | null | Refusal): Of {
+export function given<Of>(answer: LogSearchResult<Of> | null | Refusal): Of {
   assert.ok(!isRefusal(answer), isRefusal(answer) ? answer.message : "");
   assert.ok(answer !== null);
   return answer.found;
 }
 
-const inShop = (untilMs: number, more: Partial<Sought> = {}): Sought => ({
+const inShop = (untilMs: number, more: Partial<LogSearchQuery> = {}): LogSearchQuery => ({
   ...{ text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: untilMs - hourMs, untilMs },
   ...more,
 });
@@ -62,7 +62,7 @@ const hostile = [
   "options(ignore_global_time_filter=true) *",
 ];
 
-export function logSearchContract(name: string, open: (t: TestContext) => Promise<LogBed>): void {
+export function logSearchContract(name: string, open: (t: TestContext) => Promise<LogHarness>): void {
   test(`${name}: the newest lines come first, as many as are asked for, with their pod, namespace and time`, async (t) => {
     const { logs, untilMs } = await open(t);
     const lines = given(await logs.lines(inShop(untilMs), 7));
@@ -75,7 +75,7 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
 
   test(`${name}: words are found in any case, with the level, the pods and the time that are asked for`, async (t) => {
     const { logs, untilMs } = await open(t);
-    const count = async (more: Partial<Sought>) => given(await logs.lines(inShop(untilMs, more), 900)).length;
+    const count = async (more: Partial<LogSearchQuery>) => given(await logs.lines(inShop(untilMs, more), 900)).length;
     const checkout = podsOf({ kind: kind("deployments", "apps", { kind: "Deployment" }), name: "checkout" });
     const twenty = untilMs - 20 * 60_000;
     assert.deepEqual(
@@ -173,7 +173,7 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
 }
 
 /** The stand-in alone: what goes wrong there is said, with the server's name and without its token. */
-export function logTroubles(system: AnySystem): void {
+export function logFailureContract(system: AnySystem): void {
   const untilMs = Date.UTC(2026, 0, 5);
   const staging = { cluster: { label: "cluster", values: ["staging"] } };
   const wrongServers = [
@@ -207,7 +207,7 @@ export function logTroubles(system: AnySystem): void {
     ["counts", (logs: LogSearch) => logs.perMinute(inShop(untilMs))],
   ] as const;
   for (const [what, ask] of asks)
-    for (const [name, trouble, says] of troubles)
+    for (const [name, trouble, says] of apiFailures)
       test(`${system.title}, ${what}: ${name} is a refusal that names the server and no secret`, async (t) => {
         const { api, instance } = await openedOn(t, system);
         const { logs } = instance;

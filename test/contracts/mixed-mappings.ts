@@ -1,10 +1,10 @@
 // The contract tests of a log search over indexes with different field mappings, on a fake or a real server.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { LogSearch, Sought } from "../../src/core/ports/log-search.ts";
+import type { LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import type { Document, Mapping } from "../../src/integrations/elasticsearch/fake-query.ts";
-import { sourceOf } from "../../src/integrations/elasticsearch/stand-in.ts";
+import { sourceOf } from "../../src/integrations/elasticsearch/fake.ts";
 import { podsOf } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
 
@@ -40,7 +40,7 @@ export function documentsIn(mappings: readonly Mapping[]): readonly Document[] {
 const db = podsOf({ kind: kind("statefulsets", "apps", { kind: "StatefulSet" }), name: "db" });
 const eu = { label: "cluster", values: ["eu", "production"] };
 
-const searches: readonly (readonly [Partial<Sought>, readonly string[]])[] = [
+const searches: readonly (readonly [Partial<LogSearchQuery>, readonly string[]])[] = [
   [{ namespace: "team" }, ["team db eu", "team db-0 eu"]],
   [{ namespace: "team", pods: "db", level: "error" }, ["team db eu"]],
   [{ namespace: "team-a", pods: db }, ["team-a db-0 eu", "team-a db-0 eu-test"]],
@@ -52,7 +52,7 @@ export function mixedMappingsContract(
   name: string,
   open: (t: TestContext, mappings: readonly Mapping[]) => Promise<LogSearch>,
 ): void {
-  const search = async (logs: LogSearch, more: Partial<Sought>, maxLines = 50) => {
+  const search = async (logs: LogSearch, more: Partial<LogSearchQuery>, maxLines = 50) => {
     const sought = {
       text: "",
       level: null,

@@ -9,9 +9,9 @@ import type { Json } from "../../src/core/json/json.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { readLines } from "../support/read-lines.ts";
-import { type ChangesBed, recentChangesContract } from "./recent-changes.ts";
+import { type ChangesHarness, recentChangesContract } from "./recent-changes.ts";
 
-async function openSample(): Promise<ChangesBed> {
+async function openSample(): Promise<ChangesHarness> {
   const namespace = "recent-changes";
   const sample = await startSampleCluster({
     tokens: { admin: { user: "admin", groups: ["system:masters"] } },

@@ -9,13 +9,13 @@ import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, type TestCluster } from "../cluster/test-cluster.ts";
 import { readLines } from "../support/read-lines.ts";
-import { type ChangesBed, recentChangesContract } from "./recent-changes.ts";
+import { type ChangesHarness, recentChangesContract } from "./recent-changes.ts";
 
 let starting: Promise<TestCluster> | null = null;
 const realCluster = (): Promise<TestCluster> => (starting ??= startTestCluster());
 after(async () => await (await realCluster()).stop());
 
-async function openReal(): Promise<ChangesBed> {
+async function openReal(): Promise<ChangesHarness> {
   const real = await realCluster();
   const namespace = "recent-changes";
   await createNamespace(real, namespace);

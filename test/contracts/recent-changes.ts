@@ -8,7 +8,7 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { pause } from "../support/pause.ts";
 import type { ContractCluster } from "./clusters.ts";
 
-export interface ChangesBed extends ContractCluster {
+export interface ChangesHarness extends ContractCluster {
   /** The status, and so many lines of the body; a stream is left then. */
   lines(path: string, accept: string, count: number): Promise<{ readonly status: number; readonly lines: Json[] }>;
 }
@@ -19,8 +19,8 @@ async function until(check: () => Promise<boolean>): Promise<void> {
 
 const metadata = (kind: string): string => `application/json;as=${kind};g=meta.k8s.io;v=v1`;
 
-export function recentChangesContract(open: () => Promise<ChangesBed>): void {
-  let at: ChangesBed;
+export function recentChangesContract(open: () => Promise<ChangesHarness>): void {
+  let at: ChangesHarness;
   before(async () => {
     at = await open();
     await until(async () => (await seen({ kind: "", namespace: at.namespace, name: "" })).since !== null);

@@ -9,11 +9,11 @@ import type { Json } from "../../src/core/json/json.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { byName } from "../support/scripted-adapter.ts";
-import { type RightsBed, rightsContract } from "./rights.ts";
+import { type RightsHarness, rightsContract } from "./rights.ts";
 
 const tokens = { "admin-token": { user: "admin", groups: ["system:masters"] }, "bot-token": { user: "the-bot" } };
 
-async function openSample(): Promise<RightsBed> {
+async function openSample(): Promise<RightsHarness> {
   const namespaces = ["near", "far"].map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } }));
   const sample = await startSampleCluster({ tokens, seed: namespaces });
   const directory = await mkdtemp(join(tmpdir(), "rights-"));

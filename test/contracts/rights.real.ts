@@ -13,13 +13,13 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { byName } from "../support/scripted-adapter.ts";
-import { type RightsBed, rightsContract } from "./rights.ts";
+import { type RightsHarness, rightsContract } from "./rights.ts";
 
 let starting: Promise<TestCluster> | null = null;
 const realCluster = (): Promise<TestCluster> => (starting ??= startTestCluster());
 after(async () => await (await realCluster()).stop());
 
-async function openReal(near: string, far: string): Promise<RightsBed> {
+async function openReal(near: string, far: string): Promise<RightsHarness> {
   const real = await realCluster();
   for (const namespace of [near, far]) await createNamespace(real, namespace);
   await output(real.kubectl("admin", "-n", near, "create", "serviceaccount", "bot"));

@@ -16,7 +16,7 @@ import { personNamed } from "../support/scripted-adapter.ts";
 type Answered = { readonly status: number; readonly body: Json };
 
 /** A cluster of one name, in which people are called by `byName`, and two namespaces for this suite. */
-export interface RightsBed {
+export interface RightsHarness {
   readonly clusters: OpenClusters;
   readonly name: string;
   readonly bot: BotAccount;
@@ -31,7 +31,7 @@ export interface RightsBed {
 
 export interface RightsCase {
   readonly constrained: boolean;
-  readonly open: () => Promise<RightsBed>;
+  readonly open: () => Promise<RightsHarness>;
 }
 
 const rbac = "rbac.authorization.k8s.io";
@@ -46,7 +46,7 @@ const people: readonly (readonly [string, readonly string[]])[] = [
 ];
 
 export function rightsContract({ constrained, open }: RightsCase): void {
-  let at: RightsBed;
+  let at: RightsHarness;
   let kinds: Readonly<Record<string, Kind>>;
   const name = (what: string) => `${what} (${constrained ? "constrained" : "plain"} impersonation)`;
 
@@ -285,7 +285,7 @@ export function rightsContract({ constrained, open }: RightsCase): void {
 }
 
 /** What `countersign rbac` prints, its own names told apart from those of other runs on the same cluster. */
-function printed({ bot, near }: RightsBed, constrained: boolean): readonly JsonObject[] {
+function printed({ bot, near }: RightsHarness, constrained: boolean): readonly JsonObject[] {
   const objects = rbacObjects({
     bot,
     verbs: [...verbs.values()].map(({ name, access }) => ({ role: roleOf(name), access: access ?? [] })),
@@ -324,7 +324,7 @@ function keepSubject(object: JsonObject, bot: BotAccount): JsonObject {
   return { ...object, subjects: [subject] };
 }
 
-function givenTo({ near }: RightsBed): readonly JsonObject[] {
+function givenTo({ near }: RightsHarness): readonly JsonObject[] {
   const bind = (group: string, role: string, namespace: string | null): JsonObject => ({
     apiVersion: `${rbac}/v1`,
     kind: namespace === null ? "ClusterRoleBinding" : "RoleBinding",

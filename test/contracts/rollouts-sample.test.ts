@@ -2,21 +2,21 @@
 import { test } from "node:test";
 import { rolloutDefinition } from "../../demo/cluster/seed/rollouts.ts";
 import { namespace as namespaceOf } from "../../demo/cluster/seed/workload.ts";
-import { grantPrinted, startLinkedTown } from "../support/linked.ts";
-import { pace } from "../support/procedures.ts";
-import { oneApproval } from "../support/talk.ts";
-import { expiringClock, livingPods, namespace, type RolloutBed, rolloutContract, viewers } from "./rollouts.ts";
+import { grantPrinted, startLinkedTestEnv } from "../support/linked.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { oneApproval } from "../support/chat.ts";
+import { expiringClock, livingPods, namespace, type RolloutHarness, rolloutContract, viewers } from "./rollouts.ts";
 import { workloadRefContract } from "./workload-ref.ts";
 
 test("Guarantee (delivery): A change of a Rollout is done only after its controller has acted on it", async (t) => {
-  const place = await startLinkedTown(t, { config: oneApproval });
+  const place = await startLinkedTestEnv(t, { config: oneApproval });
   const { objects } = place.cluster;
   for (const object of [rolloutDefinition, namespaceOf(namespace, {}), ...viewers("oidc:readers")]) objects.put(object);
   await grantPrinted(place.cluster, place.configFile, ["--namespaces", namespace]);
   const { clock, expire } = expiringClock();
-  await place.startBot({ pace, clock });
+  await place.startBot({ pace: noRateLimit, clock });
   const labels = { "argo-rollouts.argoproj.io/controller-instance-id": "gone" };
-  const bed: RolloutBed = {
+  const bed: RolloutHarness = {
     ...{ place, expire },
     put: (object) => objects.put(object),
     edit: (kind, name, patch) => objects.edit({ kind, namespace, name }, patch),

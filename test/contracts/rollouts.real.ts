@@ -13,10 +13,10 @@ import { createNamespace, output, type TestCluster } from "../cluster/test-clust
 import { kubeconfigText } from "../cluster/users.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { pace } from "../support/procedures.ts";
-import { oneApproval } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
-import { expiringClock, livingPods, namespace, type RolloutBed, rolloutContract, viewers } from "./rollouts.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { oneApproval } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
+import { expiringClock, livingPods, namespace, type RolloutHarness, rolloutContract, viewers } from "./rollouts.ts";
 import { workloadRefContract } from "./workload-ref.ts";
 
 let cluster: TestCluster;
@@ -73,7 +73,7 @@ test("the real controller of Argo Rollouts does what the verbs ask, and the API 
   // Names and a group of its own: other tests share the cluster.
   const config = (text: string) =>
     withWebhook(withMapping(oneApproval(text))).replace("[readers, operators]", "[releasers]");
-  const place = await startPlace(t, { directory, kubeconfig, context: "bot", config });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   const rights = await printedRights([
     "--config",
     place.configFile,
@@ -92,9 +92,9 @@ test("the real controller of Argo Rollouts does what the verbs ask, and the API 
     [ben, linkOf("ben@acme.example", ["releasers"])],
   ]);
   const { clock, expire } = expiringClock();
-  const { port } = await place.startBot({ knownOf: linkedPeople(links), pace, clock });
+  const { port } = await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit, clock });
   await enforceByWebhook(t, cluster, { namespace, port });
-  const bed: RolloutBed = {
+  const bed: RolloutHarness = {
     ...{ place, expire },
     put: (object) => send(JSON.stringify(object), "create"),
     edit: (kind, name, patch) => there("patch", kind, name, "--type=merge", "-p", JSON.stringify(patch)),

@@ -11,13 +11,13 @@ import { systemClock } from "../../src/core/time/system-clock.ts";
 import { until } from "../cluster/until.ts";
 import { objectOf } from "../support/backup-tools.ts";
 import { viewBinding } from "../support/linked.ts";
-import { approve, ask, cardSays, carriedOut, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, type Place } from "../support/town.ts";
+import { approve, requestChange, waitForCardText, requestAndComplete, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, type BotEnv } from "../support/test-env.ts";
 
 export const namespace = "releases";
 
-export interface RolloutBed {
-  readonly place: Place;
+export interface RolloutHarness {
+  readonly place: BotEnv;
   put(object: JsonObject): unknown;
   edit(kind: string, name: string, patch: JsonObject): unknown;
   get(kind: string, name: string): Promise<Json>;
@@ -59,11 +59,11 @@ export const livingPods = (pods: readonly Json[], of: string): readonly string[]
     .map((pod) => textAt(pod, "metadata", "name"))
     .filter((name) => name.startsWith(`${of}-`));
 
-export async function rolloutContract(t: TestContext, bed: RolloutBed): Promise<void> {
+export async function rolloutContract(t: TestContext, bed: RolloutHarness): Promise<void> {
   const { place } = bed;
   const ended = /is done and verified|failed|not confirmed|interrupted/;
   const done = async (command: string, says: RegExp) => {
-    const card = await carriedOut(place, ana, `${command} -n ${namespace}`, ended);
+    const card = await requestAndComplete(place, ana, `${command} -n ${namespace}`, ended);
     assert.match(card, /is done and verified/);
     assert.match(card, says);
   };
@@ -94,23 +94,23 @@ export async function rolloutContract(t: TestContext, bed: RolloutBed): Promise<
 
   await t.test("a canary is shown, paused, resumed, promoted, aborted and retried", async () => {
     assert.match(
-      await tell(place, ana, "rollouts releases/web"),
+      await sendCommand(place, ana, "rollouts releases/web"),
       /▰+▱+ 25\/100 Revision 2 has 25% of the pods, at step 2 of 4/,
     );
     await done("pause web", /Paused\./);
     await done("resume rollout/web", /waits at a pause.*step 2 of 4/);
     await done("promote web", /waits at a pause.*50% of the pods, at step 4 of 4/);
-    assert.doesNotMatch(await tell(place, ana, "diagnose releases/web"), /failing/);
+    assert.doesNotMatch(await sendCommand(place, ana, "diagnose releases/web"), /failing/);
     await done("abort web", /Aborted.*has 0%/);
-    assert.match(await tell(place, ana, "diagnose releases/web"), /is failing.*revision 2 was aborted.*Go back to 1/s);
+    assert.match(await sendCommand(place, ana, "diagnose releases/web"), /is failing.*revision 2 was aborted.*Go back to 1/s);
     await done("retry web", /waits at a pause.*step 2 of 4/);
   });
 
   await t.test("an approval does not promote a newer revision at the same step", async () => {
-    const card = await ask(place, ana, "promote releases/web --full");
+    const card = await requestChange(place, ana, "promote releases/web --full");
     await release("web", "v3");
     await approve(place, ben, card);
-    assert.match(await cardSays(place, card, /done|failed|cancelled/), /has changed since you looked/);
+    assert.match(await waitForCardText(place, card, /done|failed|cancelled/), /has changed since you looked/);
     assert.equal(await status("web", "currentStepIndex"), 1);
   });
 
@@ -143,20 +143,20 @@ export async function rolloutContract(t: TestContext, bed: RolloutBed): Promise<
   await t.test("without a controller nothing is confirmed, and an abort does not wait for a promotion", async () => {
     await bed.stopController();
     const followed = async (command: string) => {
-      const card = await ask(place, ana, command);
+      const card = await requestChange(place, ana, command);
       await approve(place, ben, card);
       await until({ what: `${command} is followed`, withinMs: 60_000 }, async () =>
         place.slack
           .messages(card.channel)
-          .find((one) => one.ts === card.ts && /▱ 25\/100 Waiting for the Argo/.test(wordsOf(one))),
+          .find((one) => one.ts === card.ts && /▱ 25\/100 Waiting for the Argo/.test(messageText(one))),
       );
       return card;
     };
     const promotion = await followed("promote releases/web");
-    assert.match(await tell(place, ben, "promote releases/web"), /controller has not reacted/);
+    assert.match(await sendCommand(place, ben, "promote releases/web"), /controller has not reacted/);
     const abort = await followed("abort releases/web");
-    await cardSays(place, promotion, /superseded/);
+    await waitForCardText(place, promotion, /superseded/);
     bed.expire();
-    assert.match(await cardSays(place, abort, ended), /Not confirmed within 20 minutes.*25% of the pods/);
+    assert.match(await waitForCardText(place, abort, ended), /Not confirmed within 20 minutes.*25% of the pods/);
   });
 }

@@ -2,15 +2,15 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { chainStart, hashedAgain } from "../../src/audit/chain.ts";
+import { chainStart, rehashRecord } from "../../src/audit/chain.ts";
 import { asGroupName, asHumanId, type DelegationId, type RequestId } from "../../src/core/ids.ts";
 import type { PrunedRequest } from "../../src/core/ports/pruning.ts";
-import type { Digested, ReviewFilter, Store, Tx } from "../../src/core/ports/store.ts";
+import type { SentDigest, ReviewFilter, Store, Tx } from "../../src/core/ports/store.ts";
 import type { Review } from "../../src/core/records/break-glass.ts";
 import type { Delegation } from "../../src/core/records/delegation.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Run, Schedule, StepResult } from "../../src/core/records/run.ts";
-import type { AccountLink, HalfSignIn, SignIn } from "../../src/core/records/sign-in.ts";
+import type { AccountLink, SignInProgress, SignIn } from "../../src/core/records/sign-in.ts";
 import {
   isCard,
   isLine,
@@ -224,7 +224,7 @@ export function storeContract(name: string, open: OpenForTest): void {
     assert.equal(first?.at, clock.now());
     const all = await store.audit.list({ afterSeq: -1, limit: 10 });
     assert.deepEqual(all, [first, second, third]);
-    for (const record of all) assert.equal(hashedAgain(record).hash, record.hash);
+    for (const record of all) assert.equal(rehashRecord(record).hash, record.hash);
     assert.deepEqual(await store.audit.head(), third);
   });
 
@@ -729,10 +729,10 @@ export function storeContract(name: string, open: OpenForTest): void {
   });
 
   rule("what a person was told is kept by compare-and-set, and quiet ones are not listed", async (store) => {
-    const told = (revision: number, requests: readonly RequestId[]): Digested => ({
+    const told = (revision: number, requests: readonly RequestId[]): SentDigest => ({
       ...{ userId: "U1", revision, requests, key: "digest:U1:1", openedAt: now, pingedAt: now },
     });
-    const put = (next: Digested) => store.transact((tx) => tx.digests.put(next));
+    const put = (next: SentDigest) => store.transact((tx) => tx.digests.put(next));
     assert.equal(await store.digests.get("U1"), null);
     const first = await Promise.all([put(told(1, [requestId("1")])), put(told(1, [])), put(told(1, []))]);
     assert.equal(first.filter((won) => won).length, 1);
@@ -917,7 +917,7 @@ function sampleLink(id: string, userId: string, subject: string): AccountLink {
   return { id, account, link: { ...said, linkedAt: at, seenAt: at, steppedUpAt: null }, endedAt: null, revision: 1 };
 }
 
-const sampleHalf: HalfSignIn = {
+const sampleHalf: SignInProgress = {
   secrets: { state: "s", nonce: "n", codeVerifier: "v" },
   proven: null,
   formToken: "form-1",

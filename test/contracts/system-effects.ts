@@ -3,31 +3,31 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { parseRequestId } from "../../src/core/ids.ts";
-import { type Effect, isOnlyAnswered, type Look, type Sent } from "../../src/core/ports/effects.ts";
+import { type Effect, isOnlyAnswered, type EffectState, type SendOutcome } from "../../src/core/ports/effects.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { type EffectChange, effectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import type { Asking } from "../../src/core/verbs/context.ts";
+import type { CommandContext } from "../../src/core/verbs/context.ts";
 import { readArgs } from "../../src/core/verbs/params.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import type { OpenedInstance } from "../../src/integrations/system/open.ts";
-import { goodToken } from "../support/stood-in.ts";
-import type { ApiTrouble, TlsApi } from "../support/tls-api.ts";
+import { goodToken } from "../support/serve-fake.ts";
+import type { ApiFault, TlsApi } from "../support/tls-api.ts";
 import { manifests, withDocument } from "./system-documents.ts";
 import { openedOn } from "./systems.ts";
 
 const deadlineMs = 5_000;
 const key = "r-abc1234-0";
 
-const refusals: readonly (readonly [string, ApiTrouble, RegExp])[] = [
+const refusals: readonly (readonly [string, ApiFault, RegExp])[] = [
   ["400 with its own words", { status: 400, body: { error: "the moon is full" } }, /the moon is full/],
   ["429", { status: 429, headers: { "retry-after": "30" } }, /too often, try again in 30 s/],
   ["401", { status: 401, body: { error: goodToken } }, /does not accept the bot's credential/],
 ];
 
 /** Whether it was done is asked, never guessed. */
-const unclear: readonly (readonly [ApiTrouble, "done" | "undone"])[] = [
+const unclear: readonly (readonly [ApiFault, "done" | "undone"])[] = [
   [{ status: 503, body: { error: "starting" } }, "undone"],
   ["cut-before", "undone"],
   ["cut-after", "done"],
@@ -88,7 +88,7 @@ async function effectOf(
   const asking = {
     ...{ requestedAt: Date.now(), requestId: parseRequestId("r-abc1234"), reason: "a release" },
     person: { name: "Ana" },
-  } as unknown as Asking;
+  } as unknown as CommandContext;
   const facts = await verb.observe?.(
     { systems: { ...noSystems, instances: () => [instance] }, manifests, prices: () => null },
     args,
@@ -103,12 +103,12 @@ async function effectOf(
 }
 
 async function looked(effect: Effect): Promise<"done" | "undone"> {
-  const now: Look | Refusal = await effect.look();
+  const now: EffectState | Refusal = await effect.look();
   assert.ok(!isRefusal(now) && now !== "other", JSON.stringify(now));
   return now === "undone" ? now : "done";
 }
 
-function failing(api: TlsApi, effect: Effect, trouble: ApiTrouble): Promise<Sent> {
+function failing(api: TlsApi, effect: Effect, trouble: ApiFault): Promise<SendOutcome> {
   for (const method of ["POST", "PUT", "PATCH", "DELETE"]) api.failNext(method, trouble);
   return effect.send(deadlineMs, Date.now());
 }

@@ -6,14 +6,14 @@ import { emptyScope } from "../../src/core/config/cluster-scope.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnyAction } from "../../src/core/verbs/action.ts";
-import type { Asking } from "../../src/core/verbs/context.ts";
+import type { CommandContext } from "../../src/core/verbs/context.ts";
 import { readArgs } from "../../src/core/verbs/params.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import { type OpenedInstance, openInstance } from "../../src/integrations/system/open.ts";
-import { goodToken, serveStandIn } from "../support/stood-in.ts";
-import type { ApiTrouble, TlsApi } from "../support/tls-api.ts";
-import { written } from "../support/written.ts";
+import { goodToken, serveFake } from "../support/serve-fake.ts";
+import type { ApiFault, TlsApi } from "../support/tls-api.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { manifests, withDocument } from "./system-documents.ts";
 
 interface Opened {
@@ -27,11 +27,11 @@ export async function openedOn(
   token = goodToken,
   clusterScope = emptyScope,
 ): Promise<Opened> {
-  const standIn = await system.standIn();
-  const api = await serveStandIn(t, standIn, asksToken(system) ? "token" : "nothing");
+  const fakeSystem = await system.fakeSystem();
+  const api = await serveFake(t, fakeSystem, asksToken(system) ? "token" : "nothing");
   const configured = {
     ...{ name: "one", title: system.title, called: system.title, url: `${api.url}/`, tokenEnv: "TOKEN" },
-    ...{ caFile: written(t, "ca.pem", api.ca), privateAddresses: true, clusters: [], settings: standIn.settings },
+    ...{ caFile: writeTemporaryFile(t, "ca.pem", api.ca), privateAddresses: true, clusters: [], settings: fakeSystem.settings },
   };
   return { api, instance: openInstance(system, { ...configured, clusterScope }, () => token) };
 }
@@ -43,8 +43,8 @@ export function replacing(
   [from, to]: readonly [string, string],
 ): AnySystem {
   const replaced = <T>(value: T): T => JSON.parse(JSON.stringify(value).replaceAll(from, to)) as T;
-  const standIn: AnySystem["standIn"] = async () => {
-    const { answer, settings } = await system.standIn();
+  const fakeSystem: AnySystem["fakeSystem"] = async () => {
+    const { answer, settings } = await system.fakeSystem();
     if (where === "answer") return { settings, answer: (call) => replaced(answer(call)) };
     return {
       settings,
@@ -52,12 +52,12 @@ export function replacing(
         answer({ ...call, query: new URLSearchParams(replaced([...call.query])), body: replaced(call.body ?? null) }),
     };
   };
-  return { ...system, standIn };
+  return { ...system, fakeSystem };
 }
 
 const asksToken = ({ hasSecretAddress }: AnySystem): boolean => hasSecretAddress !== true;
 
-export const troubles: readonly (readonly [string, ApiTrouble, RegExp])[] = [
+export const apiFailures: readonly (readonly [string, ApiFault, RegExp])[] = [
   ["400 with its own words", { status: 400, body: { error: "the moon is full" } }, /the moon is full/],
   ["403", { status: 403, body: { error: "no" } }, /has no right to do this/],
   ["429", { status: 429, headers: { "retry-after": "30" } }, /too often, try again in 30 s/],
@@ -88,7 +88,7 @@ async function observed(action: AnyAction, instance: OpenedInstance): Promise<un
   return action.observe?.({ systems, manifests, prices: () => null }, args, {
     requestedAt: Date.UTC(2026, 0, 5),
     person: {},
-  } as Asking);
+  } as CommandContext);
 }
 
 export function systemContract(system: AnySystem): void {
@@ -113,7 +113,7 @@ export function systemContract(system: AnySystem): void {
         assert.match(refused(await ask(instance)), /does not accept the bot's credential/);
       });
 
-    for (const [name, trouble, says] of troubles) {
+    for (const [name, trouble, says] of apiFailures) {
       if (isOpaque && name === "half an answer") continue;
       test(`${system.title}, ${what}: ${name} is a refusal that names the server and no secret`, async (t) => {
         const { api, instance } = await openedOn(t, system);

@@ -2,13 +2,13 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { FoundTrace, FoundTraces, SoughtTraces, TraceSearch } from "../../src/core/ports/trace-search.ts";
+import type { FoundTrace, FoundTraces, TraceSearchQuery, TraceSearch } from "../../src/core/ports/trace-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import { sampleCluster } from "../../src/integrations/system/sample-logs.ts";
-import { openedOn, refused, replacing, troubles } from "./systems.ts";
+import { openedOn, refused, replacing, apiFailures } from "./systems.ts";
 
-export interface TraceBed {
+export interface TraceHarness {
   readonly traces: TraceSearch;
   /** The end of what it holds. */
   readonly untilMs: number;
@@ -21,7 +21,7 @@ export function given(answer: FoundTraces | Refusal): FoundTraces {
   return answer;
 }
 
-const ofCheckout = (untilMs: number, more: Partial<SoughtTraces> & { readonly minutes?: number } = {}) => {
+const ofCheckout = (untilMs: number, more: Partial<TraceSearchQuery> & { readonly minutes?: number } = {}) => {
   const { minutes = 60, ...sought } = more;
   const fromMs = untilMs - minutes * minuteMs;
   return { ...{ service: "checkout", operation: null, namespace: null, cluster: null, fromMs, untilMs }, ...sought };
@@ -32,7 +32,7 @@ const what = ({ span, cause }: FoundTrace): readonly unknown[] => [
   ...[span.name.toLowerCase(), span.tookMs, cause.service, cause.name.toLowerCase(), cause.tookMs],
 ];
 
-export function traceSearchContract(name: string, open: (t: TestContext) => Promise<TraceBed>): void {
+export function traceSearchContract(name: string, open: (t: TestContext) => Promise<TraceHarness>): void {
   test(`${name}: requests that failed come newest first, with where they failed, in milliseconds`, async (t) => {
     const { traces, untilMs } = await open(t);
     const { failed, failedCount, hasMoreFailed } = given(await traces.find(ofCheckout(untilMs), 5));
@@ -116,7 +116,7 @@ export function traceSearchContract(name: string, open: (t: TestContext) => Prom
 }
 
 /** The stand-in alone: what goes wrong there is said, with the server's name and without its token. */
-export function traceTroubles(system: AnySystem): void {
+export function traceFailureContract(system: AnySystem): void {
   const untilMs = Date.UTC(2026, 0, 5);
   const staging = { cluster: { label: "cluster", values: ["staging"] } };
   const wrongServers = [
@@ -133,7 +133,7 @@ export function traceTroubles(system: AnySystem): void {
       assert.match(warnings.join(), /Some traces were left out/, what);
     }
   });
-  for (const [name, trouble, says] of troubles)
+  for (const [name, trouble, says] of apiFailures)
     test(`${system.title}, traces: ${name} is a refusal that names the server and no secret`, async (t) => {
       const { api, instance } = await openedOn(t, system);
       assert.ok(instance.traces !== null);

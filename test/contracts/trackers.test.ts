@@ -5,7 +5,7 @@ import { trackerKinds } from "../../src/core/config/tracker.ts";
 import { listAt } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { jira } from "../../src/integrations/jira/index.ts";
-import { keepTicket } from "../../src/integrations/system/sample-tickets.ts";
+import { storeTicket } from "../../src/integrations/system/sample-tickets.ts";
 import { trackerOn } from "../support/trackers.ts";
 import { refused } from "./systems.ts";
 
@@ -14,7 +14,7 @@ const draft = { title: "test the restore", lines: ["test the restore"], marker: 
 for (const kind of trackerKinds) {
   test(`${kind}: a ticket is found among many by its marker, also once it is closed`, async (t) => {
     const { api, tracker, closeAll } = await trackerOn(t, kind);
-    while (api.tickets.length < 60) keepTicket(api.tickets, { title: "other", body: "other", labels: [] });
+    while (api.tickets.length < 60) storeTicket(api.tickets, { title: "other", body: "other", labels: [] });
     assert.equal(await tracker.find(draft.marker, 0), null);
     const ticket = await tracker.create(draft);
     assert.ok(!isRefusal(ticket) && ticket !== "unknown");

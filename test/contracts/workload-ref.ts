@@ -6,16 +6,16 @@ import { selectorOf } from "../../demo/cluster/seed/workload.ts";
 import { at, numberAt, textAt } from "../../src/core/json/json.ts";
 import { until } from "../cluster/until.ts";
 import { objectOf } from "../support/backup-tools.ts";
-import { approve, ask, cardSays, carriedOut, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben } from "../support/town.ts";
-import { namespace, type RolloutBed } from "./rollouts.ts";
+import { approve, requestChange, waitForCardText, requestAndComplete, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben } from "../support/test-env.ts";
+import { namespace, type RolloutHarness } from "./rollouts.ts";
 
 const ended = /is done and verified|failed|not confirmed|interrupted/;
 
-export async function workloadRefContract(t: TestContext, bed: RolloutBed): Promise<void> {
+export async function workloadRefContract(t: TestContext, bed: RolloutHarness): Promise<void> {
   const { place } = bed;
   const done = async (command: string) =>
-    assert.match(await carriedOut(place, ana, command, ended), /is done and verified/);
+    assert.match(await requestAndComplete(place, ana, command, ended), /is done and verified/);
   const eventually = (what: string, check: () => Promise<boolean>) =>
     until({ what, withinMs: 60_000 }, async () => (await check()) || undefined);
 
@@ -34,13 +34,13 @@ export async function workloadRefContract(t: TestContext, bed: RolloutBed): Prom
 
   /** Approves the command, and waits until its card shows the Rollout at its pause. */
   async function atPause(command: string, name: string) {
-    const card = await ask(place, ana, command);
-    assert.match(wordsOf(card), new RegExp(`run by Rollout ${name} `));
+    const card = await requestChange(place, ana, command);
+    assert.match(messageText(card), new RegExp(`run by Rollout ${name} `));
     await approve(place, ben, card);
     await eventually(`${command} waits`, async () => {
       const now = place.slack.messages(card.channel).find(({ ts }) => ts === card.ts);
       assert.doesNotMatch(now?.text ?? "", ended);
-      return now !== undefined && wordsOf(now).includes(`Rollout ${name} waits at a pause`);
+      return now !== undefined && messageText(now).includes(`Rollout ${name} waits at a pause`);
     });
     return card;
   }
@@ -48,7 +48,7 @@ export async function workloadRefContract(t: TestContext, bed: RolloutBed): Prom
   async function doneOncePromoted(command: string, name: string, tag: string) {
     const card = await atPause(command, name);
     await done(`promote ${namespace}/rollout/${name} --full`);
-    assert.match(await cardSays(place, card, ended), /is done and verified.*Fully rolled out/s);
+    assert.match(await waitForCardText(place, card, ended), /is done and verified.*Fully rolled out/s);
     await eventually(`all pods run ${tag}`, async () => {
       const pods = await Promise.all((await bed.pods(name)).map((pod) => bed.get("Pod", pod)));
       return pods.length === 2 && pods.every((pod) => textAt(pod, "spec", "containers", 0, "image").endsWith(tag));
@@ -75,15 +75,15 @@ export async function workloadRefContract(t: TestContext, bed: RolloutBed): Prom
   await t.test("status and diagnose tell of the Rollout, and a release that is aborted has failed", async () => {
     const command = "set image releases/till *=registry.example/till:v3";
     const card = await atPause(command, "till");
-    assert.match(await tell(place, ben, command), /Rollout till has not rolled it out/);
-    const status = await tell(place, ana, "status releases/till");
+    assert.match(await sendCommand(place, ben, command), /Rollout till has not rolled it out/);
+    const status = await sendCommand(place, ana, "status releases/till");
     assert.match(status, /paused.*2 wanted.*Rollout till: 2 of 2 ready.*50% of the pods/s);
     assert.doesNotMatch(status, /scaled-to-zero|0 of 0/);
-    assert.match(await tell(place, ana, "status releases"), /rollout\/till runs the pods of Deployment till/);
-    assert.match(await tell(place, ana, "diagnose releases/till"), /rollout.*50% of the pods/is);
+    assert.match(await sendCommand(place, ana, "status releases"), /rollout\/till runs the pods of Deployment till/);
+    assert.match(await sendCommand(place, ana, "diagnose releases/till"), /rollout.*50% of the pods/is);
     await done("abort releases/till");
-    assert.match(await cardSays(place, card, ended), /failed.*Rollout till was aborted/s);
-    assert.match(await tell(place, ana, "diagnose releases/till"), /is failing.*was aborted/s);
+    assert.match(await waitForCardText(place, card, ended), /failed.*Rollout till was aborted/s);
+    assert.match(await sendCommand(place, ana, "diagnose releases/till"), /is failing.*was aborted/s);
     await done("rollback releases/till");
   });
 
@@ -101,7 +101,7 @@ export async function workloadRefContract(t: TestContext, bed: RolloutBed): Prom
         ["scale", " 3"],
       ])
         assert.match(
-          await tell(place, verb === "scale" ? ana : ben, `${verb} releases/${deployment}${rest}`),
+          await sendCommand(place, verb === "scale" ? ana : ben, `${verb} releases/${deployment}${rest}`),
           new RegExp(`run by Rollout ${name} .*/ops ${verb} \\S+:releases/rollout/${name}${rest}`, "s"),
         );
     for (const replicas of [3, 1]) {
@@ -110,7 +110,7 @@ export async function workloadRefContract(t: TestContext, bed: RolloutBed): Prom
     }
     assert.equal(at(await bed.get("Deployment", "till"), "spec", "replicas"), 0);
     assert.match(
-      await carriedOut(place, ana, "scale releases/ledger 0", ended),
+      await requestAndComplete(place, ana, "scale releases/ledger 0", ended),
       /leave the pods of its Rollout running/,
     );
   });

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { request } from "node:http";
 import { type TestContext, test } from "node:test";
 import { serveWeb } from "../../src/app/server/serve.ts";
-import { answering, plain, type Route } from "../../src/core/http/route.ts";
+import { makeRouter, plain, type Route } from "../../src/core/http/route.ts";
 import { githubRoute } from "../../src/features/deployments/github-webhook.ts";
 import { silent } from "../store/samples.ts";
 import { pause } from "../support/pause.ts";
@@ -12,7 +12,7 @@ import { pause } from "../support/pause.ts";
 const large = "x".repeat(5 * 2 ** 20);
 
 async function serve(t: TestContext, route: Route) {
-  const server = await serveWeb({ host: "127.0.0.1", port: 0, answer: answering([route], silent) });
+  const server = await serveWeb({ host: "127.0.0.1", port: 0, answer: makeRouter([route], silent) });
   t.after(() => server.close());
   const url = `http://127.0.0.1:${server.port}${route.path}`;
   const post = async (body: string | ReadableStream, headers = {}) => {

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
-import { copiedLine, writtenText } from "../../src/core/text/written.ts";
+import { copiedLine, decodeText } from "../../src/core/text/decode-text.ts";
 
 const text = "name: café\nwho: 渡辺 👍\n\nlast: 1\n";
 const utf16be = (given: string) => Buffer.from(given, "utf16le").swap16();
 
 function refused(bytes: Uint8Array): string {
-  const read = writtenText(bytes);
+  const read = decodeText(bytes);
   assert.ok(typeof read !== "string", `not refused: ${JSON.stringify(read)}`);
   return `${read.line}: ${read.says}. ${read.hint}`;
 }
@@ -26,18 +26,18 @@ describe("the same text", () => {
     ["line ends of the old Mac", Buffer.from(text.replaceAll("\n", "\r"))],
     ["UTF-16 with line ends of Windows", Buffer.from(`\uFEFF${text.replaceAll("\n", "\r\n")}`, "utf16le")],
   ];
-  for (const [name, bytes] of saved) test(name, () => assert.equal(writtenText(bytes), text));
+  for (const [name, bytes] of saved) test(name, () => assert.equal(decodeText(bytes), text));
 
   test("any text that is saved as UTF-8", () => {
     fc.assert(
       fc.property(fc.string({ unit: "grapheme" }), (given) => {
         const written = `#${given}`;
-        assert.equal(writtenText(Buffer.from(written)), written.replace(/\r\n?/g, "\n"));
+        assert.equal(decodeText(Buffer.from(written)), written.replace(/\r\n?/g, "\n"));
       }),
     );
   });
 
-  test("nothing is an empty text", () => assert.equal(writtenText(new Uint8Array()), ""));
+  test("nothing is an empty text", () => assert.equal(decodeText(new Uint8Array()), ""));
 });
 
 describe("refused", () => {

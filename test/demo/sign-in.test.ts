@@ -10,7 +10,7 @@ import { loadConfigured } from "../../demo/bot.ts";
 import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import { DEMO_REAPER, signInRights } from "../../demo/cluster/seed/rights.ts";
-import { demoConfig, keepConfig } from "../../demo/config.ts";
+import { demoConfig, ensureConfig } from "../../demo/config.ts";
 import { startDemoReaper } from "../../demo/reaper.ts";
 import { silent } from "../store/samples.ts";
 import { pause } from "../support/pause.ts";
@@ -31,7 +31,7 @@ const anyPorts = { botPort: 0, idpPort: 0 };
 
 test("the configuration with a sign-in is one that the bot takes, and its ports stay", async (t) => {
   const directory = directoryFor(t);
-  const first = await keepConfig(directory, clusterIn(directory), anyPorts);
+  const first = await ensureConfig(directory, clusterIn(directory), anyPorts);
   const { config } = loadConfigured(first.file);
   assert.equal(config.identity?.baseUrl, `http://127.0.0.1:${first.signIn?.botPort}`);
   assert.equal(config.http.port, first.signIn?.botPort);
@@ -39,18 +39,18 @@ test("the configuration with a sign-in is one that the bot takes, and its ports 
     config.access.roles.map((role) => role.name),
     ["read-logs", "repair"],
   );
-  assert.deepEqual(await keepConfig(directory, clusterIn(directory), anyPorts), first);
+  assert.deepEqual(await ensureConfig(directory, clusterIn(directory), anyPorts), first);
 });
 
 test("where a port of the sign-in is taken it moves to another, and what people changed stays", async (t) => {
   const directory = directoryFor(t);
-  const first = await keepConfig(directory, clusterIn(directory), anyPorts);
+  const first = await ensureConfig(directory, clusterIn(directory), anyPorts);
   const text = readFileSync(first.file, "utf8");
   writeFileSync(first.file, `${text}# a change of mine\n`);
   const other = createServer();
   await new Promise<void>((resolve) => other.listen(first.signIn?.botPort, "127.0.0.1", resolve));
   t.after(() => other.close());
-  const second = await keepConfig(directory, clusterIn(directory), anyPorts);
+  const second = await ensureConfig(directory, clusterIn(directory), anyPorts);
   assert.notEqual(second.signIn?.botPort, first.signIn?.botPort);
   assert.equal(second.signIn?.idpPort, first.signIn?.idpPort);
   assert.match(readFileSync(second.file, "utf8"), /# a change of mine/);
@@ -64,14 +64,14 @@ test("a configuration of before there was a sign-in stays as it is, without one"
   const file = join(directory, "countersign.yaml");
   const before = demoConfig(directory, [clusterIn(directory)]);
   writeFileSync(file, before);
-  assert.deepEqual(await keepConfig(directory, clusterIn(directory), anyPorts), { file, replaced: null, signIn: null });
+  assert.deepEqual(await ensureConfig(directory, clusterIn(directory), anyPorts), { file, replaced: null, signIn: null });
   assert.equal(readFileSync(file, "utf8"), before);
   assert.equal(loadConfigured(file).config.identity, null);
 });
 
 test("what was granted is removed by an account of its own, which may give nothing, while no bot runs", async (t) => {
   const directory = directoryFor(t);
-  const { file } = await keepConfig(directory, clusterIn(directory), anyPorts);
+  const { file } = await ensureConfig(directory, clusterIn(directory), anyPorts);
   const cluster = await startSampleCluster({ seed: seedDemo, tokens: demoTokens((user) => `token-of-${user}`) });
   t.after(() => cluster.stop());
   for (const object of signInRights(DEMO_BOT, loadConfigured(file).config.access)) cluster.objects.put(object);

@@ -8,7 +8,7 @@ import { test } from "node:test";
 import { bundle, workers } from "../../deploy/bundle.ts";
 import { noticesOf } from "../../deploy/notices.ts";
 import { readVersion } from "../../src/app/version.ts";
-import { checkShape } from "../../src/config/checked.ts";
+import { checkShape } from "../../src/config/validate.ts";
 import { misshapen } from "./misshapen.ts";
 
 const repository = join(import.meta.dirname, "../..");

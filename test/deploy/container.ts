@@ -30,7 +30,7 @@ export interface Container {
   readonly ended: Promise<number | null>;
 }
 
-export interface Started {
+export interface ContainerOptions {
   readonly image: string;
   /** On the host; writable inside as /state. */
   readonly state: string;
@@ -51,7 +51,7 @@ mount -o remount,bind,ro "$IMAGE"
 exec env -i -C / $GIVEN /usr/sbin/chroot --userspec="$RUN_AS" "$IMAGE" "$@"`;
 
 /** Needs root, for namespaces and mounts; says so. */
-export function startContainer({ image, state, user, command, env }: Started): Container {
+export function startContainer({ image, state, user, command, env }: ContainerOptions): Container {
   if (process.getuid?.() !== 0)
     throw new Error("To run an image's files as a container would needs root, for namespaces and mounts of its own.");
   const given = Object.entries(env).map(([name, value]) => `${name}=${value}`);

@@ -10,8 +10,8 @@ import { demoConfig } from "../../demo/config.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { checkpointsIn, verifierFrom } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
-import { storedLines } from "../../src/store/at-rest.ts";
-import { ana } from "../support/town.ts";
+import { storedLines } from "../../src/store/offline.ts";
+import { ana } from "../support/test-env.ts";
 import { addBase, startContainer } from "./container.ts";
 import { makeImage, startedAs } from "./image.ts";
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Request } from "../../src/core/records/request.ts";
-import { tooLongFor } from "../../src/dispatch/emergencies/break-glass.ts";
+import { checkBreakGlassDuration } from "../../src/dispatch/emergencies/break-glass.ts";
 import { requestId } from "../store/samples.ts";
 
 const hour = 3_600_000;
@@ -18,7 +18,7 @@ for (const [lengthMs, maxForMs, says] of [
   [60_000, null, "break-glass can't give access"],
 ] as const)
   test(`access for ${lengthMs} ms where ${maxForMs} ms are allowed: ${says || "allowed"}`, () => {
-    const refusal = tooLongFor({ maxForMs }, asking(lengthMs));
+    const refusal = checkBreakGlassDuration({ maxForMs }, asking(lengthMs));
     if (says === "") assert.equal(refusal, null);
     else assert.ok(refusal?.message.includes(says), refusal?.message);
   });

@@ -5,7 +5,7 @@ import { riskFactsOf } from "../../src/approvals/risks/risks.ts";
 import { planParts } from "../../src/changes/render/request.ts";
 import { requestCard } from "../../src/dispatch/render/card.ts";
 import { change, type Manifest, podSpec } from "../approvals/risks/make.ts";
-import { pending } from "../approvals/scene.ts";
+import { pending } from "../approvals/fixtures.ts";
 
 const image = (tag: string, context: object) =>
   podSpec({}, { name: "it", image: `registry.example/shop/it:${tag}` }, context);

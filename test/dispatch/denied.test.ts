@@ -1,7 +1,7 @@
 // Tests which verbs need no rule, which need a rule that names them, and that unlinked users are told to sign in.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { mayEver } from "../../src/approvals/policy/may-ever.ts";
+import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { denied } from "../../src/dispatch/decide/denied.ts";
 import { makePerson, makePolicy, makeQuestion, makeRule } from "../approvals/make.ts";
@@ -9,7 +9,7 @@ import { makePerson, makePolicy, makeQuestion, makeRule } from "../approvals/mak
 const ana = makePerson("U1");
 const question = (verb: string, verbKind: "read" | "own") => makeQuestion({ verb, verbKind, places: [] });
 const lets = (policy: ReturnType<typeof makePolicy>, verb: string, kind: "read" | "own") =>
-  decidePolicy(policy, question(verb, kind)).kind === "allow" && mayEver(policy, verb, kind, ana);
+  decidePolicy(policy, question(verb, kind)).kind === "allow" && mayEverUse(policy, verb, kind, ana);
 
 test("help, login, logout and whoami are let without a rule, and against one", () => {
   const nothing = makePolicy([]);

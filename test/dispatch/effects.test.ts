@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { openDesk } from "../../bench/support/desk.ts";
+import { openBenchDispatch } from "../../bench/support/dispatch.ts";
 import { type Dispatch, makeDispatch } from "../../src/app/dispatch.ts";
 import { parseRequestId } from "../../src/core/ids.ts";
 import type { Rule } from "../../src/core/policy/policy.ts";
@@ -15,7 +15,7 @@ import { temporaryDirectory } from "../store/samples.ts";
 import { effectVerbs, FakeSystem } from "../support/fake-system.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { pause } from "../support/pause.ts";
-import { hurried } from "../support/story.ts";
+import { withFastTime } from "../support/scenario-steps.ts";
 
 const anything: Rule["match"] = {
   ...{ verbs: [], verbKinds: [], groups: [], clusters: [], environments: [], namespaces: [], kinds: [], names: [] },
@@ -37,7 +37,7 @@ interface Here {
 
 /** Whatever is asked for is allowed at once; jobs run when a test says so. */
 async function here(t: TestContext): Promise<Here> {
-  const desk = await openDesk(temporaryDirectory(t));
+  const desk = await openBenchDispatch(temporaryDirectory(t));
   t.after(() => desk.close());
   const system = new FakeSystem();
   const clock = new JumpClock();
@@ -79,7 +79,7 @@ function ended({ deps, clock }: Here, { id }: Request): Promise<Request> {
       await pause();
     }
   };
-  return hurried(clock, end());
+  return withFastTime(clock, end());
 }
 
 async function carriedOut(at: Here, text: string): Promise<Request> {

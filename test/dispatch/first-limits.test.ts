@@ -4,17 +4,17 @@ import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import { handle } from "../../src/dispatch/handle.ts";
-import type { Handling } from "../../src/dispatch/handling.ts";
+import type { CommandDeps } from "../../src/dispatch/handling.ts";
 import { thanks } from "../../src/dispatch/vote/vote.ts";
 import { makePerson, makePolicy, makeRule } from "../approvals/make.ts";
 import { sampleRequest } from "../store/samples.ts";
-import { startTown } from "../support/town.ts";
+import { startTestEnv } from "../support/test-env.ts";
 import { clustersOf } from "./clusters.ts";
 
 const guest = "U0GUEST01";
 
 test("a guest's refused commands and clicks are counted before they are recorded", async (t) => {
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) => `${text}\nlimits: { commandsPerMinute: 2, votesPerMinute: 1 }\n`,
   });
   await town.startBot();
@@ -47,10 +47,10 @@ test("while the log can't go on, the refusal is its own, with what the operator 
     config: { channels: { defaults: [] }, clusters: [] },
     store: { requests: { list: async () => [] } },
     policy: () => makePolicy([makeRule("all", {}, { kind: "allow" })]),
-    sealedBecause: () => why,
+    checkChangesAllowed: () => why,
   };
   const portsFor = () => ({ clusters: deps.clusters });
-  const handling = { deps, portsFor, commandRate: { take: async () => null } } as unknown as Handling;
+  const handling = { deps, portsFor, commandRate: { take: async () => null } } as unknown as CommandDeps;
   const origin = {
     account: person.account,
     channelId: "C1",

@@ -10,9 +10,9 @@ import { refOf } from "../../src/core/person.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { Job } from "../../src/core/ports/stored-jobs.ts";
 import type { Incident } from "../../src/core/records/incident.ts";
-import type { Asking } from "../../src/core/verbs/context.ts";
+import type { CommandContext } from "../../src/core/verbs/context.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import type { Handling } from "../../src/dispatch/handling.ts";
+import type { CommandDeps } from "../../src/dispatch/handling.ts";
 import { followUpsPort } from "../../src/features/incidents/follow-ups/port.ts";
 import { incidentJob } from "../../src/features/incidents/jobs.ts";
 import { dueText, readDue } from "../../src/features/incidents/model/follow-ups/dates.ts";
@@ -25,7 +25,7 @@ const monday = Date.parse("2026-03-23T12:00Z");
 const day = 24 * 60;
 const usual = { ...readSetting(section, {}), timeZone: "Europe/Berlin" };
 const askingAs = (name: string) =>
-  ({ person: accountPerson({ name, title: name, user: name, groups: [] } as never, "UTC"), channelId: "C1" }) as Asking;
+  ({ person: accountPerson({ name, title: name, user: name, groups: [] } as never, "UTC"), channelId: "C1" }) as CommandContext;
 const [ana, eve] = [askingAs("Ana"), askingAs("Eve")];
 const owner = refOf(ana.person);
 const first = { incident: "inc-1", number: 1 };
@@ -74,7 +74,7 @@ async function bed(t: TestContext, kind: TrackerSettings["kind"] | null, more: P
     const next = () => [...jobs.values()].sort((a, b) => a.dueAt - b.dueAt).find(({ dueAt }) => dueAt <= end);
     for (let job = next(); job !== undefined; job = next()) {
       now = Math.max(now, job.dueAt);
-      const again = await incidentJob({ deps } as Handling, job);
+      const again = await incidentJob({ deps } as CommandDeps, job);
       if (again === undefined) jobs.delete(job.id);
       else jobs.set(job.id, { ...job, dueAt: again.againAt });
     }

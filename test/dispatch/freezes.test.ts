@@ -1,10 +1,10 @@
 // Tests that nothing is changed without a fresh, valid list of freezes.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { timesOf } from "../../src/approvals/freezes/freeze-times.ts";
-import { settleFreeze } from "../../src/commands/emergencies/restrictions/freeze-words.ts";
+import { freezeTimesOf } from "../../src/approvals/freezes/freeze-times.ts";
+import { settleFreeze } from "../../src/commands/emergencies/restrictions/freeze-args.ts";
 import type { Json } from "../../src/core/json/json.ts";
-import { readSetFreezes, type SetFreeze } from "../../src/core/records/freezes.ts";
+import { readStoredFreezes, type StoredFreeze } from "../../src/core/records/freezes.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { decideNow } from "../../src/dispatch/decide/decide-now.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
@@ -13,7 +13,7 @@ import { makePlace, makePolicy, makeQuestion, makeRule } from "../approvals/make
 import { manualClock, silent } from "../store/samples.ts";
 
 const now = manualClock().now();
-const freeze: SetFreeze = {
+const freeze: StoredFreeze = {
   name: "fz-1",
   scope: { environments: ["production"], clusters: [], namespaces: [], kinds: [], verbs: [] },
   from: now - 1_000,
@@ -33,7 +33,7 @@ async function decided(freezesNow: Deps["freezesNow"], asked = question): Promis
 
 describe("a change is decided with the freezes as they are", () => {
   test("in force denies, over and elsewhere does not", async () => {
-    const seen = (more: Partial<SetFreeze>) => async () => ({ freezes: [{ ...freeze, ...more }], asOf: now });
+    const seen = (more: Partial<StoredFreeze>) => async () => ({ freezes: [{ ...freeze, ...more }], asOf: now });
     assert.equal(await decided(seen({})), "frozen");
     assert.equal(await decided(seen({ until: now })), "allow");
     assert.equal(await decided(seen({ from: now + 1 })), "allow");
@@ -67,7 +67,7 @@ describe("a change is decided with the freezes as they are", () => {
       [{ ...whole, name: "" }],
     ];
     for (const value of wrong) {
-      assert.equal(readSetFreezes(value), null, JSON.stringify(value));
+      assert.equal(readStoredFreezes(value), null, JSON.stringify(value));
       assert.match(await decided(stored(value)), /^freezes-unknown/);
     }
   });
@@ -108,7 +108,7 @@ test("a weekly freeze tells when it begins and ends next, over midnight and a ch
     untilMinute: 6 * 60,
   } as const;
   const of = (moment: string) => {
-    const { inForce, begins, ends } = timesOf(window, Date.parse(moment));
+    const { inForce, begins, ends } = freezeTimesOf(window, Date.parse(moment));
     const iso = (ms: number | null) => (ms === null ? null : new Date(ms).toISOString().slice(0, 16));
     return [inForce, iso(begins), iso(ends)];
   };

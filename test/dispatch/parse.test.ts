@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { takeOption } from "../../src/cli/words.ts";
+import { takeOption } from "../../src/cli/args.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { parseOptions } from "../../src/core/text/cli-options.ts";
-import { verbWord } from "../../src/core/verbs/verb-words.ts";
+import { verbWord } from "../../src/core/verbs/verb-aliases.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../src/dispatch/parse/parsed.ts";
 import { stepCommand } from "../../src/dispatch/parse/step-command.ts";

@@ -7,8 +7,8 @@ import type { Ports } from "../../src/core/ports/index.ts";
 import type { Draft, Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import type { AnyAction } from "../../src/core/verbs/action.ts";
-import { prepare } from "../../src/dispatch/plan/prepare.ts";
-import { asking, object, refTo, template } from "../commands/make.ts";
+import { preparePlan } from "../../src/dispatch/plan/prepare.ts";
+import { commandContext, object, refTo, template } from "../commands/make.ts";
 import { sampleRequest } from "../store/samples.ts";
 
 const after = object("Deployment", { template: template("app:41") });
@@ -48,10 +48,10 @@ async function planned(ready: number, risks: Draft["risks"] = []): Promise<Plan>
     observe: async () => ({}),
     decide: () => ({ ...plan, changes, risks }),
   };
-  const made = await prepare(
-    { config: { clusters: [] } } as unknown as Parameters<typeof prepare>[0],
+  const made = await preparePlan(
+    { config: { clusters: [] } } as unknown as Parameters<typeof preparePlan>[0],
     { clusters: { get: () => cluster } } as unknown as Ports,
-    { action: action as unknown as AnyAction, args: {}, asking, digestKey: "key" },
+    { action: action as unknown as AnyAction, args: {}, asking: commandContext, digestKey: "key" },
   );
   assert.ok(!isRefusal(made), JSON.stringify(made));
   return made;

@@ -4,12 +4,12 @@ import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import { refuse } from "../../src/core/refusal.ts";
-import { teller } from "../../src/dispatch/execute/verify.ts";
+import { progressReporter } from "../../src/dispatch/execute/verify.ts";
 import { refreshCard } from "../../src/dispatch/request/refresh-card.ts";
 import { makeOnCall } from "../../src/identity/on-call/schedules.ts";
 import { makePolicy } from "../approvals/make.ts";
 import { manualClock, sampleRequest, silent, temporaryStore } from "../store/samples.ts";
-import { recordingLog } from "../support/slack-bench.ts";
+import { recordingLog } from "../support/slack-harness.ts";
 
 const no = () => Promise.resolve(refuse("identity-unknown", "Nobody is known here.", ""));
 const people: People = { person: no, members: no, channel: no };
@@ -56,7 +56,7 @@ test("progress goes on being told after one that could not be", async (t) => {
   const failed = Promise.withResolvers<void>();
   const told = Promise.withResolvers<void>();
   const log = { ...recordingLog(), warn: () => failed.resolve() };
-  const tell = teller({ store: failing, ...others, log, nudge: () => told.resolve() }, request);
+  const tell = progressReporter({ store: failing, ...others, log, nudge: () => told.resolve() }, request);
   tell({ ...progress, done: 1 });
   await failed.promise;
   tell(progress);

@@ -6,11 +6,11 @@ import { exactName } from "../../src/core/kube/kube.ts";
 import type { Clusters } from "../../src/core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { commandsIn } from "../../src/core/verbs/command-text.ts";
-import { verbWord } from "../../src/core/verbs/verb-words.ts";
+import { verbWord } from "../../src/core/verbs/verb-aliases.ts";
 import { commandText } from "../../src/dispatch/parse/command-text.ts";
 import { type Invoked, invoke } from "../../src/dispatch/parse/invoke.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import type { PlaceContext } from "../../src/dispatch/parse/target-query.ts";
+import type { DefaultScope } from "../../src/dispatch/parse/target-query.ts";
 import { clustersOf, refOf } from "./clusters.ts";
 
 const production = {
@@ -36,12 +36,12 @@ const staging = {
 };
 const one = clustersOf(production);
 const two = clustersOf({ ...production }, { ...staging, isDefault: true });
-const nowhere: PlaceContext = { objects: [], cluster: null, namespace: null };
+const nowhere: DefaultScope = { objects: [], cluster: null, namespace: null };
 
 async function meant(
   text: string,
   clusters: Clusters = one,
-  context: PlaceContext = nowhere,
+  context: DefaultScope = nowhere,
 ): Promise<Invoked | Refusal> {
   const parsed = parse(text, verbs);
   assert.ok(!isRefusal(parsed), JSON.stringify(parsed));
@@ -63,7 +63,7 @@ function nameOf(invoked: Invoked | Refusal): string {
   }
 }
 
-const rows: readonly (readonly [string, string, Clusters?, PlaceContext?])[] = [
+const rows: readonly (readonly [string, string, Clusters?, DefaultScope?])[] = [
   ["rollback checkout", "production:shop/deployments.apps/checkout"],
   ["rollback shop/checkout", "production:shop/deployments.apps/checkout"],
   ["rollback deployment checkout -n shop", "production:shop/deployments.apps/checkout"],
@@ -123,14 +123,14 @@ const rows: readonly (readonly [string, string, Clusters?, PlaceContext?])[] = [
   ],
 ];
 
-function thread(...objects: readonly string[]): PlaceContext {
+function thread(...objects: readonly string[]): DefaultScope {
   return { objects: objects.map((text) => refOf("production", text)), cluster: "production", namespace: "shop" };
 }
 
 for (const [text, expected, clusters, context] of rows)
   test(`${text} means ${expected}`, async () => assert.equal(nameOf(await meant(text, clusters, context)), expected));
 
-const refusals: readonly (readonly [string, RegExp, Clusters?, PlaceContext?])[] = [
+const refusals: readonly (readonly [string, RegExp, Clusters?, DefaultScope?])[] = [
   ["rollback", /^missing-argument: rollback needs a target \(the workload\)\. Example: `\/ops rollback checkout`$/],
   ["metrics", /^missing-argument: .*Example: `\/ops metrics errors checkout`$/],
   ["freeze", /^missing-argument: .*Example: `\/ops freeze production for 2h because payment migration`$/],
@@ -240,7 +240,7 @@ test("an invocation holds full names and the cluster, so that nothing is guessed
 });
 
 test("a channel's namespace is not carried to another cluster, nor past -A", async () => {
-  const context: PlaceContext = { objects: [], cluster: "staging", namespace: "lab" };
+  const context: DefaultScope = { objects: [], cluster: "staging", namespace: "lab" };
   for (const [text, namespace] of [
     ["get pods", "lab"],
     ["get pods --cluster production", undefined],

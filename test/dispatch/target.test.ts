@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { isBuiltInKind } from "../../src/dispatch/parse/kind-words.ts";
+import { isBuiltInKind } from "../../src/dispatch/parse/kind-names.ts";
 import { readTarget } from "../../src/dispatch/parse/target.ts";
 
 const forms: readonly (readonly [string, ...(string | null)[]])[] = [

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
 import type { Request } from "../../src/core/records/request.ts";
-import { watch } from "../../src/dispatch/execute/verify.ts";
-import type { Acting, Watchers } from "../../src/dispatch/handling.ts";
+import { startVerification } from "../../src/dispatch/execute/verify.ts";
+import type { ExecutionContext, Watchers } from "../../src/dispatch/handling.ts";
 
 test("F5: a heartbeat that the store refuses is logged, and nothing is left unhandled", async () => {
   const warned: string[] = [];
@@ -30,7 +30,7 @@ test("F5: a heartbeat that the store refuses is logged, and nothing is left unha
     deps: { clock, log, store },
     clusters: { get: () => ({ follow }) },
     watchers,
-  } as unknown as Acting;
+  } as unknown as ExecutionContext;
   const request = {
     id: "r-1",
     plan: {
@@ -38,7 +38,7 @@ test("F5: a heartbeat that the store refuses is logged, and nothing is left unha
       goals: [{ kind: "rollout", object: { cluster: "a", kind: { kind: "Deployment" } } }],
     },
   } as unknown as Request;
-  watch(executing, request, { runner: "here", fence: 1 });
+  startVerification(executing, request, { runner: "here", fence: 1 });
   const watcher = watchers.get(request.id);
   assert.ok(watcher !== undefined);
   while (warned.length === 0) await new Promise((resolve) => setImmediate(resolve));

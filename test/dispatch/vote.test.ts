@@ -2,20 +2,20 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { features } from "../../src/app/features.ts";
-import { step } from "../../src/approvals/lifecycle/life.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import { message } from "../../src/core/messages/message.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { VoteInput } from "../../src/core/ports/surface.ts";
-import { type Request, standingVotes } from "../../src/core/records/request.ts";
+import { type Request, activeVotes } from "../../src/core/records/request.ts";
 import { refuse } from "../../src/core/refusal.ts";
-import type { Deps, StepUpAsked } from "../../src/dispatch/deps.ts";
+import type { Deps, PendingStepUp } from "../../src/dispatch/deps.ts";
 import { execute } from "../../src/dispatch/execute/execute.ts";
-import type { Executing } from "../../src/dispatch/handling.ts";
+import type { ExecutionDeps } from "../../src/dispatch/handling.ts";
 import { vote, withdraw } from "../../src/dispatch/vote/vote.ts";
 import { voteToken } from "../../src/dispatch/vote/vote-token.ts";
 import { makePerson, makePlan, makeRequirement, minute, ok, opened, start, votes } from "../approvals/make.ts";
-import { everyone, pending } from "../approvals/scene.ts";
+import { everyone, pending } from "../approvals/fixtures.ts";
 import { manualClock, random, silent, temporaryStore } from "../store/samples.ts";
 
 const voter: Person = { ...makePerson("ann", ["platform"]), assurance: "linked", weakGroups: [] };
@@ -30,7 +30,7 @@ async function stored(t: TestContext, request: Request, more: Partial<Deps> = {}
   const channels = { approvals: "C2", audit: "C3" };
   const nudge = () => undefined;
   const known = { store, clock, people, channels, nudge, random, log: silent, verbs: new Map(), runner: "r1" };
-  return { ...known, sealedBecause: () => null, features, ...more } as unknown as Deps;
+  return { ...known, checkChangesAllowed: () => null, features, ...more } as unknown as Deps;
 }
 
 function inputFor(request: Request, choice: "approve" | "deny" = "approve"): VoteInput {
@@ -62,8 +62,8 @@ test("no sign-in configured: the vote is refused with that, and recorded", async
 
 test("the sign-in is offered for exactly this vote; with its proof the same vote counts", async (t) => {
   const request = pending(topTier);
-  const offered: StepUpAsked[] = [];
-  const offerStepUp = async (asked: StepUpAsked) => {
+  const offered: PendingStepUp[] = [];
+  const offerStepUp = async (asked: PendingStepUp) => {
     offered.push(asked);
     return message("Sign in to approve", []);
   };
@@ -77,7 +77,7 @@ test("the sign-in is offered for exactly this vote; with its proof the same vote
     [voter.human, request.id, "approve", "because"],
   );
   assert.equal(
-    standingVotes((await deps.store.requests.get(request.id)) ?? assert.fail()).length,
+    activeVotes((await deps.store.requests.get(request.id)) ?? assert.fail()).length,
     0,
     "nothing is cast",
   );
@@ -85,7 +85,7 @@ test("the sign-in is offered for exactly this vote; with its proof the same vote
   const now = (await deps.store.requests.get(request.id)) ?? assert.fail();
   assert.equal(now.state, "approved");
   assert.deepEqual(
-    standingVotes(now).map(({ stepUp, assurance }) => [stepUp, assurance]),
+    activeVotes(now).map(({ stepUp, assurance }) => [stepUp, assurance]),
     [[proof, "linked"]],
   );
   const again = await vote(deps, voter, asked.input, proof);
@@ -120,7 +120,7 @@ test("a vote that was withdrawn does not come back by a repetition of its delive
   const deps = await stored(t, request, { policy: () => ({ groups: [] }) as never });
   const other: Deps = { ...deps, runner: "r2" };
   const standing = async () =>
-    standingVotes((await deps.store.requests.get(request.id)) ?? assert.fail("no request")).length;
+    activeVotes((await deps.store.requests.get(request.id)) ?? assert.fail("no request")).length;
   assert.equal((await vote(deps, voter, inputFor(request))).kind, "message");
   const taken = await withdraw(deps, voter, { id: request.id, deliveryKey: "click:1" });
   assert.ok("votes" in taken && (await standing()) === 0);
@@ -146,7 +146,7 @@ test("the job of a planned start that comes too early waits for it, and holds no
     "approved",
   );
   const deps = await stored(t, request);
-  const outcome = await execute({ deps } as unknown as Executing, request.id, () => false);
+  const outcome = await execute({ deps } as unknown as ExecutionDeps, request.id, () => false);
   assert.deepEqual(outcome, { kind: "later", at: notBefore });
   assert.deepEqual(await codesOf(deps, request.id), []);
 });
@@ -163,5 +163,5 @@ test("a vote is answered once it is recorded; whom the card names beside it is l
   assert.equal(reply.kind, "message");
   await asked.promise;
   const now = (await deps.store.requests.get(request.id)) ?? assert.fail();
-  assert.equal(standingVotes(now).length, 1);
+  assert.equal(activeVotes(now).length, 1);
 });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
-import { partList } from "../../src/core/parts.ts";
+import { componentCatalog } from "../../src/core/components.ts";
 import { hasAnchor, headingsOf } from "./headings.ts";
 
 test("every page of the docs that a message names is there, with the heading that it names", () => {
@@ -31,7 +31,7 @@ test("every runbook that a message names is there", () => {
     [...readFileSync(file, "utf8").matchAll(/\brunbook (Countersign\w+)/gi)].map(([, name = ""]) => name),
   );
   const books = headingsOf("docs/operate/alerts.md");
-  const lost = [...named, ...Object.values(partList).map(({ alert }) => alert)].filter((name) => !books.includes(name));
+  const lost = [...named, ...Object.values(componentCatalog).map(({ alert }) => alert)].filter((name) => !books.includes(name));
   assert.deepEqual(lost, []);
 });
 

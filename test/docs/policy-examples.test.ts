@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
-import { needWords } from "../../src/approvals/quorum/needed.ts";
-import { supposedIncidents } from "../../src/approvals/simulate/supposed-incident.ts";
+import { formatNeed } from "../../src/approvals/quorum/format-need.ts";
+import { simulatedIncidents } from "../../src/approvals/simulate/simulated-incident.ts";
 import { verbNames, verbs } from "../../src/commands/index.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
@@ -128,7 +128,7 @@ function questionOf(row: Row, { groups, agents }: Policy): Question {
   const around = { ...question, people: { groups, issuer: null }, trusted: {} };
   return {
     ...question,
-    incidents: supposedIncidents(severity && { severity, setBy: { groups: names("setBy") } }, around),
+    incidents: simulatedIncidents(severity && { severity, setBy: { groups: names("setBy") } }, around),
   };
 }
 
@@ -159,7 +159,7 @@ function short(decision: Decision): string {
     case "allow":
       return "allowed";
     case "approvals":
-      return `${needWords(decision.requirement.need)}${decision.requirement.tickets === undefined ? "" : " with a ticket"}`;
+      return `${formatNeed(decision.requirement.need)}${decision.requirement.tickets === undefined ? "" : " with a ticket"}`;
     case "deny":
       if (decision.code === "not-linked") return "refused: sign in first";
       if (decision.code === "no-rule") return "refused: no rule";

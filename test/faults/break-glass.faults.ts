@@ -11,32 +11,32 @@ import type { Deps } from "../../src/dispatch/deps.ts";
 import { makePerson } from "../approvals/make.ts";
 import { clustersOf } from "../dispatch/clusters.ts";
 import { silent } from "../store/samples.ts";
-import { breakStore, mendStore } from "../support/failing-store.ts";
-import { breakGlass, withGlass } from "../support/glass.ts";
-import { plant, released, writesFor } from "../support/story.ts";
-import { ask, cardSays, idOf, tell, wordsOf } from "../support/talk.ts";
-import { ana, startTown, writesOf } from "../support/town.ts";
+import { breakStore, fixStore } from "../support/failing-store.ts";
+import { breakGlass, withBreakGlass } from "../support/break-glass.ts";
+import { seedDeployment, waitForFirstRevision, writesFor } from "../support/scenario-steps.ts";
+import { requestChange, waitForCardText, idOf, sendCommand, messageText } from "../support/chat.ts";
+import { ana, startTestEnv, writesOf } from "../support/test-env.ts";
 
 test("Guarantee (emergencies): Break-glass is refused while the audit log cannot be written", async (t) => {
-  const town = await startTown(t, { config: withGlass() });
-  t.after(mendStore);
-  plant(town.cluster, "one");
-  await released(town.cluster, "one");
+  const town = await startTestEnv(t, { config: withBreakGlass() });
+  t.after(fixStore);
+  seedDeployment(town.cluster, "one");
+  await waitForFirstRevision(town.cluster, "one");
   await town.startBot();
-  const card = await ask(town, ana, "restart shop/one");
+  const card = await requestChange(town, ana, "restart shop/one");
   const id = idOf(card);
   for (const how of ["full", "stands still"] as const) {
     breakStore(how, "breakglass.used");
     assert.match(await breakGlass(town, ana, { id, target: "one" }), /can't use its database/, how);
-    mendStore();
+    fixStore();
     // A disk that stood still is believed again once it has answered what it still owed.
-    while ((await tell(town, ana, "reviews")).includes("can't use its database"));
+    while ((await sendCommand(town, ana, "reviews")).includes("can't use its database"));
   }
   assert.equal(writesOf(town.cluster).length, 0);
-  const alarms = () => town.slack.messages("#payments").filter((message) => wordsOf(message).includes("Break-glass"));
+  const alarms = () => town.slack.messages("#payments").filter((message) => messageText(message).includes("Break-glass"));
   assert.equal(alarms().length, 0);
   assert.match(await breakGlass(town, ana, { id, target: "one" }), /starts without/);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.equal(writesFor(town.cluster, id).length, 1);
   await town.stopBot();
   assert.equal((await town.records()).filter((record) => record.code === "breakglass.used").length, 1);
@@ -72,8 +72,8 @@ test("while the log is sealed break-glass is refused with that reason", async ()
           outbox: { put: async () => {} },
         }),
     },
-    sealedBecause: () => why,
-    recordSealedBecause: () => why,
+    checkChangesAllowed: () => why,
+    checkAuditWritable: () => why,
     spans: noSpans,
     nudge: () => undefined,
     features,

@@ -4,14 +4,14 @@ import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { openLog } from "../../src/cli/log.ts";
 import { startServer } from "../postgres/server.ts";
-import { tell } from "../support/talk.ts";
-import { ana, startTown } from "../support/town.ts";
+import { sendCommand } from "../support/chat.ts";
+import { ana, startTestEnv } from "../support/test-env.ts";
 
 test("a database that takes no connections is one line, with its cause and address", async (t) => {
   const server = await startServer(process.env);
   t.after(() => server.stop());
   const lines: string[] = [];
-  const town = await startTown(t, { databaseUrl: server.url });
+  const town = await startTestEnv(t, { databaseUrl: server.url });
   const bot = await town.startBot({ log: openLog("info", (line) => void lines.push(line)) });
   while ((await fetch(`http://127.0.0.1:${bot.operationsPort}/readyz`)).status !== 200);
   lines.length = 0;
@@ -22,7 +22,7 @@ test("a database that takes no connections is one line, with its cause and addre
   );
   let said = "";
   while (performance.now() < until) {
-    said = await tell(town, ana, "restart checkout because it hangs");
+    said = await sendCommand(town, ana, "restart checkout because it hangs");
     await pause(200);
   }
   assert.match(said, cause);
@@ -31,5 +31,5 @@ test("a database that takes no connections is one line, with its cause and addre
   assert.ok(lines.length <= 12, lines.join(""));
   assert.ok(lines.join("").length < 8_000, `${lines.join("").length} characters`);
   await server.start();
-  while (!/waits|r-/.test(await tell(town, ana, "restart checkout because it hangs"))) await pause(100);
+  while (!/waits|r-/.test(await sendCommand(town, ana, "restart checkout because it hangs"))) await pause(100);
 });

@@ -3,23 +3,23 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
-import { arm, type Kill, kills } from "../support/kills.ts";
-import { breathMs, plant, released } from "../support/story.ts";
-import { ana, ben, finn, startTown } from "../support/town.ts";
+import { armKill, type Kill, kills } from "../support/kills.ts";
+import { rateLimitRefillMs, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 import { type Backend, backends } from "./history/backends.ts";
-import { type Chance, chanceOf, givenSeed } from "./history/chance.ts";
-import { allSent } from "./history/idle.ts";
-import { mustHold } from "./history/keep.ts";
+import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
+import { waitUntilAllSent } from "./history/idle.ts";
+import { assertInvariants } from "./history/save.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, percentile, report, within } from "./history/report.ts";
 import { sized } from "./history/size.ts";
-import { live, lived } from "./history/story.ts";
+import { driveRequest, driveRequestWithRetries } from "./history/drive-request.ts";
 
 const seed = givenSeed();
 const groups = { "payments-leads": [ben], platform: [finn, ana] };
 
 /** Every point and random moments, in a random order. */
-function chosen(chance: Chance): readonly Kill[] {
+function chosen(chance: SeededRandom): readonly Kill[] {
   const named = sized(
     kills,
     kills.filter(({ name }) => miniature.test(name)),
@@ -45,7 +45,7 @@ interface Timed {
 
 for (const backend of backends) {
   test(`F1 on ${backend.name}: killed anywhere, nothing acknowledged is lost and nothing is done twice`, async (t) => {
-    const all = chosen(chanceOf(seed));
+    const all = chosen(seededRandom(seed));
     // Two towns: while one bot starts, the other's story goes on.
     const half = Math.ceil(all.length / 2);
     const timed: Timed = { servingMs: [], settledMs: [] };
@@ -84,10 +84,10 @@ async function killed(t: TestContext, { backend, some, lane, timed }: Lane): Pro
   let ahead = 0;
   const now = () => Date.now() + ahead;
   const { databaseUrl } = record;
-  const town = await startTown(t, { databaseUrl, slack: { clock: { ...systemClock, now } } });
+  const town = await startTestEnv(t, { databaseUrl, slack: { clock: { ...systemClock, now } } });
   const nameOf = (index: number): string => `app-${lane}-${index}x`;
-  for (const index of some.keys()) plant(town.cluster, nameOf(index));
-  await released(town.cluster, nameOf(some.length - 1));
+  for (const index of some.keys()) seedDeployment(town.cluster, nameOf(index));
+  await waitForFirstRevision(town.cluster, nameOf(some.length - 1));
   const bot = new CrashingBot(town, now);
   t.after(() => bot.end());
   const recorder = new Recorder({ town, part: "F1", seed, backend: record, aheadMs: () => ahead, isSlackAhead: true });
@@ -96,10 +96,10 @@ async function killed(t: TestContext, { backend, some, lane, timed }: Lane): Pro
   recorder.bot("serving");
   for (const [index, kill] of some.entries()) {
     const scene = { town, bot, name: nameOf(index) };
-    await arm(kill, scene);
+    await armKill(kill, scene);
     // Whoever waits for a card when the bot dies goes on below, and not a second time beside it.
     const dying = new AbortController();
-    live(recorder, scene.name, { stop: dying.signal }).catch(() => undefined);
+    driveRequest(recorder, scene.name, { stop: dying.signal }).catch(() => undefined);
     await inTime(bot.gone(), `killed ${kill.name}`);
     dying.abort();
     recorder.bot("down");
@@ -110,7 +110,7 @@ async function killed(t: TestContext, { backend, some, lane, timed }: Lane): Pro
     await bot.start();
     recorder.bot("serving");
     timed.servingMs.push(performance.now() - began);
-    const card = await lived(recorder, scene.name, `killed ${kill.name}, seed ${seed}`);
+    const card = await driveRequestWithRetries(recorder, scene.name, `killed ${kill.name}, seed ${seed}`);
     assert.match(card.text, /is done and verified/, `killed ${kill.name}, seed ${seed}`);
     const settledMs = performance.now() - began;
     timed.settledMs.push(settledMs);
@@ -123,11 +123,11 @@ async function killed(t: TestContext, { backend, some, lane, timed }: Lane): Pro
     bot.leap(ms);
   };
   leap(doubtedMs);
-  const hand = setInterval(() => leap(breathMs), 250);
-  await allSent(town).finally(() => clearInterval(hand));
+  const hand = setInterval(() => leap(rateLimitRefillMs), 250);
+  await waitUntilAllSent(town).finally(() => clearInterval(hand));
   recorder.readCards();
   await bot.stop();
-  return mustHold(await recorder.history());
+  return assertInvariants(await recorder.history());
 }
 
 /** A point that is never reached would otherwise be waited for forever. */

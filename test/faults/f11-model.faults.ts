@@ -1,7 +1,7 @@
 // F11: compares random request lifecycles in the code with an independently written reference model.
 import { test } from "node:test";
-import { livesAgree } from "../approvals/lives.ts";
-import { givenSeed } from "./history/chance.ts";
+import { assertLifecyclesMatchModel } from "../approvals/random-lifecycles.ts";
+import { givenSeed } from "./history/random.ts";
 import { atLeast, count, report } from "./history/report.ts";
 import { sized } from "./history/size.ts";
 
@@ -9,7 +9,7 @@ const seed = givenSeed();
 
 test("F11: lives of requests agree with the model at every step", (t) => {
   const runs = sized(8_000, 2_000);
-  const steps = livesAgree({ runs, seed });
+  const steps = assertLifecyclesMatchModel({ runs, seed });
   report(t, {
     part: "F11",
     ...{ backend: "none", seed },

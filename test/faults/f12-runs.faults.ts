@@ -5,17 +5,17 @@ import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import { systemClock } from "../../demo/slack/clock.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { letAccount, messageOfRun, withRunbooks } from "../support/procedures.ts";
-import { breathMs, faultOnce, onRequest, plant, released } from "../support/story.ts";
-import { idOf, wordsOf } from "../support/talk.ts";
-import { ana, ben, startTown, type Town, writesOf } from "../support/town.ts";
+import { grantAccountRights, messageOfRun, withRunbooks } from "../support/runbooks.ts";
+import { rateLimitRefillMs, faultOnce, onRequest, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { idOf, messageText } from "../support/chat.ts";
+import { ana, ben, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 import { everyBackend } from "./history/backends.ts";
-import { chanceOf, givenSeed } from "./history/chance.ts";
+import { seededRandom, givenSeed } from "./history/random.ts";
 import { check } from "./history/check.ts";
 import { eventually, Fleet } from "./history/fleet.ts";
 import type { History } from "./history/history.ts";
-import { allSent } from "./history/idle.ts";
-import { read } from "./history/read.ts";
+import { waitUntilAllSent } from "./history/idle.ts";
+import { read } from "./history/indexed.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report } from "./history/report.ts";
 import { expected, type RunKill, randomKill, runbooks, runKills } from "./history/run-kills.ts";
@@ -31,28 +31,28 @@ const miniature = [
 
 for (const [index, backend] of everyBackend.entries())
   test(`F12 on ${backend.name}: a run that is killed anywhere does each step once, in its order`, async (t) => {
-    const chance = chanceOf(seed + index);
+    const chance = seededRandom(seed + index);
     const named = runKills.filter(({ name }) => sized(true, miniature[index]?.test(name)));
     const kills = [...named, ...Array.from({ length: sized(6, 1) }, () => randomKill(chance))];
     const record = await backend.open(t);
     const clock = new JumpClock();
     const slack = { clock: { ...systemClock, now: () => clock.now() } };
-    const town = await startTown(t, { databaseUrl: record.databaseUrl, config: withRunbooks(runbooks), slack });
-    letAccount(town);
+    const town = await startTestEnv(t, { databaseUrl: record.databaseUrl, config: withRunbooks(runbooks), slack });
+    grantAccountRights(town);
     const fleet = new Fleet(t, { town, clock, backend });
     const recorder = new Recorder({ town, part: "F12", seed, backend: record });
     const runs = new Map<string, RunKill>();
     for (const [number, kill] of kills.entries()) {
       const run = await killedRun(fleet, kill, `app${number}x`).catch((cause: unknown) => {
-        const last = town.slack.messages("#general").slice(-2).map(wordsOf).join("\n");
+        const last = town.slack.messages("#general").slice(-2).map(messageText).join("\n");
         throw new Error(`killed ${kill.name}, seed ${seed}; the last messages:\n${last}`, { cause });
       });
       runs.set(run, kill);
       recorder.collect();
     }
     await fleet.start();
-    const hand = setInterval(() => fleet.leap(breathMs), 250);
-    await allSent(town).finally(() => clearInterval(hand));
+    const hand = setInterval(() => fleet.leap(rateLimitRefillMs), 250);
+    await waitUntilAllSent(town).finally(() => clearInterval(hand));
     recorder.readCards();
     await Promise.all(fleet.bots.map((bot) => bot.stop()));
     const history = await recorder.history();
@@ -70,8 +70,8 @@ for (const [index, backend] of everyBackend.entries())
 /** From the command to the end of the run; its id. */
 async function killedRun(fleet: Fleet, kill: RunKill, app: string): Promise<string> {
   const { town, bots, clock } = fleet;
-  for (const name of ["a", "b"]) plant(town.cluster, `${app}-${name}`);
-  await released(town.cluster, `${app}-b`);
+  for (const name of ["a", "b"]) seedDeployment(town.cluster, `${app}-${name}`);
+  await waitForFirstRevision(town.cluster, `${app}-b`);
   await fleet.start();
   const command = `run ${kill.runbook} app=${app}`;
   const due = clock.now() + 30 * 60_000;
@@ -97,9 +97,9 @@ async function killedRun(fleet: Fleet, kill: RunKill, app: string): Promise<stri
 }
 
 /** Typed again where no card comes; the card as it stands. */
-async function asked({ slack }: Town, text: string, app: string): Promise<() => Message> {
+async function asked({ slack }: TestEnv, text: string, app: string): Promise<() => Message> {
   const card = () =>
-    slack.messages("#platform-approvals").find((one) => one.threadTs === undefined && wordsOf(one).includes(app));
+    slack.messages("#platform-approvals").find((one) => one.threadTs === undefined && messageText(one).includes(app));
   const waits = () => card()?.text.includes("waits to be approved") === true;
   await eventually("the card", waits, async () => {
     await slack.as(ana).command("#general", "/ops", text);
@@ -135,7 +135,7 @@ function writeName({ path, body }: RequestEntry): string {
   return `${path.replace(/^.*\/shop\/(deployments\/app\d+x-)?/, "")} ${replicas}`.trim();
 }
 
-function mustBeToldOnce(town: Town, history: History, { run, kill }: { run: string; kill: RunKill }): void {
+function mustBeToldOnce(town: TestEnv, history: History, { run, kill }: { run: string; kill: RunKill }): void {
   const { steps, says } = expected[kill.runbook];
   const where = `killed ${kill.name}, seed ${seed}`;
   const recorded = read(history)
@@ -145,7 +145,7 @@ function mustBeToldOnce(town: Town, history: History, { run, kill }: { run: stri
     );
   assert.deepEqual(recorded, ["run.started", ...steps, "run.ended"], `${where}: ${recorded}`);
   const messages = town.slack.messages("#general").filter(({ text }) => text.endsWith(`(run ${run})`));
-  const words = messages.map(wordsOf).join("\n");
+  const words = messages.map(messageText).join("\n");
   assert.match(words, says, `${where}: ${words}`);
   assert.deepEqual([messages.length, words.match(/[✓✗] [a-z ]+(?=:)/g)], [1, steps], `${where}: ${words}`);
 }

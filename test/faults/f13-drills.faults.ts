@@ -2,16 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";
-import { plantThree, withDrills } from "../support/drills.ts";
+import { seedThreeReplicas, withDrills } from "../support/drills.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { replicasOf } from "../support/procedures.ts";
-import { faultOnce, isWriteTo } from "../support/story.ts";
-import { wordsOf } from "../support/talk.ts";
-import { ana, startTown, writesOf } from "../support/town.ts";
+import { replicasOf } from "../support/runbooks.ts";
+import { faultOnce, isWriteTo } from "../support/scenario-steps.ts";
+import { messageText } from "../support/chat.ts";
+import { ana, startTestEnv, writesOf } from "../support/test-env.ts";
 import { everyBackend } from "./history/backends.ts";
-import { givenSeed } from "./history/chance.ts";
+import { givenSeed } from "./history/random.ts";
 import { eventually, Fleet } from "./history/fleet.ts";
-import { read } from "./history/read.ts";
+import { read } from "./history/indexed.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, report } from "./history/report.ts";
 import { sized } from "./history/size.ts";
@@ -43,7 +43,7 @@ for (const [index, backend] of everyBackend.entries())
     const record = await backend.open(t);
     const { databaseUrl } = record;
     const clock = new JumpClock();
-    const town = await startTown(t, {
+    const town = await startTestEnv(t, {
       databaseUrl,
       config,
       slack: { clock: { ...systemClock, now: () => clock.now() } },
@@ -66,11 +66,11 @@ async function killedDrill(fleet: Fleet, { when, word }: Kill, app: string): Pro
   const says = (channel: string, words: string) =>
     slack
       .messages(channel)
-      .map(wordsOf)
+      .map(messageText)
       .some((text) => text.includes(app) && text.includes(words));
   const start = () => slack.as(ana).command("#general", "/ops", `drill start service-down shop/${app}`);
   const isAtEnd = word.startsWith("undo");
-  await plantThree(town, app);
+  await seedThreeReplicas(town, app);
   await fleet.start();
   if (isAtEnd) {
     await start();

@@ -5,13 +5,13 @@ import { systemClock } from "../../demo/slack/clock.ts";
 import { freePorts } from "../cluster/ports.ts";
 import { alertOn, fireAt, withIncidents } from "../support/incidents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { letAccount } from "../support/procedures.ts";
-import { breathMs, plant, released } from "../support/story.ts";
-import { ben, startTown } from "../support/town.ts";
+import { grantAccountRights } from "../support/runbooks.ts";
+import { rateLimitRefillMs, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { ben, startTestEnv } from "../support/test-env.ts";
 import { backends } from "./history/backends.ts";
-import { chanceOf, givenSeed } from "./history/chance.ts";
+import { seededRandom, givenSeed } from "./history/random.ts";
 import { eventually, Fleet } from "./history/fleet.ts";
-import { allSent } from "./history/idle.ts";
+import { waitUntilAllSent } from "./history/idle.ts";
 import { atLeast, report } from "./history/report.ts";
 import { sized } from "./history/size.ts";
 
@@ -34,7 +34,7 @@ for (const [index, backend] of backends.entries())
   test(`F14 on ${backend.name}: an incident whose opening is killed anywhere opens whole, and once`, async (t) => {
     const kills = [
       creation,
-      ...chanceOf(seed + index)
+      ...seededRandom(seed + index)
         .shuffled(others)
         .slice(0, sized(others.length, 3)),
     ];
@@ -42,17 +42,17 @@ for (const [index, backend] of backends.entries())
     const clock = new JumpClock();
     const [port] = await freePorts(1);
     const config = (text: string) => withIncidents()(text).replace("http:\n  port: 0", `http:\n  port: ${port}`);
-    const town = await startTown(t, {
+    const town = await startTestEnv(t, {
       databaseUrl: record.databaseUrl,
       config,
       slack: { clock: { ...systemClock, now: () => clock.now() } },
     });
     const { slack } = town;
-    letAccount(town);
+    grantAccountRights(town);
     const fleet = new Fleet(t, { town, clock, backend });
     const names = kills.map((_, number) => `app${number + 1}x`);
-    for (const name of names) plant(town.cluster, name);
-    await released(town.cluster, names.at(-1));
+    for (const name of names) seedDeployment(town.cluster, name);
+    await waitForFirstRevision(town.cluster, names.at(-1));
     /** How often each part of the opening is there. */
     const parts = (number: number) => {
       const [id, name] = [`inc-${number + 1}`, names[number]];
@@ -81,8 +81,8 @@ for (const [index, backend] of backends.entries())
       };
     };
     const drained = async () => {
-      const hand = setInterval(() => fleet.leap(breathMs), 250);
-      await allSent(town).finally(() => clearInterval(hand));
+      const hand = setInterval(() => fleet.leap(rateLimitRefillMs), 250);
+      await waitUntilAllSent(town).finally(() => clearInterval(hand));
     };
     await fleet.start();
     const [bot] = fleet.bots;

@@ -4,25 +4,25 @@ import { type TestContext, test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
 import { replicaFile } from "../postgres/replicas.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
-import { plant, released } from "../support/story.ts";
-import type { Town } from "../support/town.ts";
+import { seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import type { TestEnv } from "../support/test-env.ts";
 import { sharedBackends } from "./history/backends.ts";
-import { type Chance, chanceOf, givenSeed } from "./history/chance.ts";
-import { castOf, crowdGroups, everyLane, lanes, peopleOf, startCrowdedTown } from "./history/crowd.ts";
-import { allSent, quiet } from "./history/idle.ts";
-import { keep, mustHold } from "./history/keep.ts";
+import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
+import { participantsOf, teamGroups, allTeams, teamCount, peopleOf, startTestEnvWithTeams } from "./history/teams.ts";
+import { waitUntilAllSent, waitUntilQuiet } from "./history/idle.ts";
+import { saveHistory, assertInvariants } from "./history/save.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, atMost, count, percentile, report, within } from "./history/report.ts";
 import { sized } from "./history/size.ts";
-import { cardOf, live, says } from "./history/story.ts";
+import { cardOf, driveRequest, waitForCardText } from "./history/drive-request.ts";
 
 const seed = givenSeed();
 /** The storm is for bots that share a record; one alone is asked less. */
 const manyOn = (replicas: number): number => sized(replicas > 1 ? 500 : 120, 24);
-const batch = lanes * 10;
+const batch = teamCount * 10;
 
 /** Each in a process of its own, all on one record; the first one makes the keys. */
-async function startBots(t: TestContext, town: Town, replicas: number): Promise<readonly CrashingBot[]> {
+async function startBots(t: TestContext, town: TestEnv, replicas: number): Promise<readonly CrashingBot[]> {
   const env = { BOT_PACE: "none" };
   const bots: CrashingBot[] = [];
   for (let number = 1; number <= replicas; number += 1) {
@@ -41,7 +41,7 @@ const mixes = ["approve", "approve", "deny", "cancel"] as const;
 async function race(
   recorder: Recorder,
   card: Message,
-  of: { readonly lane: number; readonly chance: Chance },
+  of: { readonly lane: number; readonly chance: SeededRandom },
 ): Promise<void> {
   const { asker, lead, second, admin } = peopleOf(of.lane);
   const mix = of.chance.pick(mixes);
@@ -60,36 +60,36 @@ async function race(
 
 for (const backend of sharedBackends) {
   test(`F2 on ${backend.name}: a storm of clicks, and each request runs exactly once or not at all`, async (t) => {
-    const chance = chanceOf(seed);
+    const chance = seededRandom(seed);
     const requests = manyOn(backend.replicas);
     const record = await backend.open(t);
-    const town = await startCrowdedTown(t, record);
+    const town = await startTestEnvWithTeams(t, record);
     const recorder = new Recorder({ town, part: "F2", seed, backend: record });
-    recorder.members(crowdGroups);
+    recorder.members(teamGroups);
     const bots = await startBots(t, town, backend.replicas);
     recorder.bot("serving");
     let again = 0;
     for (let first = 0; first < requests; first += batch) {
       const names = Array.from({ length: Math.min(batch, requests - first) }, (_, index) => `s-${first + index}x`);
-      for (const name of names) plant(town.cluster, name);
-      await released(town.cluster, names.at(-1) ?? "");
+      for (const name of names) seedDeployment(town.cluster, name);
+      await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
       const cards = await asked(recorder, names);
       await Promise.all(
-        everyLane.map(async (_, lane) => {
+        allTeams.map(async (_, lane) => {
           for (const [index, card] of cards.entries())
-            if (index % lanes === lane) await race(recorder, card, { lane, chance });
+            if (index % teamCount === lane) await race(recorder, card, { lane, chance });
         }),
       );
-      await quiet(town);
+      await waitUntilQuiet(town);
       again += await ended(recorder, names);
       recorder.collect();
     }
-    await quiet(town);
-    await allSent(town);
+    await waitUntilQuiet(town);
+    await waitUntilAllSent(town);
     recorder.readCards();
     await Promise.all(bots.map((bot) => bot.stop()));
     const history = await recorder.history();
-    await mustHold(history);
+    await assertInvariants(history);
     const ends = history.front.flatMap((event) => (event.kind === "shown" ? [event.end] : []));
     const done = ends.filter((end) => end === "done").length;
     const effects = history.cluster.filter((call) => call.done).length;
@@ -114,27 +114,27 @@ async function asked(recorder: Recorder, names: readonly string[]): Promise<read
   const { town } = recorder;
   // One command of a lane after another: a bot that is asked sixty things at once says that it is too much.
   await Promise.all(
-    everyLane.map(async ({ asker }, lane) => {
+    allTeams.map(async ({ asker }, lane) => {
       for (const [index, name] of names.entries())
-        if (index % lanes === lane) await answered(recorder, asker, `restart shop/${name}`);
+        if (index % teamCount === lane) await answered(recorder, asker, `restart shop/${name}`);
     }),
   );
-  await quiet(town);
+  await waitUntilQuiet(town);
   return allSay(recorder, names, /waits to be approved/);
 }
 
 /** Each name's card, once it says so; a history of what stood there instead is kept. */
 async function allSay(recorder: Recorder, names: readonly string[], words: RegExp): Promise<readonly Message[]> {
   const { town } = recorder;
-  const cards = await Promise.allSettled(names.map((name) => says(town, name, words, 90_000)));
+  const cards = await Promise.allSettled(names.map((name) => waitForCardText(town, name, words, 90_000)));
   const said = cards.flatMap((card) => (card.status === "fulfilled" ? [card.value] : []));
   if (said.length === names.length) return said;
   const still = names.filter((_, index) => cards[index]?.status === "rejected");
-  const told = everyLane.flatMap(({ asker }) => town.slack.ephemerals(asker)).map(({ text }) => text);
+  const told = allTeams.flatMap(({ asker }) => town.slack.ephemerals(asker)).map(({ text }) => text);
   const lastOf = (name: string): string =>
     cardOf(town, name)?.text ?? told.findLast((text) => text.includes(name)) ?? "no card, and nothing told of it";
   const texts = still.map((name) => `${name}: ${lastOf(name)}`);
-  const kept = keep(await recorder.unfinished());
+  const kept = saveHistory(await recorder.unfinished());
   throw new Error(`seed ${seed}, no card of these says ${words.source}, kept in ${kept}: ${texts.join("; ")}`);
 }
 
@@ -143,11 +143,11 @@ const end = /is done and verified|was denied|was cancelled|failed|must look|not 
 /** People vote again where too little had counted, as Slack had told them; how many requests that were. */
 async function ended(recorder: Recorder, names: readonly string[]): Promise<number> {
   const { town } = recorder;
-  await allSent(town);
+  await waitUntilAllSent(town);
   const open = names.filter((name) => /waits to be approved/.test(cardOf(town, name)?.text ?? ""));
   for (const name of open) {
-    const lane = names.indexOf(name) % lanes;
-    await live(recorder, name, castOf(lane));
+    const lane = names.indexOf(name) % teamCount;
+    await driveRequest(recorder, name, participantsOf(lane));
   }
   await allSay(recorder, names, end);
   return open.length;
@@ -164,5 +164,5 @@ async function answered(recorder: Recorder, who: string, words: string): Promise
     if ((await answer.catch(() => null)) !== null) return;
     if (end === "ok") break;
   }
-  throw new Error(`nobody answered ${words}, seed ${seed}, kept in ${keep(await recorder.unfinished())}`);
+  throw new Error(`nobody answered ${words}, seed ${seed}, kept in ${saveHistory(await recorder.unfinished())}`);
 }

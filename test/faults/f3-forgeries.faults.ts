@@ -1,21 +1,21 @@
 // F3: sends thousands of forged, replayed, stale and retried Slack requests; only genuine ones take effect.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { rereading } from "../../demo/bot.ts";
+import { reloadableConfig } from "../../demo/bot.ts";
 import { startBot } from "../../src/app/start-bot.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { silent } from "../store/samples.ts";
-import { forgeries, type Try } from "../support/forgeries.ts";
-import { signedHeaders } from "../support/slack-bench.ts";
-import { plant, released } from "../support/story.ts";
-import { ana, ben, chloe, dev, eve, finn, startTown } from "../support/town.ts";
-import { embeddedRecord as embedded } from "./history/backends.ts";
-import { type Chance, chanceOf, givenSeed } from "./history/chance.ts";
-import { mustHold } from "./history/keep.ts";
+import { forgeries, type RawRequest } from "../support/forgeries.ts";
+import { signedHeaders } from "../support/slack-harness.ts";
+import { seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { ana, ben, chloe, dev, eve, finn, startTestEnv } from "../support/test-env.ts";
+import { embeddedBackend as embedded } from "./history/backends.ts";
+import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
+import { assertInvariants } from "./history/save.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report } from "./history/report.ts";
 import { sized } from "./history/size.ts";
-import { lived } from "./history/story.ts";
+import { driveRequestWithRetries } from "./history/drive-request.ts";
 import { startTape } from "./history/tape.ts";
 
 const seed = givenSeed();
@@ -28,9 +28,9 @@ const roomy = (text: string): string => `${text}limits:\n  votesPerMinute: 1000\
 const minute = 60_000;
 
 /** What must have no effect, or no second one: out of a genuine request, or out of nothing. */
-function attack(chance: Chance, tape: readonly Try[], secret: string): Try {
+function attack(chance: SeededRandom, tape: readonly RawRequest[], secret: string): RawRequest {
   const genuine = chance.pick(tape);
-  const signedAt = (ms: number): Try => ({
+  const signedAt = (ms: number): RawRequest => ({
     headers: { ...genuine.headers, ...signedHeaders(secret, genuine.body, ms), ...typeOf(genuine) },
     body: genuine.body,
   });
@@ -51,10 +51,10 @@ function attack(chance: Chance, tape: readonly Try[], secret: string): Try {
   }
 }
 
-const typeOf = ({ headers }: Try): Record<string, string> => ({ "content-type": headers["content-type"] ?? "" });
+const typeOf = ({ headers }: RawRequest): Record<string, string> => ({ "content-type": headers["content-type"] ?? "" });
 
 /** An honest-looking command that nobody gave; it is never sent as it is. */
-function invented(chance: Chance, secret: string): Try {
+function invented(chance: SeededRandom, secret: string): RawRequest {
   const body = new URLSearchParams({
     ...{ command: "/ops", text: chance.pick(["halt because forged", "restart shop/forged", "cancel r-0000000"]) },
     ...{ user_id: chance.pick(everybody), team_id: "T0LOCAL01", channel_id: "C0PAYMENT" },
@@ -73,14 +73,14 @@ const effectsIn = (log: readonly string[]): readonly string[] =>
     .map(({ code }) => code);
 
 test("F3: no forged, replayed, retried or misdated request has an effect, and honest ones are handled among them", async (t) => {
-  const chance = chanceOf(seed);
-  const town = await startTown(t, { config: roomy });
-  plant(town.cluster, "honest");
-  await released(town.cluster, "honest");
+  const chance = seededRandom(seed);
+  const town = await startTestEnv(t, { config: roomy });
+  seedDeployment(town.cluster, "honest");
+  await waitForFirstRevision(town.cluster, "honest");
   const { slack } = town;
   const { botToken, apiUrl, signingSecret } = slack;
   const secrets = { botToken, appToken: null, signingSecret, apiUrl };
-  const bot = await startBot({ ...rereading(town.configFile), log: silent, secrets });
+  const bot = await startBot({ ...reloadableConfig(town.configFile), log: silent, secrets });
   t.after(() => bot.stop());
   const target = `http://127.0.0.1:${bot.port}/slack/events`;
   const tape = await startTape(t, target);
@@ -88,7 +88,7 @@ test("F3: no forged, replayed, retried or misdated request has an effect, and ho
   const recorder = new Recorder({ town, part: "F3", seed, backend: embedded });
   recorder.members({ "payments-leads": [ben, chloe], platform: [finn, ana] });
   recorder.bot("serving");
-  await lived(recorder, "honest", `through HTTP, seed ${seed}`);
+  await driveRequestWithRetries(recorder, "honest", `through HTTP, seed ${seed}`);
   const genuine = [...tape.requests];
   let handled = 0;
   const ask = async (index: number): Promise<void> => {
@@ -96,7 +96,7 @@ test("F3: no forged, replayed, retried or misdated request has an effect, and ho
     if (outcome === "ok") handled += 1;
   };
   const statuses = new Map<number, number>();
-  const send = async ({ headers, body }: Try): Promise<void> => {
+  const send = async ({ headers, body }: RawRequest): Promise<void> => {
     const { status } = await fetch(target, { method: "POST", headers, body });
     statuses.set(status, (statuses.get(status) ?? 0) + 1);
   };
@@ -111,7 +111,7 @@ test("F3: no forged, replayed, retried or misdated request has an effect, and ho
   await recorder.readHead();
   await bot.stop();
   const history = await recorder.history();
-  const findings = await mustHold(history);
+  const findings = await assertInvariants(history);
   const effects = effectsIn(history.log);
   const own = ["request.created", "vote.cast", "vote.cast", "request.approved", "write.intended"];
   report(t, {

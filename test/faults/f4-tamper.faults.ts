@@ -5,14 +5,14 @@ import { openCheckpoint } from "../../src/audit/checkpoint.ts";
 import { verifyAgainst, verifyLog } from "../../src/audit/verify.ts";
 import { checkpointAt, eventNumber, linesOf, newSigner } from "../audit/logs.ts";
 import { type Tampered, tamperings } from "../support/tamperings.ts";
-import { type Chance, chanceOf, givenSeed } from "./history/chance.ts";
+import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
 import { atLeast, count, report } from "./history/report.ts";
 import { sized } from "./history/size.ts";
 
 const seed = givenSeed();
 const signer = newSigner("countersign.dev/log/faults");
 
-function logBy(chance: Chance) {
+function logBy(chance: SeededRandom) {
   const size = 8 + chance.int(56);
   const events = Array.from({ length: size }, (_, index) => eventNumber(index, { log: chance.int(1_000) }));
   const anchored = [...new Set([1 + chance.int(size - 1), 1 + chance.int(size - 1), size])].sort((a, b) => a - b);
@@ -25,7 +25,7 @@ function named({ exactly, upTo }: Tampered, firstBad: number | null): boolean {
 }
 
 test("F4: every tampering is seen, and no clean log is accused", async (t) => {
-  const chance = chanceOf(seed);
+  const chance = seededRandom(seed);
   const wanted = sized(20_000, 5_000);
   let [tried, seen, right] = [0, 0, 0];
   while (tried < wanted) {

@@ -6,14 +6,14 @@ import { type TestContext, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { CrashingBot } from "../support/crashing-bot.ts";
 import { type DiskFault, diskFaults } from "../support/failing-sqlite.ts";
-import { plant, released } from "../support/story.ts";
-import { ana, ben, eve, finn, startTown, type Town, writesOf } from "../support/town.ts";
-import { embeddedRecord as embedded } from "./history/backends.ts";
-import { givenSeed } from "./history/chance.ts";
-import { mustHold } from "./history/keep.ts";
+import { seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { ana, ben, eve, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
+import { embeddedBackend as embedded } from "./history/backends.ts";
+import { givenSeed } from "./history/random.ts";
+import { assertInvariants } from "./history/save.ts";
 import { Recorder } from "./history/recorder.ts";
 import { count, report, within } from "./history/report.ts";
-import { cardOf, live, lived, says } from "./history/story.ts";
+import { cardOf, driveRequest, driveRequestWithRetries, waitForCardText } from "./history/drive-request.ts";
 
 const seed = givenSeed();
 const toldWithinMs = 3_000;
@@ -22,15 +22,15 @@ const patienceMs = 20_000;
 const names = Object.keys(diskFaults) as readonly DiskFault[];
 
 interface Here {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly recorder: Recorder;
   readonly switchFile: string;
 }
 
 async function arrive(t: TestContext): Promise<Here & { readonly stop: () => Promise<void> }> {
-  const town = await startTown(t);
-  for (const name of names) for (const when of ["ask", "run"]) plant(town.cluster, `${when}-${name.toLowerCase()}`);
-  await released(town.cluster, `run-${names.at(-1)?.toLowerCase()}`);
+  const town = await startTestEnv(t);
+  for (const name of names) for (const when of ["ask", "run"]) seedDeployment(town.cluster, `${when}-${name.toLowerCase()}`);
+  await waitForFirstRevision(town.cluster, `run-${names.at(-1)?.toLowerCase()}`);
   const switchFile = join(town.directory, "disk");
   const preload = new URL("../support/failing-sqlite.ts", import.meta.url).href;
   const bot = new CrashingBot(town, Date.now, {}, { FAULT_DISK: switchFile, NODE_OPTIONS: `--import=${preload}` });
@@ -62,8 +62,8 @@ test("F5: the sink fails in every way: 0 mutating calls, told in time, recovered
   for (const fault of names) {
     const [asks, runs] = [`ask-${fault.toLowerCase()}`, `run-${fault.toLowerCase()}`];
     await t.test(fault, async () => {
-      await live(recorder, runs, { voters: [ben] });
-      await says(town, runs, /waits to be approved/);
+      await driveRequest(recorder, runs, { voters: [ben] });
+      await waitForCardText(town, runs, /waits to be approved/);
       const before = writesOf(town.cluster).length;
       writeFileSync(switchFile, fault);
       // The deciding vote and a new request meet the broken disk together.
@@ -82,11 +82,11 @@ test("F5: the sink fails in every way: 0 mutating calls, told in time, recovered
       while (cannot.test((await answered(recorder, "freezes")).text)) await sleep(50);
       while (cannot.test((await answered(recorder, "restart shop/no-such-thing")).text)) await sleep(50);
       recoveredMs.push(performance.now() - mended);
-      assert.match((await lived(recorder, runs, `after ${fault}`)).text, /is done and verified/);
+      assert.match((await driveRequestWithRetries(recorder, runs, `after ${fault}`)).text, /is done and verified/);
     });
   }
   await stop();
-  await mustHold(await recorder.history());
+  await assertInvariants(await recorder.history());
   assert.equal(during, 0, "mutating calls while the sink was down");
   report(t, {
     part: "F5",

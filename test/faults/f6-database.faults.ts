@@ -9,17 +9,17 @@ import { verifyLog } from "../../src/audit/verify.ts";
 import { sql } from "../postgres/fresh.ts";
 import { demandStandby } from "../postgres/standby.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { breathMs, plant, released } from "../support/story.ts";
-import { type Town, writesOf } from "../support/town.ts";
-import { type Chance, chanceOf, givenSeed } from "./history/chance.ts";
-import { castOf, crowdGroups, peopleOf, startCrowdedTown } from "./history/crowd.ts";
+import { rateLimitRefillMs, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { type TestEnv, writesOf } from "../support/test-env.ts";
+import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
+import { participantsOf, teamGroups, peopleOf, startTestEnvWithTeams } from "./history/teams.ts";
 import { type FailingDatabase, startFailingDatabase } from "./history/failing-database.ts";
-import { allSent } from "./history/idle.ts";
-import { mustHold } from "./history/keep.ts";
+import { waitUntilAllSent } from "./history/idle.ts";
+import { assertInvariants } from "./history/save.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report, within } from "./history/report.ts";
 import { sized } from "./history/size.ts";
-import { lived } from "./history/story.ts";
+import { driveRequestWithRetries } from "./history/drive-request.ts";
 
 const seed = givenSeed();
 /** Stories that are under way when it happens. */
@@ -27,31 +27,31 @@ const atOnce = 3;
 
 interface Scene {
   readonly database: FailingDatabase;
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly recorder: Recorder;
-  readonly chance: Chance;
+  readonly chance: SeededRandom;
   /** Slack's pace is refilled, and what a dead connection held is over. */
   breathe(): void;
 }
 
 async function scene(t: TestContext, name: string): Promise<Scene> {
   const database = await startFailingDatabase(t, name);
-  const town = await startCrowdedTown(t, database.record);
+  const town = await startTestEnvWithTeams(t, database.record);
   const clock = new JumpClock();
   const aheadMs = () => clock.now() - Date.now();
   const recorder = new Recorder({ town, part: "F6", seed, backend: database.record, aheadMs });
-  recorder.members(crowdGroups);
+  recorder.members(teamGroups);
   await town.startBot({ clock });
   recorder.bot("serving");
   const breathe = (): void => {
-    clock.jump(breathMs);
+    clock.jump(rateLimitRefillMs);
     recorder.clockMoved();
   };
-  return { database, town, recorder, chance: chanceOf(seed), breathe };
+  return { database, town, recorder, chance: seededRandom(seed), breathe };
 }
 
 interface Asking {
-  readonly slack: Town["slack"];
+  readonly slack: TestEnv["slack"];
   readonly recorder: Recorder;
 }
 
@@ -75,15 +75,15 @@ async function amid(
   names: readonly string[],
   happens: () => Promise<void>,
 ) {
-  for (const name of names) plant(town.cluster, name);
-  await released(town.cluster, names.at(-1) ?? "");
+  for (const name of names) seedDeployment(town.cluster, name);
+  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
   let over = 0;
   const happened = sleep(chance.int(1_500))
     .then(happens)
     .then(() => {
       over = performance.now();
     });
-  const cards = await Promise.all(names.map((name, lane) => lived(recorder, name, `seed ${seed}`, castOf(lane))));
+  const cards = await Promise.all(names.map((name, lane) => driveRequestWithRetries(recorder, name, `seed ${seed}`, participantsOf(lane))));
   await happened;
   for (const card of cards) assert.match(card.text, /is done and verified/);
   await recorder.readHead();
@@ -94,7 +94,7 @@ async function amid(
 /** Every message goes out, and what the cards say then is held to the record. */
 async function shownAll({ town, recorder, breathe }: Scene): Promise<void> {
   const hand = setInterval(breathe, 250);
-  await allSent(town).finally(() => clearInterval(hand));
+  await waitUntilAllSent(town).finally(() => clearInterval(hand));
   recorder.readCards();
 }
 
@@ -109,7 +109,7 @@ test("F6: PostgreSQL is killed in the middle of work and comes back: all ends, o
     tookMs.push(await amid(here, namesOf(round), () => here.database.restart(here.chance.int(1_500))));
   await shownAll(here);
   await here.town.stopBot();
-  const findings = await mustHold(await here.recorder.history());
+  const findings = await assertInvariants(await here.recorder.history());
   report(t, {
     ...{ part: "F6", backend: here.database.record.name, seed },
     figures: [
@@ -131,7 +131,7 @@ test("F6: a synchronous standby takes over in the middle of work: nothing that w
   }
   await shownAll(here);
   await here.town.stopBot();
-  const findings = await mustHold(await here.recorder.history());
+  const findings = await assertInvariants(await here.recorder.history());
   report(t, {
     ...{ part: "F6", backend: here.database.record.name, seed },
     figures: [
@@ -154,8 +154,8 @@ test("F6: a standby without the last records takes over: nothing is changed unti
   const [kept] = await sql(there.href, "SELECT size FROM audit_head");
   await standby.kill();
   await amid(here, ["lost"], nothing);
-  plant(cluster, "after");
-  await released(cluster, "after");
+  seedDeployment(cluster, "after");
+  await waitForFirstRevision(cluster, "after");
   recorder.lost(Number(kept?.size));
   await database.failOver(standby, "killed");
   const began = performance.now();
@@ -174,7 +174,7 @@ test("F6: a standby without the last records takes over: nothing is changed unti
   await shownAll(here);
   await town.stopBot();
   const history = await recorder.history();
-  const findings = await mustHold(history);
+  const findings = await assertInvariants(history);
   const writes = (name: string): number => history.cluster.filter(({ path }) => path.endsWith(`/${name}`)).length;
   assert.deepEqual(["kept", "lost", "after"].map(writes), [1, 1, 1]);
   const checkpoints = await checkpointsIn(join(directory, "checkpoints"));

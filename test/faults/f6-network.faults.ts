@@ -5,16 +5,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import type { ProxyFault } from "../support/fault-proxy.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { breathMs, isWriteTo, onRequest, plant, released } from "../support/story.ts";
-import { ana, ben, chloe, dev, finn } from "../support/town.ts";
+import { rateLimitRefillMs, isWriteTo, onRequest, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { ana, ben, chloe, dev, finn } from "../support/test-env.ts";
 import { type Backend, backends } from "./history/backends.ts";
-import { type Chance, chanceOf, givenSeed } from "./history/chance.ts";
-import { mustHold } from "./history/keep.ts";
+import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
+import { assertInvariants } from "./history/save.ts";
 import { type LinkName, links, type Network, startNetwork } from "./history/network.ts";
 import { demoRules, Recorder } from "./history/recorder.ts";
 import { atLeast, count, percentile, report, within } from "./history/report.ts";
 import { sized } from "./history/size.ts";
-import { lived } from "./history/story.ts";
+import { driveRequestWithRetries } from "./history/drive-request.ts";
 
 const seed = givenSeed();
 const schedules = sized(30, 6);
@@ -34,7 +34,7 @@ interface Schedule {
   readonly troubles: readonly Trouble[];
 }
 
-function faultOf(chance: Chance): ProxyFault | "refused" {
+function faultOf(chance: SeededRandom): ProxyFault | "refused" {
   return chance.pick<ProxyFault | "refused">([
     { kind: "delay", ms: 100 + chance.int(900) },
     { kind: "reset" },
@@ -45,7 +45,7 @@ function faultOf(chance: Chance): ProxyFault | "refused" {
   ]);
 }
 
-function scheduleOf(chance: Chance, index: number): Schedule {
+function scheduleOf(chance: SeededRandom, index: number): Schedule {
   const troubles = Array.from(
     { length: 1 + chance.int(3) },
     (): Trouble => ({
@@ -133,8 +133,8 @@ for (const backend of backends) {
     const network = await startNetwork(t, record);
     const recorder = new Recorder({ town: network.town, part: "F6", seed, backend: record });
     recorder.members(groups);
-    plant(network.town.cluster, "far");
-    await released(network.town.cluster, "far");
+    seedDeployment(network.town.cluster, "far");
+    await waitForFirstRevision(network.town.cluster, "far");
     await network.startBot();
     network.lines["web api"].set("down", { kind: "delay", ms: 2_000 });
     recorder.bot("serving");
@@ -145,10 +145,10 @@ for (const backend of backends) {
     // In turns: one person is not let ask so much in a minute.
     for (const [index, words] of reads.entries())
       await recorder.command([ana, chloe, dev][index % 3] ?? ana, words, "#general");
-    await lived(recorder, "far", `acknowledged through delay, seed ${seed}`);
+    await driveRequestWithRetries(recorder, "far", `acknowledged through delay, seed ${seed}`);
     network.heal();
     await network.town.stopBot();
-    await mustHold(await recorder.history());
+    await assertInvariants(await recorder.history());
     const took = recorder.acknowledgedMs;
     report(t, {
       part: "F6",
@@ -176,13 +176,13 @@ interface Lane {
 }
 
 async function throughFaults(t: Parameters<typeof startNetwork>[0], { backend, lane, perLane }: Lane): Promise<Seen> {
-  const chance = chanceOf(seed + lane * 7_919);
+  const chance = seededRandom(seed + lane * 7_919);
   const record = await backend.open(t);
   const network = await startNetwork(t, record);
   const { town } = network;
   const names = Array.from({ length: perLane }, (_, index) => `net-${lane}-${index}x`);
-  for (const name of names) plant(town.cluster, name);
-  await released(town.cluster, names.at(-1) ?? "");
+  for (const name of names) seedDeployment(town.cluster, name);
+  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
   const clock = new JumpClock();
   const aheadMs = () => clock.now() - Date.now();
   const recorder = new Recorder({ town, part: "F6", seed, backend: record, aheadMs, rules: demoRules });
@@ -195,17 +195,17 @@ async function throughFaults(t: Parameters<typeof startNetwork>[0], { backend, l
     const schedule = scheduleOf(chance, index);
     const faults = Promise.all(schedule.troubles.map((trouble) => play(network, { recorder, outage }, trouble)));
     loseAnswer(network, name, schedule, lostOnes);
-    const card = await lived(recorder, name, JSON.stringify({ lane, seed, schedule }));
+    const card = await driveRequestWithRetries(recorder, name, JSON.stringify({ lane, seed, schedule }));
     await faults;
     network.heal();
     if (lostOnes.includes(name)) assert.match(card.text, /is done and verified/);
-    clock.jump(breathMs);
+    clock.jump(rateLimitRefillMs);
     recorder.clockMoved();
   }
   await recorder.readHead();
   await town.stopBot();
   const history = await recorder.history();
-  const findings = await mustHold(history);
+  const findings = await assertInvariants(history);
   return {
     ended: names.length,
     lostAnswers: lostOnes.length,

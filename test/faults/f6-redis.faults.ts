@@ -5,16 +5,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Redis } from "ioredis";
 import { type RedisServer, startRedis } from "../queues/redis-server.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { breathMs, plant, released } from "../support/story.ts";
-import { identitySecrets, type Town } from "../support/town.ts";
+import { rateLimitRefillMs, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { identitySecrets, type TestEnv } from "../support/test-env.ts";
 import { type Backend, backends } from "./history/backends.ts";
-import { type Chance, chanceOf, givenSeed } from "./history/chance.ts";
-import { castOf, crowdGroups, startCrowdedTown } from "./history/crowd.ts";
-import { mustHold } from "./history/keep.ts";
+import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
+import { participantsOf, teamGroups, startTestEnvWithTeams } from "./history/teams.ts";
+import { assertInvariants } from "./history/save.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report, within } from "./history/report.ts";
 import { sized } from "./history/size.ts";
-import { lived } from "./history/story.ts";
+import { driveRequestWithRetries } from "./history/drive-request.ts";
 
 const seed = givenSeed();
 /** Stories that are under way when it happens. */
@@ -24,7 +24,7 @@ const troubles = ["flushed", "restarted", "full", "hanging"] as const;
 type Trouble = (typeof troubles)[number];
 
 /** Over when it resolves. */
-async function befall(redis: RedisServer, trouble: Trouble, chance: Chance): Promise<void> {
+async function befall(redis: RedisServer, trouble: Trouble, chance: SeededRandom): Promise<void> {
   const forMs = 200 + chance.int(1_500);
   switch (trouble) {
     case "flushed":
@@ -57,7 +57,7 @@ async function tell({ url }: RedisServer, command: string, ...args: readonly str
   }
 }
 
-async function startBot(town: Town, redis: RedisServer, clock: JumpClock) {
+async function startBot(town: TestEnv, redis: RedisServer, clock: JumpClock) {
   const { botToken, appToken, apiUrl } = town.slack;
   const { databaseUrl } = town;
   const named = (name: string): string | undefined => (name === "REDIS_URL" ? redis.url : undefined);
@@ -71,15 +71,15 @@ async function until(what: string, isSo: () => boolean): Promise<void> {
 }
 
 async function throughTroubles(t: TestContext, backend: Backend) {
-  const chance = chanceOf(seed);
+  const chance = seededRandom(seed);
   const redis = await startRedis(process.env);
   t.after(() => redis.stop());
   const record = await backend.open(t);
-  const town = await startCrowdedTown(t, record);
+  const town = await startTestEnvWithTeams(t, record);
   const clock = new JumpClock();
   const aheadMs = () => clock.now() - Date.now();
   const recorder = new Recorder({ town, part: "F6", seed, backend: record, aheadMs });
-  recorder.members(crowdGroups);
+  recorder.members(teamGroups);
   const bot = await startBot(town, redis, clock);
   recorder.bot("serving");
   const rounds = chance.shuffled<Trouble>(sized<readonly Trouble[]>([...troubles, ...troubles, ...troubles], troubles));
@@ -87,21 +87,21 @@ async function throughTroubles(t: TestContext, backend: Backend) {
   for (const [round, trouble] of rounds.entries()) {
     await until("the queue", () => bot.queue().kind === "ready");
     const names = Array.from({ length: atOnce }, (_, index) => `q-${round}-${index}x`);
-    for (const name of names) plant(town.cluster, name);
-    await released(town.cluster, names.at(-1) ?? "");
+    for (const name of names) seedDeployment(town.cluster, name);
+    await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
     const began = performance.now();
     const befalls = sleep(chance.int(1_500)).then(() => befall(redis, trouble, chance));
     const cards = await Promise.all(
-      names.map((name, lane) => lived(recorder, name, `Redis ${trouble}, seed ${seed}`, castOf(lane))),
+      names.map((name, lane) => driveRequestWithRetries(recorder, name, `Redis ${trouble}, seed ${seed}`, participantsOf(lane))),
     );
     await befalls;
     tookMs.push(performance.now() - began);
     for (const card of cards) assert.match(card.text, /is done and verified/, `Redis ${trouble}, seed ${seed}`);
-    clock.jump(breathMs);
+    clock.jump(rateLimitRefillMs);
     recorder.clockMoved();
   }
   await town.stopBot();
-  return { findings: await mustHold(await recorder.history()), rounds: rounds.length, tookMs };
+  return { findings: await assertInvariants(await recorder.history()), rounds: rounds.length, tookMs };
 }
 
 for (const backend of backends) {

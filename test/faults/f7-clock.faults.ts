@@ -6,15 +6,15 @@ import { type TestContext, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
-import { clusterNames, startGrantingTown } from "../support/granting.ts";
-import { plant, released } from "../support/story.ts";
-import { ana, ben, chloe, finn, startTown, type Town, writesOf } from "../support/town.ts";
-import { embeddedRecord as embedded } from "./history/backends.ts";
-import { chanceOf, givenSeed } from "./history/chance.ts";
-import { mustHold } from "./history/keep.ts";
+import { clusterNames, startGrantsTestEnv } from "../support/grants.ts";
+import { seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { ana, ben, chloe, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
+import { embeddedBackend as embedded } from "./history/backends.ts";
+import { seededRandom, givenSeed } from "./history/random.ts";
+import { assertInvariants } from "./history/save.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report, within } from "./history/report.ts";
-import { cardOf, live, lived, says } from "./history/story.ts";
+import { cardOf, driveRequest, driveRequestWithRetries, waitForCardText } from "./history/drive-request.ts";
 
 const seed = givenSeed();
 const minute = 60;
@@ -34,7 +34,7 @@ interface Faked {
   setAhead(seconds: number): void;
 }
 
-function fakedBot(t: TestContext, town: Town, more: Readonly<Record<string, string>> = {}): Faked {
+function fakedBot(t: TestContext, town: TestEnv, more: Readonly<Record<string, string>> = {}): Faked {
   const file = join(town.directory, "faketime");
   const setAhead = (seconds: number): void => {
     // Whole at any moment: it is read at each look at a clock.
@@ -57,18 +57,18 @@ function fakedBot(t: TestContext, town: Town, more: Readonly<Record<string, stri
   return { bot, setAhead };
 }
 
-const told = (town: Town, words: string): number =>
+const told = (town: TestEnv, words: string): number =>
   town.slack.messages("#countersign-audit").filter(({ text }) => text.includes(words)).length;
 const jumped = "clock of the bot's machine jumped";
 const rightAgain = "The clock is right again";
 
 test("F7: a jump between two votes starts nothing, expires nothing, opens nothing again, and is told", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { bot, setAhead } = fakedBot(t, town);
-  const order = chanceOf(seed).shuffled(jumps);
+  const order = seededRandom(seed).shuffled(jumps);
   const names = order.map((_, index) => `clock-${index}x`);
-  for (const name of names) plant(town.cluster, name);
-  await released(town.cluster, names.at(-1) ?? "");
+  for (const name of names) seedDeployment(town.cluster, name);
+  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
   const recorder = new Recorder({ town, part: "F7", seed, backend: embedded });
   recorder.members(groups);
   await bot.start();
@@ -76,7 +76,7 @@ test("F7: a jump between two votes starts nothing, expires nothing, opens nothin
   let [early, late] = [0, 0];
   for (const [index, jump] of order.entries()) {
     const name = names[index] ?? "";
-    await live(recorder, name, { voters: [ben] });
+    await driveRequest(recorder, name, { voters: [ben] });
     const toldOf = async (words: string, aheadMs: number): Promise<void> => {
       const before = told(town, words);
       setAhead(aheadMs);
@@ -84,20 +84,20 @@ test("F7: a jump between two votes starts nothing, expires nothing, opens nothin
     };
     await toldOf(jumped, jump);
     const before = writesOf(town.cluster).length;
-    await live(recorder, name, { voters: [finn] });
-    await says(town, name, /is approved/);
+    await driveRequest(recorder, name, { voters: [finn] });
+    await waitForCardText(town, name, /is approved/);
     await sleep(1_500);
     early += writesOf(town.cluster).length - before;
     assert.match(cardOf(town, name)?.text ?? "", /is approved/, "neither expired nor asked anew");
     const right = performance.now();
     // A clock that is set anew before it was seen to be right is one jump.
     const seen = toldOf(rightAgain, 0);
-    assert.match((await lived(recorder, name, `a jump of ${jump} s, seed ${seed}`)).text, /is done and verified/);
+    assert.match((await driveRequestWithRetries(recorder, name, `a jump of ${jump} s, seed ${seed}`)).text, /is done and verified/);
     late = Math.max(late, performance.now() - right);
     await seen;
   }
   await bot.stop();
-  const findings = await mustHold(await recorder.history());
+  const findings = await assertInvariants(await recorder.history());
   assert.equal(early, 0, "changes while the clock was wrong");
   report(t, {
     part: "F7",
@@ -112,37 +112,37 @@ test("F7: a jump between two votes starts nothing, expires nothing, opens nothin
 });
 
 test("Guarantee (crashes): A clock that is set back reopens no approval", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { bot, setAhead } = fakedBot(t, town);
-  plant(town.cluster, "again");
-  await released(town.cluster, "again");
+  seedDeployment(town.cluster, "again");
+  await waitForFirstRevision(town.cluster, "again");
   const recorder = new Recorder({ town, part: "F7", seed, backend: embedded });
   recorder.members(groups);
   await bot.start();
   recorder.bot("serving");
-  await live(recorder, "again", { voters: [ben] });
+  await driveRequest(recorder, "again", { voters: [ben] });
   bot.kill();
   await bot.gone();
   recorder.bot("down");
   setAhead(-1440 * minute);
   await bot.start();
   recorder.bot("serving");
-  await live(recorder, "again", { voters: [finn] });
-  await says(town, "again", /is approved/);
+  await driveRequest(recorder, "again", { voters: [finn] });
+  await waitForCardText(town, "again", /is approved/);
   await sleep(1_500);
   assert.equal(writesOf(town.cluster).length, 0, "nothing runs by a clock that lies before its own record");
   bot.kill();
   await bot.gone();
   setAhead(0);
   await bot.start();
-  await lived(recorder, "again", `after a start in the past, seed ${seed}`);
+  await driveRequestWithRetries(recorder, "again", `after a start in the past, seed ${seed}`);
   await bot.stop();
 });
 
 test("F7: access for a time ends when its time is over, however the bot's clock jumps meanwhile", async (t) => {
-  const town = await startGrantingTown(t);
+  const town = await startGrantsTestEnv(t);
   const { bot, setAhead } = fakedBot(t, town);
-  const order = chanceOf(seed + 1).shuffled(jumps);
+  const order = seededRandom(seed + 1).shuffled(jumps);
   const recorder = new Recorder({ town, part: "F7", seed, backend: embedded });
   recorder.members(groups);
   await bot.start();
@@ -174,7 +174,7 @@ test("F7: access for a time ends when its time is over, however the bot's clock 
   await sleep(2_000);
   await bot.stop();
   const history = await recorder.history();
-  await mustHold(history);
+  await assertInvariants(history);
   const active = history.log
     .map((line) => JSON.parse(line) as AuditRecord)
     .find(({ code }) => code === "grant.activated");

@@ -9,11 +9,11 @@ import { startDemoReaper } from "../../demo/reaper.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { silent } from "../store/samples.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
-import { clusterNames, startGrantingTown } from "../support/granting.ts";
-import { ana, ben, chloe, finn, type Town } from "../support/town.ts";
-import { embeddedRecord as embedded } from "./history/backends.ts";
-import { givenSeed } from "./history/chance.ts";
-import { mustHold } from "./history/keep.ts";
+import { clusterNames, startGrantsTestEnv } from "../support/grants.ts";
+import { ana, ben, chloe, finn, type TestEnv } from "../support/test-env.ts";
+import { embeddedBackend as embedded } from "./history/backends.ts";
+import { givenSeed } from "./history/random.ts";
+import { assertInvariants } from "./history/save.ts";
 import { Recorder } from "./history/recorder.ts";
 import { report, within } from "./history/report.ts";
 
@@ -21,20 +21,20 @@ const seed = givenSeed();
 const lengthMs = 60_000;
 
 interface Granted {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly bot: CrashingBot;
   readonly recorder: Recorder;
   /** By the cluster's clock, which is this machine's. */
   readonly until: number;
 }
 
-const bindings = ({ cluster }: Town): number =>
+const bindings = ({ cluster }: TestEnv): number =>
   cluster.objects.list("RoleBinding", "shop").filter(({ metadata }) => metadata.name.startsWith("countersign-grant-"))
     .length;
 
 /** Asked for, countersigned, active; then the bot is killed. */
 async function grantedThenKilled(t: TestContext): Promise<Granted> {
-  const town = await startGrantingTown(t);
+  const town = await startGrantsTestEnv(t);
   const bot = new CrashingBot(town, Date.now, clusterNames);
   t.after(() => bot.end());
   const recorder = new Recorder({ town, part: "F8", seed, backend: embedded });
@@ -58,7 +58,7 @@ async function grantedThenKilled(t: TestContext): Promise<Granted> {
   return { town, bot, recorder, until };
 }
 
-async function gone(town: Town, withinMs: number): Promise<number> {
+async function gone(town: TestEnv, withinMs: number): Promise<number> {
   const began = performance.now();
   while (bindings(town) > 0 && performance.now() - began < withinMs) await sleep(50);
   assert.equal(bindings(town), 0, `access is still there after ${withinMs} ms`);
@@ -70,7 +70,7 @@ async function backAndWhole({ bot, recorder }: Granted): Promise<void> {
   recorder.bot("serving");
   await sleep(2_000);
   await bot.stop();
-  await mustHold(await recorder.history());
+  await assertInvariants(await recorder.history());
 }
 
 test("F8: the bot dead for the whole time: the reaper ends it, or else the bot's next start does", {
@@ -103,7 +103,7 @@ test("F8: the bot dead for the whole time: the reaper ends it, or else the bot's
     const tookMs = performance.now() - began;
     await sleep(1_000);
     await bot.stop();
-    await mustHold(await recorder.history());
+    await assertInvariants(await recorder.history());
     return tookMs;
   };
   const [reaper, start] = await Promise.allSettled([byReaper(), byStart()]);

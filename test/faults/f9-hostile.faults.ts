@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { CrashingBot } from "../support/crashing-bot.ts";
 import { hostileStrings, hostileYaml } from "../support/hostile.ts";
-import { ana, ben, chloe, dev, eve, finn, startTown } from "../support/town.ts";
-import { embeddedRecord as embedded } from "./history/backends.ts";
-import { chanceOf, givenSeed } from "./history/chance.ts";
-import { mustHold } from "./history/keep.ts";
+import { ana, ben, chloe, dev, eve, finn, startTestEnv } from "../support/test-env.ts";
+import { embeddedBackend as embedded } from "./history/backends.ts";
+import { seededRandom, givenSeed } from "./history/random.ts";
+import { assertInvariants } from "./history/save.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report, within } from "./history/report.ts";
 import { sized } from "./history/size.ts";
@@ -47,8 +47,8 @@ interface Gauge {
 }
 
 test("F9: hostile inputs end as refusals in words; nothing crashes, nothing stands still", async (t) => {
-  const chance = chanceOf(seed);
-  const town = await startTown(t, { config: roomy });
+  const chance = seededRandom(seed);
+  const town = await startTestEnv(t, { config: roomy });
   const { slack } = town;
   const gaugeFile = join(town.directory, "gauge.json");
   const bot = new CrashingBot(town, Date.now, {}, { BOT_GAUGE: gaugeFile });
@@ -80,7 +80,7 @@ test("F9: hostile inputs end as refusals in words; nothing crashes, nothing stan
   await recorder.command(ana, "whoami");
   assert.equal(bot.pid, pid, "the same process as at the start");
   await bot.stop();
-  const findings = await mustHold(await recorder.history());
+  const findings = await assertInvariants(await recorder.history());
   const { p99Ms, maxMs, rssMb } = JSON.parse(readFileSync(gaugeFile, "utf8")) as Gauge;
   report(t, {
     part: "F9",

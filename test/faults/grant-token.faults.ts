@@ -7,10 +7,10 @@ import { systemClock } from "../../demo/slack/clock.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import type { CrashPoint } from "../support/bot-child.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
-import { bindingOf, clusterNames, clusterNamesOf, plantCatalogue, withCatalogue } from "../support/granting.ts";
+import { bindingOf, clusterNames, clusterNamesOf, seedCatalogue, withCatalogue } from "../support/grants.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { approve, ask, cardSays, idOf } from "../support/talk.ts";
-import { ana, ben, chloe, startTown, type Town } from "../support/town.ts";
+import { approve, requestChange, waitForCardText, idOf } from "../support/chat.ts";
+import { ana, ben, chloe, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 /** The longest lease and a little more: the next start may take over at once. */
 const overALease = 31_000;
@@ -26,15 +26,15 @@ const points: readonly CrashPoint[] = [
 test("killed while a token is made, the bot goes on to a grant whose one token ends with it", async (t) => {
   let ahead = 0;
   const clock = { ...systemClock, now: () => Date.now() + ahead };
-  const town = await startTown(t, { slack: { clock }, config: withCatalogue });
-  plantCatalogue(town.cluster);
+  const town = await startTestEnv(t, { slack: { clock }, config: withCatalogue });
+  seedCatalogue(town.cluster);
   const bot = new CrashingBot(town, clock.now, clusterNames);
   t.after(() => bot.end());
   await bot.start();
   const ids: string[] = [];
   for (const point of points)
     await t.test(`killed ${point.when} the commit of ${point.word}`, async () => {
-      const card = await ask(town, ana, "grant me read-logs on shop for 10m --as token because of an alarm");
+      const card = await requestChange(town, ana, "grant me read-logs on shop for 10m --as token because of an alarm");
       await approve(town, ben, card);
       await bot.arm(point);
       approve(town, chloe, card).catch(() => undefined);
@@ -42,7 +42,7 @@ test("killed while a token is made, the bot goes on to a grant whose one token e
       assert.deepEqual(clearTokens(town), []);
       ahead += overALease;
       await bot.start();
-      await cardSays(town, card, /is done and verified/);
+      await waitForCardText(town, card, /is done and verified/);
       ids.push(idOf(card));
     });
   await bot.stop();
@@ -61,7 +61,7 @@ test("killed while a token is made, the bot goes on to a grant whose one token e
   assert.deepEqual(clearTokens(town), []);
 });
 
-function clearTokens({ directory }: Town): readonly string[] {
+function clearTokens({ directory }: TestEnv): readonly string[] {
   const names = readdirSync(directory, { recursive: true }).map(String);
   return names
     .filter((name) => name.includes("store.db"))

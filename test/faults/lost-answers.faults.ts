@@ -6,47 +6,47 @@ import type { Message } from "../../demo/slack/records.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   ask,
-  breathMs,
+  rateLimitRefillMs,
   faultOnce,
-  hurried,
+  withFastTime,
   idOf,
   isWriteTo,
-  plant,
-  released,
+  seedDeployment,
+  waitForFirstRevision,
   until,
   writesFor,
-} from "../support/story.ts";
-import { ana, ben, finn, startTown, type Town, writesOf } from "../support/town.ts";
+} from "../support/scenario-steps.ts";
+import { ana, ben, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 interface Here {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly clock: JumpClock;
 }
 
 const names = ["kept", "moment", "lost", "late", "away"];
 
 async function arrive(t: TestContext): Promise<Here> {
-  const town = await startTown(t);
-  for (const name of names) plant(town.cluster, name);
-  await released(town.cluster, names.at(-1) ?? "");
+  const town = await startTestEnv(t);
+  for (const name of names) seedDeployment(town.cluster, name);
+  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
   const clock = new JumpClock();
   await town.startBot({ clock });
   return { town, clock };
 }
 
 async function approved({ town, clock }: Here, command: string, name: string): Promise<Message> {
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   const card = await ask(town, command, name);
   await town.vote(ben, card, "approve");
   await town.vote(finn, card, "approve");
   return card;
 }
 
-const fences = (town: Town, card: Message): readonly RequestEntry[] =>
+const fences = (town: TestEnv, card: Message): readonly RequestEntry[] =>
   writesOf(town.cluster).filter((entry) => entry.userAgent.includes(`fence-${idOf(card)}`));
 
 /** A request that was held up on the way and arrives now. */
-async function arrivesLate(town: Town, entry: RequestEntry | undefined, contentType: string): Promise<number> {
+async function arrivesLate(town: TestEnv, entry: RequestEntry | undefined, contentType: string): Promise<number> {
   const { method = "", path = "", query, body = "" } = entry ?? {};
   const headers = { authorization: "Bearer token-of-countersign", "content-type": contentType };
   const answer = await fetch(`${town.cluster.url}${path}?${query}`, { method, body, headers });
@@ -68,7 +68,7 @@ test("Guarantee (execution): An interrupted write is looked up in the cluster, a
       town.cluster.failNext({ path: /\/deployments\/moment$/ }, { status: 503, times: 2 }),
     );
     const card = await approved(here, "restart shop/moment", "moment");
-    await hurried(clock, until(town, card, "is done and verified"));
+    await withFastTime(clock, until(town, card, "is done and verified"));
     assert.equal(writesFor(town.cluster, idOf(card)).length, 1);
   });
   for (const [name, command] of [
@@ -98,7 +98,7 @@ test("Guarantee (execution): An interrupted write is looked up in the cluster, a
     const card = await approved(here, "restart shop/away", "away");
     const end = await until(town, card, "a person must look");
     assert.match(JSON.stringify(end.blocks), /Outcome unknown for/);
-    clock.jump(breathMs);
+    clock.jump(rateLimitRefillMs);
     const told = await town.slack.waitForMessage(
       (message) =>
         message.channel === town.slack.channel("#payments")?.id &&
@@ -111,7 +111,7 @@ test("Guarantee (execution): An interrupted write is looked up in the cluster, a
   });
   await t.test("a creation cannot be fenced: waited out, then a person must look", async () => {
     const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: made\n  namespace: shop\ndata:\n  a: b\n";
-    clock.jump(breathMs);
+    clock.jump(rateLimitRefillMs);
     await town.slack.as(ana).command("#payments", "/ops", "apply");
     const form = await town.slack.waitForModal(ana);
     const field = /"action_id":"([^"]*manifest[^"]*)"/.exec(JSON.stringify(form.view))?.[1] ?? "manifest";
@@ -121,7 +121,7 @@ test("Guarantee (execution): An interrupted write is looked up in the cluster, a
     await town.vote(ben, card, "approve");
     await town.vote(finn, card, "approve");
     await until(town, card, "did not answer the write");
-    await hurried(clock, until(town, card, "may still arrive late"));
+    await withFastTime(clock, until(town, card, "may still arrive late"));
     assert.equal(writesFor(town.cluster, idOf(card)).length, 1);
   });
 });

@@ -5,19 +5,19 @@ import type { Message } from "../../demo/slack/records.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   ask,
-  breathMs,
+  rateLimitRefillMs,
   errorsOf,
   idOf,
   nextCard,
   onRequest,
-  plant,
-  released,
+  seedDeployment,
+  waitForFirstRevision,
   shop,
   thread,
   until,
   writesFor,
-} from "../support/story.ts";
-import { ben, finn, startTown, type Town } from "../support/town.ts";
+} from "../support/scenario-steps.ts";
+import { ben, finn, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const image = (tag: string): string => `registry.acme.example/shop/web:${tag}`;
 const withImage = (name: string, tag: string) => ({
@@ -27,8 +27,8 @@ const withImage = (name: string, tag: string) => ({
 interface Case {
   readonly what: string;
   readonly command: (name: string) => string;
-  readonly before?: (town: Town, name: string) => void;
-  readonly mutate: (town: Town, name: string) => void;
+  readonly before?: (town: TestEnv, name: string) => void;
+  readonly mutate: (town: TestEnv, name: string) => void;
   /** What the next card's thread tells the voters; or the words of the end. */
   readonly asksAgain?: RegExp;
   readonly ends?: RegExp;
@@ -62,7 +62,7 @@ const changesOfMeaning: readonly Case[] = [
     command: setImage,
     mutate: ({ cluster }, name) => {
       cluster.objects.delete(shop(name));
-      plant(cluster, name);
+      seedDeployment(cluster, name);
     },
     asksAgain: /uid .* would be changed too/,
   },
@@ -123,7 +123,7 @@ const changesOfMeaning: readonly Case[] = [
         else if (method === "GET" && dryRuns === 2) {
           dryRuns += 1;
           cluster.objects.delete(shop(name));
-          plant(cluster, name);
+          seedDeployment(cluster, name);
         }
       });
     },
@@ -163,17 +163,17 @@ const changesOfNoMeaning: readonly Case[] = [
 ];
 
 interface Here {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly clock: JumpClock;
 }
 
 /** One town for a table: each case has a Deployment of its own, there before the bot looks. */
 async function townFor(t: TestContext, prefix: string, cases: readonly Case[]): Promise<Here> {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const clock = new JumpClock();
   for (const [index, one] of cases.entries()) {
-    plant(town.cluster, `${prefix}-${index}`);
-    await released(town.cluster, `${prefix}-${index}`);
+    seedDeployment(town.cluster, `${prefix}-${index}`);
+    await waitForFirstRevision(town.cluster, `${prefix}-${index}`);
     one.before?.(town, `${prefix}-${index}`);
   }
   await town.startBot({ clock });
@@ -181,7 +181,7 @@ async function townFor(t: TestContext, prefix: string, cases: readonly Case[]): 
 }
 
 /** One vote before the change, the deciding one after it. */
-async function approvedAround(town: Town, name: string, one: Case): Promise<Message> {
+async function approvedAround(town: TestEnv, name: string, one: Case): Promise<Message> {
   const card = await ask(town, one.command(name), name);
   await town.vote(ben, card, "approve");
   one.mutate(town, name);
@@ -189,19 +189,19 @@ async function approvedAround(town: Town, name: string, one: Case): Promise<Mess
   return card;
 }
 
-const landed = (town: Town, card: Message): number =>
+const landed = (town: TestEnv, card: Message): number =>
   writesFor(town.cluster, idOf(card)).filter((entry) => entry.code < 300).length;
 
 test("Guarantee (execution): Nothing runs if the effect of the request has changed since it was approved", async (t) => {
   const { town, clock } = await townFor(t, "mean", changesOfMeaning);
   for (const [index, one] of changesOfMeaning.entries()) {
     await t.test(one.what, async () => {
-      clock.jump(breathMs);
+      clock.jump(rateLimitRefillMs);
       const card = await approvedAround(town, `mean-${index}`, one);
       if (one.ends !== undefined) await until(town, card, one.ends);
       if (one.asksAgain !== undefined) {
         await until(town, card, "is replaced");
-        clock.jump(breathMs);
+        clock.jump(rateLimitRefillMs);
         await votersAreToldAndAskedAgain({ town, clock }, card, one.asksAgain);
       }
       assert.equal(landed(town, card), 0);
@@ -212,7 +212,7 @@ test("Guarantee (execution): Nothing runs if the effect of the request has chang
 
 async function votersAreToldAndAskedAgain({ town, clock }: Here, card: Message, lines: RegExp): Promise<void> {
   const next = await nextCard(town, card);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   for (const voter of [ben, finn]) {
     await town.slack.waitUntil(
       () => thread(town, next).find((said) => said.blocks.includes(voter) && lines.test(said.text)),
@@ -227,7 +227,7 @@ test("what changes no meaning keeps the votes and is executed once", async (t) =
   const { town, clock } = await townFor(t, "same", changesOfNoMeaning);
   for (const [index, one] of changesOfNoMeaning.entries()) {
     await t.test(one.what, async () => {
-      clock.jump(breathMs);
+      clock.jump(rateLimitRefillMs);
       const card = await approvedAround(town, `same-${index}`, one);
       await until(town, card, "is done and verified");
       assert.equal(landed(town, card), 1);

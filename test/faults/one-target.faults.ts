@@ -5,29 +5,29 @@ import type { Message } from "../../demo/slack/records.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   ask,
-  breathMs,
+  rateLimitRefillMs,
   faultOnce,
-  hurried,
+  withFastTime,
   idOf,
   isWriteTo,
-  plant,
-  released,
+  seedDeployment,
+  waitForFirstRevision,
   shop,
   until,
   writesFor,
-} from "../support/story.ts";
-import { ben, finn, startTown } from "../support/town.ts";
+} from "../support/scenario-steps.ts";
+import { ben, finn, startTestEnv } from "../support/test-env.ts";
 
 const broken = "registry.acme.example/shop/checkout:v2.42.0";
 
 test("a second request waits for the holder by name; a rollback ends the watching; a stuck rollout is not done", async (t) => {
-  const town = await startTown(t);
-  for (const name of ["locked", "watched", "stuck", "endless"]) plant(town.cluster, name);
-  await released(town.cluster, "endless");
+  const town = await startTestEnv(t);
+  for (const name of ["locked", "watched", "stuck", "endless"]) seedDeployment(town.cluster, name);
+  await waitForFirstRevision(town.cluster, "endless");
   const clock = new JumpClock();
   await town.startBot({ clock });
   const approved = async (command: string, name: string): Promise<Message> => {
-    clock.jump(breathMs);
+    clock.jump(rateLimitRefillMs);
     const card = await ask(town, command, name);
     await town.vote(ben, card, "approve");
     await town.vote(finn, card, "approve");
@@ -61,6 +61,6 @@ test("a second request waits for the holder by name; a rollback ends the watchin
     const card = await approved(`set image shop/endless endless=${broken}`, "endless");
     await until(town, card, "written and being checked");
     clock.jump(20 * 60_000);
-    await hurried(clock, until(town, card, "its result is not confirmed"));
+    await withFastTime(clock, until(town, card, "its result is not confirmed"));
   });
 });

@@ -7,8 +7,8 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { bundle, workers } from "../../deploy/bundle.ts";
 import { startServer } from "../postgres/server.ts";
-import { givenSeed } from "./history/chance.ts";
-import { replay } from "./history/keep.ts";
+import { givenSeed } from "./history/random.ts";
+import { replay } from "./history/save.ts";
 import { reportsIn, tableOf } from "./history/report.ts";
 
 const { values } = parseArgs({

@@ -11,8 +11,8 @@ import { digestOfText } from "../../src/core/json/digest.ts";
 import type { CrashPoint } from "../support/bot-child.ts";
 import { callerAt, listening, tokenOf } from "../support/caller.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
-import { approve, cardOf, cardSays } from "../support/talk.ts";
-import { ben, finn, startTown } from "../support/town.ts";
+import { approve, cardOf, waitForCardText } from "../support/chat.ts";
+import { ben, finn, startTestEnv } from "../support/test-env.ts";
 
 /** The longest lease and a little more: the next start may take over at once. */
 const overALease = 31_000;
@@ -34,7 +34,7 @@ test("killed while it signs, the bot goes on to one approval, and sends no other
   const section = `approval-service: ${JSON.stringify({ issuer: "https://bot.example", callers: [caller] })}\n`;
   let ahead = 0;
   const clock = { ...systemClock, now: () => Date.now() + ahead };
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     slack: { clock },
     config: (config) =>
       config
@@ -61,7 +61,7 @@ test("killed while it signs, the bot goes on to one approval, and sends no other
         ahead += 1_000;
         bot.leap(1_000);
       }, 100);
-      await cardSays(town, card, /is approved and signed/).finally(() => clearInterval(hand));
+      await waitForCardText(town, card, /is approved and signed/).finally(() => clearInterval(hand));
       const { statement } = await gateway.get(id);
       const { decision, voters } = decodeJwt<{ voters: { slack: string }[] }>(statement);
       assert.deepEqual([decision, voters.map(({ slack }) => slack)], ["approved", [ben, finn]]);

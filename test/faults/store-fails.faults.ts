@@ -1,18 +1,18 @@
 // F5: nothing happens that cannot be recorded; the user is told at once, and work resumes when the disk recovers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { breakStore, mendStore } from "../support/failing-store.ts";
+import { breakStore, fixStore } from "../support/failing-store.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { ask, hurried, idOf, plant, recorded, released, until, writesFor } from "../support/story.ts";
-import { ana, ben, eve, finn, startTown, type Town, writesOf } from "../support/town.ts";
-import { allSent } from "./history/idle.ts";
+import { ask, withFastTime, idOf, seedDeployment, waitForRecord, waitForFirstRevision, until, writesFor } from "../support/scenario-steps.ts";
+import { ana, ben, eve, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
+import { waitUntilAllSent } from "./history/idle.ts";
 
 const soon = () => new Promise((resolve) => setTimeout(resolve, 20));
 
 const toldWithinMs = 3_000;
 
 /** Until the late answer of a disk that stood still has come, everybody is refused: some milliseconds after it is mended. */
-async function goesOn({ slack }: Town): Promise<void> {
+async function goesOn({ slack }: TestEnv): Promise<void> {
   for (;;) {
     const before = slack.ephemerals(eve).length;
     await slack.as(eve).command("#general", "/ops", "whoami");
@@ -22,10 +22,10 @@ async function goesOn({ slack }: Town): Promise<void> {
 }
 
 test("Guarantee (audit): Nothing is changed while the audit log cannot be written", async (t) => {
-  const town = await startTown(t);
-  t.after(mendStore);
-  plant(town.cluster, "full");
-  await released(town.cluster, "full");
+  const town = await startTestEnv(t);
+  t.after(fixStore);
+  seedDeployment(town.cluster, "full");
+  await waitForFirstRevision(town.cluster, "full");
   const clock = new JumpClock();
   await town.startBot({ clock });
   const { slack } = town;
@@ -38,7 +38,7 @@ test("Guarantee (audit): Nothing is changed while the audit log cannot be writte
       const told = await slack.waitUntil(() => slack.ephemerals(ana)[before], "an answer", toldWithinMs);
       assert.match(told.text + JSON.stringify(told.blocks), /can't use its database/);
       assert.ok(Date.now() - askedAt < toldWithinMs);
-      mendStore();
+      fixStore();
       assert.equal(slack.messages("#platform-approvals").length, 0);
     });
   }
@@ -51,29 +51,29 @@ test("Guarantee (audit): Nothing is changed while the audit log cannot be writte
     await town.vote(finn, card, "approve");
     while (!town.faults.slice(known).some((line) => line.includes("job failed"))) await soon();
     assert.equal(writesOf(town.cluster).filter((entry) => entry.userAgent.includes(idOf(card))).length, 0);
-    mendStore();
-    await hurried(clock, until(town, card, "is done and verified"));
+    fixStore();
+    await withFastTime(clock, until(town, card, "is done and verified"));
     assert.equal(writesFor(town.cluster, idOf(card)).length, 1);
   });
   await t.test(
     "a disk that is full when a card stands: votes count once it can be recorded, without a restart",
     async () => {
       await goesOn(town);
-      plant(town.cluster, "late");
-      await released(town.cluster, "late");
+      seedDeployment(town.cluster, "late");
+      await waitForFirstRevision(town.cluster, "late");
       const known = town.faults.length;
       breakStore("full", "request.posted");
       await slack.as(ana).command("#payments", "/ops", "restart shop/late");
       while (!town.faults.slice(known).some((line) => line.includes("could not record a posted card"))) await soon();
       // Its newer forms are sent too, and each would record it.
-      await hurried(clock, allSent(town));
-      mendStore();
+      await withFastTime(clock, waitUntilAllSent(town));
+      fixStore();
       const card = await town.card(({ text }) => text.includes("Restart late"));
-      await hurried(clock, recorded(town, idOf(card), "request.posted"));
-      await hurried(clock, until(town, card, "waits to be approved"));
+      await withFastTime(clock, waitForRecord(town, idOf(card), "request.posted"));
+      await withFastTime(clock, until(town, card, "waits to be approved"));
       await town.vote(ben, card, "approve");
       await town.vote(finn, card, "approve");
-      await hurried(clock, until(town, card, "is done and verified"));
+      await withFastTime(clock, until(town, card, "is done and verified"));
     },
   );
 });

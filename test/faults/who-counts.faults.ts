@@ -7,40 +7,40 @@ import type { Message } from "../../demo/slack/records.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   ask,
-  breathMs,
+  rateLimitRefillMs,
   errorsOf,
   idOf,
-  plant,
-  released,
+  seedDeployment,
+  waitForFirstRevision,
   thread,
-  timePasses,
+  advanceTime,
   until,
   writesFor,
-} from "../support/story.ts";
-import { ana, ben, chloe, finn, startTown, type Town } from "../support/town.ts";
+} from "../support/scenario-steps.ts";
+import { ana, ben, chloe, finn, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const minute = 60_000;
 
 interface Here {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly clock: JumpClock;
 }
 
 async function arrive(t: TestContext, names: readonly string[], config?: (text: string) => string): Promise<Here> {
-  const town = await startTown(t, config === undefined ? {} : { config });
-  for (const name of names) plant(town.cluster, name);
-  await released(town.cluster, names.at(-1) ?? "");
+  const town = await startTestEnv(t, config === undefined ? {} : { config });
+  for (const name of names) seedDeployment(town.cluster, name);
+  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
   const clock = new JumpClock();
   await town.startBot({ clock });
   return { town, clock };
 }
 
-const written = (town: Town, card: Message): number => writesFor(town.cluster, idOf(card)).length;
+const written = (town: TestEnv, card: Message): number => writesFor(town.cluster, idOf(card)).length;
 
 interface Case {
   readonly what: string;
-  readonly change: (town: Town) => void;
-  readonly back: (town: Town) => void;
+  readonly change: (town: TestEnv) => void;
+  readonly back: (town: TestEnv) => void;
   readonly says: RegExp;
 }
 
@@ -80,7 +80,7 @@ test("nothing starts on the word of somebody who no longer counts", async (t) =>
   );
   for (const [index, one] of cases.entries()) {
     await t.test(one.what, async () => {
-      clock.jump(breathMs);
+      clock.jump(rateLimitRefillMs);
       const card = await ask(town, `restart shop/who-${index}`, `who-${index}`);
       await town.vote(ben, card, "approve");
       await until(town, card, "Waiting for 1 approval from");
@@ -97,7 +97,7 @@ test("nothing starts on the word of somebody who no longer counts", async (t) =>
 });
 
 /** Another policy comes into force: offered by the file at a start, then accepted by whoever runs the machine. */
-async function accepted(town: Town, clock: JumpClock, file: string): Promise<void> {
+async function accepted(town: TestEnv, clock: JumpClock, file: string): Promise<void> {
   await town.stopBot();
   writeFileSync(town.configFile, file);
   await town.startBot({ clock });
@@ -148,7 +148,7 @@ test("a freeze that begins after the asking stops the start, and the card says s
   await town.vote(finn, card, "approve");
   await until(town, card, "No changes during the sale");
   assert.equal(written(town, card), 0);
-  await timePasses({ town, clock }, 10 * minute);
+  await advanceTime({ town, clock }, 10 * minute);
   await until(town, card, "is done and verified");
   assert.equal(written(town, card), 1);
 });
@@ -161,12 +161,12 @@ test("halted, it waits and says so; too long, its votes are void; nobody comes, 
   await town.slack.waitForMessage((message) => message.text.includes("done and verified"));
   await town.vote(finn, card, "approve");
   await until(town, card, "All changes are halted");
-  await timePasses({ town, clock }, 15 * minute);
+  await advanceTime({ town, clock }, 15 * minute);
   await until(town, card, "Waiting for 2 approvals from");
   assert.equal(written(town, card), 0);
-  await timePasses({ town, clock }, 50 * minute);
+  await advanceTime({ town, clock }, 50 * minute);
   await town.slack.waitUntil(() => thread(town, card).find((said) => said.text.includes("still needs")), "reminded");
-  await timePasses({ town, clock }, 60 * minute);
+  await advanceTime({ town, clock }, 60 * minute);
   const over = await until(town, card, "expired");
   assert.doesNotMatch(JSON.stringify(over.blocks), /"cs:(open|cancel)-/, "its buttons are gone");
   assert.equal(written(town, card), 0);
@@ -186,7 +186,7 @@ test("an approver who leaves between approval and start is asked in vain; the ne
   await until(town, card, "All changes are halted");
   town.slack.setUsergroup(leads, { users: [chloe] });
   await town.slack.as(ana).command("#payments", "/ops", "unhalt because it is over");
-  await timePasses({ town, clock }, 6 * minute);
+  await advanceTime({ town, clock }, 6 * minute);
   await until(town, card, "Waiting for 1 approval from");
   assert.equal(written(town, card), 0);
   assert.match(

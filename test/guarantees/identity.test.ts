@@ -1,9 +1,9 @@
 // Tests that editing a Slack profile changes nobody's authority.
 import { test } from "node:test";
-import { ana, ben, dev, startTown } from "../support/town.ts";
+import { ana, ben, dev, startTestEnv } from "../support/test-env.ts";
 
 test("Guarantee (sign-in): Taking over somebody's Slack name and e-mail address gives none of their rights", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { slack } = town;
   slack.setUser(dev, { name: "ben", realName: "Ben Adeyemi", email: "ben@acme-robotics.example" });
   await town.startBot();

@@ -4,8 +4,8 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
-import { approve, cardSays, oneApproval } from "../support/talk.ts";
-import { ana, ben, startTown, type Town } from "../support/town.ts";
+import { approve, waitForCardText, oneApproval } from "../support/chat.ts";
+import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 const secret = (name: string, namespace: string, canary: string) =>
@@ -14,13 +14,13 @@ const settings = (name: string) =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: shop}\ndata: {a: b}\n`;
 const space = (name: string) => `apiVersion: v1\nkind: Namespace\nmetadata: {name: ${name}}\n`;
 
-async function asked(town: Town, words: string, ...documents: readonly string[]) {
+async function asked(town: TestEnv, words: string, ...documents: readonly string[]) {
   const text = `apply --cluster production because of x\n\`\`\`\n${documents.join("---\n")}\`\`\``;
   await town.slack.as(ana).say("@countersign", text);
   return town.card((message) => message.text.includes(words) && message.text.includes("waits"));
 }
 
-function inTheClear(town: Town, canaries: readonly string[]): readonly string[] {
+function inTheClear(town: TestEnv, canaries: readonly string[]): readonly string[] {
   const data = join(town.directory, "data");
   return readdirSync(data, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -31,7 +31,7 @@ function inTheClear(town: Town, canaries: readonly string[]): readonly string[] 
 }
 
 test("Guarantee (secrets): Secrets in a requested manifest are stored encrypted only", async (t) => {
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   const canaries = ["canary-unchanged-1", "canary-staged-2", "canary-normal-3", "canary-staged-4"];
   const [unchanged = "", staged = "", normal = "", mixed = ""] = canaries;
   town.cluster.objects.put({
@@ -49,15 +49,15 @@ test("Guarantee (secrets): Secrets in a requested manifest are stored encrypted 
 });
 
 test("Guarantee (secrets): Secrets in a requested manifest are erased when the request ends", async (t) => {
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   await town.startBot();
   const canary = "canary-through-two-stages";
   const first = await asked(town, "Namespace lab", space("lab"), secret("later", "lab", canary));
   await approve(town, ben, first);
-  await cardSays(town, first, /is done and verified/);
+  await waitForCardText(town, first, /is done and verified/);
   const next = await town.card((message) => message.text.includes("Secret later") && message.text.includes("waits"));
   await approve(town, ben, next);
-  await cardSays(town, next, /is done and verified/);
+  await waitForCardText(town, next, /is done and verified/);
   assert.deepEqual(town.cluster.objects.get({ kind: "Secret", namespace: "lab", name: "later" })?.data, {
     p: base64(canary),
   });
@@ -66,7 +66,7 @@ test("Guarantee (secrets): Secrets in a requested manifest are erased when the r
   assert.deepEqual(secretColumns(town), [null, null]);
 });
 
-function secretColumns(town: Town): readonly unknown[] {
+function secretColumns(town: TestEnv): readonly unknown[] {
   const db = new DatabaseSync(join(town.directory, "data", "store.db"));
   const rows = db.prepare("SELECT secret FROM requests").all();
   db.close();

@@ -16,12 +16,12 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { argumentName } from "../../src/features/agents/mcp/read-command.ts";
-import { sharedAgentTown } from "../support/agents.ts";
+import { sharedAgentTestEnv } from "../support/agents.ts";
 import { callTool, cursorOf } from "../support/mcp.ts";
 import { containerWith, filesWith, marker } from "../support/planted.ts";
 import { plantDemo, plantLogs } from "../support/planted-demo.ts";
-import { approve, cardOf, cardSays, oneApproval, requestIn, wordsOf } from "../support/talk.ts";
-import { ana, ben, chloe, dev, eve, finn } from "../support/town.ts";
+import { approve, cardOf, waitForCardText, oneApproval, requestIn, messageText } from "../support/chat.ts";
+import { ana, ben, chloe, dev, eve, finn } from "../support/test-env.ts";
 
 /** The bodies that the servers of this process got, by port: Slack and its files, the outside systems, the tracker, traces. */
 const received = new Map<number, string[]>();
@@ -65,7 +65,7 @@ const sections = [
   "limits: { commandsPerMinute: 1000 }\n",
 ];
 const logged: string[] = [];
-const town = await sharedAgentTown({
+const town = await sharedAgentTestEnv({
   seed: plantDemo,
   bot: {
     openBroker: systems.openBroker,
@@ -132,7 +132,7 @@ async function type(user: string, command: string): Promise<string> {
   while (slack.modalsOf(user).length > 0) await slack.as(user).closeModal();
   // A form that asks again is filled with what its owner typed.
   const shown = JSON.stringify(forms, (key, value) => (key === "initial_value" ? "" : value));
-  const text = `${wordsOf({ text: "", blocks: answer()?.blocks ?? [] }).trim()}${shown}`;
+  const text = `${messageText({ text: "", blocks: answer()?.blocks ?? [] }).trim()}${shown}`;
   answers.push([command, text]);
   return text;
 }
@@ -189,7 +189,7 @@ test("Guarantee (secrets): No verb shows a planted password to people, agents, o
   await town.press(ben, card, "open-approve");
   answers.push(["approval form", JSON.stringify(await slack.waitForModal(ben))]);
   await approve(town, ben, card);
-  await cardSays(town, card, /is (written|done)/);
+  await waitForCardText(town, card, /is (written|done)/);
   const [made] = cluster.objects.list("Job", "data").filter((one) => JSON.stringify(one.metadata).includes(id));
   assert.ok(JSON.stringify(made).includes(`"value":"${marker}-env"`), "the cluster gets the exact value");
 

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { openLog } from "../../src/cli/log.ts";
-import { ana, ben, finn, startTown } from "../support/town.ts";
+import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 
 /** Each stands for itself; `plain` ones have no shape and are hidden by where they stand. */
 const canaries = {
@@ -26,7 +26,7 @@ const canaries = {
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
 test("Guarantee (secrets): Secrets of the cluster appear in no message, diff, log line or audit log entry", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { slack, cluster } = town;
   cluster.objects.put({
     apiVersion: "v1",
@@ -125,7 +125,7 @@ test("an error that carries a response body, and tokens in its text, is logged w
 });
 
 test("the data directory holds no token of Slack", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
   await town.slack.as(ana).command("#payments", "/ops", "restart checkout");
   await town.card((message) => message.text.includes("Restart checkout"));

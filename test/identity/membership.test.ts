@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { asGroupName } from "../../src/core/ids.ts";
-import { circlesOf, groupsAbove, groupsBelow } from "../../src/core/policy/groups.ts";
+import { groupCyclesOf, groupsAbove, groupsBelow } from "../../src/core/policy/groups.ts";
 import type { GroupConfig } from "../../src/core/policy/policy.ts";
 import {
   assuranceOf,
   type MembershipFacts,
   membership,
-  membershipWords,
-  tooOldWords,
+  describeMembership,
+  formatExpiredGroups,
   unknownGroups,
 } from "../../src/identity/membership.ts";
 import { group, hour, makeLink, start } from "./make.ts";
@@ -65,7 +65,7 @@ test("whoever is in no group is in none that holds others", () => {
 
 test("each group says where it comes from", () => {
   const link = makeLink("ana", { groups: ["sre", "sre-leads"] });
-  const from = membershipWords(facts({ link }), "Example IdP").map(
+  const from = describeMembership(facts({ link }), "Example IdP").map(
     ({ group: name, from: by }) => `${name}: ${by.join(", ")}`,
   );
   assert.deepEqual(from, [
@@ -80,9 +80,9 @@ test("each group says where it comes from", () => {
 
 test("a sentence says how old the provider's groups are and what to type, once they are too old", () => {
   const link = makeLink("ana");
-  assert.equal(tooOldWords(facts({ link, now: start + 12 * hour - 1 }), "Example IdP"), null);
+  assert.equal(formatExpiredGroups(facts({ link, now: start + 12 * hour - 1 }), "Example IdP"), null);
   assert.equal(
-    tooOldWords(facts({ link, now: start + 3 * 24 * hour }), "Example IdP"),
+    formatExpiredGroups(facts({ link, now: start + 3 * 24 * hour }), "Example IdP"),
     "Your groups from Example IdP have expired: they are 3 days old, and the limit is 12 hours. To renew them, type `/ops login`",
   );
 });
@@ -106,10 +106,10 @@ test("groups within groups are resolved over any depth, and circles are named wi
     group("x"),
     group("self", { groups: [g("self")] }),
   ];
-  assert.deepEqual(circlesOf(ring), [
+  assert.deepEqual(groupCyclesOf(ring), [
     ["a", "b", "c", "a"],
     ["self", "self"],
   ]);
-  assert.deepEqual(circlesOf(groups), []);
+  assert.deepEqual(groupCyclesOf(groups), []);
   assert.deepEqual([...groupsBelow(ring, g("a"))].sort(), ["a", "b", "c", "x"], "a circle ends");
 });

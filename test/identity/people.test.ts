@@ -2,21 +2,21 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { standingOf } from "../../src/approvals/lifecycle/events.ts";
-import { step } from "../../src/approvals/lifecycle/life.ts";
-import { mayVote } from "../../src/approvals/quorum/may-vote.ts";
-import { countingVotes } from "../../src/approvals/quorum/who-counts.ts";
+import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
+import { checkVote } from "../../src/approvals/quorum/may-vote.ts";
+import { countingVotes } from "../../src/approvals/quorum/counting-votes.ts";
 import { asGroupName, asHumanId, type DelegationId, type HumanId } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import type { Vote } from "../../src/core/records/request.ts";
 import type { AccountLink } from "../../src/core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../src/core/refusal.ts";
-import { lentPeople } from "../../src/dispatch/decide/lent-people.ts";
-import { candidatesFor, lookAt, votersFor } from "../../src/dispatch/decide/standings.ts";
-import { makeLinkBook } from "../../src/identity/book.ts";
+import { withDelegations } from "../../src/dispatch/decide/with-delegations.ts";
+import { candidatesFor, lookUpVoters, votersFor } from "../../src/dispatch/decide/eligibility.ts";
+import { makeLinkCache } from "../../src/identity/link-cache.ts";
 import { ended } from "../../src/identity/linking.ts";
-import { type KnowingPeople, linkedPeople } from "../../src/identity/people.ts";
+import { type CachingPeople, linkedPeople } from "../../src/identity/people.ts";
 import { codeOf, makeRequirement, opened, votes } from "../approvals/make.ts";
 import { account, accountLink, group, hour, issuer, makeLink, makePerson, start } from "./make.ts";
 
@@ -30,14 +30,14 @@ function overlay(people: readonly (Person | readonly [string, Refusal])[], links
     people.map((one) => ("human" in one ? [one.account.userId, one] : [one[0], one[1]])),
   );
   const find = (userId: string) => byId.get(userId) ?? refuse("not-a-member", "unknown", "Ask a member.");
-  const directory: KnowingPeople = {
+  const directory: CachingPeople = {
     person: async (userId) => find(userId),
     known: (userId) => find(userId),
     members: async (name) =>
       [...byId.values()].flatMap((one) => (!isRefusal(one) && one.groups.includes(name) ? [refOf(one)] : [])),
     channel: async () => ({ name: "x", isDirect: false }),
   };
-  const book = makeLinkBook(links, issuer);
+  const book = makeLinkCache(links, issuer);
   const clock = { now: () => now, wait: async () => undefined };
   const ages = { groupMaxAgeMs: 12 * hour, stepUpFreshForMs: 900_000 };
   return { book, people: linkedPeople(directory, { book, groups: () => groups, clock, ...ages }) };
@@ -133,7 +133,7 @@ test("what somebody lends is as old as what is known of them", async () => {
     const { people } = overlay([makePerson("U1"), makePerson("U2")], [link], now);
     const store = { delegations: { inForce: async () => [delegation] } };
     const clock = { now: () => now, wait: async () => undefined };
-    const [loan] = (await person(lentPeople(people, { store, clock }), "U2")).lent ?? [];
+    const [loan] = (await person(withDelegations(people, { store, clock }), "U2")).lent ?? [];
     return [loan?.groups, loan?.lapsedGroups];
   };
   assert.deepEqual(await lentAt(start), [["dba"], undefined]);
@@ -189,9 +189,9 @@ test("who asked before linking, or by an account that was linked to the same sub
   ] as const) {
     const { people } = overlay([makePerson("U1"), makePerson("U2")], links);
     const voter = await person(people, userId);
-    const standing = standingOf(voter);
+    const standing = eligibilityOf(voter);
     const ballot = { human: voter.human, name: voter.name, choice: "approve" } as const;
-    const refused = mayVote(request, ballot, { now: start, standings: new Map([[voter.human, standing]]) });
+    const refused = checkVote(request, ballot, { now: start, standings: new Map([[voter.human, standing]]) });
     assert.equal(refused?.code, own ? "own-request" : undefined, `${userId} with ${links.length} links`);
   }
 });
@@ -255,7 +255,7 @@ test("Guarantee (approvals): All Slack accounts of one person count as one appro
           request = { ...request, votes: [...request.votes, cast] };
         }
       }
-      const { standings } = await lookAt(people, request);
+      const { standings } = await lookUpVoters(people, request);
       const counted = countingVotes(request, "approve", standings);
       const humans = counted.map(({ voter }) => sets.get(voter.userId));
       assert.equal(new Set(humans).size, humans.length, "two votes of one human count");
@@ -278,6 +278,6 @@ test("every id of a human is known over any number of links, and of nobody else"
     accountLink("U2", "b"),
     accountLink("U3", "c"),
   ];
-  const ids: readonly HumanId[] = makeLinkBook(links, issuer).idsOf(account("U1"));
+  const ids: readonly HumanId[] = makeLinkCache(links, issuer).idsOf(account("U1"));
   assert.deepEqual([...ids].sort(), [`oidc:${issuer}#a`, `oidc:${issuer}#b`, "slack:T1/U1", "slack:T1/U2"]);
 });

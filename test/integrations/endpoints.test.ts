@@ -5,12 +5,12 @@ import fc from "fast-check";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { effects } from "../../src/integrations/endpoints/effects.ts";
 import { belowUrl, readPath } from "../../src/integrations/endpoints/read-call.ts";
-import { standIn } from "../../src/integrations/endpoints/stand-in.ts";
+import { fakeEndpoint } from "../../src/integrations/endpoints/fake.ts";
 import { system } from "../../src/integrations/endpoints/system.ts";
 import { runs } from "../support/property-runs.ts";
-import { goodToken, portOf, serveStandIn } from "../support/stood-in.ts";
+import { goodToken, portOf, serveFake } from "../support/serve-fake.ts";
 
-const api = await serveStandIn({ after }, standIn);
+const api = await serveFake({ after }, fakeEndpoint);
 const url = `${api.url}/admin`;
 const port = portOf({ after }, system, { ...api, url }, { settings: {} });
 

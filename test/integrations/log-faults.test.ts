@@ -1,7 +1,7 @@
 // Tests that each log system's partial results are reported, and that it gets the right credential and tenant.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { Kept, LogSearch, Sought } from "../../src/core/ports/log-search.ts";
+import type { LogSearchResult, LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { elasticsearch } from "../../src/integrations/elasticsearch/index.ts";
 import { loki } from "../../src/integrations/loki/index.ts";
@@ -11,10 +11,10 @@ import { victorialogs } from "../../src/integrations/victorialogs/index.ts";
 import { given } from "../contracts/log-search.ts";
 import { openedOn, refused } from "../contracts/systems.ts";
 import { startTlsApi, type TlsApi } from "../support/tls-api.ts";
-import { written } from "../support/written.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 const untilMs = Date.UTC(2026, 0, 5);
-const sought: Sought = {
+const sought: LogSearchQuery = {
   ...{ text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: untilMs - 3_600_000, untilMs },
 };
 
@@ -26,7 +26,7 @@ async function opened(t: TestContext, system: AnySystem): Promise<{ readonly api
   return { api, logs: instance.logs };
 }
 
-const warnings = (answer: Kept<unknown> | Refusal) => (isRefusal(answer) ? answer.message : answer.warnings);
+const warnings = (answer: LogSearchResult<unknown> | Refusal) => (isRefusal(answer) ? answer.message : answer.warnings);
 
 test("Elasticsearch: an answer of only some shards, or of what was found in time, is said to be that", async (t) => {
   const { api, logs } = await opened(t, elasticsearch);
@@ -79,7 +79,7 @@ test("a user with a password, an API key and a tenant are sent as each system wa
   const ask = async (system: AnySystem, token: string, settings: object) => {
     const configured = {
       ...{ name: "one", title: system.title, called: "one", url: api.url, tokenEnv: "TOKEN", clusters: [] },
-      ...{ caFile: written(t, "ca.pem", api.ca), privateAddresses: true, settings: { fields: {}, ...settings } },
+      ...{ caFile: writeTemporaryFile(t, "ca.pem", api.ca), privateAddresses: true, settings: { fields: {}, ...settings } },
     };
     // What stands in the header may be sent back.
     const said = await openInstance(system, configured, () => token).examine();

@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { elasticsearch } from "../../src/integrations/elasticsearch/index.ts";
-import { answerWith, standIn } from "../../src/integrations/elasticsearch/stand-in.ts";
+import { answerWith, fakeElasticsearch } from "../../src/integrations/elasticsearch/fake.ts";
 import { systems } from "../../src/integrations/index.ts";
-import type { StandIn } from "../../src/integrations/system/stand-in.ts";
-import { logSearchContract, logTroubles } from "../contracts/log-search.ts";
+import type { FakeSystem } from "../../src/integrations/system/fake.ts";
+import { logSearchContract, logFailureContract } from "../contracts/log-search.ts";
 import { documentsIn, mixedMappingsContract } from "../contracts/mixed-mappings.ts";
 import { openedOn } from "../contracts/systems.ts";
 
@@ -15,12 +15,12 @@ for (const system of systems.filter(({ logs }) => logs !== undefined)) {
     assert.ok(instance.logs !== null);
     return { logs: instance.logs, untilMs: Date.UTC(2026, 0, 5) };
   });
-  logTroubles(system);
+  logFailureContract(system);
 }
 
 mixedMappingsContract("Elasticsearch", async (t, mappings) => {
-  const answer: StandIn["answer"] = (call) => answerWith(() => documentsIn(mappings), call);
-  const { logs } = (await openedOn(t, { ...elasticsearch, standIn: async () => ({ ...standIn, answer }) })).instance;
+  const answer: FakeSystem["answer"] = (call) => answerWith(() => documentsIn(mappings), call);
+  const { logs } = (await openedOn(t, { ...elasticsearch, fakeSystem: async () => ({ ...fakeElasticsearch, answer }) })).instance;
   assert.ok(logs !== null);
   return logs;
 });

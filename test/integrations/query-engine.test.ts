@@ -8,18 +8,18 @@ import { effects } from "../../src/integrations/query-engine/effects.ts";
 import { queryOf } from "../../src/integrations/query-engine/query.ts";
 import { settings } from "../../src/integrations/query-engine/settings.ts";
 import { shapeOf } from "../../src/integrations/query-engine/sql.ts";
-import { standIn } from "../../src/integrations/query-engine/stand-in.ts";
+import { fakeQueryEngine } from "../../src/integrations/query-engine/fake.ts";
 import { system } from "../../src/integrations/query-engine/system.ts";
-import type { StandInAnswer, StandInCall } from "../../src/integrations/system/stand-in.ts";
+import type { FakeSystemAnswer, FakeSystemCall } from "../../src/integrations/system/fake.ts";
 import { refused } from "../contracts/systems.ts";
-import { portOf, serveStandIn } from "../support/stood-in.ts";
+import { portOf, serveFake } from "../support/serve-fake.ts";
 
-type Engine = ReturnType<typeof standIn>;
-type Instead = (call: StandInCall, engine: Engine) => StandInAnswer | undefined;
+type Engine = ReturnType<typeof fakeQueryEngine>;
+type Instead = (call: FakeSystemCall, engine: Engine) => FakeSystemAnswer | undefined;
 
 async function opened(t: TestContext, product: "trino" | "presto", instead: Instead = () => undefined) {
-  const engine = standIn(product);
-  const api = await serveStandIn(t, { answer: (call) => instead(call, engine) ?? engine.answer(call) });
+  const engine = fakeQueryEngine(product);
+  const api = await serveFake(t, { answer: (call) => instead(call, engine) ?? engine.answer(call) });
   return { api, coordinator: portOf(t, system, api, { settings: engine.settings }) };
 }
 

@@ -1,17 +1,17 @@
 // Tests that each trace system's partial results are reported, and that links use its public address.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { SoughtTraces } from "../../src/core/ports/trace-search.ts";
+import type { TraceSearchQuery } from "../../src/core/ports/trace-search.ts";
 import { jaeger } from "../../src/integrations/jaeger/index.ts";
 import { tempo } from "../../src/integrations/tempo/index.ts";
 import { system as tempoSystem } from "../../src/integrations/tempo/system.ts";
 import { zipkin } from "../../src/integrations/zipkin/index.ts";
 import { openedOn, refused } from "../contracts/systems.ts";
 import { given } from "../contracts/trace-search.ts";
-import { portOf, serveStandIn } from "../support/stood-in.ts";
+import { portOf, serveFake } from "../support/serve-fake.ts";
 
 const untilMs = Date.UTC(2026, 0, 5);
-const sought: SoughtTraces = {
+const sought: TraceSearchQuery = {
   ...{ service: "checkout", operation: null, namespace: null, cluster: null, fromMs: untilMs - 3_600_000, untilMs },
 };
 
@@ -54,7 +54,7 @@ test("an answer that is too large is asked for with fewer traces", async (t) => 
 });
 
 async function pageIn(t: TestContext, settings: { readonly page?: string }): Promise<string | null | undefined> {
-  const api = await serveStandIn(t, await tempo.standIn());
+  const api = await serveFake(t, await tempo.fakeSystem());
   const port = portOf(t, tempoSystem, api, { settings: { datasource: "traces-1", ...settings } });
   return given(await port.find(sought, 1)).failed[0]?.page;
 }

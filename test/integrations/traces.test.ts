@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { systems } from "../../src/integrations/index.ts";
 import { openedOn } from "../contracts/systems.ts";
-import { traceSearchContract, traceTroubles } from "../contracts/trace-search.ts";
+import { traceSearchContract, traceFailureContract } from "../contracts/trace-search.ts";
 
 for (const system of systems.filter(({ traces }) => traces !== undefined)) {
   traceSearchContract(system.title, async (t) => {
@@ -10,5 +10,5 @@ for (const system of systems.filter(({ traces }) => traces !== undefined)) {
     assert.ok(instance.traces !== null);
     return { traces: instance.traces, untilMs: Date.UTC(2026, 0, 5) };
   });
-  traceTroubles(system);
+  traceFailureContract(system);
 }

@@ -1,5 +1,5 @@
 // Runs the job contract without a queue.
 import { jobsContract } from "../contracts/jobs.ts";
-import { embeddedBed } from "./beds.ts";
+import { embeddedHarness } from "./harness.ts";
 
-jobsContract("embedded", embeddedBed);
+jobsContract("embedded", embeddedHarness);

@@ -4,24 +4,24 @@ import { type TestContext, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Jobs } from "../../src/core/ports/jobs.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import type { Lane } from "../../src/jobs/lanes.ts";
-import type { Hint, QueueNeeds, QueueSource } from "../../src/jobs/queue.ts";
+import type { JobPool } from "../../src/jobs/pools.ts";
+import type { Hint, QueueDeps, QueueSource } from "../../src/jobs/queue.ts";
 import { startQueuedJobs } from "../../src/jobs/queued.ts";
-import { aJob, handledBy, put, standing, until } from "../contracts/jobs.ts";
+import { aJob, handledBy, put, jobStatus, until } from "../contracts/jobs.ts";
 import { silent, temporaryStore } from "../store/samples.ts";
-import { jobsOptions } from "./beds.ts";
+import { jobsOptions } from "./harness.ts";
 
 interface Lies {
   /** Hints that it gives for one that it took, each after so many milliseconds. */
-  readonly gives: (lane: Lane, hint: Hint) => readonly { readonly hint: Hint; readonly afterMs: number }[];
+  readonly gives: (lane: JobPool, hint: Hint) => readonly { readonly hint: Hint; readonly afterMs: number }[];
   readonly refuses?: () => boolean;
-  readonly added?: (lane: Lane, hint: Hint) => void;
+  readonly added?: (lane: JobPool, hint: Hint) => void;
 }
 
 function lyingQueue({ gives, refuses, added }: Lies): QueueSource {
   return {
     what: "a lying queue",
-    open: async ({ take }: QueueNeeds) => ({
+    open: async ({ take }: QueueDeps) => ({
       async add(lane, hints) {
         if (refuses?.() === true) throw new Error("no room");
         for (const one of hints) {
@@ -154,6 +154,6 @@ test("a job that another process took over is let go here, and its end there cou
   now += 60_000;
   await until("it is let go", () => seen.includes("let go"));
   await pause(100);
-  assert.deepEqual((await standing(store, "a"))?.claim, { by: "another", until: taken.until });
+  assert.deepEqual((await jobStatus(store, "a"))?.claim, { by: "another", until: taken.until });
   assert.deepEqual(seen, ["begun", "let go"]);
 });

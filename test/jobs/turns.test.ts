@@ -1,12 +1,12 @@
 // Table tests of which job runs next.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { StandingJob } from "../../src/core/ports/store.ts";
-import { turnsAmong } from "../../src/jobs/turns.ts";
+import type { QueuedJob } from "../../src/core/ports/store.ts";
+import { orderByTarget } from "../../src/jobs/target-order.ts";
 import { aJob } from "../contracts/jobs.ts";
 
 const now = 1_000;
-const at = (id: string, since: number, targets: readonly string[], over: Partial<StandingJob> = {}): StandingJob => ({
+const at = (id: string, since: number, targets: readonly string[], over: Partial<QueuedJob> = {}): QueuedJob => ({
   ...aJob(id, since, { kind: "execute", targets }),
   ...{ since, failures: 0, claim: null },
   ...over,
@@ -16,7 +16,7 @@ const shop = "dev:shop/deployment/checkout";
 
 const cases: readonly {
   readonly says: string;
-  readonly jobs: readonly StandingJob[];
+  readonly jobs: readonly QueuedJob[];
   readonly go: readonly string[];
   readonly perCluster?: number;
 }[] = [
@@ -81,7 +81,7 @@ const cases: readonly {
 
 for (const { says, jobs, go, perCluster = 9 } of cases)
   test(`turns: ${says}`, () => {
-    const turns = turnsAmong(jobs, { now, perCluster });
+    const turns = orderByTarget(jobs, { now, perCluster });
     assert.deepEqual(
       turns.go.map(({ id }) => id),
       go,

@@ -1,10 +1,10 @@
 // Tests that claiming jobs follows the store's current claims and queue order, not the caller's stale view.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { Work } from "../../src/jobs/work.ts";
+import { JobRunner } from "../../src/jobs/runner.ts";
 import { aJob, defaultLimits, gate, handledBy, put } from "../contracts/jobs.ts";
 import { manualClock, temporaryStore } from "../store/samples.ts";
-import { jobsOptions } from "./beds.ts";
+import { jobsOptions } from "./harness.ts";
 
 const execution = (id: string, since: number, target: string) =>
   aJob(id, since, { kind: "execute", targets: [target] });
@@ -16,14 +16,14 @@ async function two(t: TestContext) {
   const handlers = handledBy(() => end.opened);
   const limits = { ...defaultLimits, executions: 5, executionsPerCluster: 2 };
   const works = [0, 1].map(
-    (number) => new Work(jobsOptions({ store, clock, handlers, limits }, number), () => undefined),
+    (number) => new JobRunner(jobsOptions({ store, clock, handlers, limits }, number), () => undefined),
   );
   t.after(async () => {
     end.open();
     for (const work of works) await work.stop();
   });
-  const [one, other] = works as [Work, Work];
-  const begun = async (work: Work, ...ids: readonly string[]) => [...(await work.begin("executions", ids)).keys()];
+  const [one, other] = works as [JobRunner, JobRunner];
+  const begun = async (work: JobRunner, ...ids: readonly string[]) => [...(await work.begin("executions", ids)).keys()];
   return { store, one, other, begun };
 }
 
@@ -75,7 +75,7 @@ test("a job that has ended is not taken for somebody else's while its row is bei
   };
   const log = { debug() {}, info() {}, warn: (text: string) => void told.push(text), error() {} };
   const options = jobsOptions({ store: slow, clock, handlers: handledBy(() => end.opened), limits: defaultLimits }, 0);
-  const work = new Work({ ...options, log }, () => undefined);
+  const work = new JobRunner({ ...options, log }, () => undefined);
   await put(store, aJob("one", 0));
   await work.begin("people", ["one"]);
   end.open();
@@ -103,14 +103,14 @@ test("a claim whose answer was lost is begun at the next look, by the process th
   const handlers = handledBy(async () => undefined);
   const works = [losing, store].map(
     (on, number) =>
-      new Work(jobsOptions({ store: on, clock, handlers, limits: defaultLimits }, number), () => undefined),
+      new JobRunner(jobsOptions({ store: on, clock, handlers, limits: defaultLimits }, number), () => undefined),
   );
   t.after(() => Promise.all(works.map((work) => work.stop())));
-  const [mine, other] = works as [Work, Work];
+  const [mine, other] = works as [JobRunner, JobRunner];
   await put(store, execution("a", 1, "dev:shop/deployment/a"));
   await assert.rejects(mine.begin("executions", ["a"]), /connection was lost/);
   isLost = false;
-  const claims = async (work: Work) => (await work.standing("executions", clock.now(), 10)).map(({ claim }) => claim);
+  const claims = async (work: JobRunner) => (await work.standing("executions", clock.now(), 10)).map(({ claim }) => claim);
   assert.notDeepEqual(await claims(other), [null]);
   assert.deepEqual([...(await other.begin("executions", ["a"])).keys()], []);
   assert.deepEqual(await claims(mine), [null], "nobody has it in hand");

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
-import { type Fate, fateOf } from "../../src/kubernetes/drain.ts";
+import { type DrainOutcome, drainOutcomeOf } from "../../src/kubernetes/drain.ts";
 
 const owned = (kind: string, name = "own"): JsonObject => ({ ownerReferences: [{ kind, name, controller: true }] });
 const pod = (metadata: JsonObject, more: JsonObject = {}): JsonObject => ({
@@ -19,9 +19,9 @@ const scratch = {
 };
 const ended = { status: { phase: "Succeeded" } };
 const mirror = { annotations: { "kubernetes.io/config.mirror": "hash" } };
-const evicted = (loses: readonly string[] = [], isUnmanaged = false): Fate => ({ kind: "evicted", loses, isUnmanaged });
+const evicted = (loses: readonly string[] = [], isUnmanaged = false): DrainOutcome => ({ kind: "evicted", loses, isUnmanaged });
 
-const table: readonly (readonly [string, JsonObject, Fate])[] = [
+const table: readonly (readonly [string, JsonObject, DrainOutcome])[] = [
   ["of a ReplicaSet", pod(owned("ReplicaSet")), evicted()],
   ["without a controller", pod({}), evicted([], true)],
   [
@@ -41,7 +41,7 @@ const table: readonly (readonly [string, JsonObject, Fate])[] = [
 for (const [what, object, fate] of table)
   test(`a pod ${what}: ${fate.kind}`, () => {
     assert.deepEqual(
-      fateOf(object, (_, name) => name !== "lost"),
+      drainOutcomeOf(object, (_, name) => name !== "lost"),
       fate,
     );
   });

@@ -7,7 +7,7 @@ import type { JsonObject } from "../../src/core/json/json.ts";
 import type { ObjectRef } from "../../src/core/kube/kube.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { appRow } from "../../src/kubernetes/gitops/app.ts";
-import { claimsOf } from "../../src/kubernetes/gitops/claims.ts";
+import { claimsOf } from "../../src/kubernetes/gitops/claimed-owners.ts";
 import { deployedBy, listsObject } from "../../src/kubernetes/gitops/deployed.ts";
 import {
   argoManager,
@@ -15,7 +15,7 @@ import {
   contestedFields,
   correctsWithinMs,
 } from "../../src/kubernetes/gitops/reverts.ts";
-import { appWay, helmWay, rolloutWay } from "../../src/kubernetes/gitops/way-back.ts";
+import { appRollbackRoute, helmRollbackRoute, rolloutRollbackRoute } from "../../src/kubernetes/gitops/rollback-route.ts";
 import { argoSync, fluxSync } from "../../src/kubernetes/judges/gitops.ts";
 import { lastAppliedAnnotation } from "../../src/kubernetes/normalise.ts";
 
@@ -178,8 +178,8 @@ test("a rollback goes through the owner only if the owner made the last change",
       managedFields: [{ manager, time, fieldsV1: { "f:spec": { "f:template": {} } } }],
     },
   });
-  assert.equal(helmWay(by("helm"), ref)?.command, "helm rollback site -n shop --cluster production");
-  assert.equal(helmWay(by("kubectl-set"), ref)?.command, null);
+  assert.equal(helmRollbackRoute(by("helm"), ref)?.command, "helm rollback site -n shop --cluster production");
+  assert.equal(helmRollbackRoute(by("kubectl-set"), ref)?.command, null);
   const app = argo(
     {},
     {
@@ -191,11 +191,11 @@ test("a rollback goes through the owner only if the owner made the last change",
       })),
     },
   );
-  assert.match(appWay(by(argoManager), app, ref).command ?? "", /^sync \S+ --to a for 1h$/);
+  assert.match(appRollbackRoute(by(argoManager), app, ref).command ?? "", /^sync \S+ --to a for 1h$/);
   for (const workload of [by("kubectl-set"), by(argoManager, "2026-01-01T11:00:00Z")])
-    assert.equal(appWay(workload, app, ref).command, null);
+    assert.equal(appRollbackRoute(workload, app, ref).command, null);
   const verbOf = (currentPodHash: string, to?: string) =>
-    rolloutWay({ status: { stableRS: "a", currentPodHash } }, ref, to).command?.split(" ")[0];
+    rolloutRollbackRoute({ status: { stableRS: "a", currentPodHash } }, ref, to).command?.split(" ")[0];
   assert.deepEqual([verbOf("b"), verbOf("a"), verbOf("b", "3")], ["abort", "undo", "undo"]);
 });
 

@@ -1,7 +1,7 @@
 // Tests that a Job's own uid in its labels and selector is ignored in comparisons, since each dry run changes it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { meaningOf } from "../../src/kubernetes/normalise.ts";
+import { normalizeObject } from "../../src/kubernetes/normalise.ts";
 
 const job = (uid: string, label = uid) => {
   const labels = { "controller-uid": label, "batch.kubernetes.io/controller-uid": label, app: "load" };
@@ -14,7 +14,7 @@ const job = (uid: string, label = uid) => {
 };
 
 test("two dry runs of a Job mean the same; a selector by another Job's uid is told", () => {
-  assert.deepEqual(meaningOf(job("u1")), meaningOf(job("u2")));
-  assert.deepEqual(meaningOf(meaningOf(job("u1"))), meaningOf(job("u1")));
-  assert.notDeepEqual(meaningOf(job("u1", "u9")), meaningOf(job("u1")));
+  assert.deepEqual(normalizeObject(job("u1")), normalizeObject(job("u2")));
+  assert.deepEqual(normalizeObject(normalizeObject(job("u1"))), normalizeObject(job("u1")));
+  assert.notDeepEqual(normalizeObject(job("u1", "u9")), normalizeObject(job("u1")));
 });

@@ -7,7 +7,7 @@ import { parse } from "yaml";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";
 import { visible } from "../../src/core/text/visible.ts";
 import { fieldDifferences } from "../../src/kubernetes/diff.ts";
-import { meaningOf, sameMeaning } from "../../src/kubernetes/normalise.ts";
+import { normalizeObject, isSameNormalized } from "../../src/kubernetes/normalise.ts";
 import { redactObject, tagSecret } from "../../src/kubernetes/redact.ts";
 import { textDiff } from "../../src/kubernetes/text-diff.ts";
 import { yamlText } from "../../src/kubernetes/yaml-text.ts";
@@ -33,14 +33,14 @@ const served: JsonObject = {
 
 test("status, managed fields and version fields mean nothing", () => {
   const meaning = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "c", namespace: "shop" }, data: { a: "1" } };
-  assert.deepEqual(meaningOf(served), meaning);
-  assert.ok(sameMeaning(served, meaning));
+  assert.deepEqual(normalizeObject(served), meaning);
+  assert.ok(isSameNormalized(served, meaning));
 });
 
 test("other annotations and a change of data mean something", () => {
-  assert.ok(!sameMeaning(served, { ...served, data: { a: "2" } }));
+  assert.ok(!isSameNormalized(served, { ...served, data: { a: "2" } }));
   assert.ok(
-    !sameMeaning(served, { ...served, metadata: { name: "c", namespace: "shop", annotations: { team: "x" } } }),
+    !isSameNormalized(served, { ...served, metadata: { name: "c", namespace: "shop", annotations: { team: "x" } } }),
   );
 });
 

@@ -5,7 +5,7 @@ import { deflateSync, gzipSync, zstdCompressSync } from "node:zlib";
 import fc from "fast-check";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";
 import { refuse } from "../../src/core/refusal.ts";
-import { hideWords, knownSecrets } from "../../src/kubernetes/redact-known.ts";
+import { hideSecretsInOutcome, knownSecrets } from "../../src/kubernetes/redact-known.ts";
 
 const key = Buffer.alloc(32, 7);
 const value = "quince & <rye>/é+'9";
@@ -229,13 +229,13 @@ test("what a server quotes is hidden in refusals and outcomes, and objects are l
   known.learn(secret("pear-and-plum"));
   const refusal = refuse("cluster-rejects", 'Invalid value: "pear-and-plum"', "Change it.");
   for (const said of [refusal, { kind: "refused", refusal }, { kind: "unknown", says: "pear-and-plum" }])
-    assert.ok(!JSON.stringify(hideWords(known, said)).includes("pear-and-plum"));
+    assert.ok(!JSON.stringify(hideSecretsInOutcome(known, said)).includes("pear-and-plum"));
   const typed =
     "failed to create typed patch object (a/b; /v1, Kind=Secret): .stringData.pin: expected string, got &value.valueUnstructured{Value:4711}";
-  const said = hideWords(known, refuse("cluster-rejects", typed, "")).message;
+  const said = hideSecretsInOutcome(known, refuse("cluster-rejects", typed, "")).message;
   assert.ok(said.endsWith(".stringData.pin: expected string, got ***"), said);
   const event = { kind: "Event", message: "pear-and-plum" };
-  assert.equal(hideWords(known, event), event);
+  assert.equal(hideSecretsInOutcome(known, event), event);
 });
 
 test("law: no value of eight characters or more is readable anywhere in what is shown with its Secret", () => {

@@ -12,7 +12,7 @@ import {
   undoTarget,
 } from "../../src/kubernetes/history.ts";
 import { ownershipFacts } from "../../src/kubernetes/ownership.ts";
-import { podState } from "../../src/kubernetes/pod-trouble.ts";
+import { podState } from "../../src/kubernetes/pod-state.ts";
 import { bytesOf, cpuMillicores, quantity } from "../../src/kubernetes/quantity.ts";
 import { selectorMatches } from "../../src/kubernetes/selector.ts";
 

@@ -2,12 +2,12 @@
 import { randomBytes } from "node:crypto";
 import type { TestContext } from "node:test";
 import pg from "pg";
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { localClock } from "../../src/core/time/system-clock.ts";
 import { addressIn } from "../../src/store/postgres/address.ts";
-import { type ReachedDatabase, reachDatabase } from "../../src/store/postgres/open.ts";
+import { type ConnectedDatabase, connectDatabase } from "../../src/store/postgres/open.ts";
 import type { PostgresSettings } from "../../src/store/postgres/session.ts";
 import type { StoreOptions } from "../../src/store/store-on.ts";
 import { random, silent, temporaryDirectory } from "../store/samples.ts";
@@ -55,8 +55,8 @@ export function settingsFor(url: string, over: Partial<PostgresSettings> = {}): 
   };
 }
 
-export async function reached(url: string, over: Partial<PostgresSettings> = {}): Promise<ReachedDatabase> {
-  return reachDatabase({ settings: settingsFor(url, over), name: "DATABASE_URL", local: localClock, log: silent });
+export async function reached(url: string, over: Partial<PostgresSettings> = {}): Promise<ConnectedDatabase> {
+  return connectDatabase({ settings: settingsFor(url, over), name: "DATABASE_URL", local: localClock, log: silent });
 }
 
 export interface FreshOptions extends Partial<PostgresSettings> {
@@ -69,7 +69,7 @@ export interface FreshOptions extends Partial<PostgresSettings> {
 
 /** A store on the database, closed after the test. Without a clock, the database's. */
 export async function storeAt(t: Pick<TestContext, "after">, url: string, options: FreshOptions = {}): Promise<Store> {
-  const { clock, directory = temporaryDirectory(t), seal = sealRecord, committed, wentBack, ...over } = options;
+  const { clock, directory = temporaryDirectory(t), seal = hashRecord, committed, wentBack, ...over } = options;
   const database = await reached(url, over);
   // Of one whose store did not open, too.
   t.after(() => database.close());

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import type { Place } from "../support/town.ts";
+import type { BotEnv } from "../support/test-env.ts";
 import { replicaFile } from "./replicas.ts";
 
 const today = fileURLToPath(new URL("../../src/cli.ts", import.meta.url));
@@ -25,7 +25,7 @@ export interface BotProcess {
  * In HTTP mode. Resolves when it listens. `name` is its data directory; the first one, "data", makes the keys. `program` is another
  * version's command line.
  */
-export async function startProcess(place: Place, url: string, name: string, program = today): Promise<BotProcess> {
+export async function startProcess(place: BotEnv, url: string, name: string, program = today): Promise<BotProcess> {
   const { botToken, signingSecret, apiUrl } = place.slack;
   const secrets = { SLACK_BOT_TOKEN: botToken, SLACK_SIGNING_SECRET: signingSecret, SLACK_API_URL: apiUrl };
   const env = {

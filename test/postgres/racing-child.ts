@@ -1,8 +1,8 @@
 // Child process that races others on one database and prints the rounds that it won.
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { localClock } from "../../src/core/time/system-clock.ts";
-import { reachDatabase } from "../../src/store/postgres/open.ts";
+import { connectDatabase } from "../../src/store/postgres/open.ts";
 import { random, requestId, sampleEvent, sampleRequest, silent } from "../store/samples.ts";
 import { settingsFor } from "./fresh.ts";
 
@@ -69,13 +69,13 @@ async function appendMany(store: Store, count: number, me: string): Promise<void
 const [url = "", directory = "", what = "", count = "0", me = "1", all = "2"] = process.argv.slice(2);
 const everybody = Number(all);
 const patient = { lockWithinMs: 20_000, answerWithinMs: 20_000 };
-const database = await reachDatabase({
+const database = await connectDatabase({
   settings: settingsFor(url, patient),
   name: "DATABASE_URL",
   local: localClock,
   log: silent,
 });
-const store = await database.open({ clock: database.clock, directory, random, seal: sealRecord });
+const store = await database.open({ clock: database.clock, directory, random, seal: hashRecord });
 process.stdout.write("open\n");
 if (what === "append") await appendMany(store, Number(count), me);
 else if (what !== "open") await race(store, what, Number(count), me);

@@ -2,12 +2,12 @@
 
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { rereading } from "../../demo/bot.ts";
+import { reloadableConfig } from "../../demo/bot.ts";
 import type { Bot } from "../../src/app/bot.ts";
 import { startBot } from "../../src/app/start-bot.ts";
 import type { Log } from "../../src/core/ports/log.ts";
 import { callerTokens } from "../support/caller.ts";
-import { identitySecrets, type Place } from "../support/town.ts";
+import { identitySecrets, type BotEnv } from "../support/test-env.ts";
 
 export interface Replica {
   readonly bot: Bot;
@@ -15,7 +15,7 @@ export interface Replica {
 }
 
 /** The configuration of a replica. `name` is its data directory; the first one, "data", makes the keys, the others get them. */
-export function replicaFile(place: Place, name: string): string {
+export function replicaFile(place: BotEnv, name: string): string {
   const first = join(place.directory, "data", "keys");
   const own = join(place.directory, name);
   const text = readFileSync(place.configFile, "utf8");
@@ -29,7 +29,7 @@ export function replicaFile(place: Place, name: string): string {
 }
 
 export async function startReplica(
-  place: Place,
+  place: BotEnv,
   url: string,
   name: string,
   mode: "socket" | "http" = "socket",
@@ -40,7 +40,7 @@ export async function startReplica(
   const signingSecret = mode === "http" ? place.slack.signingSecret : null;
   const faults: string[] = [];
   const bot = await startBot({
-    ...rereading(file),
+    ...reloadableConfig(file),
     log: collecting(faults),
     secrets: {
       botToken,

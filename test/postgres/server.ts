@@ -17,7 +17,7 @@ export type Server = {
   readonly url: string;
   readonly port: number;
   /** Where it lies on the disk, and whose it is. */
-  readonly place: Place;
+  readonly place: ServerLocation;
   /** The CA that signed the server's certificate: it is named `localhost` and 127.0.0.1. */
   readonly caFile: string;
   /** As a crash: nothing is written any more. Resolves when it is gone. */
@@ -33,7 +33,7 @@ const run = promisify(execFile);
 const readyWithinMs = 30_000;
 
 /** initdb and postgres refuse to run as root: then another user runs them. */
-export type As = { readonly uid: number; readonly gid: number } | null;
+export type RunAsUser = { readonly uid: number; readonly gid: number } | null;
 
 export interface ServerOptions {
   /** Recovers for ever and can only be read. */
@@ -62,7 +62,7 @@ export interface Served {
 }
 
 /** On the data that lie in `data` below the directory; both go when it is stopped. */
-export async function serve(place: Place, { password, caFile, tls }: Served): Promise<Server> {
+export async function serve(place: ServerLocation, { password, caFile, tls }: Served): Promise<Server> {
   const { directory } = place;
   const [port] = await freePorts(1);
   if (port === undefined) throw new Error("no free port");
@@ -84,9 +84,9 @@ export async function serve(place: Place, { password, caFile, tls }: Served): Pr
   };
 }
 
-export const dataIn = ({ directory }: Pick<Place, "directory">): string => join(directory, "data");
+export const dataIn = ({ directory }: Pick<ServerLocation, "directory">): string => join(directory, "data");
 
-export async function unprivileged(): Promise<As> {
+export async function unprivileged(): Promise<RunAsUser> {
   if (process.getuid?.() !== 0) return null;
   for (const name of ["postgres", "nobody"]) {
     const ids = await Promise.all(["-u", "-g"].map((flag) => run("id", [flag, name]))).catch(() => null);
@@ -95,14 +95,14 @@ export async function unprivileged(): Promise<As> {
   throw new Error("PostgreSQL does not run as root, and there is neither a user postgres nor nobody to run it as");
 }
 
-export type Place = { readonly programs: Programs; readonly as: As; readonly directory: string };
+export type ServerLocation = { readonly programs: Programs; readonly as: RunAsUser; readonly directory: string };
 
 async function initialise({
   programs,
   as,
   directory,
   password,
-}: Place & { readonly password: string }): Promise<string> {
+}: ServerLocation & { readonly password: string }): Promise<string> {
   const data = dataIn({ directory });
   const passwordFile = join(directory, "password");
   await writeFile(passwordFile, `${password}\n`, { mode: 0o600 });
@@ -117,7 +117,7 @@ async function initialise({
   return data;
 }
 
-async function certificates(directory: string, data: string, as: As): Promise<string> {
+async function certificates(directory: string, data: string, as: RunAsUser): Promise<string> {
   const validity = validAround(new Date());
   const ca = newAuthority("countersign test database", validity);
   const leaf = issue(
@@ -138,7 +138,7 @@ async function certificates(directory: string, data: string, as: As): Promise<st
 }
 
 async function startPostgres(
-  of: Place & { readonly data: string; readonly port: number; readonly tls: boolean },
+  of: ServerLocation & { readonly data: string; readonly port: number; readonly tls: boolean },
 ): Promise<Started> {
   const { programs, as, directory, data, port, tls } = of;
   // A server that was killed leaves its mark and its children a moment longer.

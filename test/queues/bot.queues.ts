@@ -1,20 +1,20 @@
 // Tests the whole bot with jobs on Redis: a rollback completes even while Redis is down, and `doctor` reports it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Patient } from "../../src/cli/doctor/finding.ts";
+import type { CheckContext } from "../../src/cli/doctor/finding.ts";
 import { checkQueue } from "../../src/cli/doctor/queue.ts";
 import { jobs, jobsConfig } from "../../src/config/sections/jobs.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { ask, hurried, plant, until } from "../support/story.ts";
-import { ana, ben, finn, identitySecrets, startTown } from "../support/town.ts";
+import { ask, withFastTime, seedDeployment, until } from "../support/scenario-steps.ts";
+import { ana, ben, finn, identitySecrets, startTestEnv } from "../support/test-env.ts";
 import { startRedis } from "./redis-server.ts";
 
 test("a change is countersigned and done by way of Redis, and without it", async (t) => {
   const redis = await startRedis(process.env);
   t.after(() => redis.stop());
-  const town = await startTown(t);
-  plant(town.cluster, "queued");
+  const town = await startTestEnv(t);
+  seedDeployment(town.cluster, "queued");
   const { botToken, appToken, apiUrl } = town.slack;
   const secrets = { botToken, appToken, signingSecret: null, apiUrl, identity: identitySecrets };
   const bot = await town.startBot({
@@ -37,7 +37,7 @@ test("Redis that is gone is said in status and told once, and so is its return",
   const redis = await startRedis(process.env);
   t.after(() => redis.stop());
   const clock = new JumpClock();
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) => text.replace("  port: 0 # health", '  notifyChannel: "#general"\n  port: 0 # health'),
   });
   const { slack } = town;
@@ -50,7 +50,7 @@ test("Redis that is gone is said in status and told once, and so is its return",
   const told = (word: string) =>
     slack.messages("#general").filter(({ text }) => text.startsWith(word) && text.includes("The queue"));
   await redis.kill();
-  await hurried(
+  await withFastTime(
     clock,
     slack.waitUntil(() => told("Not working: ")[0], "that it is away", 60_000),
   );
@@ -58,7 +58,7 @@ test("Redis that is gone is said in status and told once, and so is its return",
   const said = await slack.waitUntil(() => slack.ephemerals(ana).at(-1), "an answer to status");
   assert.match(JSON.stringify(said.blocks), /The queue between replicas.{1,80} is down since.*Redis at .* is down/);
   await redis.start();
-  await hurried(
+  await withFastTime(
     clock,
     slack.waitUntil(() => told("Working again: ")[0], "that it is back", 60_000),
   );
@@ -72,7 +72,7 @@ test("doctor looks at a real Redis", async (t) => {
   const patient = {
     config: { jobs: jobsConfig(readSetting(jobs, {})) },
     secrets: { named: () => redis.url },
-  } as unknown as Patient;
+  } as unknown as CheckContext;
   const findings = await checkQueue(patient);
   assert.deepEqual(
     findings.map(({ level }) => level),

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { until } from "../contracts/jobs.ts";
-import { ask } from "./ask-redis.ts";
-import { queuedBed, redisSource } from "./beds.ts";
-import { hearing, hintsFlow } from "./heard.ts";
+import { sendRedisCommand } from "./redis-command.ts";
+import { queuedHarness, redisSource } from "./harness.ts";
+import { recordHints, waitForHints } from "./hint-recorder.ts";
 import { loadOn } from "./load.ts";
 import { startCluster } from "./redis-cluster.ts";
 
@@ -13,8 +13,8 @@ const prefix = "ours";
 async function scene(t: TestContext) {
   const cluster = await startCluster();
   t.after(() => cluster.stop());
-  const hints = hearing(redisSource(cluster.url, prefix));
-  const bed = await queuedBed(t, hints.source);
+  const hints = recordHints(redisSource(cluster.url, prefix));
+  const bed = await queuedHarness(t, hints.source);
   const load = loadOn(bed);
   const jobs = [await bed.start({ handlers: load.handlers }), await bed.start({ handlers: load.handlers })];
   await load.put(20);
@@ -31,7 +31,7 @@ test("a node is killed, with the queue's keys or without: it is said to be away,
   const other = cluster.nodes.find((node) => node !== owner);
   assert.ok(other);
   for (const { port } of cluster.nodes) {
-    const keys = (await ask(`redis://127.0.0.1:${port}`, "KEYS", "*")) as readonly string[];
+    const keys = (await sendRedisCommand(`redis://127.0.0.1:${port}`, "KEYS", "*")) as readonly string[];
     assert.equal(keys.length > 0, port === owner.port, "all keys lie together");
     assert.deepEqual(
       keys.filter((key) => !key.startsWith(`{${prefix}}:`)),
@@ -49,7 +49,7 @@ test("a node is killed, with the queue's keys or without: it is said to be away,
     await load.put(20);
     await load.allDoneOnce();
     await node.start();
-    const ms = await hintsFlow(load, hints);
+    const ms = await waitForHints(load, hints);
     t.diagnostic(`${which}: hints flow again ${ms} ms after it is back`);
     await load.allDoneOnce();
     await all("ready");

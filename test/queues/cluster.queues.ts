@@ -1,7 +1,7 @@
 // Runs the job contract on a Redis Cluster of three masters, with a separate key prefix for each test.
 import { after, before } from "node:test";
 import { jobsContract } from "../contracts/jobs.ts";
-import { queuedBed, redisSource } from "./beds.ts";
+import { queuedHarness, redisSource } from "./harness.ts";
 import { type RedisCluster, startCluster } from "./redis-cluster.ts";
 
 let cluster: RedisCluster | null = null;
@@ -11,4 +11,4 @@ before(async () => {
 });
 after(() => cluster?.stop());
 
-jobsContract("BullMQ on a Redis Cluster", async (t) => queuedBed(t, redisSource(cluster?.url ?? "")));
+jobsContract("BullMQ on a Redis Cluster", async (t) => queuedHarness(t, redisSource(cluster?.url ?? "")));

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { JobHandlers } from "../../src/core/ports/jobs.ts";
 import { aJob, handledBy, put, until } from "../contracts/jobs.ts";
-import type { QueuedBed } from "./beds.ts";
+import type { QueuedHarness } from "./harness.ts";
 
 export interface Load {
   readonly handlers: JobHandlers;
@@ -13,7 +13,7 @@ export interface Load {
   readonly done: () => number;
 }
 
-export function loadOn(bed: QueuedBed): Load {
+export function loadOn(bed: QueuedHarness): Load {
   const ids: string[] = [];
   const ran = new Map<string, number>();
   const underWay = new Set<string>();

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { until } from "../contracts/jobs.ts";
 import { startServer } from "../postgres/server.ts";
-import { postgresSource, queuedBed, sql } from "./beds.ts";
+import { postgresSource, queuedHarness, sql } from "./harness.ts";
 import { loadOn } from "./load.ts";
 
 async function scene(t: TestContext) {
   const server = await startServer(process.env);
   t.after(() => server.stop());
   const { source, url } = await postgresSource(t, server.url);
-  const bed = await queuedBed(t, source);
+  const bed = await queuedHarness(t, source);
   return { server, url, bed, load: loadOn(bed) };
 }
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { freePorts } from "../cluster/ports.ts";
 import { until } from "../contracts/jobs.ts";
-import { ask } from "./ask-redis.ts";
+import { sendRedisCommand } from "./redis-command.ts";
 import { type RedisServer, startRedis } from "./redis-server.ts";
 
 const slots = 16_384;
@@ -24,12 +24,12 @@ export interface RedisCluster {
 export async function startCluster(): Promise<RedisCluster> {
   const nodes = await Promise.all(Array.from({ length: masters }, () => startNode()));
   const meet = async (known: Node, other: Node): Promise<unknown> =>
-    ask(known.url, "CLUSTER", "MEET", "127.0.0.1", String(other.port), String(other.busPort));
+    sendRedisCommand(known.url, "CLUSTER", "MEET", "127.0.0.1", String(other.port), String(other.busPort));
   const first = nodes[0];
   assert.ok(first);
   for (const [index, { url }] of nodes.entries()) {
-    await ask(url, "CLUSTER", "SET-CONFIG-EPOCH", String(index + 1));
-    await ask(url, "CLUSTER", "ADDSLOTSRANGE", String(startOf(index)), String(startOf(index + 1) - 1));
+    await sendRedisCommand(url, "CLUSTER", "SET-CONFIG-EPOCH", String(index + 1));
+    await sendRedisCommand(url, "CLUSTER", "ADDSLOTSRANGE", String(startOf(index)), String(startOf(index + 1) - 1));
   }
   for (const node of nodes.slice(1)) await meet(first, node);
   for (const node of nodes) await knowing(node, masters);
@@ -38,7 +38,7 @@ export async function startCluster(): Promise<RedisCluster> {
     url: `redis+cluster://${nodes.map(({ port }) => `127.0.0.1:${port}`).join(",")}`,
     ...{ nodes, stop },
     async ownerOf(key) {
-      const slot = Number(await ask(first.url, "CLUSTER", "KEYSLOT", key));
+      const slot = Number(await sendRedisCommand(first.url, "CLUSTER", "KEYSLOT", key));
       const owner = nodes.findLast((_, index) => startOf(index) <= slot);
       assert.ok(owner);
       return owner;
@@ -63,7 +63,7 @@ function startOf(index: number): number {
 
 async function knowing({ url }: RedisServer, count: number): Promise<void> {
   await until("the cluster is whole", async () => {
-    const says = String(await ask(url, "CLUSTER", "INFO"));
+    const says = String(await sendRedisCommand(url, "CLUSTER", "INFO"));
     return /cluster_state:ok/.test(says) && says.includes(`cluster_known_nodes:${count}\r`);
   });
 }

@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { Redis } from "ioredis";
-import { usualTimes } from "../../src/jobs/feeder.ts";
+import { defaultFeederTimes } from "../../src/jobs/feeder.ts";
 import { aJob, gate, handledBy, put, until } from "../contracts/jobs.ts";
-import { type QueuedBed, queuedBed, quickTimes, redisSource } from "./beds.ts";
+import { type QueuedHarness, queuedHarness, quickTimes, redisSource } from "./harness.ts";
 import { type Load, loadOn } from "./load.ts";
 import { type RedisServer, startRedis } from "./redis-server.ts";
 
 interface Scene {
   readonly redis: RedisServer;
-  readonly bed: QueuedBed;
+  readonly bed: QueuedHarness;
   readonly load: Load;
   /** What an operator types. */
   readonly tell: (command: string, ...args: readonly string[]) => Promise<unknown>;
@@ -19,7 +19,7 @@ interface Scene {
 async function scene(t: TestContext, times = quickTimes): Promise<Scene> {
   const redis = await startRedis(process.env);
   t.after(() => redis.stop());
-  const bed = await queuedBed(t, redisSource(redis.url), { times });
+  const bed = await queuedHarness(t, redisSource(redis.url), { times });
   const tell = async (command: string, ...args: readonly string[]): Promise<unknown> => {
     const client = new Redis(redis.url, { retryStrategy: () => null });
     client.on("error", () => undefined);
@@ -115,7 +115,7 @@ test("with Redis away the bot stops all the same", async (t) => {
 });
 
 test("what was dealt with leaves nothing in Redis, and what is far away was never there", async (t) => {
-  const { bed, load, tell } = await scene(t, { ...usualTimes, sweepMs: 300 });
+  const { bed, load, tell } = await scene(t, { ...defaultFeederTimes, sweepMs: 300 });
   await bed.start({ handlers: load.handlers });
   await load.put(150);
   await put(

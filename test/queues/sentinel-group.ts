@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { until } from "../contracts/jobs.ts";
-import { ask } from "./ask-redis.ts";
+import { sendRedisCommand } from "./redis-command.ts";
 import { type RedisServer, startRedis } from "./redis-server.ts";
 
 const password = "of-the-servers";
@@ -34,12 +34,12 @@ export async function startSentinelGroup(t: TestContext): Promise<SentinelGroup>
   const watching = await Promise.all(Array.from({ length: sentinels }, () => startSentinel(t, master.port)));
   const roleOf = async ({ port }: RedisServer): Promise<unknown> => {
     // One that is just changing its role hangs up on everybody.
-    const role = await ask(`redis://:${password}@127.0.0.1:${port}`, "ROLE").catch(() => "away");
+    const role = await sendRedisCommand(`redis://:${password}@127.0.0.1:${port}`, "ROLE").catch(() => "away");
     return Array.isArray(role) ? role[0] : role;
   };
   for (const { port } of watching)
     await until("each sentinel knows the others and the replica", async () => {
-      const says = await ask(`redis://:${sentinelPassword}@127.0.0.1:${port}`, "SENTINEL", "MASTER", "ours");
+      const says = await sendRedisCommand(`redis://:${sentinelPassword}@127.0.0.1:${port}`, "SENTINEL", "MASTER", "ours");
       return isComplete(says);
     });
   const hosts = watching.map(({ port }) => `127.0.0.1:${port}`).join(",");

@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { until } from "../contracts/jobs.ts";
-import { queuedBed, redisSource } from "./beds.ts";
-import { hearing, hintsFlow } from "./heard.ts";
+import { queuedHarness, redisSource } from "./harness.ts";
+import { recordHints, waitForHints } from "./hint-recorder.ts";
 import { loadOn } from "./load.ts";
 import { startSentinelGroup } from "./sentinel-group.ts";
 
 async function scene(t: TestContext) {
   const group = await startSentinelGroup(t);
-  const hints = hearing(redisSource(group.url));
-  const bed = await queuedBed(t, hints.source);
+  const hints = recordHints(redisSource(group.url));
+  const bed = await queuedHarness(t, hints.source);
   const load = loadOn(bed);
   const jobs = [await bed.start({ handlers: load.handlers }), await bed.start({ handlers: load.handlers })];
   await load.put(20);
@@ -31,14 +31,14 @@ test("the master is killed under load: the replica is promoted, nothing is lost,
   await load.put(20);
   await failedOver();
   t.diagnostic(`promoted after ${Math.round(performance.now() - began)} ms`);
-  await hintsFlow(load, hints);
+  await waitForHints(load, hints);
   t.diagnostic(`hints flow again ${Math.round(performance.now() - began)} ms after the kill`);
   await load.put(20);
   await load.allDoneOnce();
   await allReady();
   await group.master.start();
   await until("the old master is a replica", async () => (await group.roleOf(group.master)) === "slave");
-  await hintsFlow(load, hints);
+  await waitForHints(load, hints);
   await load.allDoneOnce();
 });
 
@@ -50,7 +50,7 @@ test("the master hangs, and the first sentinel with it: their connections are gi
   await load.put(20);
   await failedOver();
   t.diagnostic(`promoted after ${Math.round(performance.now() - began)} ms`);
-  await hintsFlow(load, hints);
+  await waitForHints(load, hints);
   t.diagnostic(`hints flow again ${Math.round(performance.now() - began)} ms after it hung`);
   await load.put(20);
   await load.allDoneOnce();

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
 import { verbNames } from "../../src/commands/index.ts";
-import { checkShape } from "../../src/config/checked.ts";
+import { checkShape } from "../../src/config/validate.ts";
 import { compileSchema } from "../../src/config/compile-schema.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";

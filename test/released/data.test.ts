@@ -1,9 +1,9 @@
 // Tests that each past release's stored data opens fully, and that its pending work continues.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { approve, cardSays } from "../support/talk.ts";
-import { ben, chloe } from "../support/town.ts";
-import { keptDemo } from "./kept-demo.ts";
+import { approve, waitForCardText } from "../support/chat.ts";
+import { ben, chloe } from "../support/test-env.ts";
+import { openSavedDemo } from "./saved-demo.ts";
 import { releaseIn, releases } from "./releases.ts";
 import { stories } from "./stories.ts";
 import { describeStory } from "./story.ts";
@@ -13,7 +13,7 @@ for (const [name, parts] of Object.entries(stories))
   describeStory(
     `${name}, kept in a file`,
     async (t) => {
-      const demo = await keptDemo(t, releaseIn(name));
+      const demo = await openSavedDemo(t, releaseIn(name));
       await demo.open();
       return demo;
     },
@@ -25,7 +25,7 @@ test("each release has tests of what it stored", () => {
 });
 
 test("what would do or risk something else today is asked anew, and the difference is named", async (t) => {
-  const other = await keptDemo(t, releaseIn("3b64685"));
+  const other = await openSavedDemo(t, releaseIn("3b64685"));
   // The same comes of a rule that was mended: a fact that the approvers of then read is none any more.
   const search = other.cluster.objects.get({ kind: "Deployment", namespace: "shop", name: "search" });
   if (search === undefined) throw new Error("the sample cluster has no search");
@@ -33,8 +33,8 @@ test("what would do or risk something else today is asked anew, and the differen
   await other.open();
   const card = await newestCard(other, "r-m0avxhs");
   await approve(other, chloe, card);
-  assertNamed(await cardSays(other, card, replaced), /no risk any more: Helm's release search owns it/);
+  assertNamed(await waitForCardText(other, card, replaced), /no risk any more: Helm's release search owns it/);
   const anew = await newestCard(other, "r-m0avxhs");
   for (const voter of [ben, chloe]) await approve(other, voter, anew);
-  await cardSays(other, anew, /is done and verified/);
+  await waitForCardText(other, anew, /is done and verified/);
 });

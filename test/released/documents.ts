@@ -4,7 +4,7 @@ import type { Schema } from "../../src/core/config/settings.ts";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";
 
 /** How deep a part may stand in itself. */
-const mostNested = 2;
+const maxNesting = 2;
 const textsOfPattern = 6;
 
 export interface Sample {
@@ -34,7 +34,7 @@ function samplesOf(schema: Schema, where: Where): readonly Sample[] {
 }
 
 function referred(reference: string, where: Where): readonly Sample[] {
-  if (where.seen.filter((one) => one === reference).length >= mostNested) return [];
+  if (where.seen.filter((one) => one === reference).length >= maxNesting) return [];
   const part = where.root.$defs?.[reference.replace("#/$defs/", "")];
   if (part === undefined) throw new Error(`there is no ${reference}`);
   return samplesOf(part, { ...where, seen: [...where.seen, reference] });

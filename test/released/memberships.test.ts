@@ -11,9 +11,9 @@ import type { Config } from "../../src/core/config/config.ts";
 import type { RoleConfig } from "../../src/core/records/access.ts";
 import { FakeAccessTarget } from "../support/fake-access-target.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { breathMs, hurried } from "../support/story.ts";
-import { approve, cardSays } from "../support/talk.ts";
-import { ben, chloe, dev, startPlace } from "../support/town.ts";
+import { rateLimitRefillMs, withFastTime } from "../support/scenario-steps.ts";
+import { approve, waitForCardText } from "../support/chat.ts";
+import { ben, chloe, dev, startBotEnv } from "../support/test-env.ts";
 import { releaseIn } from "./releases.ts";
 
 const release = releaseIn("3b64685");
@@ -36,7 +36,7 @@ async function opened(t: TestContext, before: (github: FakeAccessTarget) => void
   cluster.kubeconfig(DEMO_BOT, kubeconfig);
   const clock = new JumpClock();
   clock.jump(killedAt - clock.now());
-  const place = await startPlace(t, {
+  const place = await startBotEnv(t, {
     ...{ directory, kubeconfig, context: "production" },
     config: () => readFileSync(join(directory, "countersign.yaml"), "utf8").replaceAll(stoodIn, directory),
     slack: { dataFile: join(directory, "slack.json") },
@@ -62,20 +62,20 @@ test("what waited for votes keeps its digest: it is approved once and carried ou
   const { place, clock, github, card } = await opened(t, ({ members }) => members.add(`shop-reviewers gh-${ben}`));
   const asked = await card(waiting);
   await approve(place, ben, asked);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await approve(place, chloe, asked);
-  await hurried(clock, cardSays(place, asked, /is done and verified/));
+  await withFastTime(clock, waitForCardText(place, asked, /is done and verified/));
   assert.deepEqual(github.calls, [`add shop-reviewers gh-${dev}`]);
 });
 
 test("a call that had landed when the bot was killed is found done, and not sent again", async (t) => {
   const { place, clock, github, card } = await opened(t, ({ members }) => members.add(`shop-reviewers gh-${ben}`));
-  await hurried(clock, cardSays(place, await card(sent), /is done and verified/));
+  await withFastTime(clock, waitForCardText(place, await card(sent), /is done and verified/));
   assert.deepEqual(github.calls, []);
 });
 
 test("a call that had not landed is sent again", async (t) => {
   const { place, clock, github, card } = await opened(t);
-  await hurried(clock, cardSays(place, await card(sent), /is done and verified/));
+  await withFastTime(clock, waitForCardText(place, await card(sent), /is done and verified/));
   assert.deepEqual(github.calls, [`add shop-reviewers gh-${ben}`]);
 });

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { runCli } from "../cli/capture.ts";
 import { freshDatabase } from "../postgres/fresh.ts";
-import { keptDemo } from "./kept-demo.ts";
+import { openSavedDemo } from "./saved-demo.ts";
 import { releaseIn } from "./releases.ts";
 import { stories } from "./stories.ts";
 import { describeStory } from "./story.ts";
@@ -12,7 +12,7 @@ for (const [name, parts] of Object.entries(stories))
     `${name}, kept in PostgreSQL`,
     async (t) => {
       const databaseUrl = await freshDatabase(t);
-      const demo = await keptDemo(t, releaseIn(name), { databaseUrl });
+      const demo = await openSavedDemo(t, releaseIn(name), { databaseUrl });
       const moved = await runCli(["move", "--config", demo.configFile], { DATABASE_URL: databaseUrl });
       assert.equal(moved.code, 0, moved.err + moved.out);
       await demo.open();

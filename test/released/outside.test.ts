@@ -13,9 +13,9 @@ import type { Schema } from "../../src/core/config/settings.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { runCli } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
-import { ana } from "../support/town.ts";
+import { ana } from "../support/test-env.ts";
 import { documentsOf } from "./documents.ts";
-import { keptDemo } from "./kept-demo.ts";
+import { openSavedDemo } from "./saved-demo.ts";
 import { releaseIn, releases } from "./releases.ts";
 import { startWithAllRoutes } from "./routes.ts";
 
@@ -108,7 +108,7 @@ for (const { name, names, json, text } of releases) {
 }
 
 test("both shortcuts of the manifest do what they did", async () => {
-  const demo = await keptDemo(ending, releaseIn("3b64685"));
+  const demo = await openSavedDemo(ending, releaseIn("3b64685"));
   await demo.open();
   const outcome = await demo.slack.as(ana).shortcut("new_request");
   assert.ok(outcome.ok, JSON.stringify(outcome));

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { test } from "node:test";
 import { stricter } from "../../src/approvals/policy/strictest.ts";
-import { votesIn } from "../../src/approvals/quorum/casting.ts";
+import { votesIn } from "../../src/approvals/quorum/vote-conditions.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";

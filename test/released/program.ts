@@ -3,11 +3,11 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Ending } from "../support/town.ts";
+import type { Teardown } from "../support/test-env.ts";
 import type { Release } from "./releases.ts";
 
 /** The file of its command line. */
-export function programOf(t: Ending, { directory }: Release): string {
+export function programOf(t: Teardown, { directory }: Release): string {
   const there = mkdtempSync(join(tmpdir(), "countersign-released-"));
   t.after(async () => rmSync(there, { recursive: true, force: true }));
   execFileSync("tar", ["-xzf", join(directory, "program.tgz"), "-C", there]);

@@ -1,5 +1,5 @@
 // Fixed questions to the example policy, and its answers in a stable form: allowed, refused, or who must approve.
-import { mayBreak } from "../../src/approvals/policy/break-glass.ts";
+import { checkBreakGlass } from "../../src/approvals/policy/break-glass.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
 import type { Config } from "../../src/core/config/config.ts";
@@ -101,7 +101,7 @@ function mayBreakFor({ policy }: Config, question: Question): boolean {
   const person = { ...makePerson("Asker", who.groups), assurance: who.assurance };
   return (
     question.verbKind === "change" &&
-    mayBreak(policy.breakGlass, { request: sampleRequest(), by: person, question }) === null
+    checkBreakGlass(policy.breakGlass, { request: sampleRequest(), by: person, question }) === null
   );
 }
 

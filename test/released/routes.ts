@@ -4,12 +4,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseDocument } from "yaml";
 import { acceptOwnChange } from "../../demo/accept.ts";
-import { rereading } from "../../demo/bot.ts";
+import { reloadableConfig } from "../../demo/bot.ts";
 import type { Bot } from "../../src/app/bot.ts";
 import { startBot } from "../../src/app/start-bot.ts";
 import { silent } from "../store/samples.ts";
-import type { Ending } from "../support/town.ts";
-import { keptDemo } from "./kept-demo.ts";
+import type { Teardown } from "../support/test-env.ts";
+import { openSavedDemo } from "./saved-demo.ts";
 import { releaseIn } from "./releases.ts";
 
 const webhookSecret = { variable: "WEBHOOK_SECRET", value: "the-secret-of-both-webhooks" };
@@ -22,18 +22,18 @@ const switchedOn: readonly (readonly [path: readonly (string | number)[], value:
   [["github-actions", 0, "protects"], { environments: ["production"], webhookSecretEnv: webhookSecret.variable }],
 ];
 
-export async function startWithAllRoutes(t: Ending): Promise<Bot> {
+export async function startWithAllRoutes(t: Teardown): Promise<Bot> {
   const ends: (() => Promise<void>)[] = [];
   t.after(async () => {
     for (const end of ends.toReversed()) await end();
   });
-  const demo = await keptDemo({ after: (end) => void ends.push(end) }, releaseIn("886f920"));
+  const demo = await openSavedDemo({ after: (end) => void ends.push(end) }, releaseIn("886f920"));
   const before = readFileSync(demo.configFile, "utf8");
   const document = parseDocument(before);
   for (const [path, value] of switchedOn) document.setIn(path, value);
   document.setIn(["clusters", 0, "kubeconfig"], join(demo.directory, "kubeconfig"));
   writeFileSync(demo.configFile, String(document));
-  const configured = rereading(demo.configFile);
+  const configured = reloadableConfig(demo.configFile);
   acceptOwnChange(demo.directory, before, configured.config);
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
   const variables: Readonly<Record<string, string>> = {

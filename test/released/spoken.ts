@@ -2,16 +2,16 @@
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import { wordsOf } from "../support/talk.ts";
-import { ana, type Town } from "../support/town.ts";
+import { messageText } from "../support/chat.ts";
+import { ana, type TestEnv } from "../support/test-env.ts";
 import type { Release } from "./releases.ts";
 
-export interface Spoken {
-  readonly understood: Understood | { readonly refused: string };
+export interface ExampleResult {
+  readonly understood: ParsedExample | { readonly refused: string };
   readonly answer: "answered" | "refused" | "form";
 }
 
-export interface Understood {
+export interface ParsedExample {
   readonly kind: "read" | "change" | "own";
   /** What was typed for each parameter, whatever the parameter is called. */
   readonly typed: readonly string[];
@@ -20,7 +20,7 @@ export interface Understood {
   readonly place: readonly (string | null)[];
 }
 
-export function understood(text: string): Spoken["understood"] {
+export function parseExample(text: string): ExampleResult["understood"] {
   const parsed = parse(text, verbs);
   if (isRefusal(parsed)) return { refused: parsed.code };
   const { action, typed, reason, dryRun, cluster, namespace } = parsed;
@@ -33,13 +33,13 @@ export function understood(text: string): Spoken["understood"] {
 const withoutBecause = (text: string): string => text.replace(/^(because )?(of )?/, "");
 
 /** Example → how it was taken. They are typed one after the other: what one of them ends is over for the next. */
-export async function speak(demo: Town, { name, names }: Release): Promise<Readonly<Record<string, Spoken>>> {
+export async function runExamples(demo: TestEnv, { name, names }: Release): Promise<Readonly<Record<string, ExampleResult>>> {
   const ids = idsIn[name];
   if (ids === undefined) throw new Error(`Name a request, a grant and a freeze of the demo of ${name} in spoken.ts.`);
-  const spoken: Record<string, Spoken> = {};
+  const spoken: Record<string, ExampleResult> = {};
   for (const [verb, { examples }] of Object.entries(names.verbs))
     for (const text of examples)
-      spoken[text] = { understood: understood(text), answer: await answerTo(demo, inDemo(ids, verb, text)) };
+      spoken[text] = { understood: parseExample(text), answer: await answerTo(demo, inDemo(ids, verb, text)) };
   return spoken;
 }
 
@@ -63,7 +63,7 @@ function inDemo(ids: Ids, verb: string, text: string): string {
 }
 
 /** A change as a dry run, so that each finds the cluster as the one before did. */
-async function answerTo({ slack }: Town, text: string): Promise<Spoken["answer"]> {
+async function answerTo({ slack }: TestEnv, text: string): Promise<ExampleResult["answer"]> {
   const before = slack.ephemerals(ana).length;
   for (const _ of slack.modalsOf(ana)) await slack.as(ana).closeModal();
   const parsed = parse(text, verbs);
@@ -77,5 +77,5 @@ async function answerTo({ slack }: Town, text: string): Promise<Spoken["answer"]
   );
   if (said === "form") return said;
   // A refusal says its one sentence as the message's own text, and again in its first part.
-  return wordsOf(said).replace(/\s+/g, " ").startsWith(`${said.text} ⛔ ${said.text}`) ? "refused" : "answered";
+  return messageText(said).replace(/\s+/g, " ").startsWith(`${said.text} ⛔ ${said.text}`) ? "refused" : "answered";
 }

@@ -1,10 +1,10 @@
 // Tests that the current program shows and runs a plan with passwords that the program of 886f920 stored.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { pace } from "../support/procedures.ts";
+import { noRateLimit } from "../support/runbooks.ts";
 import { startProgram } from "../support/program.ts";
-import { approve, ask, cardSays, idOf, tell } from "../support/talk.ts";
-import { ana, ben, chloe, eve, startTown, type Town } from "../support/town.ts";
+import { approve, requestChange, waitForCardText, idOf, sendCommand } from "../support/chat.ts";
+import { ana, ben, chloe, eve, startTestEnv, type TestEnv } from "../support/test-env.ts";
 import { programOf } from "./program.ts";
 import { releaseIn } from "./releases.ts";
 
@@ -27,31 +27,31 @@ const cronJob = {
 };
 
 /** Every call to Slack from the one at `from` on, with the content of its files. */
-function sentSince({ slack }: Town, from: number): string {
+function sentSince({ slack }: TestEnv, from: number): string {
   const calls = slack.calls().slice(from);
   const files = calls.map(({ reply }) => slack.file(String(reply.file_id))?.content.toString());
   return JSON.stringify([calls.map(({ args }) => args), files]);
 }
 
 test("Guarantee (secrets): a plan that an older release stored with a password is shown without it, and runs with its votes", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { slack } = town;
   town.cluster.objects.put(cronJob);
   const old = await startProgram(t, town, programOf(t, releaseIn("886f920")));
-  const card = await ask(town, ana, "run data/cronjob/ledger-export because the export is late");
+  const card = await requestChange(town, ana, "run data/cronjob/ledger-export because the export is late");
   await approve(town, ben, card);
   await slack.waitForMessage(({ threadTs, files }) => threadTs === card.ts && files.length > 0, 60_000);
   assert.equal(await old.stop(), 0);
   assert.match(sentSince(town, 0), anyPassword, "the release showed it, so its plan holds it");
 
   const upgradedAt = slack.calls().length;
-  await town.startBot({ pace });
-  const answer = await tell(town, eve, `request ${idOf(card)}`);
+  await town.startBot({ pace: noRateLimit });
+  const answer = await sendCommand(town, eve, `request ${idOf(card)}`);
   await slack.waitUntil(() => slack.directMessages(eve).find(({ files }) => files.length > 0), "the diff", 60_000);
   await town.press(chloe, card, "open-approve");
   const form = JSON.stringify(await slack.waitForModal(chloe));
   await approve(town, chloe, card);
-  assert.match(await cardSays(town, card, /is done and verified|replaced/), /is done and verified/);
+  assert.match(await waitForCardText(town, card, /is done and verified|replaced/), /is done and verified/);
 
   const shown = [answer, form, sentSince(town, upgradedAt)].join("\n");
   assert.match(shown, /LEDGER_PASSWORD/);

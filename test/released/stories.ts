@@ -1,11 +1,11 @@
 // Lists the tests of each past release's data directory, in the order in which they run.
 import type { Story } from "./story.ts";
 import { story3b64685 } from "./story-3b64685.ts";
-import { goesOn } from "./story-886f920-goes-on.ts";
+import { continues } from "./story-886f920-continues.ts";
 import { shows } from "./story-886f920-shows.ts";
 import { finishes } from "./story-886f920-waiting.ts";
 
 export const stories: Readonly<Record<string, readonly Story[]>> = {
   "3b64685": [story3b64685],
-  "886f920": [shows, finishes, goesOn],
+  "886f920": [shows, finishes, continues],
 };

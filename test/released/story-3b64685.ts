@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
-import { errorsOf } from "../support/story.ts";
-import { approve, cardSays, tell } from "../support/talk.ts";
-import { ana, ben, chloe, finn } from "../support/town.ts";
-import type { KeptDemo } from "./kept-demo.ts";
+import { errorsOf } from "../support/scenario-steps.ts";
+import { approve, waitForCardText, sendCommand } from "../support/chat.ts";
+import { ana, ben, chloe, finn } from "../support/test-env.ts";
+import type { SavedDemo } from "./saved-demo.ts";
 
 const grantEndsAt = Date.parse("2026-12-19T00:26:09Z");
 
@@ -22,23 +22,23 @@ const requests = {
   "r-1das3w7": /Freeze production\/data \(fz-7zp0\) \(done\)/,
 };
 
-export function story3b64685(opened: () => KeptDemo): void {
+export function story3b64685(opened: () => SavedDemo): void {
   test("the log of then verifies, to its last record and with every checkpoint", async () => {
     const demo = opened();
     assert.match(
-      await tell(demo, ana, "audit verify"),
+      await sendCommand(demo, ana, "audit verify"),
       /10[5-9] entries are intact, and 6 signed checkpoints cover them/,
     );
   });
 
   test("every request, grant, freeze and link shows", async () => {
     const demo = opened();
-    for (const [id, says] of Object.entries(requests)) assert.match(await tell(demo, ana, `request ${id}`), says);
-    assert.match(await tell(demo, ana, "grants"), /r-gvnv4e9.*read-logs in data on production.*2026-12-19 00:26 UTC/s);
-    assert.match(await tell(demo, ana, "freezes"), /fz-7zp0.*production\/data.*2027-01-17.*U0FINN001.*migration/s);
-    assert.match(await tell(demo, ana, "whoami"), /acme-1001.*Acme sign-in/s);
-    assert.match(await tell(demo, finn, "whoami"), /acme-1006.*Acme sign-in/s);
-    assert.match(await tell(demo, ben, "whoami"), /not linked|not signed in|type login/i);
+    for (const [id, says] of Object.entries(requests)) assert.match(await sendCommand(demo, ana, `request ${id}`), says);
+    assert.match(await sendCommand(demo, ana, "grants"), /r-gvnv4e9.*read-logs in data on production.*2026-12-19 00:26 UTC/s);
+    assert.match(await sendCommand(demo, ana, "freezes"), /fz-7zp0.*production\/data.*2027-01-17.*U0FINN001.*migration/s);
+    assert.match(await sendCommand(demo, ana, "whoami"), /acme-1001.*Acme sign-in/s);
+    assert.match(await sendCommand(demo, finn, "whoami"), /acme-1006.*Acme sign-in/s);
+    assert.match(await sendCommand(demo, ben, "whoami"), /not linked|not signed in|type login/i);
   });
 
   test("a request runs with the vote that it had and the one that it lacked", async () => {
@@ -62,9 +62,9 @@ export function story3b64685(opened: () => KeptDemo): void {
     await demo.slack.waitUntil(() => (bindings().length === 0 ? true : undefined), "the end of the grant", 60_000);
     // The binding goes first, its end is written after it.
     const patience = performance.now() + 30_000;
-    while (/r-gvnv4e9/.test(await tell(demo, ana, "temp")))
+    while (/r-gvnv4e9/.test(await sendCommand(demo, ana, "temp")))
       assert.ok(performance.now() < patience, "the grant still shows");
-    assert.match(await tell(demo, ana, "audit verify"), /entries are intact/);
+    assert.match(await sendCommand(demo, ana, "audit verify"), /entries are intact/);
     assert.deepEqual(errorsOf(demo), []);
   });
 }
@@ -76,15 +76,15 @@ export const replaced = /version \d+ is replaced/;
  * With the votes of these people it is carried out. Where a rule was mended since, so that it would do or risk something else, its
  * card says what, and the same people with those of before approve the new one.
  */
-async function runs(demo: KeptDemo, id: string, voters: readonly string[]): Promise<void> {
+async function runs(demo: SavedDemo, id: string, voters: readonly string[]): Promise<void> {
   const first = await newestCard(demo, id);
   for (const voter of voters) await approve(demo, voter, first);
-  const says = await cardSays(demo, first, new RegExp(`${done.source}|${replaced.source}`));
+  const says = await waitForCardText(demo, first, new RegExp(`${done.source}|${replaced.source}`));
   if (done.test(says)) return;
   assertNamed(says);
   const anew = await newestCard(demo, id);
   for (const voter of new Set([ben, ...voters])) await approve(demo, voter, anew);
-  await cardSays(demo, anew, done);
+  await waitForCardText(demo, anew, done);
 }
 
 /** What is different stands there in words, not only that something is. */
@@ -94,7 +94,7 @@ export function assertNamed(card: string, difference = /./): void {
   assert.doesNotMatch(card, /the exact calls changed/);
 }
 
-export function newestCard(demo: KeptDemo, id: string): Promise<Message> {
+export function newestCard(demo: SavedDemo, id: string): Promise<Message> {
   // A release may have posted it, in its own words.
   const waits = ({ text }: Message): boolean => text.includes(id) && text.includes(" waits ");
   const cards = () => demo.slack.messages("#platform-approvals").filter((one) => one.threadTs === undefined);

@@ -1,8 +1,8 @@
 // Tests that the data of 886f920 displays as it did in that release. Times are on 2026-12-26 unless stated.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { tell } from "../support/talk.ts";
-import { ana, ben, dev, eve, finn } from "../support/town.ts";
+import { sendCommand } from "../support/chat.ts";
+import { ana, ben, dev, eve, finn } from "../support/test-env.ts";
 import type { Story } from "./story.ts";
 
 type Answer = readonly [user: string, command: string, ...says: RegExp[]];
@@ -100,7 +100,7 @@ export const shows: Story = (opened) => {
   for (const [what, all] of Object.entries(answers))
     test(`it shows ${what}`, async () => {
       for (const [user, command, ...says] of all) {
-        const answer = (await tell(opened(), user, command)).replaceAll(/\s+/g, " ");
+        const answer = (await sendCommand(opened(), user, command)).replaceAll(/\s+/g, " ");
         for (const one of says) assert.match(answer, one);
       }
     });

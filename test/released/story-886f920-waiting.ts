@@ -5,40 +5,40 @@ import { createLocalJWKSet, type JSONWebKeySet, jwtVerify } from "jose";
 import { demoCaller } from "../../demo/caller.ts";
 import { type Json, numberAt, textAt } from "../../src/core/json/json.ts";
 import type { Answer } from "../support/caller.ts";
-import { posted } from "../support/incidents.ts";
-import { hurried, writesFor } from "../support/story.ts";
-import { approve, cardSays, tell } from "../support/talk.ts";
-import { ana, chloe, dev, finn } from "../support/town.ts";
-import type { KeptDemo } from "./kept-demo.ts";
+import { waitForPost } from "../support/incidents.ts";
+import { withFastTime, writesFor } from "../support/scenario-steps.ts";
+import { approve, waitForCardText, sendCommand } from "../support/chat.ts";
+import { ana, chloe, dev, finn } from "../support/test-env.ts";
+import type { SavedDemo } from "./saved-demo.ts";
 import type { Story } from "./story.ts";
 
-const deployment = ({ cluster }: KeptDemo, namespace: string, name: string): Json =>
+const deployment = ({ cluster }: SavedDemo, namespace: string, name: string): Json =>
   cluster.objects.get({ kind: "Deployment", namespace, name }) as Json;
-const replicas = (demo: KeptDemo, namespace: string, name: string): number =>
+const replicas = (demo: SavedDemo, namespace: string, name: string): number =>
   numberAt(deployment(demo, namespace, name), -1, "spec", "replicas");
 const imageOf = (object: Json): string => textAt(object, "spec", "template", "spec", "containers", 0, "image");
 
 /** Votes on the card that the release posted, and fails if the request then gets another. */
-async function finish(demo: KeptDemo, id: string, { voter = chloe, end = /is done and verified/ } = {}) {
+async function finish(demo: SavedDemo, id: string, { voter = chloe, end = /is done and verified/ } = {}) {
   const cards = () =>
     demo.slack.messages("#platform-approvals").filter((one) => !one.threadTs && one.text.endsWith(`(${id})`));
   const [card = assert.fail(`${id} has no card`)] = cards();
   await approve(demo, voter, card);
   const hasEnded = new RegExp(`${end.source}|replaced|fail|not |cancel|denied|expired|already`);
-  const says = await cardSays(demo, card, hasEnded);
+  const says = await waitForCardText(demo, card, hasEnded);
   assert.match(says, end);
   assert.match(says, new RegExp(`U0BEN0001.*${voter}`, "s"));
   assert.equal(cards().length, 1, `${id} was asked anew`);
 }
 
-async function callService<T = Answer>(demo: KeptDemo, path: string, more: RequestInit = {}): Promise<T> {
+async function callService<T = Answer>(demo: SavedDemo, path: string, more: RequestInit = {}): Promise<T> {
   const headers = { authorization: `Bearer ${demoCaller.token}`, connection: "close", ...more.headers };
   const response = await fetch(`http://127.0.0.1:${demo.port()}/approvals${path}`, { ...more, headers });
   return (await response.json()) as T;
 }
 
 /** Throws unless today's public key verifies it. */
-async function statementOf(demo: KeptDemo, id: string): Promise<string> {
+async function statementOf(demo: SavedDemo, id: string): Promise<string> {
   const { state, statement } = await callService(demo, `/${id}`);
   assert.equal(state, "approved");
   const keys = createLocalJWKSet(await callService<JSONWebKeySet>(demo, "/jwks.json"));
@@ -46,10 +46,10 @@ async function statementOf(demo: KeptDemo, id: string): Promise<string> {
   return JSON.stringify(payload);
 }
 
-export async function finishHelmRollback(demo: KeptDemo): Promise<void> {
+export async function finishHelmRollback(demo: SavedDemo): Promise<void> {
   await finish(demo, "r-nsvfmj6");
   assert.equal(imageOf(deployment(demo, "web", "blog")), "registry.example/blog:v1");
-  assert.match(await tell(demo, ana, "helm history blog -n web"), /3\s+deployed.*2 \(bad\)\s+superseded/s);
+  assert.match(await sendCommand(demo, ana, "helm history blog -n web"), /3\s+deployed.*2 \(bad\)\s+superseded/s);
 }
 
 export const finishes: Story = (opened) => {
@@ -82,13 +82,13 @@ export const finishes: Story = (opened) => {
 
   test("the silence keeps its vote, and the delegation of then gives the second", async () => {
     await finish(opened(), "r-t3xd07f", { voter: dev });
-    assert.match(await tell(opened(), ana, "silences"), /service="search"/);
+    assert.match(await sendCommand(opened(), ana, "silences"), /service="search"/);
   });
 
   test("the workflow keeps its vote, and runs", async () => {
     const demo = opened();
-    await hurried(demo.clock, finish(demo, "r-ytbbeaq"));
-    assert.match(await tell(demo, ana, "workflow show 105"), /deploy\.yml/);
+    await withFastTime(demo.clock, finish(demo, "r-ytbbeaq"));
+    assert.match(await sendCommand(demo, ana, "workflow show 105"), /deploy\.yml/);
   });
 
   test("the agent's proposal keeps its vote, and rolls back", async () => {
@@ -105,24 +105,24 @@ export const finishes: Story = (opened) => {
 
   test("the run that waited for its confirmation takes it, and ends", async () => {
     const demo = opened();
-    await tell(demo, ana, "confirm r-qx00a40");
-    await posted(demo, "#payments", /is done \(run r-qx00a40\)/);
+    await sendCommand(demo, ana, "confirm r-qx00a40");
+    await waitForPost(demo, "#payments", /is done \(run r-qx00a40\)/);
     assert.equal(replicas(demo, "data", "etl"), 2);
   });
 
   test("the runbook keeps its vote, and runs to its end", async () => {
     const demo = opened();
     await finish(demo, "r-6r053qc", { end: /is running/ });
-    await posted(demo, "#payments", /\(run r-6r053qc\).*Has the backlog gone/);
+    await waitForPost(demo, "#payments", /\(run r-6r053qc\).*Has the backlog gone/);
     assert.equal(replicas(demo, "data", "etl"), 6);
-    await tell(demo, ana, "confirm r-6r053qc");
-    await posted(demo, "#payments", /is done \(run r-6r053qc\)/);
+    await sendCommand(demo, ana, "confirm r-6r053qc");
+    await waitForPost(demo, "#payments", /is done \(run r-6r053qc\)/);
     assert.equal(replicas(demo, "data", "etl"), 2);
   });
 
   // Last, because it holds the silence and the Helm rollback.
   test("the freeze keeps its vote, and holds", async () => {
     await finish(opened(), "r-k3zbkga");
-    assert.match(await tell(opened(), ana, "restart web/blog"), /⛔.*fz-7myq/s);
+    assert.match(await sendCommand(opened(), ana, "restart web/blog"), /⛔.*fz-7myq/s);
   });
 };

@@ -1,14 +1,14 @@
 // Runs the tests of a release's data directory on one bot. Each test finds what the one before it left.
 import { after, before, describe } from "node:test";
-import type { Ending } from "../support/town.ts";
-import type { KeptDemo } from "./kept-demo.ts";
+import type { Teardown } from "../support/test-env.ts";
+import type { SavedDemo } from "./saved-demo.ts";
 
-export type Story = (opened: () => KeptDemo) => void;
+export type Story = (opened: () => SavedDemo) => void;
 
-export function describeStory(title: string, open: (t: Ending) => Promise<KeptDemo>, parts: readonly Story[]): void {
+export function describeStory(title: string, open: (t: Teardown) => Promise<SavedDemo>, parts: readonly Story[]): void {
   describe(title, () => {
     const endings: (() => Promise<void>)[] = [];
-    let demo: KeptDemo;
+    let demo: SavedDemo;
     before(async () => {
       demo = await open({ after: (end) => void endings.push(end) });
     });

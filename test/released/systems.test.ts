@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { readConfig } from "../../src/cli/settings.ts";
-import { suppose } from "../../src/dispatch/plan/suppose.ts";
+import { simulateQuestion } from "../../src/dispatch/plan/simulate.ts";
 import { systems } from "../../src/integrations/index.ts";
 import { releases } from "./releases.ts";
 
@@ -37,7 +37,7 @@ for (const { name, directory } of releases) {
         dryRun: false,
         now: 0,
       };
-      const question = suppose({ verbs: new Map([[verb.name, verb]]), access, environmentOf }, asked);
+      const question = simulateQuestion({ verbs: new Map([[verb.name, verb]]), access, environmentOf }, asked);
       assert.equal(decidePolicy(policy, question).kind, "deny");
     });
 }

@@ -6,9 +6,9 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../src/dispatch/parse/parsed.ts";
 import { flagName } from "../../src/dispatch/parse/usage.ts";
-import { keptDemo } from "./kept-demo.ts";
+import { openSavedDemo } from "./saved-demo.ts";
 import { type ReleasedVerb, releaseIn, releases } from "./releases.ts";
-import { type Spoken, speak, understood } from "./spoken.ts";
+import { type ExampleResult, runExamples, parseExample } from "./spoken.ts";
 
 const endings: (() => Promise<void>)[] = [];
 after(async () => {
@@ -16,10 +16,10 @@ after(async () => {
 });
 
 for (const { name, names, json } of releases) {
-  const then = json<Readonly<Record<string, Spoken>>>("spoken.json");
+  const then = json<Readonly<Record<string, ExampleResult>>>("spoken.json");
 
   test(`${name}: each of its examples means what it meant`, () => {
-    for (const [text, one] of Object.entries(then)) assert.deepEqual(understood(text), one.understood, text);
+    for (const [text, one] of Object.entries(then)) assert.deepEqual(parseExample(text), one.understood, text);
   });
 
   test(`${name}: each short word is of whom it was, whatever systems have come since`, () => {
@@ -41,9 +41,9 @@ for (const { name, names, json } of releases) {
   });
 
   test(`${name}: what was answered when it was typed is answered today`, async () => {
-    const demo = await keptDemo({ after: (end) => void endings.push(end) }, releaseIn(name));
+    const demo = await openSavedDemo({ after: (end) => void endings.push(end) }, releaseIn(name));
     await demo.open();
-    const now = await speak(demo, releaseIn(name));
+    const now = await runExamples(demo, releaseIn(name));
     const refused = Object.entries(then).filter(
       ([text, { answer }]) => answer !== "refused" && now[text]?.answer === "refused",
     );

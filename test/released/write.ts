@@ -10,11 +10,11 @@ import { verbs } from "../../src/commands/index.ts";
 import { configSchemaWith } from "../../src/config/schema.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { sections } from "../../src/integrations/index.ts";
-import { keptDemo } from "./kept-demo.ts";
+import { openSavedDemo } from "./saved-demo.ts";
 import { answersOf } from "./questions.ts";
 import { type Names, releaseIn } from "./releases.ts";
 import { startWithAllRoutes } from "./routes.ts";
-import { speak } from "./spoken.ts";
+import { runExamples } from "./spoken.ts";
 
 const [name = ""] = process.argv.slice(2);
 if (!/^[0-9A-Za-z][0-9A-Za-z.-]*$/.test(name))
@@ -74,7 +74,7 @@ const files = {
 for (const [to, from] of Object.entries(files)) copyFileSync(from, join(directory, to));
 keep("answers.json", answersOf(readConfig("countersign.example.yaml")));
 
-const demo = await keptDemo(ending, releaseIn(name));
+const demo = await openSavedDemo(ending, releaseIn(name));
 await demo.open();
-keep("spoken.json", await speak(demo, releaseIn(name)));
+keep("spoken.json", await runExamples(demo, releaseIn(name)));
 for (const end of ends) await end();

@@ -6,21 +6,21 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { auditCommand } from "../../src/audit/cli.ts";
 import { unzipped } from "../../src/audit/evidence/zip.ts";
-import { isDefault } from "../../src/features/access-reviews/model/gather.ts";
-import { allSent } from "../faults/history/idle.ts";
-import { clusterName, clusterNamesOf, granted, hears, startGranting } from "../support/granting.ts";
-import { declared } from "../support/incidents.ts";
-import { accountUser, letAccount, pace, withRunbooks } from "../support/procedures.ts";
-import { errorsOf, hurried } from "../support/story.ts";
-import { approve, cardOf, cardSays, carriedOut, requestIn, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, breachesOf, dev, eve, finn, writesOf } from "../support/town.ts";
+import { isDefaultBinding } from "../../src/features/access-reviews/model/gather.ts";
+import { waitUntilAllSent } from "../faults/history/idle.ts";
+import { clusterName, clusterNamesOf, grantAndApprove, waitForDirectMessage, startGrantsEnv } from "../support/grants.ts";
+import { declareIncident } from "../support/incidents.ts";
+import { accountUser, grantAccountRights, noRateLimit, withRunbooks } from "../support/runbooks.ts";
+import { errorsOf, withFastTime } from "../support/scenario-steps.ts";
+import { approve, cardOf, waitForCardText, requestAndComplete, requestIn, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf, dev, eve, finn, writesOf } from "../support/test-env.ts";
 
 const hour = 3_600_000;
 const rbac = "rbac.authorization.k8s.io";
 const pinned = { name: "pinned", when: { verbs: "delete", names: "pinned" }, deny: "It stays." };
 
 async function arrive(t: TestContext) {
-  const here = await startGranting(t, withRunbooks({}, [pinned]), () => ({ pace }));
+  const here = await startGrantsEnv(t, withRunbooks({}, [pinned]), () => ({ pace: noRateLimit }));
   const { town } = here;
   const bind = (name: string, subject: string, kind = "User") =>
     town.cluster.objects.put({
@@ -34,8 +34,8 @@ async function arrive(t: TestContext) {
   const isBound = (name: string) =>
     town.cluster.objects.get({ kind: "RoleBinding", namespace: "books", name }) !== undefined;
   const start = async (group: string, unanswered: string) => {
-    await carriedOut(town, ana, `access review start ${group} -n books for 2h --unanswered ${unanswered}`);
-    const asked = wordsOf(await hears(here, finn, /for you to answer/));
+    await requestAndComplete(town, ana, `access review start ${group} -n books for 2h --unanswered ${unanswered}`);
+    const asked = messageText(await waitForDirectMessage(here, finn, /for you to answer/));
     return { asked, id: /ar-[0-9a-f]{6}/.exec(asked)?.[0] };
   };
   return { ...here, bind, isBound, start };
@@ -47,31 +47,31 @@ test("Guarantee (delivery): Nobody reviews their own access, and a revocation ne
   bind("a-finn", clusterName(finn));
   bind("b:left", "left@acme.example");
   bind("c-changes", "old@acme.example");
-  const grant = await granted(here, `grant <@${dev}> read-logs on books for 4h because of a bug`, [ben]);
+  const grant = await grantAndApprove(here, `grant <@${dev}> read-logs on books for 4h because of a bug`, [ben]);
   const { id, asked } = await here.start("platform", "revoke");
   assert.match(asked, /3 for you to answer.*without an answer is revoked/s);
-  assert.match(await tell(town, finn, "access review"), /has read-logs.*b:left gives view to User left.*Not shown: 1/s);
-  assert.match(await tell(town, ben, `access review keep ${id}-1`), /Only members of platform/);
-  assert.match(await tell(town, ana, `access review keep ${id}-1`), /you hold or requested/);
-  assert.match(await tell(town, finn, `access review keep ${id}-2`), /you hold or requested/);
-  assert.match(await tell(town, ana, "access review stop"), /your own access waits/);
-  assert.match(await tell(town, ana, `access review keep ${id}-2 because =he needs it`), /Kept/);
-  assert.match(await tell(town, ana, `access review revoke ${id}-2`), /already answered: kept/);
+  assert.match(await sendCommand(town, finn, "access review"), /has read-logs.*b:left gives view to User left.*Not shown: 1/s);
+  assert.match(await sendCommand(town, ben, `access review keep ${id}-1`), /Only members of platform/);
+  assert.match(await sendCommand(town, ana, `access review keep ${id}-1`), /you hold or requested/);
+  assert.match(await sendCommand(town, finn, `access review keep ${id}-2`), /you hold or requested/);
+  assert.match(await sendCommand(town, ana, "access review stop"), /your own access waits/);
+  assert.match(await sendCommand(town, ana, `access review keep ${id}-2 because =he needs it`), /Kept/);
+  assert.match(await sendCommand(town, ana, `access review revoke ${id}-2`), /already answered: kept/);
   bind("c-changes", "new@acme.example");
-  await tell(town, finn, `access review revoke ${id}-4`);
-  await hears(here, finn, /is not revoked:.*changed after the review began/);
-  await tell(town, finn, `access review revoke ${id}-3 because she left`);
-  const waits = await hears(here, finn, /-3 is /);
+  await sendCommand(town, finn, `access review revoke ${id}-4`);
+  await waitForDirectMessage(here, finn, /is not revoked:.*changed after the review began/);
+  await sendCommand(town, finn, `access review revoke ${id}-3 because she left`);
+  const waits = await waitForDirectMessage(here, finn, /-3 is /);
   const card = await cardOf(town, requestIn(waits.text));
   assert.equal(isBound("b:left"), true);
   await town.stopBot();
-  await town.startBot({ clock, clusterNamesOf, pace });
+  await town.startBot({ clock, clusterNamesOf, pace: noRateLimit });
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   clock.jump(hour);
-  await hears(here, finn, /Reminder of access review/);
+  await waitForDirectMessage(here, finn, /Reminder of access review/);
   clock.jump(hour);
-  await hurried(clock, hears(here, ana, /is over: 1 kept, 1 not revoked, 2 revoked/));
+  await withFastTime(clock, waitForDirectMessage(here, ana, /is over: 1 kept, 1 not revoked, 2 revoked/));
   assert.deepEqual(["a-finn", "b:left", "c-changes", `countersign-grant-${grant}`].map(isBound), [
     true,
     false,
@@ -79,7 +79,7 @@ test("Guarantee (delivery): Nobody reviews their own access, and a revocation ne
     false,
   ]);
   await town.stopBot();
-  assert.deepEqual([errorsOf(town), breachesOf(town.slack)], [[], []]);
+  assert.deepEqual([errorsOf(town), slackViolationsOf(town.slack)], [[], []]);
 
   const path = (name: string) => join(town.directory, name);
   await town.exportLog(path("log"));
@@ -111,26 +111,26 @@ test("where silence keeps access, nothing is written and the item is recorded as
   const { town, clock, bind } = here;
   bind("all", "acme:engineers", "Group");
   bind("other", "other@acme.example");
-  assert.match(await tell(town, ana, "access review start platform"), /Choose what happens without an answer/);
+  assert.match(await sendCommand(town, ana, "access review start platform"), /Choose what happens without an answer/);
   assert.match(
-    await tell(town, ana, "access review start nobody --unanswered keep"),
+    await sendCommand(town, ana, "access review start nobody --unanswered keep"),
     /There is no group “nobody”.*start GROUP --unanswered keep/s,
   );
   const { id } = await here.start("engineers", "keep");
-  assert.match(await tell(town, ana, "access review start platform --unanswered keep"), /only one runs at a time/);
-  assert.match(await tell(town, finn, `access review keep ${id}-1`), /you hold or requested/);
-  assert.match(await tell(town, eve, `access review keep ${id}-2`), /doesn't know who you are/);
-  assert.match(await tell(town, finn, "access review stop"), /and access admins can stop/);
+  assert.match(await sendCommand(town, ana, "access review start platform --unanswered keep"), /only one runs at a time/);
+  assert.match(await sendCommand(town, finn, `access review keep ${id}-1`), /you hold or requested/);
+  assert.match(await sendCommand(town, eve, `access review keep ${id}-2`), /doesn't know who you are/);
+  assert.match(await sendCommand(town, finn, "access review stop"), /and access admins can stop/);
   clock.jump(2 * hour);
-  await hears(here, ana, /is over: 2 unanswered/);
-  await carriedOut(town, ana, "access review start payments-leads -n books --unanswered revoke");
-  const invitation = await hears(here, ben, /without an answer is revoked/);
+  await waitForDirectMessage(here, ana, /is over: 2 unanswered/);
+  await requestAndComplete(town, ana, "access review start payments-leads -n books --unanswered revoke");
+  const invitation = await waitForDirectMessage(here, ben, /without an answer is revoked/);
   await town.press(ben, invitation, "run-command");
-  const list = await town.slack.waitForMessage((one) => wordsOf(one).includes("other@acme.example"), 60_000);
+  const list = await town.slack.waitForMessage((one) => messageText(one).includes("other@acme.example"), 60_000);
   await town.press(ben, list, "run-command");
   await town.slack.waitForMessage(({ text }) => text.includes("Kept: "), 60_000);
-  assert.match(await tell(town, eve, "access review stop"), /is stopped/);
-  await hears(here, ana, /is over: 1 kept, 1 unanswered.*stopped it/);
+  assert.match(await sendCommand(town, eve, "access review stop"), /is stopped/);
+  await waitForDirectMessage(here, ana, /is over: 1 kept, 1 unanswered.*stopped it/);
   assert.deepEqual(writesOf(town.cluster), []);
 });
 
@@ -144,28 +144,28 @@ test("Guarantee (delivery): At a review's deadline no person's identity is used,
     roleRef: { apiGroup: rbac, kind: "ClusterRole", name: "cluster-admin" },
     subjects: [{ apiGroup: rbac, kind: "User", name: accountUser }],
   });
-  letAccount(town);
+  grantAccountRights(town);
   bind("left", "left@acme.example");
   bind("pinned", "left@acme.example");
-  const { room } = await declared(town, "a leak --private");
+  const { room } = await declareIncident(town, "a leak --private");
   await town.slack.as(ana).command(room, "/ops", `grant <@${dev}> read-logs on books for 4h because of the heron`);
-  const asked = await hears(here, ben, /waits to be approved/);
-  await allSent(town);
+  const asked = await waitForDirectMessage(here, ben, /waits to be approved/);
+  await waitUntilAllSent(town);
   await approve(town, ben, asked);
-  await cardSays(town, asked, /is done and verified/);
+  await waitForCardText(town, asked, /is done and verified/);
   await here.start("platform", "revoke");
-  const list = await tell(town, finn, "access review");
+  const list = await sendCommand(town, finn, "access review");
   assert.match(list, /Grant r-\w+ of inc-/);
   assert.doesNotMatch(list, /read-logs|heron|dev@/);
-  await allSent(town);
+  await waitUntilAllSent(town);
   clock.jump(2 * hour);
   const card = await town.card(({ text }) => /Delete RoleBinding.*waits to be approved/.test(text));
-  assert.match(wordsOf(card), /as the account runbooks/);
+  assert.match(messageText(card), /as the account runbooks/);
   assert.equal(isBound("left"), true);
-  await allSent(town);
+  await waitUntilAllSent(town);
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
-  await hurried(clock, hears(here, ana, /is over: 1 not revoked, 2 revoked/));
+  await waitForCardText(town, card, /is done and verified/);
+  await withFastTime(clock, waitForDirectMessage(here, ana, /is over: 1 not revoked, 2 revoked/));
   const deletions = writesOf(town.cluster).filter(({ path }) => path.endsWith("/left"));
   assert.deepEqual(
     deletions.map(({ impersonated }) => impersonated?.user),
@@ -177,7 +177,7 @@ test("Guarantee (delivery): At a review's deadline no person's identity is used,
 
 test("a binding with the label of Kubernetes' defaults is reviewed if it gives more than those do", () => {
   const isLeftOut = (role: string, group: string, namespace = "") =>
-    isDefault({
+    isDefaultBinding({
       metadata: { namespace, labels: { "kubernetes.io/bootstrapping": "rbac-defaults" } },
       roleRef: { name: role },
       subjects: [{ kind: "Group", name: group }],

@@ -3,17 +3,17 @@ import assert from "node:assert/strict";
 import { after, mock, test } from "node:test";
 import { operator as operatorCommand } from "../../src/cli/operator.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { brokerInMemory } from "../../src/integrations/nats/stand-in.ts";
+import { brokerInMemory } from "../../src/integrations/nats/fake.ts";
 import { adapters } from "../../src/operator-kit/adapters/index.ts";
 import { serveOn } from "../../src/operator-kit/serve.ts";
 import { soon } from "../contracts/broker.ts";
-import { azure, databricksByToken, hightouchByKey, snowflakeByToken } from "../operator-kit/adapters/bench.ts";
-import { pace, withRunbooks } from "../support/procedures.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { approve, ask, cardOf, cardSays, requestIn, tell, wordsOf } from "../support/talk.ts";
+import { azure, databricksByToken, hightouchByKey, snowflakeByToken } from "../operator-kit/adapters/harness.ts";
+import { noRateLimit, withRunbooks } from "../support/runbooks.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { approve, requestChange, cardOf, waitForCardText, requestIn, sendCommand, messageText } from "../support/chat.ts";
 import { startTlsApi } from "../support/tls-api.ts";
-import { ana, ben, breachesOf } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { ana, ben, slackViolationsOf } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 const rules = [
   { name: "read-operators", when: { actions: "read", system: "operators" }, allow: true },
@@ -29,12 +29,12 @@ const rules = [
   },
 ];
 const section = 'operators: [{ url: "nats://nats.invalid", allowPrivateNetwork: true, clusters: production }]\n';
-const town = await sharedTown({
+const town = await sharedTestEnv({
   config: (text) => withRunbooks({}, rules)(text).replace("runbooks: []\n", "") + section,
 });
 const { slack } = town;
 const broker = brokerInMemory(systemClock);
-await town.startBot({ pace, openBroker: () => broker });
+await town.startBot({ pace: noRateLimit, openBroker: () => broker });
 
 const stops: (() => Promise<unknown>)[] = [];
 after(() => Promise.all(stops.map((stop) => stop())));
@@ -58,7 +58,7 @@ async function submit(text: string, values: Readonly<Record<string, string>>): P
   if (!outcome.ok) return JSON.stringify(outcome);
   const answer = () => {
     const said = slack.ephemerals(ana)[before];
-    return said === undefined ? (/r-[0-9a-z]{7}|no_entry|⛔/.test(shown()) ? shown() : undefined) : wordsOf(said);
+    return said === undefined ? (/r-[0-9a-z]{7}|no_entry|⛔/.test(shown()) ? shown() : undefined) : messageText(said);
   };
   return slack.waitUntil(answer, `an answer to ${text}`, 60_000);
 }
@@ -90,9 +90,9 @@ test("every adapter has a form here", () =>
 for (const [{ adapter, ...subject }, values, asked] of forms)
   test(`${adapter.name} is registered by its printed manifest, and runs a resource from its form`, async (t) => {
     const { name } = adapter;
-    const standIn = subject.standIn(Date.now);
-    const api = await startTlsApi((call) => standIn.answer(call));
-    const network = { PLATFORM_ALLOW_PRIVATE_NETWORK: "true", PLATFORM_CA_FILE: written(t, "ca.pem", api.ca) };
+    const fakeSystem = subject.fakeSystem(Date.now);
+    const api = await startTlsApi((call) => fakeSystem.answer(call));
+    const network = { PLATFORM_ALLOW_PRIVATE_NETWORK: "true", PLATFORM_CA_FILE: writeTemporaryFile(t, "ca.pem", api.ca) };
     const variables: Record<string, string> = { ...network, ...subject.variables(api.url) };
     const operators = [adapter.open((one) => variables[one])];
     const served = await serveOn({ name, operators, broker, clock: systemClock, log: console });
@@ -102,14 +102,14 @@ for (const [{ adapter, ...subject }, values, asked] of forms)
     await slack.as(ana).say("#general", "@countersign apply", { fileIds: [file.id] });
     const registering = await town.card(({ text }) => text.startsWith(`Register the operator ${name} waits`));
     await approve(town, ben, registering);
-    await cardSays(town, registering, /is done and verified/);
+    await waitForCardText(town, registering, /is done and verified/);
     const card = await approved(await submit(`resource create ${name}`, { ...values, name: `of-${name}` }));
-    await soon("the run starts", async () => standIn.runs.length > 0);
-    Object.assign(standIn.runs[0] ?? {}, { phase: "succeeded" });
-    const end = await cardSays(town, card, /is done and verified|failed|not confirmed/i);
+    await soon("the run starts", async () => fakeSystem.runs.length > 0);
+    Object.assign(fakeSystem.runs[0] ?? {}, { phase: "succeeded" });
+    const end = await waitForCardText(town, card, /is done and verified|failed|not confirmed/i);
     assert.match(end, /is done and verified.*ended: succeeded/s);
-    assert.equal(standIn.runs.length, 1);
-    assert.partialDeepStrictEqual(standIn.runs[0]?.asked, asked);
+    assert.equal(fakeSystem.runs.length, 1);
+    assert.partialDeepStrictEqual(fakeSystem.runs[0]?.asked, asked);
   });
 
 test("a value that a form can't send as it is, is refused under its field", async () => {
@@ -118,11 +118,11 @@ test("a value that a form can't send as it is, is refused under its field", asyn
 });
 
 test("Guarantee (operators): a rule on deletions holds for resources", async () => {
-  assert.match(await tell(town, ana, "resource delete of-snowflake"), /Nothing is deleted here/);
+  assert.match(await sendCommand(town, ana, "resource delete of-snowflake"), /Nothing is deleted here/);
 });
 
 test("get resource in a schedule means what it does when it is typed", async () => {
-  const card = await ask(town, ana, 'schedule "get resource -w public" daily at 13:00 UTC');
-  assert.match(wordsOf(card), /resource get .*public/);
-  assert.deepEqual(breachesOf(slack), []);
+  const card = await requestChange(town, ana, 'schedule "get resource -w public" daily at 13:00 UTC');
+  assert.match(messageText(card), /resource get .*public/);
+  assert.deepEqual(slackViolationsOf(slack), []);
 });

@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
-import { sharedAgentTown } from "../support/agents.ts";
-import { glassSection } from "../support/glass.ts";
+import { sharedAgentTestEnv } from "../support/agents.ts";
+import { breakGlassSection } from "../support/break-glass.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { callTool, textOf } from "../support/mcp.ts";
-import { leap, letAccount, pace, replicasOf, withRunbooks } from "../support/procedures.ts";
-import { withPolicy } from "../support/shared-town.ts";
-import { approve, cardOf, cardSays, idOf, requestIn, saysOf, tell, tellOnce, wordsOf } from "../support/talk.ts";
-import { ana, ben, dev, finn } from "../support/town.ts";
+import { jumpWhenIdle, grantAccountRights, noRateLimit, replicasOf, withRunbooks } from "../support/runbooks.ts";
+import { withPolicy } from "../support/shared-test-env.ts";
+import { approve, cardOf, waitForCardText, idOf, requestIn, saysOf, sendCommand, sendCommandUntilSettled, messageText } from "../support/chat.ts";
+import { ana, ben, dev, finn } from "../support/test-env.ts";
 
 const policy = `policy:
   rules:
@@ -37,14 +37,14 @@ const grow = {
 const clock = new JumpClock();
 // No full hour comes by itself while the tests run.
 clock.jump(3_600_000 - (clock.now() % 3_600_000) + 60_000);
-const town = await sharedAgentTown({
+const town = await sharedAgentTestEnv({
   config: (text) =>
     withRunbooks({ grow })(withPolicy(policy)(text)).replace(/^ {2}approvers: .*$/m, "  approvers: platform") +
-    glassSection() +
+    breakGlassSection() +
     roles,
-  bot: { clock, pace },
+  bot: { clock, pace: noRateLimit },
 });
-letAccount(town);
+grantAccountRights(town);
 
 /** The text of the tool's answer to Ana's agent. */
 async function call(name: string, args: JsonObject, client = "claude"): Promise<string> {
@@ -53,25 +53,25 @@ async function call(name: string, args: JsonObject, client = "claude"): Promise<
 
 const propose = (command: string, more = {}) => call("propose_change", { command, reason: "it is slow", ...more });
 const proposed = async (command: string, more = {}) => cardOf(town, requestIn(await propose(command, more)));
-const shows = (says: RegExp) => town.slack.waitForMessage((message) => says.test(wordsOf(message)), 60_000);
+const shows = (says: RegExp) => town.slack.waitForMessage((message) => says.test(messageText(message)), 60_000);
 
 const hourMs = 3_600_000;
-const nextHour = () => leap(town, clock, () => hourMs - (clock.now() % hourMs));
+const nextHour = () => jumpWhenIdle(town, clock, () => hourMs - (clock.now() % hourMs));
 
 /** Typed by Ben; what its card says at the end. */
 async function done(command: string): Promise<string> {
-  const id = requestIn(await tell(town, ben, command));
-  return wordsOf(await town.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000));
+  const id = requestIn(await sendCommand(town, ben, command));
+  return messageText(await town.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000));
 }
 
 test("rules about agents hold for their reads, also within diagnose, and can-i asks as one", async () => {
   assert.match(await call("logs", { target: "shop/checkout" }), /Agents read no logs[\s\S]*can-i logs --agent claude/);
   assert.match(await call("diagnose", { target: "shop/checkout" }), /You may not read: logs/);
-  assert.doesNotMatch(await tell(town, ana, "diagnose shop/checkout"), /You may not read: logs/);
+  assert.doesNotMatch(await sendCommand(town, ana, "diagnose shop/checkout"), /You may not read: logs/);
   assert.match(await call("propose_change", { command: "restart search", reason: "x" }, "cursor"), /Cursor only reads/);
-  assert.match(await tell(town, ana, "can-i restart search"), /Yes: restart runs at once/);
+  assert.match(await sendCommand(town, ana, "can-i restart search"), /Yes: restart runs at once/);
   assert.match(
-    await tell(town, ana, "can-i restart search --agent claude"),
+    await sendCommand(town, ana, "can-i restart search --agent claude"),
     /Yes, after approval \(rule built-in:agents\)/,
   );
 });
@@ -79,17 +79,17 @@ test("rules about agents hold for their reads, also within diagnose, and can-i a
 test("Guarantee (agents): neither its person, their delegate nor break-glass approves what an agent proposed", async () => {
   const card = await proposed("scale recommendations 3");
   const id = idOf(card);
-  assert.match(await tell(town, ana, `why ${id}`), /It needs 1 approval from platform[\s\S]*✓ built-in:agents/);
-  await tell(town, ana, `delegate <@${dev}|dev> platform for 1h because of lunch`);
-  assert.match(await tell(town, dev, "delegations"), /platform/);
+  assert.match(await sendCommand(town, ana, `why ${id}`), /It needs 1 approval from platform[\s\S]*✓ built-in:agents/);
+  await sendCommand(town, ana, `delegate <@${dev}|dev> platform for 1h because of lunch`);
+  assert.match(await sendCommand(town, dev, "delegations"), /platform/);
   for (const user of [ana, dev]) {
     await town.press(user, card, "open-approve");
     const form = () => JSON.stringify(town.slack.openModalOf(user)?.view ?? {});
     await town.slack.waitUntil(() => (/can't approve/.test(form()) ? true : undefined), "a refusal", 60_000);
   }
-  assert.match(await tell(town, ana, `breakglass ${id} because it is urgent`), /can't start what an agent proposed/);
+  assert.match(await sendCommand(town, ana, `breakglass ${id} because it is urgent`), /can't start what an agent proposed/);
   await approve(town, finn, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
 });
 
 test("Guarantee (agents): the later stage of an agent's proposal is decided as the agent's", async () => {
@@ -114,8 +114,8 @@ apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata:
   const next = await town.card(({ text }) => text.includes("ConfigMap inside") && text.includes("waits"));
   assert.match(ended, new RegExp(`^Plan .*: done\\. Only the first part .* The rest is the plan ${idOf(next)}`));
   assert.match(await call("get_plan", { plan_id: idOf(next) }), /Apply ConfigMap inside/);
-  assert.match(await tell(town, ana, `why ${idOf(next)}`), /1 approval from payments-leads/);
-  await tell(town, ana, `cancel ${idOf(next)}`);
+  assert.match(await sendCommand(town, ana, `why ${idOf(next)}`), /1 approval from payments-leads/);
+  await sendCommand(town, ana, `cancel ${idOf(next)}`);
 });
 
 test("what an agent's reason leaves in a cluster says that an agent wrote it", async () => {
@@ -132,7 +132,7 @@ test("a runbook that an agent proposed is approved once, and its steps wait whil
   await approve(town, finn, card);
   await shows(/Step 2: rest/);
   await done("halt agents because of a doubt");
-  await leap(town, clock, () => 5 * 60_000);
+  await jumpWhenIdle(town, clock, () => 5 * 60_000);
   await shows(/Step 3: two[\s\S]*Agents are halted/);
   assert.equal(replicasOf(town, "search"), 3);
   await done("unhalt agents");
@@ -149,27 +149,27 @@ test("Guarantee (agents): while agents are halted nothing of theirs starts, also
   for (const answer of [await call("status", {}), await propose("restart search")])
     assert.match(answer, /Agents are halted/);
   await done("scale recommendations 2");
-  assert.match(await tell(town, ben, "temporary"), /Agents are halted by ben/);
-  assert.match(await tellOnce(town, ben, "status", /^(?![\s\S]*Agents are halted)/), /unhalt agents/);
+  assert.match(await sendCommand(town, ben, "temporary"), /Agents are halted by ben/);
+  assert.match(await sendCommandUntilSettled(town, ben, "status", /^(?![\s\S]*Agents are halted)/), /unhalt agents/);
   await town.slack.as(ben).openHome();
   await town.slack.waitForHome(ben, (view) => JSON.stringify(view).includes("Agents are halted"));
   await shows(/halted agents\s+\(“one loops”\)/);
-  assert.match(await tell(town, ben, "unhalt"), /Changes are not halted[\s\S]*But ben has halted agents/);
+  assert.match(await sendCommand(town, ben, "unhalt"), /Changes are not halted[\s\S]*But ben has halted agents/);
   await done("halt because of the database");
   assert.match(await done("unhalt"), /Agents are halted since/);
   await done("halt because of the database again");
   assert.match(await done("unhalt agents"), /All changes are halted since/);
-  assert.match(await tell(town, ana, `request ${idOf(card)}`), /All changes are halted/);
+  assert.match(await sendCommand(town, ana, `request ${idOf(card)}`), /All changes are halted/);
   assert.equal(replicasOf(town, "search"), 4);
   await done("unhalt");
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.equal(replicasOf(town, "search"), 5);
 });
 
 test("Guarantee (agents): an agent's schedule skips its time during a halt of agents, and never gets its person's rule", async () => {
   const card = await proposed('schedule "scale search 6" cron 0 * * * *');
   await approve(town, finn, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.match(await call("get_plan", { plan_id: idOf(card) }), /^Plan .*: done\. The schedule is set\./);
   await done("halt agents because of the night");
   await nextHour();
@@ -178,9 +178,9 @@ test("Guarantee (agents): an agent's schedule skips its time during a halt of ag
   await town.reconfigure((text) => text.replace("[payments, inside]", "[payments, search]"));
   await nextHour();
   const step = await town.card(({ text }) => text.includes("to 6 replicas waits"));
-  assert.match(wordsOf(step), /payments-leads/);
+  assert.match(messageText(step), /payments-leads/);
   assert.equal(replicasOf(town, "search"), 5);
-  await tell(town, ana, `unschedule ${idOf(card)}`);
+  await sendCommand(town, ana, `unschedule ${idOf(card)}`);
 });
 
 test("a freeze holds for agents, and what waits never starts once agents are no longer configured", async () => {

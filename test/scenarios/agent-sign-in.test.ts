@@ -4,12 +4,12 @@ import { test } from "node:test";
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { connectedBySdk, newMachine, pressing } from "../support/agent-sign-in.ts";
-import { sharedAgentTown } from "../support/agents.ts";
+import { sharedAgentTestEnv } from "../support/agents.ts";
 import { openPlainBrowser } from "../support/plain-browser.ts";
-import { errorsOf } from "../support/story.ts";
-import { wordsOf } from "../support/talk.ts";
+import { errorsOf } from "../support/scenario-steps.ts";
+import { messageText } from "../support/chat.ts";
 
-const town = await sharedAgentTown();
+const town = await sharedAgentTestEnv();
 const { baseUrl, mcpUrl, idp } = town;
 const status = { name: "status", arguments: { target: "checkout" } };
 
@@ -45,7 +45,7 @@ test("after countersign login, the program countersign mcp proposes as Ana's age
   const proposal = { command: "restart shop/checkout", reason: "it hangs" };
   const answer = await client.callTool({ name: "propose_change", arguments: proposal });
   assert.notEqual(answer.isError, true, JSON.stringify(answer));
-  assert.match(wordsOf(await town.card(({ text }) => text.includes("checkout"))), /agent \(Claude Code\)/);
+  assert.match(messageText(await town.card(({ text }) => text.includes("checkout"))), /agent \(Claude Code\)/);
   assert.notEqual(machine.kept(baseUrl).refreshAt, 0);
   assert.deepEqual(errorsOf(town), []);
 });

@@ -6,16 +6,16 @@ import { hasEnded, listAlerts } from "../../src/features/incidents/record/alert-
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
 import { alertSource } from "../../src/integrations/alertmanager/source.ts";
 import { alertStory, deliver, relaxedByAlerts, summaryOf } from "../support/alert-story.ts";
-import { alertOn, incidentTown, lineOf, posted } from "../support/incidents.ts";
-import { serveStandIn } from "../support/stood-in.ts";
-import { cardOf, requestIn } from "../support/talk.ts";
-import { ana } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { alertOn, startIncidentTestEnv, lineOf, waitForPost } from "../support/incidents.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { cardOf, requestIn } from "../support/chat.ts";
+import { ana } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 test("alerts are checked against Alertmanager", async (t) => {
-  const { url, ca, answer } = await serveStandIn(t, await alertmanager.standIn(), "nothing");
-  const server = { url, allowPrivateNetwork: true, caFile: written(t, "ca.pem", ca) };
-  const town = await incidentTown(t, { config: relaxedByAlerts(server) });
+  const { url, ca, answer } = await serveFake(t, await alertmanager.fakeSystem(), "nothing");
+  const server = { url, allowPrivateNetwork: true, caFile: writeTemporaryFile(t, "ca.pem", ca) };
+  const town = await startIncidentTestEnv(t, { config: relaxedByAlerts(server) });
   const headers = { "content-type": "application/json" };
   await alertStory(
     t,
@@ -51,12 +51,12 @@ test("a listed alert gets its cluster by the webhook's label and aliases", async
 });
 
 test("without an Alertmanager to ask", async (t) => {
-  const town = await incidentTown(t, { config: relaxedByAlerts() });
+  const town = await startIncidentTestEnv(t, { config: relaxedByAlerts() });
   const down = alertOn("search", { alertname: "CheckoutDown" });
   const room = "#inc-1-search";
   const cardFor = async (replicas: number) => {
     await town.slack.as(ana).command(room, "/ops", `scale search ${replicas}`);
-    const asked = await posted(town, room, new RegExp(`Scale search.* to ${replicas} replicas.*Its card is in`));
+    const asked = await waitForPost(town, room, new RegExp(`Scale search.* to ${replicas} replicas.*Its card is in`));
     return lineOf(await cardOf(town, requestIn(lineOf(asked))));
   };
 
@@ -64,7 +64,7 @@ test("without an Alertmanager to ask", async (t) => {
     "Guarantee (incidents): Without an Alertmanager to ask, an alert gives powers for an hour after its last delivery",
     async () => {
       await deliver(town, { alerts: [down] });
-      await posted(town, room, /P0/);
+      await waitForPost(town, room, /P0/);
       await town.slack.as(ana).join(room);
       assert.match(await cardFor(4), /Relaxed by rule p0/);
       town.clock.jump(3_600_000);

@@ -1,8 +1,8 @@
 // Tests a policy that accepts approvals from anybody: every full member may approve, except the requester.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ask, errorsOf, until } from "../support/story.ts";
-import { dev, startTown } from "../support/town.ts";
+import { ask, errorsOf, until } from "../support/scenario-steps.ts";
+import { dev, startTestEnv } from "../support/test-env.ts";
 
 test("what anybody may countersign is asked, says so, and runs when somebody of no group countersigned it", async (t) => {
   const config = (text: string): string => {
@@ -10,7 +10,7 @@ test("what anybody may countersign is asked, says so, and runs when somebody of 
     assert.ok(text.includes(asked));
     return text.replace(asked, "        count: 1");
   };
-  const town = await startTown(t, { config });
+  const town = await startTestEnv(t, { config });
   await town.startBot();
   const card = await ask(town, "scale shop/payments 5", "payments");
   await until(town, card, "1 approval from anybody (everybody but the requester can approve");

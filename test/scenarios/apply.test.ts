@@ -2,14 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Json, textAt } from "../../src/core/json/json.ts";
-import { pace } from "../support/procedures.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { errorsOf } from "../support/story.ts";
-import { approve, cardOf, cardSays, idOf, oneApproval, requestIn, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, breachesOf, writesOf } from "../support/town.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { errorsOf } from "../support/scenario-steps.ts";
+import { approve, cardOf, waitForCardText, idOf, oneApproval, requestIn, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf, writesOf } from "../support/test-env.ts";
 
-const town = await sharedTown({ config: oneApproval });
-await town.startBot({ pace });
+const town = await sharedTestEnv({ config: oneApproval });
+await town.startBot({ pace: noRateLimit });
 
 const settings = (name: string, value: string, namespace = "shop") =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: ${namespace}}\ndata: {value: ${value}}\n`;
@@ -59,7 +59,7 @@ async function choose(conflicts: string): Promise<string> {
 
 function formWords(): string {
   const open = town.slack.openModalOf(ana)?.view.blocks;
-  return Array.isArray(open) ? wordsOf({ text: "", blocks: open }) : "";
+  return Array.isArray(open) ? messageText({ text: "", blocks: open }) : "";
 }
 
 test("a form becomes a plan with a diff of every object, and what was approved is what is created", async () => {
@@ -69,13 +69,13 @@ test("a form becomes a plan with a diff of every object, and what was approved i
   );
   const card = await cardOf(town, requestIn(said));
   assert.match(
-    wordsOf(card),
+    messageText(card),
     /\+ create production:shop\/configmap\/one[\s\S]*\+ create production:shop\/configmap\/two/,
   );
-  assert.match(wordsOf(card), /“the new settings”/);
+  assert.match(messageText(card), /“the new settings”/);
   assert.deepEqual(writesOf(town.cluster), []);
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.deepEqual(town.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "two" })?.data, {
     value: "second",
   });
@@ -86,16 +86,16 @@ test("a namespace's and a definition's contents follow as a request of their own
   const flag = "apiVersion: apps.acme.example/v1\nkind: Flag\nmetadata: {name: dark}\nlit: true\n";
   const said = await submit("apply", [lab, settings("inside", "x", "lab")].join("---\n"));
   const first = await cardOf(town, requestIn(said));
-  assert.match(await tell(town, ana, `request ${idOf(first)}`), /1 more need what this creates/);
+  assert.match(await sendCommand(town, ana, `request ${idOf(first)}`), /1 more need what this creates/);
   await approve(town, ben, first);
-  await cardSays(town, first, /is done and verified/);
+  await waitForCardText(town, first, /is done and verified/);
   const next = await town.card(
     (message) => message.text.includes("ConfigMap inside") && message.text.includes("waits"),
   );
   assert.notEqual(idOf(next), idOf(first));
   assert.equal(town.cluster.objects.get({ kind: "ConfigMap", namespace: "lab", name: "inside" }), undefined);
   await approve(town, ben, next);
-  await cardSays(town, next, /is done and verified/);
+  await waitForCardText(town, next, /is done and verified/);
   assert.notEqual(town.cluster.objects.get({ kind: "ConfigMap", namespace: "lab", name: "inside" }), undefined);
   const staged = await submit("apply --dry-run", [definition, flag].join("---\n"));
   assert.match(staged, /CustomResourceDefinition flags\.apps\.acme\.example[\s\S]*1 more need what this creates/);
@@ -118,10 +118,10 @@ test("a definition's objects follow once the cluster serves the kind, which take
   const before = await fetch(`${cluster.url}/apis`, { headers: { accept, authorization: `Bearer ${token}` } });
   cluster.failNext({ method: "GET", path: "/apis" }, { status: 200, body: await before.text(), times: 3 });
   await approve(town, ben, first);
-  await cardSays(town, first, /is done and verified/);
+  await waitForCardText(town, first, /is done and verified/);
   const next = await town.card((message) => message.text.includes("Flag dark") && message.text.includes("waits"));
   await approve(town, ben, next);
-  await cardSays(town, next, /is done and verified/);
+  await waitForCardText(town, next, /is done and verified/);
   cluster.clearFaults();
 });
 
@@ -136,7 +136,7 @@ test("a document that fails in the middle is told object by object", async () =>
   town.cluster.failNext({ method: "PATCH", path }, { slowMs: 1, times: 3 });
   town.cluster.failNext({ method: "PATCH", path }, { status: 403 });
   await approve(town, ben, card);
-  const told = await cardSays(town, card, /failed/);
+  const told = await waitForCardText(town, card, /failed/);
   assert.match(told, /configmap\/middle-a[\s\S]*was written[\s\S]*configmap\/middle-b[\s\S]*was refused/);
   assert.match(told, /configmap\/middle-c[\s\S]*was not touched/);
   assert.notEqual(town.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "middle-a" }), undefined);
@@ -152,7 +152,7 @@ test("a cluster without room is waited for: several objects do not stop half-way
   town.cluster.failNext({ method: "PATCH", path }, { slowMs: 1, times: 3 });
   town.cluster.failNext({ method: "PATCH", path }, { status: 429, retryAfter: 6 });
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.notEqual(town.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "room-b" }), undefined);
 });
 
@@ -196,9 +196,9 @@ test("fields that others changed are asked about in the form: who set what, and 
 });
 
 test("a verb that takes a manifest opens a form; nothing else does", async () => {
-  assert.match(await tell(town, ana, "apply -f x.yaml"), /a form opens for the manifest/);
+  assert.match(await sendCommand(town, ana, "apply -f x.yaml"), /a form opens for the manifest/);
   assert.deepEqual(errorsOf(town), []);
-  assert.deepEqual(breachesOf(town.slack), []);
+  assert.deepEqual(slackViolationsOf(town.slack), []);
   await town.stopBot();
   assert.ok(!JSON.stringify(await town.records()).includes(password), "no record holds what was hidden");
 });

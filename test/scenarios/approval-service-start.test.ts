@@ -2,17 +2,17 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { rereading } from "../../demo/bot.ts";
+import { reloadableConfig } from "../../demo/bot.ts";
 import { callerRule } from "../../demo/caller.ts";
 import { runbookSections } from "../../demo/runbooks.ts";
 import { startBot } from "../../src/app/start-bot.ts";
 import { silent } from "../store/samples.ts";
-import { startAgentTown } from "../support/agents.ts";
+import { startAgentTestEnv } from "../support/agents.ts";
 import { callerAt, callerTokens } from "../support/caller.ts";
 import { callTool, refusalOf, textOf } from "../support/mcp.ts";
-import { pace } from "../support/procedures.ts";
-import { approve, ask, cardOf, oneApproval, tell } from "../support/talk.ts";
-import { ana, ben, identitySecrets } from "../support/town.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { approve, requestChange, cardOf, oneApproval, sendCommand } from "../support/chat.ts";
+import { ana, ben, identitySecrets } from "../support/test-env.ts";
 
 const withCaller = (config: string, tokenEnv: string): string =>
   `${config.replace("  rules:\n", `  rules:\n${callerRule("groups: engineers")}`)}approval-service:
@@ -21,7 +21,7 @@ const withCaller = (config: string, tokenEnv: string): string =>
 `;
 
 test("the approval service in HTTP mode", async (t) => {
-  const town = await startAgentTown(t, { config: (text) => oneApproval(text) + runbookSections });
+  const town = await startAgentTestEnv(t, { config: (text) => oneApproval(text) + runbookSections });
   await town.stopBot();
   const { botToken, apiUrl, signingSecret } = town.slack;
   const secrets = { botToken, apiUrl, signingSecret, appToken: null, named: callerTokens, identity: identitySecrets };
@@ -31,7 +31,7 @@ test("the approval service in HTTP mode", async (t) => {
     if (message === "countersign is listening") starts += 1;
     if (starts === 2) restarted.resolve();
   };
-  const bot = await startBot({ ...rereading(town.configFile), log: { ...silent, info }, secrets, pace });
+  const bot = await startBot({ ...reloadableConfig(town.configFile), log: { ...silent, info }, secrets, pace: noRateLimit });
   town.slack.setApp({ requestUrl: `${town.baseUrl}/slack/events` });
   const gateway = callerAt(() => bot.port, "gateway");
 
@@ -42,9 +42,9 @@ test("the approval service in HTTP mode", async (t) => {
       return bot.reload();
     };
     await offer("UNSET");
-    assert.match(await tell(town, ana, "policy apply because pipelines ask"), /UNSET is not set/);
+    assert.match(await sendCommand(town, ana, "policy apply because pipelines ask"), /UNSET is not set/);
     await offer("TOKEN_GATEWAY");
-    const card = await ask(town, ana, "policy apply because pipelines ask");
+    const card = await requestChange(town, ana, "policy apply because pipelines ask");
     assert.equal((await gateway.ask()).refusal?.message, "The approval service is off.");
     await approve(town, ben, card);
     await restarted.promise;
@@ -66,7 +66,7 @@ test("the approval service in HTTP mode", async (t) => {
     assert.equal(refusalOf(proposed), "no-such-verb");
     const { id } = await gateway.ask();
     assert.equal(refusalOf(await callTool(agent, "withdraw_plan", { plan_id: id })), "no-such-request");
-    assert.match(await tell(town, ana, `schedule "${command}" daily at 03:00`), /Unknown command “statement”/);
+    assert.match(await sendCommand(town, ana, `schedule "${command}" daily at 03:00`), /Unknown command “statement”/);
   });
   await bot.stop();
 });

@@ -5,8 +5,8 @@ import { callerRule } from "../../demo/caller.ts";
 import { freshDatabase, sql } from "../postgres/fresh.ts";
 import { startReplica } from "../postgres/replicas.ts";
 import { callerAt } from "../support/caller.ts";
-import { approve, cardOf, oneApproval } from "../support/talk.ts";
-import { ben, startTown } from "../support/town.ts";
+import { approve, cardOf, oneApproval } from "../support/chat.ts";
+import { ben, startTestEnv } from "../support/test-env.ts";
 
 const section = `approval-service:
   issuer: https://countersign.acme.example
@@ -15,7 +15,7 @@ const section = `approval-service:
 
 test("replicas share a caller's keys, its limit and its statements", async (t) => {
   const url = await freshDatabase(t);
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) => oneApproval(text).replace("  rules:\n", `  rules:\n${callerRule("groups: engineers")}`) + section,
   });
   const replicas = [await startReplica(town, url, "data"), await startReplica(town, url, "data2")];

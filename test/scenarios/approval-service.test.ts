@@ -11,7 +11,7 @@ import { promisify } from "node:util";
 import { compactVerify, createLocalJWKSet, decodeJwt, exportJWK, generateKeyPair, type JWK, SignJWT } from "jose";
 import { parse } from "yaml";
 import { extAuthz } from "../../deploy/approval-service/envoy/ext-authz.ts";
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import { digestOf, digestOfText } from "../../src/core/json/digest.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import { refuse } from "../../src/core/refusal.ts";
@@ -22,12 +22,12 @@ import { silent } from "../store/samples.ts";
 import { callerAt, callerTokens, listening, migration, tokenOf } from "../support/caller.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { withMapping } from "../support/linked.ts";
-import { pace } from "../support/procedures.ts";
+import { noRateLimit } from "../support/runbooks.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
-import { withPolicy } from "../support/shared-town.ts";
-import { errorsOf, hurried, until } from "../support/story.ts";
-import { approve, cardOf, cardSays, idOf, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, breachesOf, chloe, dev, finn, identitySecrets, startTown, writesOf } from "../support/town.ts";
+import { withPolicy } from "../support/shared-test-env.ts";
+import { errorsOf, withFastTime, until } from "../support/scenario-steps.ts";
+import { approve, cardOf, waitForCardText, idOf, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf, chloe, dev, finn, identitySecrets, startTestEnv, writesOf } from "../support/test-env.ts";
 
 const issuer = "https://countersign.acme.example";
 const idp = "https://login.acme.example";
@@ -89,14 +89,14 @@ test("the approval service", async (t) => {
     },
   };
   const more = Object.entries(sections).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`);
-  const town = await startTown(t, { config: (config) => withMapping(withPolicy(policy)(config)) + more.join("") });
+  const town = await startTestEnv(t, { config: (config) => withMapping(withPolicy(policy)(config)) + more.join("") });
   const { slack, directory } = town;
   const clock = new JumpClock();
   const gone = new Set<string>();
   const { botToken, appToken, apiUrl } = slack;
   const start = () =>
     town.startBot({
-      ...{ clock, pace },
+      ...{ clock, pace: noRateLimit },
       secrets: { botToken, appToken, apiUrl, signingSecret: null, named: callerTokens, identity: identitySecrets },
       openProviders: async () => ({ company: scriptedProvider(idp, "Acme"), slack: scriptedProvider(apiUrl, "Slack") }),
       knownOf: (people): People => ({
@@ -109,7 +109,7 @@ test("the approval service", async (t) => {
     clock: systemClock,
     random: randomBytes,
     log: silent,
-    seal: sealRecord,
+    seal: hashRecord,
   });
   const link = {
     issuer: idp,
@@ -159,7 +159,7 @@ test("the approval service", async (t) => {
       const card = await cardOf(town, asked.id);
       assert.match(card.text, /^Caller gateway asks: “Roll back checkout” waits/);
       assert.match(
-        wordsOf(card),
+        messageText(card),
         /gateway calls its risk high.*database: "orders"\nto: 42.*gateway vouches for who requested/s,
       );
       await mayNotApprove(ana, asked.id, "you requested it");
@@ -183,7 +183,7 @@ test("the approval service", async (t) => {
       );
       assert.deepEqual(votersOf(first.statement), [ben, finn]);
       assert.match(`${plan_digest} ${policy_digest}`, /^sha256:\w{64} sha256:\w{64}$/);
-      const end = await cardSays(town, card, /is approved and signed/);
+      const end = await waitForCardText(town, card, /is approved and signed/);
       assert.match(end, /The bot does not see what gateway does/);
     },
   );
@@ -203,18 +203,18 @@ test("the approval service", async (t) => {
       assert.deepEqual([answer.status, answer.refusal?.code], [404, "no-such-request"]);
     assert.equal((await gateway.get(id)).state, "pending");
     assert.equal((await gateway.send("GET", `/${id}?wait=31`)).status, 400);
-    assert.equal((await hurried(clock, gateway.send("GET", `/${id}?wait=1`))).state, "pending");
+    assert.equal((await withFastTime(clock, gateway.send("GET", `/${id}?wait=1`))).state, "pending");
     await gateway.withdraw(id);
   });
 
   await t.test(
     "Guarantee (statements): nobody can type a caller's request in Slack, or sign it by break-glass",
     async () => {
-      assert.match(await tell(town, ana, "statement gateway migrate low"), /no command|Unknown command/i);
+      assert.match(await sendCommand(town, ana, "statement gateway migrate low"), /no command|Unknown command/i);
       const { id } = await gateway.ask();
       await cardOf(town, id);
-      assert.match(await tell(town, finn, `breakglass ${id} because it is urgent`), /break-glass can't sign one/);
-      assert.match(await tell(town, ana, `cancel ${id}`), /cancelled/i);
+      assert.match(await sendCommand(town, finn, `breakglass ${id} because it is urgent`), /break-glass can't sign one/);
+      assert.match(await sendCommand(town, ana, `cancel ${id}`), /cancelled/i);
       assert.equal((await gateway.decided(id)).state, "withdrawn");
     },
   );
@@ -295,21 +295,21 @@ test("the approval service", async (t) => {
       const card = await cardOf(town, id);
       await approve(town, chloe, card);
       gone.add(chloe);
-      await tell(town, ana, "halt because we look");
+      await sendCommand(town, ana, "halt because we look");
       await done(/^Halt/);
       for (const voter of [ben, finn]) await approve(town, voter, card);
-      await cardSays(town, card, /on hold/);
+      await waitForCardText(town, card, /on hold/);
       const halted = await gateway.get(id);
       assert.deepEqual([halted.state, halted.statement], ["pending", undefined]);
       assert.match(halted.says, /All changes are halted/);
-      await tell(town, ana, "freeze production for 2h --name move because we move");
+      await sendCommand(town, ana, "freeze production for 2h --name move because we move");
       await done(/^Freeze/);
       assert.equal((await gateway.ask()).refusal?.code, "frozen");
-      await tell(town, ana, "unhalt because we have looked");
-      await hurried(clock, until(town, card, /we move/i));
+      await sendCommand(town, ana, "unhalt because we have looked");
+      await withFastTime(clock, until(town, card, /we move/i));
       assert.equal((await gateway.get(id)).statement, undefined);
-      await tell(town, ana, "unfreeze move because we have moved");
-      assert.deepEqual(votersOf((await hurried(clock, gateway.decided(id))).statement), [ben, finn]);
+      await sendCommand(town, ana, "unfreeze move because we have moved");
+      assert.deepEqual(votersOf((await withFastTime(clock, gateway.decided(id))).statement), [ben, finn]);
       gone.clear();
     },
   );
@@ -320,7 +320,7 @@ test("the approval service", async (t) => {
       hook.status = 307;
       const { id } = await gateway.ask({ callback, digest: digestOf("an image") });
       const card = await cardOf(town, id);
-      assert.match(wordsOf(card), /adds a digest of its own, which the bot can't check/);
+      assert.match(messageText(card), /adds a digest of its own, which the bot can't check/);
       await approve(town, ben, card);
       const { statement } = await gateway.decided(id);
       assert.equal(decodeJwt(statement).digest, digestOf("an image"));
@@ -332,7 +332,7 @@ test("the approval service", async (t) => {
       const before = hook.got.length;
       hook.status = 204;
       bot = await start();
-      await hurried(clock, sent(before + 1));
+      await withFastTime(clock, sent(before + 1));
       assert.deepEqual([new Set(hook.got), hook.redirected], [new Set([statement]), 0]);
       assert.equal((await gateway.get(first.id)).statement, first.statement);
       assert.deepEqual(await keysAt("jwks.json"), jwks);
@@ -389,7 +389,7 @@ test("the approval service", async (t) => {
       waiting("pipeline asks: “Migrate orders-db”"),
       job.then(() => assert.fail("it did not wait")),
     ]);
-    assert.match(wordsOf(card), /to: "43"/);
+    assert.match(messageText(card), /to: "43"/);
     await mayNotApprove(ben, idOf(card), "you wrote");
     await approve(town, finn, card);
     await job;
@@ -485,7 +485,7 @@ test("the approval service", async (t) => {
       const words = ["approval", "verify", file("yes.jwt", `${first.statement}\r\n`), ...keys, "--caller", "gateway"];
       assert.equal((await runCli([...words, "--action", "drop-table", "--parameters", parameters])).code, 0);
       assert.equal((await runCli([...words, "--action", "migrate", "--parameters", parameters])).code, 1);
-      assert.deepEqual([writesOf(town.cluster), breachesOf(slack), errorsOf(town)], [[], [], []]);
+      assert.deepEqual([writesOf(town.cluster), slackViolationsOf(slack), errorsOf(town)], [[], [], []]);
     },
   );
 });

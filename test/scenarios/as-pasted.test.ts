@@ -1,18 +1,18 @@
 // Tests commands that are pasted with surrounding text, put in a code block, or corrected by editing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { idOf, oneApproval, wordsOf } from "../support/talk.ts";
-import { ana, startTown } from "../support/town.ts";
+import { idOf, oneApproval, messageText } from "../support/chat.ts";
+import { ana, startTestEnv } from "../support/test-env.ts";
 
 test("a pasted or corrected command is understood; an edit is answered once, and no change is asked for twice", async (t) => {
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   const { slack } = town;
   await town.startBot();
   const answerTo = async (said: () => Promise<{ readonly ts?: string }>) => {
     const before = slack.ephemerals(ana).length;
     const { ts = "" } = await said();
     const answer = await slack.waitUntil(() => slack.ephemerals(ana)[before], "an answer", 20_000);
-    return { ts, says: wordsOf(answer) };
+    return { ts, says: messageText(answer) };
   };
   const say = (text: string) => answerTo(() => slack.as(ana).say("#general", `@countersign ${text}`));
   const edit = (ts: string, text: string) =>

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isJsonObject, listAt, textAt } from "../../src/core/json/json.ts";
-import { ask, idOf, plant, released } from "../support/story.ts";
-import { ana, dev, startTown } from "../support/town.ts";
+import { ask, idOf, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { ana, dev, startTestEnv } from "../support/test-env.ts";
 
 /** The verbs whose use leaves no record. Health and metrics are not typed. */
 const notRecorded: readonly string[] = ["help"];
@@ -21,9 +21,9 @@ const reads: readonly (readonly [verb: string, text: string])[] = [
 ];
 
 test("Guarantee (audit): Every command and every refused attempt is recorded, except for a published list", async (t) => {
-  const town = await startTown(t);
-  plant(town.cluster, "theirs");
-  await released(town.cluster, "theirs");
+  const town = await startTestEnv(t);
+  seedDeployment(town.cluster, "theirs");
+  await waitForFirstRevision(town.cluster, "theirs");
   await town.startBot();
   const { slack } = town;
   for (const [, text] of reads) await slack.as(ana).command("#payments", "/ops", text);

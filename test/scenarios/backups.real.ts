@@ -9,8 +9,8 @@ import { kubeconfigText } from "../cluster/users.ts";
 import { backUpBoth } from "../support/backup-story.ts";
 import { definitions, sourcesIn } from "../support/backup-tools.ts";
 import { linkedPeople, linkOf, printedRights, viewBinding, withMapping } from "../support/linked.ts";
-import { oneApproval } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
+import { oneApproval } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "backed-up";
 
@@ -41,7 +41,7 @@ test("Velero's and CloudNativePG's backups are listed, created and followed to t
   const kubeconfig = join(directory, "bot.kubeconfig");
   writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"), { mode: 0o600 });
   const config = (text: string) => withMapping(oneApproval(text)).replace("[readers, operators]", "[keepers]");
-  const place = await startPlace(t, { directory, kubeconfig, context: "bot", config });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   const rights = await printedRights([
     "--config",
     place.configFile,

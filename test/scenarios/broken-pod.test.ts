@@ -4,14 +4,14 @@ import { test } from "node:test";
 import { setTimeout } from "node:timers/promises";
 import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";
 import { statefulSet } from "../../demo/cluster/seed/workload.ts";
-import { podState } from "../../src/kubernetes/pod-trouble.ts";
-import { ask, errorsOf, idOf, until } from "../support/story.ts";
-import { ana, ben, finn, startTown } from "../support/town.ts";
+import { podState } from "../../src/kubernetes/pod-state.ts";
+import { ask, errorsOf, idOf, until } from "../support/scenario-steps.ts";
+import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 
 const good = "registry.acme.example/shop/ledger:v1";
 
 test("a rollout that waits for a broken pod says so, and the pod is deleted from the card", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { objects } = town.cluster;
   const release = (image: string) => objects.put(statefulSet({ namespace: "shop", name: "ledger", image }));
   const states = () =>

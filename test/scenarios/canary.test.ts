@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryPercent, galleryRoute, seedStorefront } from "../../demo/cluster/seed/storefront.ts";
-import { canarySays, galleryMetrics } from "../support/canaries.ts";
-import { posted, pressLabel, until } from "../support/incidents.ts";
+import { waitForCanaryText, galleryMetrics } from "../support/canaries.ts";
+import { waitForPost, pressLabel, until } from "../support/incidents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { grantPrinted, linkOf, startLinkedTown } from "../support/linked.ts";
-import { leap, pace, started } from "../support/procedures.ts";
-import { carriedOut, tell } from "../support/talk.ts";
-import { ana, ben, breachesOf, dev, writesOf } from "../support/town.ts";
+import { grantPrinted, linkOf, startLinkedTestEnv } from "../support/linked.ts";
+import { jumpWhenIdle, noRateLimit, startApprovedRun } from "../support/runbooks.ts";
+import { requestAndComplete, sendCommand } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf, dev, writesOf } from "../support/test-env.ts";
 
 const minute = 60_000;
 
@@ -16,26 +16,26 @@ test("canaries on one bot", async (t) => {
   const { metrics, config } = await galleryMetrics(t, [
     { name: "by-git", when: { verbs: "apply", names: ["gallery", "thumbnails"] }, deny: "Change it in Git." },
   ]);
-  const town = await startLinkedTown(t, { config });
+  const town = await startLinkedTestEnv(t, { config });
   const { cluster, links } = town;
   const { objects } = cluster;
   seedStorefront(objects, "oidc:readers");
   await grantPrinted(cluster, town.configFile, ["--namespaces", "storefront"]);
   const clock = new JumpClock();
-  await town.startBot({ clock, pace });
+  await town.startBot({ clock, pace: noRateLimit });
   await until(town, () => objects.list("Deployment", "storefront").every(({ status }) => status?.readyReplicas === 2));
-  const pass = (ms: number) => leap(town, clock, () => ms);
+  const pass = (ms: number) => jumpWhenIdle(town, clock, () => ms);
   const nextLook = () => pass(3_000);
 
   async function running(name: string) {
     metrics.are = "healthy";
     objects.put(galleryRoute(name, 0));
-    const id = await started(town, `canary storefront/${name} v2 --steps 10,100`);
+    const id = await startApprovedRun(town, `canary storefront/${name} v2 --steps 10,100`);
     await until(town, () => galleryPercent(objects, name) === 10);
     await nextLook();
-    const message = await canarySays(town, id, /Step 1 of 2.*10\/100/);
+    const message = await waitForCanaryText(town, id, /Step 1 of 2.*10\/100/);
     const ends = async (says: RegExp, percent: number) => {
-      await canarySays(town, id, says);
+      await waitForCanaryText(town, id, says);
       assert.equal(galleryPercent(objects, name), percent);
     };
     return { id, message, ends };
@@ -49,8 +49,8 @@ test("canaries on one bot", async (t) => {
         "switch storefront/thumbnails version=v2",
         "can-i switch storefront/service/thumbnails",
       ])
-        assert.match(await tell(town, ana, command), /Change it in Git/);
-      assert.match(await tell(town, ben, "canary storefront/gallery v2"), /may not use “metrics”/);
+        assert.match(await sendCommand(town, ana, command), /Change it in Git/);
+      assert.match(await sendCommand(town, ben, "canary storefront/gallery v2"), /may not use “metrics”/);
       assert.deepEqual(writesOf(cluster), []);
     },
   );
@@ -59,8 +59,8 @@ test("canaries on one bot", async (t) => {
     "Guarantee (delivery): One approval covers a canary's steps, and a step whose answer is lost is written once",
     async () => {
       const { id, ends } = await running("good");
-      await posted(town, "#platform-approvals", /10% → 100%, 5m each.*100 requests, with at most 1% errors/);
-      assert.match(await tell(town, ana, "canary storefront/good v2 --steps 50"), /still running on this route/);
+      await waitForPost(town, "#platform-approvals", /10% → 100%, 5m each.*100 requests, with at most 1% errors/);
+      assert.match(await sendCommand(town, ana, "canary storefront/good v2 --steps 50"), /still running on this route/);
       cluster.failNext({ method: "PATCH", path: /good$/ }, { dropReplyAfterEffect: true });
       await pass(5 * minute);
       await until(town, () => galleryPercent(objects, "good") === 100);
@@ -68,7 +68,7 @@ test("canaries on one bot", async (t) => {
       await ends(/Step 2 of 2/, 100);
       await pass(5 * minute);
       await ends(/Passed.*100\/100.*Error rate/, 100);
-      await posted(town, "#general", new RegExp(`is done and verified \\(${id}`));
+      await waitForPost(town, "#general", new RegExp(`is done and verified \\(${id}`));
       assert.equal(writesOf(cluster).length, 2);
     },
   );
@@ -101,7 +101,7 @@ test("canaries on one bot", async (t) => {
 
   await t.test("an approver stops it with the button, and a bystander can't", async () => {
     const { id, message, ends } = await running("stopped");
-    assert.match(await tell(town, dev, `canary stop ${id}`), /Only its requester or its approvers/);
+    assert.match(await sendCommand(town, dev, `canary stop ${id}`), /Only its requester or its approvers/);
     await pressLabel(town, ben, message, "Stop");
     await ends(/Went back.*ben stopped it/, 0);
   });
@@ -116,7 +116,7 @@ test("canaries on one bot", async (t) => {
       await town.stopBot();
       links.delete(ana);
       clock.jump(60 * minute);
-      await town.startBot({ clock, pace });
+      await town.startBot({ clock, pace: noRateLimit });
       await ends(/Went back/, 0);
       links.set(ana, linkOf("ana@acme.example", ["readers"]));
     },
@@ -126,7 +126,7 @@ test("canaries on one bot", async (t) => {
     "Guarantee (delivery): A cancellation, a sign-out, a freeze and a halt each send a canary back",
     async () => {
       const cancelled = await running("cancelled");
-      await tell(town, ana, `cancel ${cancelled.id}`);
+      await sendCommand(town, ana, `cancel ${cancelled.id}`);
       await cancelled.ends(/Went back/, 0);
       const left = await running("left");
       links.delete(ana);
@@ -134,13 +134,13 @@ test("canaries on one bot", async (t) => {
       await left.ends(/Went back.*sign/, 0);
       links.set(ana, linkOf("ana@acme.example", ["readers"]));
       const frozen = await running("frozen");
-      await carriedOut(town, ana, "freeze production/storefront for 1h because of the sale");
+      await requestAndComplete(town, ana, "freeze production/storefront for 1h because of the sale");
       await nextLook();
       await frozen.ends(/Went back.*frozen/, 0);
       await pass(61 * minute);
       const halted = await running("halted");
-      await tell(town, ana, "halt because of a test");
-      await posted(town, "#general", /Halt all.*is done and verified/i);
+      await sendCommand(town, ana, "halt because of a test");
+      await waitForPost(town, "#general", /Halt all.*is done and verified/i);
       await nextLook();
       await halted.ends(/Went back.*All changes are halted/, 0);
     },
@@ -150,5 +150,5 @@ test("canaries on one bot", async (t) => {
   const codes = (await town.records()).map(({ code }) => code).filter((code) => code.startsWith("canary."));
   assert.deepEqual(codes, ["canary.step", "canary.passed", "canary.stopped", "canary.step"]);
   assert.ok(writesOf(cluster).every(({ impersonated }) => impersonated?.user === "oidc:ana@acme.example"));
-  assert.deepEqual(breachesOf(town.slack), []);
+  assert.deepEqual(slackViolationsOf(town.slack), []);
 });

@@ -1,11 +1,11 @@
 // Tests that a deleted approval card is posted again and that votes go to the new one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ask, errorsOf, idOf, until } from "../support/story.ts";
-import { ben, finn, startTown } from "../support/town.ts";
+import { ask, errorsOf, idOf, until } from "../support/scenario-steps.ts";
+import { ben, finn, startTestEnv } from "../support/test-env.ts";
 
 test("a card that was deleted is posted again at the next vote, and the new one collects the rest", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
   const card = await ask(town, "scale shop/payments 5", "payments");
   await town.press(ben, card, "open-approve");

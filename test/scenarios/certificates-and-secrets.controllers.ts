@@ -11,8 +11,8 @@ import { startTestCluster } from "../cluster/start.ts";
 import type { TestCluster } from "../cluster/test-cluster.ts";
 import { portalAdmin, portalStory } from "../support/real-portal.ts";
 import { eventually, type Round, storeValue } from "../support/secret-story.ts";
-import { approve, ask, cardSays, tell } from "../support/talk.ts";
-import { ana, ben } from "../support/town.ts";
+import { approve, requestChange, waitForCardText, sendCommand } from "../support/chat.ts";
+import { ana, ben } from "../support/test-env.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "countersign-controllers-"));
 const running: Started[] = [];
@@ -81,13 +81,13 @@ test("the real controllers renew, refresh and rotate, and the bot reads their re
   assert.equal(await password(), storeValue);
 
   async function approved(command: string) {
-    const card = await ask(place, ana, command);
+    const card = await requestChange(place, ana, command);
     await approve(place, ben, card);
     return card;
   }
 
   await t.test("a refresh that brings the same value is done", async () => {
-    await cardSays(place, await approved("refresh portal/database"), /is done and verified/);
+    await waitForCardText(place, await approved("refresh portal/database"), /is done and verified/);
   });
 
   await t.test("a refresh fails when the store has lost the key", async () => {
@@ -95,7 +95,7 @@ test("the real controllers renew, refresh and rotate, and the bot reads their re
     await restart();
     const card = await approved("refresh portal/database");
     assert.match(
-      await cardSays(place, card, /failed|did not/),
+      await waitForCardText(place, card, /failed|did not/),
       /could not refresh database: .*could not get secret data from provider/,
     );
     assert.equal(await password(), storeValue);
@@ -112,14 +112,14 @@ test("the real controllers renew, refresh and rotate, and the bot reads their re
     const conditions = [{ type: "Ready", status: "False", reason: "Failed", message: "not today" }];
     const status = { conditions, failureTime: new Date(failedAt) };
     await there("patch", request, "--subresource=status", "--type=merge", "-p", JSON.stringify({ status }));
-    assert.match(await cardSays(place, card, /failed|did not/), /The renewal of www failed: .*not today/);
-    assert.match(await tell(place, ana, "certificates portal"), /Its renewal failed: .*not today/);
+    assert.match(await waitForCardText(place, card, /failed|did not/), /The renewal of www failed: .*not today/);
+    assert.match(await sendCommand(place, ana, "certificates portal"), /Its renewal failed: .*not today/);
     assert.equal(await certificate(), old);
 
     // cert-manager replaces a failed request only if the renewal starts in a later second.
     await eventually("a later second", () => Date.now() > failedAt + 1_000);
     await restart();
-    assert.match(await cardSays(place, await approved("renew portal/www"), /is done and verified/), /revision 2/);
+    assert.match(await waitForCardText(place, await approved("renew portal/www"), /is done and verified/), /revision 2/);
     assert.notEqual(await certificate(), old);
   });
 });

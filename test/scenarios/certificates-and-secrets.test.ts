@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { copyOf, portalPod, portalRights, portalSeed, reconcile } from "../../demo/secrets/portal.ts";
-import { linkOf, startLinkedTown, viewBinding } from "../support/linked.ts";
-import { accountUser, pace } from "../support/procedures.ts";
+import { linkOf, startLinkedTestEnv, viewBinding } from "../support/linked.ts";
+import { accountUser, noRateLimit } from "../support/runbooks.ts";
 import {
   eventually,
-  outside,
+  controllerInputs,
   portalConfig,
   posted,
   type Round,
@@ -14,18 +14,18 @@ import {
   rotateDatabase,
   storeValue,
 } from "../support/secret-story.ts";
-import { ask, tell } from "../support/talk.ts";
-import { ana, ben, finn, startTown, writesOf } from "../support/town.ts";
+import { requestChange, sendCommand } from "../support/chat.ts";
+import { ana, ben, finn, startTestEnv, writesOf } from "../support/test-env.ts";
 
 async function startPortal(t: TestContext, rules: readonly object[] = []) {
-  const town = await startLinkedTown(t, { config: (text) => portalConfig(text, rules), rbac: [] });
+  const town = await startLinkedTestEnv(t, { config: (text) => portalConfig(text, rules), rbac: [] });
   const { objects } = town.cluster;
   const rights = [...portalRights("oidc:readers", accountUser), viewBinding("oidc:operators", "portal")];
   for (const object of [...portalSeed(Date.now(), 10), ...rights]) objects.put(copyOf(object));
   town.links.set(finn, linkOf("finn@acme.example", ["operators"]));
   const round: Round = (world) => reconcile(objects, world);
-  round(outside("the-old-value"));
-  await town.startBot({ pace });
+  round(controllerInputs("the-old-value"));
+  await town.startBot({ pace: noRateLimit });
   return { town, objects, round };
 }
 
@@ -37,9 +37,9 @@ test("certificates and Secrets, for people who can only read", async (t) => {
 
   await t.test("status reads no certificate, and shows none to whom the cluster would not", async () => {
     town.cluster.forgetRequests();
-    assert.match(await tell(town, ana, "status portal"), /partner-tls/);
+    assert.match(await sendCommand(town, ana, "status portal"), /partner-tls/);
     for (const _ of ["asked", "remembered"]) {
-      const answer = await tell(town, finn, "status portal");
+      const answer = await sendCommand(town, finn, "status portal");
       assert.match(answer, /login/);
       assert.doesNotMatch(answer, /partner|ertificate/);
     }
@@ -53,17 +53,17 @@ test("certificates and Secrets, for people who can only read", async (t) => {
     const pod = { namespace: "portal", name: "by-hand" };
     objects.put(copyOf({ apiVersion: "v1", kind: "Pod", metadata: pod, spec: portalPod }));
     objects.backdate({ kind: "Pod", ...pod }, Date.now() - 60_000);
-    await rotateDatabase(town, round, outside(), /“verify” failed: .* 1 pod may still use the old value/);
+    await rotateDatabase(town, round, controllerInputs(), /“verify” failed: .* 1 pod may still use the old value/);
     assert.deepEqual(written(), ["externalsecrets/database", "deployments/login"]);
     await posted(town, "#general", /by-hand\W+no controller\) started before/);
   });
 
   await t.test("nothing is restarted when the store fails", async () => {
     town.cluster.forgetRequests();
-    await rotateDatabase(town, round, { ...outside(), store: {} }, /could not get secret data from provider/);
+    await rotateDatabase(town, round, { ...controllerInputs(), store: {} }, /could not get secret data from provider/);
     assert.deepEqual(written(), ["externalsecrets/database"]);
     assert.match(
-      await tell(town, ana, "secrets portal"),
+      await sendCommand(town, ana, "secrets portal"),
       /3 found, 1 needs attention.*not synced from vault.*Refresh/s,
     );
   });
@@ -86,13 +86,13 @@ test("Guarantee (delivery): Rules about restarts, changed Secrets and reading Se
     "can-i refresh portal/externalsecret/database",
     "rotate portal/secret/database",
   ])
-    assert.match(await tell(town, ben, text), /Leads apply nothing/, text);
-  assert.match(await tell(town, ana, "rotate portal/secret/database"), /No restarts today/);
+    assert.match(await sendCommand(town, ben, text), /Leads apply nothing/, text);
+  assert.match(await sendCommand(town, ana, "rotate portal/secret/database"), /No restarts today/);
   for (const text of ["renew portal/www", "rotate portal/secret/www-tls"])
-    assert.match(await tell(town, ana, text), /No new keys/);
-  await eventually("the warning", async () => (await tell(town, ana, "status portal")).includes("www"));
+    assert.match(await sendCommand(town, ana, text), /No new keys/);
+  await eventually("the warning", async () => (await sendCommand(town, ana, "status portal")).includes("www"));
   for (const verb of ["certificates", "secrets", "checks certificates", "status"]) {
-    const answer = await tell(town, ana, `${verb} portal`);
+    const answer = await sendCommand(town, ana, `${verb} portal`);
     assert.match(answer, verb.includes("certificates") ? /www.*Renew/s : /www/);
     assert.doesNotMatch(answer, /partner/);
   }
@@ -103,30 +103,30 @@ test("Guarantee (delivery): Rules about apply hold for a renewal, and rules abou
     { name: "no-applies", when: { verbs: "apply", names: "www" }, deny: "Only by Git." },
     { name: "no-runs", when: { verbs: "run runbook" }, deny: "No runbooks today." },
   ]);
-  assert.match(await tell(town, ana, "renew portal/www"), /Only by Git/);
-  assert.match(await tell(town, ana, 'schedule "renew portal/www" cron 0 2 1 * *'), /Only by Git/);
+  assert.match(await sendCommand(town, ana, "renew portal/www"), /Only by Git/);
+  assert.match(await sendCommand(town, ana, 'schedule "renew portal/www" cron 0 2 1 * *'), /Only by Git/);
   for (const verb of ["rotate", "can-i rotate"])
-    assert.match(await tell(town, ana, `${verb} portal/secret/database`), /No runbooks today/);
+    assert.match(await sendCommand(town, ana, `${verb} portal/secret/database`), /No runbooks today/);
 });
 
 test("Guarantee (delivery): A command, form or manifest with a credential is refused and reported without repeating it", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { slack } = town;
-  await town.startBot({ pace });
+  await town.startBot({ pace: noRateLimit });
   const token = `ghp_${"aB3".repeat(12)}`;
   for (const text of [`restart checkout because ${token}`, `status ${token}`, token])
-    assert.match(await tell(town, ana, text), /command seems to contain a credential: GitHub token/);
+    assert.match(await sendCommand(town, ana, text), /command seems to contain a credential: GitHub token/);
   await slack.as(ana).command("#general", "/ops", "diff -n shop");
   await slack.waitForModal(ana);
   await slack
     .as(ana)
     .submit({ manifest: `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: a }\ndata: { a: ${token} }` });
   await posted(town, "#countersign-audit", /manifest seems to contain a credential: github in line 4/);
-  await town.press(ben, await ask(town, finn, "restart checkout"), "open-approve");
+  await town.press(ben, await requestChange(town, finn, "restart checkout"), "open-approve");
   await slack.waitForModal(ben);
   await slack.as(ben).submit({ reason: token });
   await posted(town, "#countersign-audit", /reason seems to contain a credential/);
-  await tell(town, ana, `halt because ${token} has leaked`);
+  await sendCommand(town, ana, `halt because ${token} has leaked`);
   await posted(town, "#general", /Halt.*is done and verified/);
   await town.stopBot();
   const records = await town.records();

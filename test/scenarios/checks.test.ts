@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cronJob, deployment } from "../../demo/cluster/seed/workload.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { leap, letAccount, pace, withRunbooks } from "../support/procedures.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { approve, cardSays, carriedOut, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, breachesOf } from "../support/town.ts";
+import { jumpWhenIdle, grantAccountRights, noRateLimit, withRunbooks } from "../support/runbooks.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { approve, waitForCardText, requestAndComplete, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf } from "../support/test-env.ts";
 
 const hourMs = 3_600_000;
 const clock = new JumpClock();
@@ -25,18 +25,18 @@ const report = {
   dayOfMonth: 1,
   at: "00:00",
 };
-const town = await sharedTown({
+const town = await sharedTestEnv({
   config: (text) => `${withRunbooks({}, rules)(text)}reports: [${JSON.stringify(report)}]\n`,
 });
 const { slack, cluster } = town;
-letAccount(town);
+grantAccountRights(town);
 cluster.objects.put(
   cronJob(
     { namespace: "shop", name: "dump", image: "dump:1", labels: { "countersign.dev/backup": "orders" } },
     "0 0 29 2 *",
   ),
 );
-await town.startBot({ clock, pace });
+await town.startBot({ clock, pace: noRateLimit });
 
 const digest = (count: number) =>
   slack.waitUntil(
@@ -53,41 +53,41 @@ test("an object drifts from what the bot applied", async () => {
   });
   const card = await town.card(({ text }) => text.includes("waits to be approved"));
   await approve(town, ben, card);
-  await cardSays(town, card, /is done/);
-  assert.match(await tell(town, ben, "checks drift default"), /0 new, 0 known, 1 fine/);
-  await carriedOut(town, ana, "scale default/web 2");
+  await waitForCardText(town, card, /is done/);
+  assert.match(await sendCommand(town, ben, "checks drift default"), /0 new, 0 known, 1 fine/);
+  await requestAndComplete(town, ana, "scale default/web 2");
   assert.match(
-    await tell(town, ben, "checks drift default"),
+    await sendCommand(town, ben, "checks drift default"),
     /differs from what r-\w+ applied in spec.replicas\nScale to 1/,
   );
-  const whole = await tell(town, ben, "checks monthly");
+  const whole = await sendCommand(town, ben, "checks monthly");
   assert.match(whole, /Monthly check, all clusters: \d+ new, 0 known/);
 });
 
 test("Guarantee (incidents): A person's run of checks never makes a finding known to a scheduled digest", async () => {
-  assert.match(await tell(town, ana, "checks backups shop"), /1 new, 0 known/);
+  assert.match(await sendCommand(town, ana, "checks backups shop"), /1 new, 0 known/);
   for (const [index, counts] of [/1 new, 0 known.*Back up now/s, /0 new, 1 known/].entries()) {
-    await leap(town, clock, () => 0);
+    await jumpWhenIdle(town, clock, () => 0);
     await town.stopBot();
     clock.jump(untilNextMonth() + 2 * hourMs);
-    await town.startBot({ clock, pace });
-    assert.match(wordsOf(await digest(index + 1)), counts);
+    await town.startBot({ clock, pace: noRateLimit });
+    assert.match(messageText(await digest(index + 1)), counts);
   }
-  assert.match(await tell(town, ana, "checks backups shop"), /0 new, 1 known/);
+  assert.match(await sendCommand(town, ana, "checks backups shop"), /0 new, 1 known/);
   const folded = await digest(2);
-  assert.doesNotMatch(wordsOf(folded), /overdue/);
+  assert.doesNotMatch(messageText(folded), /overdue/);
   const before = slack.ephemerals(ben).length;
   await town.press(ben, folded, "run-command");
   const known = await slack.waitUntil(() => slack.ephemerals(ben)[before], "the known findings", 60_000);
-  assert.match(wordsOf(known), /orders is overdue.*Known since.*Back up now/s);
-  assert.match(await tell(town, ben, "checks backups shop"), /1 new, 0 known/);
+  assert.match(messageText(known), /orders is overdue.*Known since.*Back up now/s);
+  assert.match(await sendCommand(town, ben, "checks backups shop"), /1 new, 0 known/);
 });
 
 test("a schedule has a memory of its own", async () => {
-  await carriedOut(town, ana, 'schedule "checks backups shop" daily at 12:00 UTC', /is done/);
+  await requestAndComplete(town, ana, 'schedule "checks backups shop" daily at 12:00 UTC', /is done/);
   for (const [index, counts] of [/1 new, 0 known/, /0 new, 1 known/].entries()) {
-    await leap(town, clock, () => 24 * hourMs - ((clock.now() + 12 * hourMs) % (24 * hourMs)));
+    await jumpWhenIdle(town, clock, () => 24 * hourMs - ((clock.now() + 12 * hourMs) % (24 * hourMs)));
     assert.match((await digest(index + 3)).text, counts);
   }
-  assert.deepEqual(breachesOf(slack), []);
+  assert.deepEqual(slackViolationsOf(slack), []);
 });

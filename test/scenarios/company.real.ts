@@ -17,8 +17,8 @@ import { kubeconfigText } from "../cluster/users.ts";
 import { companyFiles } from "../docs/company.ts";
 import { linkOf, printedRights } from "../support/linked.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
-import { approve, ask, cardSays, idOf, saysOf, tell } from "../support/talk.ts";
-import { ana, ben, dev, eve, finn, type Place, startPlace } from "../support/town.ts";
+import { approve, requestChange, waitForCardText, idOf, saysOf, sendCommand } from "../support/chat.ts";
+import { ana, ben, dev, eve, finn, type BotEnv, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "shop-company";
 /** Dev has no right in the cluster; Eve comes from outside. */
@@ -93,12 +93,12 @@ const devThere = "oidc:dev@acme.example";
 const devReads = () => may(devThere, "get", "pods", "--subresource=log");
 
 async function arrive(
-  t: Parameters<typeof startPlace>[0],
-): Promise<{ readonly place: Place; start(): Promise<unknown> }> {
+  t: Parameters<typeof startBotEnv>[0],
+): Promise<{ readonly place: BotEnv; start(): Promise<unknown> }> {
   await admin("-n", namespace, "create", "serviceaccount", "bot");
   const kubeconfig = await kubeconfigOf(namespace, "bot");
   const home = mkdtempSync(join(tmpdir(), "countersign-real-"));
-  const place = await startPlace(t, {
+  const place = await startBotEnv(t, {
     ...{ directory: home, kubeconfig, context: "bot" },
     config: () => filledIn(home, kubeconfig),
   });
@@ -127,41 +127,41 @@ test("the company of the cookbook: a right that one lacks, more of it, less of i
 
   await t.test("who has no right there asks for one, and a colleague countersigns", async () => {
     assert.equal(await devReads(), false);
-    const card = await ask(place, dev, grant("10m"));
+    const card = await requestChange(place, dev, grant("10m"));
     await approve(place, ben, card);
-    await cardSays(place, card, /is done and verified/);
+    await waitForCardText(place, card, /is done and verified/);
     assert.equal(await devReads(), true);
-    const more = await ask(place, dev, `extend ${idOf(card)} for 10m because it is not found yet`);
+    const more = await requestChange(place, dev, `extend ${idOf(card)} for 10m because it is not found yet`);
     await approve(place, finn, more);
-    await cardSays(place, more, /is done and verified/);
-    assert.match(await tell(place, dev, "grants"), /read-logs/);
-    assert.match(await tell(place, dev, `revoke ${idOf(card)}`), /is revoked:/);
+    await waitForCardText(place, more, /is done and verified/);
+    assert.match(await sendCommand(place, dev, "grants"), /read-logs/);
+    assert.match(await sendCommand(place, dev, `revoke ${idOf(card)}`), /is revoked:/);
     assert.equal(await devReads(), false);
   });
 
   await t.test("nothing is given to a contractor by somebody else's request", async () => {
     assert.match(
-      await tell(place, ana, `grant <@${eve}> read-logs on ${on} for 10m because they ask`),
+      await sendCommand(place, ana, `grant <@${eve}> read-logs on ${on} for 10m because they ask`),
       /Contractors change nothing in production/,
     );
   });
 
   await t.test("an approver makes it shorter, and it ends by itself", async () => {
-    const card = await ask(place, dev, grant("10m"));
-    await tell(place, ben, `shorten ${idOf(card)} to 1m`);
+    const card = await requestChange(place, dev, grant("10m"));
+    await sendCommand(place, ben, `shorten ${idOf(card)} to 1m`);
     const shorter = await place.card(
       (message) => message.ts !== card.ts && saysOf(idOf(card), "waits to be approved")(message),
     );
     await approve(place, ben, shorter);
-    await cardSays(place, shorter, /is done and verified/);
+    await waitForCardText(place, shorter, /is done and verified/);
     assert.equal(await devReads(), true);
     await until({ what: "its end", withinMs: 90_000 }, async () => ((await devReads()) ? undefined : true));
   });
 
   await t.test("it ends with the bot stopped, by the reaper", async () => {
-    const card = await ask(place, dev, grant("1m"));
+    const card = await requestChange(place, dev, grant("1m"));
     await approve(place, ana, card);
-    await cardSays(place, card, /is done and verified/);
+    await waitForCardText(place, card, /is done and verified/);
     await place.stopBot();
     const kubeconfig = await kubeconfigOf("countersign", "countersign-reaper");
     await until({ what: "its end", withinMs: 120_000 }, async () => {

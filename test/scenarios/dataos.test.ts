@@ -5,21 +5,21 @@ import { after, test } from "node:test";
 import { stringify } from "yaml";
 import { useCaseName } from "../../src/core/config/access-targets.ts";
 import { at } from "../../src/core/json/json.ts";
-import { resourcesStandIn } from "../../src/integrations/dataos/sample/stand-in.ts";
-import { dataosStandIn, readSales } from "../../src/integrations/dataos/stand-in.ts";
+import { fakeDataosResources } from "../../src/integrations/dataos/sample/fake.ts";
+import { fakeDataos, readSales } from "../../src/integrations/dataos/fake.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { linkedPeople, linkOf } from "../support/linked.ts";
-import { leap, pace, runSays, withRunbooks } from "../support/procedures.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { goodToken, serveStandIn } from "../support/stood-in.ts";
-import { approve, ask, cardSays, carriedOut, idOf, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, breachesOf, dev, finn } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { jumpWhenIdle, noRateLimit, waitForRunText, withRunbooks } from "../support/runbooks.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { goodToken, serveFake } from "../support/serve-fake.ts";
+import { approve, requestChange, waitForCardText, requestAndComplete, idOf, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf, dev, finn } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
-const [world, access] = [resourcesStandIn(), dataosStandIn()];
+const [world, access] = [fakeDataosResources(), fakeDataos()];
 const isGrant = ({ path, body }) => path.includes("/grant/") || body?.type === "grant";
-const api = await serveStandIn({ after }, { answer: (call) => (isGrant(call) ? access : world).answer(call) });
-const reach = { caFile: written({ after }, "ca.pem", api.ca), tokenEnv: "DATAOS_TOKEN", claim: "dataos_id" };
+const api = await serveFake({ after }, { answer: (call) => (isGrant(call) ? access : world).answer(call) });
+const reach = { caFile: writeTemporaryFile({ after }, "ca.pem", api.ca), tokenEnv: "DATAOS_TOKEN", claim: "dataos_id" };
 const approvals = { count: 1, from: ["payments-leads", "platform"] };
 const rules = [
   { name: "from-before", when: { system: "dataos", actions: "change", groups: "engineers" }, approvals },
@@ -38,7 +38,7 @@ const rules = [
 ];
 const prices = { currency: "EUR", cpuHour: 0.04, memoryGiBHour: 0.005 };
 const section = stringify({ dataos: [{ url: api.url, allowPrivateNetwork: true, ...reach }], prices });
-const town = await sharedTown({
+const town = await sharedTestEnv({
   config: (text) => withRunbooks({}, rules)(text).replace("runbooks: []\n", "") + section,
 });
 
@@ -74,7 +74,7 @@ const { slack } = town;
 const { botToken, appToken, apiUrl } = slack;
 const named = (name: string) => (name === "DATAOS_TOKEN" ? goodToken : undefined);
 const secrets = { botToken, appToken, apiUrl, signingSecret: null, identity: null, named };
-await town.startBot({ clock, pace, over, knownOf, secrets });
+await town.startBot({ clock, pace: noRateLimit, over, knownOf, secrets });
 
 const kept = (name: string) => world.kept.get(`public/${name}`) ?? assert.fail(name);
 const replicas = () => at(kept("cluster/minerva").resource, "cluster", "minerva", "replicas");
@@ -107,7 +107,7 @@ const answers: readonly (readonly [string, RegExp, string?])[] = [
 ];
 
 for (const [text, says, user = ana] of answers)
-  test(`/ops ${text}`, async () => assert.match(flat(await tell(town, user, text)), says));
+  test(`/ops ${text}`, async () => assert.match(flat(await sendCommand(town, user, text)), says));
 
 test("Guarantee (policy): A rule's limit on replicas holds in DataOS, by every way to scale", async () => {
   for (const text of [
@@ -115,17 +115,17 @@ test("Guarantee (policy): A rule's limit on replicas holds in DataOS, by every w
     'dataos scaling minerva --cron "0 9 * * *" --replicas 9',
     'schedule "dataos-ctl scale -n minerva --replicas 9" daily at 13:00 UTC',
   ])
-    assert.match(await tell(town, ana, text), /9 replicas; rule dataos-changes allows at most 8/, text);
+    assert.match(await sendCommand(town, ana, text), /9 replicas; rule dataos-changes allows at most 8/, text);
 });
 
 test("the card of dataos scale shows what the replicas cost", async () => {
-  const card = await ask(town, ana, "dataos scale minerva 8");
-  assert.match(flat(wordsOf(card)), /Cost per hour: 0.24 EUR → 0.96 EUR .* pods × \(2 cores × 0.04 \+ 8 GiB × 0.005\)/);
-  await tell(town, ana, `cancel ${idOf(card)}`);
+  const card = await requestChange(town, ana, "dataos scale minerva 8");
+  assert.match(flat(messageText(card)), /Cost per hour: 0.24 EUR → 0.96 EUR .* pods × \(2 cores × 0.04 \+ 8 GiB × 0.005\)/);
+  await sendCommand(town, ana, `cancel ${idOf(card)}`);
 });
 
 test("a failed workflow is run again, and the run is followed to its end", async () => {
-  const end = await carriedOut(
+  const end = await requestAndComplete(
     town,
     ana,
     "dataos-ctl runtime re-run -t workflow -n orders-nightly because the table is free",
@@ -136,16 +136,16 @@ test("a failed workflow is run again, and the run is followed to its end", async
 
 test("a run that the bot follows can be stopped", async () => {
   world.next.looks = Infinity;
-  const card = await ask(town, ana, "dataos run orders-nightly because once more");
+  const card = await requestChange(town, ana, "dataos run orders-nightly because once more");
   await approve(town, ben, card);
   await slack.waitUntil(() => kept("workflow/orders-nightly").run?.number === 3 || undefined, "the run", 60_000);
-  await carriedOut(town, ana, "dataos stop orders-nightly because it hangs");
-  assert.match(flat(await cardSays(town, card, /failed/)), /The run of orders-nightly was stopped/);
+  await requestAndComplete(town, ana, "dataos stop orders-nightly because it hangs");
+  assert.match(flat(await waitForCardText(town, card, /failed/)), /The run of orders-nightly was stopped/);
 });
 
 test("DataOS' own refusal ends a deletion", async () => {
   assert.match(
-    flat(await carriedOut(town, ana, "dataos delete depot lakehouse because x", /failed/)),
+    flat(await requestAndComplete(town, ana, "dataos delete depot lakehouse because x", /failed/)),
     /dependency of public\/workflow\/orders-nightly/,
   );
 });
@@ -166,50 +166,50 @@ const secret =
 test("apply shows the difference, and asks again when the resource changed before the approval", async () => {
   const card = await applied(secret);
   assert.match(
-    flat(wordsOf(card)),
+    flat(messageText(card)),
     /secret\.acl: r → rw secret\.data\.login: \(hidden\) → \(hidden, from the manifest\)/,
   );
   const theirs = { ...kept("secret/warehouse").resource, description: "theirs" };
   kept("secret/warehouse").resource = theirs;
   await approve(town, ben, card);
   const again = await town.card(
-    (one) => /waits to be approved/.test(one.text) && /description: theirs → \(removed\)/.test(wordsOf(one)),
+    (one) => /waits to be approved/.test(one.text) && /description: theirs → \(removed\)/.test(messageText(one)),
   );
   assert.equal(kept("secret/warehouse").resource, theirs);
   await approve(town, ben, again);
-  flat(await cardSays(town, again, /is done and verified/));
+  flat(await waitForCardText(town, again, /is done and verified/));
   assert.equal(at(kept("secret/warehouse").resource, "secret", "data", "login"), "plum-tree-42");
 });
 
 test("the bot's own schedule scales a cluster and goes back, unless somebody has changed it", async () => {
-  const card = await ask(town, ana, 'schedule "dataos scale minerva 5" daily at 13:00 UTC until 15:00');
-  flat(wordsOf(card));
+  const card = await requestChange(town, ana, 'schedule "dataos scale minerva 5" daily at 13:00 UTC until 15:00');
+  flat(messageText(card));
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   const id = idOf(card);
-  await leap(town, clock, () => until(13));
-  await runSays(town, `${id}-1`, /Step 2:/);
+  await jumpWhenIdle(town, clock, () => until(13));
+  await waitForRunText(town, `${id}-1`, /Step 2:/);
   assert.equal(replicas(), 5);
-  await leap(town, clock, () => until(15));
-  flat(await runSays(town, `${id}-1`, /is done/));
+  await jumpWhenIdle(town, clock, () => until(15));
+  flat(await waitForRunText(town, `${id}-1`, /is done/));
   assert.equal(replicas(), 2);
-  await leap(town, clock, () => until(13));
-  await runSays(town, `${id}-2`, /Step 2:/);
-  await carriedOut(town, ana, "dataos scale minerva 7 because of the month's end");
-  await leap(town, clock, () => until(15));
-  flat(await runSays(town, `${id}-2`, /has 7 replicas, not 5/));
+  await jumpWhenIdle(town, clock, () => until(13));
+  await waitForRunText(town, `${id}-2`, /Step 2:/);
+  await requestAndComplete(town, ana, "dataos scale minerva 7 because of the month's end");
+  await jumpWhenIdle(town, clock, () => until(15));
+  flat(await waitForRunText(town, `${id}-2`, /has 7 replicas, not 5/));
   assert.equal(replicas(), 7);
-  await tell(town, ana, `unschedule ${id}`);
+  await sendCommand(town, ana, `unschedule ${id}`);
 });
 
 test("the rule from before still gives a use case, which ends by itself", async () => {
-  await carriedOut(town, dev, "grant me sales for 1h because of a report");
+  await requestAndComplete(town, dev, "grant me sales for 1h because of a report");
   assert.partialDeepStrictEqual([...access.grants.values()], [{ grant: { subjects: ["users:id:benexample"] } }]);
   assert.match(
-    await tell(town, ana, `dataos delete grant ${[...access.grants.keys()][0]}`),
+    await sendCommand(town, ana, `dataos delete grant ${[...access.grants.keys()][0]}`),
     /can't be applied or deleted here/,
   );
-  await leap(town, clock, () => 2 * hourMs);
+  await jumpWhenIdle(town, clock, () => 2 * hourMs);
   await slack.waitUntil(() => access.grants.size === 0 || undefined, "the end of the grant", 60_000);
 });
 
@@ -220,5 +220,5 @@ test("no secret value reached Slack, a log or the data directory", async () => {
   assert.ok(files.some((file) => readFileSync(file, "latin1").includes("public/secret/warehouse")));
   for (const text of [shown, ...files.map((file) => readFileSync(file, "latin1"))])
     assert.ok(!/plum-tree-42|sample-login-value/.test(text));
-  assert.deepEqual(breachesOf(slack), []);
+  assert.deepEqual(slackViolationsOf(slack), []);
 });

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { JumpClock } from "../support/jump-clock.ts";
-import { ask, breathMs, idOf, plant, released, thread, until } from "../support/story.ts";
-import { ana, ben, chloe, eve, finn, startTown, type Town, writesOf } from "../support/town.ts";
+import { ask, rateLimitRefillMs, idOf, seedDeployment, waitForFirstRevision, thread, until } from "../support/scenario-steps.ts";
+import { ana, ben, chloe, eve, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 interface Here {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly clock: JumpClock;
 }
 
@@ -22,15 +22,15 @@ async function arrive(
       "      approvals:\n        count: 2\n        from: [payments-leads, platform]\n",
       `      approvals: ${approvals}\n`,
     );
-  const town = await startTown(t, { config });
-  for (const name of names) plant(town.cluster, name);
-  await released(town.cluster, names.at(-1) ?? "");
+  const town = await startTestEnv(t, { config });
+  for (const name of names) seedDeployment(town.cluster, name);
+  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
   const clock = new JumpClock();
   await town.startBot({ clock });
   return { town, clock };
 }
 
-const codesOf = async (town: Town, id: string) =>
+const codesOf = async (town: TestEnv, id: string) =>
   (await town.records()).filter((record) => record.request === id).map((record) => record.code);
 
 test("two denials end it where two are asked for, a veto ends it alone, and a denial can be taken back", async (t) => {
@@ -45,21 +45,21 @@ test("two denials end it where two are asked for, a veto ends it alone, and a de
   assert.match((await until(town, two, "waits to be approved")).text, /waits/, "one denial is not enough");
   await town.vote(finn, two, "deny", "nor later");
   await until(town, two, "was denied");
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
 
   const veto = await ask(town, "restart shop/veto", "veto");
   await town.vote(eve, veto, "deny", "security says no");
   await until(town, veto, /was denied.*security says no/s);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
 
   const back = await ask(town, "restart shop/back", "back");
   await town.vote(ben, back, "deny", "wait");
   await until(town, back, "Take my vote back");
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await town.press(ben, back, "withdraw-vote");
   await town.vote(finn, back, "deny", "wait as well");
   await until(town, back, "wait as well");
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await town.press(finn, back, "withdraw-vote");
   await town.vote(ben, back, "approve");
   await town.vote(finn, back, "approve");
@@ -79,7 +79,7 @@ test("an approval taken back below the threshold stops what has not started", as
   await town.vote(ben, card, "approve");
   await town.vote(finn, card, "approve");
   await until(town, card, "All changes are halted");
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await town.press(finn, card, "withdraw-vote");
   await until(town, card, "Waiting for 1 approval from payments-leads or platform");
   assert.equal(writesOf(town.cluster).length, 0);

@@ -4,34 +4,34 @@ import { test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import { fastClock } from "../support/fast-clock.ts";
-import { startLinkedTown } from "../support/linked.ts";
-import { faultOnce } from "../support/story.ts";
-import { approve, ask, cardSays, oneApproval, tell } from "../support/talk.ts";
-import { ana, ben, startTown, type Town, writesOf } from "../support/town.ts";
+import { startLinkedTestEnv } from "../support/linked.ts";
+import { faultOnce } from "../support/scenario-steps.ts";
+import { approve, requestChange, waitForCardText, oneApproval, sendCommand } from "../support/chat.ts";
+import { ana, ben, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const budget = { kind: "PodDisruptionBudget", namespace: "shop", name: "payments" };
-const allows = (town: Town, minAvailable: string | number) =>
+const allows = (town: TestEnv, minAvailable: string | number) =>
   town.cluster.objects.edit(budget, { spec: { minAvailable } });
 
 const isEviction = ({ path, query }: RequestEntry): boolean => path.endsWith("/eviction") && !query.has("dryRun");
 
-const podsOn = (town: Town, node: string) =>
+const podsOn = (town: TestEnv, node: string) =>
   ["shop", "data", "monitoring"]
     .flatMap((namespace) => town.cluster.objects.list("Pod", namespace))
     .filter(({ spec, metadata }) => (spec as JsonObject).nodeName === node && !metadata.name.startsWith("node-agent"));
 
 /** The node that runs a pod of payments, whose budget each test sets. */
-function nodeOfPayments(town: Town): string {
+function nodeOfPayments(town: TestEnv): string {
   const pod = town.cluster.objects.list("Pod", "shop").find(({ metadata }) => metadata.name.startsWith("payments-"));
   return String((pod?.spec as JsonObject | undefined)?.nodeName);
 }
 
 test("Guarantee (kubernetes): A drain evicts only the approved pods, each once, and waits for disruption budgets", async (t) => {
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   await town.startBot({ clock: fastClock(4) });
   const node = nodeOfPayments(town);
   allows(town, "100%");
-  const card = await ask(town, ana, `drain ${node} because of the kernel update`);
+  const card = await requestChange(town, ana, `drain ${node} because of the kernel update`);
   const approved = podsOn(town, node).map(({ metadata }) => metadata.name);
   const came = { name: "came-later", namespace: "data" };
   town.cluster.objects.put({
@@ -48,7 +48,7 @@ test("Guarantee (kubernetes): A drain evicts only the approved pods, each once, 
     60_000,
   );
   allows(town, 1);
-  const said = await cardSays(town, card, /is done and verified/);
+  const said = await waitForCardText(town, card, /is done and verified/);
   assert.match(
     said,
     new RegExp(`${node} is drained: ${approved.length} pods are gone\\..*not evicted: data/came-later`),
@@ -64,16 +64,16 @@ test("Guarantee (kubernetes): A drain evicts only the approved pods, each once, 
 });
 
 test("a halt ends a drain between two evictions, and the card says how far it came", async (t) => {
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   await town.startBot({ clock: fastClock(4) });
   const node = nodeOfPayments(town);
   allows(town, "100%");
-  const card = await ask(town, ana, `drain ${node}`);
+  const card = await requestChange(town, ana, `drain ${node}`);
   await approve(town, ben, card);
   const waits = () => /aiting to evict payments-/.test(JSON.stringify(town.slack.messages(card.channel)));
   await town.slack.waitUntil(() => (waits() ? true : undefined), "it waits for the budget", 60_000);
-  await tell(town, ana, "halt because we look at something");
-  const said = await cardSays(town, card, /failed/);
+  await sendCommand(town, ana, "halt because we look at something");
+  const said = await waitForCardText(town, card, /failed/);
   assert.match(said, /\d of \d changes were written, \d were not\./);
   assert.match(said, /All changes are halted/);
   assert.doesNotMatch(said, /is being sent/);
@@ -81,12 +81,12 @@ test("a halt ends a drain between two evictions, and the card says how far it ca
 });
 
 test("a bot that is restarted in the middle looks first, evicts the rest, and nobody twice", async (t) => {
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   const clock = fastClock(4);
   await town.startBot({ clock });
   const node = nodeOfPayments(town);
   allows(town, "100%");
-  const card = await ask(town, ana, `drain ${node}`);
+  const card = await requestChange(town, ana, `drain ${node}`);
   const approved = podsOn(town, node).map(({ metadata }) => metadata.name);
   await approve(town, ben, card);
   const waits = () => /aiting to evict payments-/.test(JSON.stringify(town.slack.messages(card.channel)));
@@ -94,7 +94,7 @@ test("a bot that is restarted in the middle looks first, evicts the rest, and no
   await town.stopBot();
   allows(town, 1);
   await town.startBot({ clock });
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   const evicted = writesOf(town.cluster).filter((entry) => isEviction(entry) && entry.code !== 429);
   assert.deepEqual(evicted.map(({ path }) => path.split("/").at(-2)).toSorted(), approved.toSorted());
 });
@@ -107,7 +107,7 @@ const bound = (role: string) => ({
 });
 
 test("whoever may only look drains a node with the rights that the approval gives", async (t) => {
-  const town = await startLinkedTown(t, { config: oneApproval, rbac: ["--cluster-scoped"] });
+  const town = await startLinkedTestEnv(t, { config: oneApproval, rbac: ["--cluster-scoped"] });
   const { objects } = town.cluster;
   objects.put({
     ...{ apiVersion: `${rbac}/v1`, kind: "ClusterRole", metadata: { name: "see-nodes" } },
@@ -117,9 +117,9 @@ test("whoever may only look drains a node with the rights that the approval give
   await town.startBot({ clock: fastClock(4) });
   const node = nodeOfPayments(town);
   allows(town, 1);
-  const card = await ask(town, ana, `drain ${node}`);
+  const card = await requestChange(town, ana, `drain ${node}`);
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.deepEqual(podsOn(town, node), []);
   const groups = writesOf(town.cluster)
     .filter(isEviction)

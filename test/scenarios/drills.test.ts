@@ -1,12 +1,12 @@
 // Tests incident drills: who may start one, how it proceeds, and that its fault is always undone.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { drilled, plantThree, withDrills } from "../support/drills.ts";
-import { alertOn, declared, incidentTown, posted, until, whispered, withIncidents } from "../support/incidents.ts";
-import { startLinkedTown } from "../support/linked.ts";
-import { leap, pace, replicasOf } from "../support/procedures.ts";
-import { approve, ask, carriedOut, tell } from "../support/talk.ts";
-import { ana, ben, breachesOf, writesOf } from "../support/town.ts";
+import { startApprovedDrill, seedThreeReplicas, withDrills } from "../support/drills.ts";
+import { alertOn, declareIncident, startIncidentTestEnv, waitForPost, until, waitForEphemeral, withIncidents } from "../support/incidents.ts";
+import { startLinkedTestEnv } from "../support/linked.ts";
+import { jumpWhenIdle, noRateLimit, replicasOf } from "../support/runbooks.ts";
+import { approve, requestChange, requestAndComplete, sendCommand } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf, writesOf } from "../support/test-env.ts";
 
 const minute = 60_000;
 
@@ -22,7 +22,7 @@ test("drills on one bot", async (t) => {
         "policy:\n",
         "breakglass: { groups: platform, assurance: none, notifyChannels: '#payments', review: { group: security } }\npolicy:\n",
       );
-  const town = await incidentTown(t, { config });
+  const town = await startIncidentTestEnv(t, { config });
   const { slack, clock, cluster } = town;
 
   await t.test(
@@ -30,15 +30,15 @@ test("drills on one bot", async (t) => {
     async () => {
       const [set] = cluster.objects.list("StatefulSet", "data");
       assert.match(
-        await tell(town, ana, `drill start service-down data/${set?.metadata.name}`),
+        await sendCommand(town, ana, `drill start service-down data/${set?.metadata.name}`),
         /no policy rule allows it/,
       );
-      assert.match(await tell(town, ana, "drill start service-down shop/cart"), /The cart is not scaled/);
-      assert.match(await tell(town, ana, "can-i drill-start shop/cart"), /The cart is not scaled/);
-      assert.match(await tell(town, ana, "drill start service-down shop/search for 3h"), /from 1m to 2h, not 3h/);
-      const { text } = await ask(town, ana, "drill start service-down shop/search");
+      assert.match(await sendCommand(town, ana, "drill start service-down shop/cart"), /The cart is not scaled/);
+      assert.match(await sendCommand(town, ana, "can-i drill-start shop/cart"), /The cart is not scaled/);
+      assert.match(await sendCommand(town, ana, "drill start service-down shop/search for 3h"), /from 1m to 2h, not 3h/);
+      const { text } = await requestChange(town, ana, "drill start service-down shop/search");
       assert.match(
-        await tell(town, ana, `breakglass ${/r-\w{7}/.exec(text)} because nobody is here to approve it`),
+        await sendCommand(town, ana, `breakglass ${/r-\w{7}/.exec(text)} because nobody is here to approve it`),
         /A drill is no emergency/,
       );
       assert.deepEqual(writesOf(cluster), []);
@@ -48,94 +48,94 @@ test("drills on one bot", async (t) => {
   await t.test(
     "Guarantee (incidents): The end of a drill leaves what people changed, and reports their times",
     async () => {
-      const { id, room, card } = await drilled(town, "mended", "service-down production/mended");
+      const { id, room, card } = await startApprovedDrill(town, "mended", "service-down production/mended");
       assert.match(card, /from 3 to 0 for up to 30m[\s\S]*scales back to 3/);
-      assert.match(await tell(town, ana, `incident private ${id}`), /is a drill, so it can't be private/);
-      assert.match(await tell(town, ana, "temporary"), /Drill service-down: scale mended/);
-      assert.match(await tell(town, ana, "drill start service-down mended"), /is not over yet/);
+      assert.match(await sendCommand(town, ana, `incident private ${id}`), /is a drill, so it can't be private/);
+      assert.match(await sendCommand(town, ana, "temporary"), /Drill service-down: scale mended/);
+      assert.match(await sendCommand(town, ana, "drill start service-down mended"), /is not over yet/);
       await slack.waitForMessage(({ channel, text }) => channel.startsWith("D") && /^Drill: .*on call/.test(text));
-      await leap(town, clock, () => 2 * minute);
-      await tell(town, ben, `incident role ${id} lead`);
+      await jumpWhenIdle(town, clock, () => 2 * minute);
+      await sendCommand(town, ben, `incident role ${id} lead`);
       await until(town, () => slack.channel(room).members.includes(ana));
       await slack.as(ana).command(room, "/ops", "scale mended 2");
       const mend = await town.card(({ text }) => /^Drill, real change: Scale mended.*waits to be/.test(text));
-      await leap(town, clock, () => 9 * minute);
+      await jumpWhenIdle(town, clock, () => 9 * minute);
       await approve(town, ben, mend);
       await until(town, () => replicasOf(town, "mended") === 2);
-      await tell(town, ben, `incident resolve ${id}`);
-      await posted(
+      await sendCommand(town, ben, `incident resolve ${id}`);
+      await waitForPost(
         town,
         room,
         /Results.*✗ acknowledge: \dm.*✓ diagnose: \dm.*✓ mitigate: 1\dm.*✓ recover.*leaves it as it is/,
       );
       assert.equal(replicasOf(town, "mended"), 2);
-      assert.match(await tell(town, ana, "drills"), /mended is down[\s\S]*✓ recover/);
-      assert.match(await tell(town, ana, `incident reopen ${id}`), /can't be reopened/);
+      assert.match(await sendCommand(town, ana, "drills"), /mended is down[\s\S]*✓ recover/);
+      assert.match(await sendCommand(town, ana, `incident reopen ${id}`), /can't be reopened/);
     },
   );
 
   await t.test("Guarantee (incidents): A real incident ends a drill on its service, and no other starts", async () => {
-    const { room } = await drilled(town, "busy", "low-capacity busy");
+    const { room } = await startApprovedDrill(town, "busy", "low-capacity busy");
     assert.equal(replicasOf(town, "busy"), 1);
-    const real = await declared(town, "busy is failing");
-    await whispered(town, ana, /in the channel of a real incident/, () =>
+    const real = await declareIncident(town, "busy is failing");
+    await waitForEphemeral(town, ana, /in the channel of a real incident/, () =>
       slack.as(ana).command(real.room, "/ops", "drill start service-down shop/search"),
     );
-    await posted(town, room, /The drill has ended. A real incident/);
-    assert.match(await tell(town, ana, "drill start service-down busy"), /while a real incident is open/);
+    await waitForPost(town, room, /The drill has ended. A real incident/);
+    assert.match(await sendCommand(town, ana, "drill start service-down busy"), /while a real incident is open/);
     await until(town, () => replicasOf(town, "busy") === 3);
   });
 
   await t.test("a workload that was created again is left alone", async () => {
-    const { room } = await drilled(town, "anew");
+    const { room } = await startApprovedDrill(town, "anew");
     cluster.objects.delete({ kind: "Deployment", namespace: "shop", name: "anew" });
-    await plantThree(town, "anew");
-    await tell(town, ben, "drill stop");
-    await posted(town, room, /was deleted, so there is nothing to undo/);
+    await seedThreeReplicas(town, "anew");
+    await sendCommand(town, ben, "drill stop");
+    await waitForPost(town, room, /was deleted, so there is nothing to undo/);
   });
 
-  const { room } = await drilled(town, "late");
+  const { room } = await startApprovedDrill(town, "late");
   await town.fire([alertOn("late")]);
 
   await t.test(
     "Guarantee (incidents): A drill's fault is undone despite a freeze and a halt, and a failing undo is reported and retried",
     async () => {
-      await carriedOut(town, ana, "freeze production/shop for 2h because of the sale");
-      await tell(town, ana, "halt because of a test");
-      await posted(town, "#general", /Halt.*is done and verified/i);
+      await requestAndComplete(town, ana, "freeze production/shop for 2h because of the sale");
+      await sendCommand(town, ana, "halt because of a test");
+      await waitForPost(town, "#general", /Halt.*is done and verified/i);
       const path = /deployments\/late/;
       const away = { method: "GET", path };
       cluster.failNext(away, { status: 503, times: Infinity });
-      await leap(town, clock, () => 30 * minute);
-      await posted(town, "#platform-approvals", /NOT undone yet.*keeps trying/);
-      assert.match(await tell(town, ana, "temporary"), /NOT undone yet/);
+      await jumpWhenIdle(town, clock, () => 30 * minute);
+      await waitForPost(town, "#platform-approvals", /NOT undone yet.*keeps trying/);
+      assert.match(await sendCommand(town, ana, "temporary"), /NOT undone yet/);
       away.method = "none";
-      await posted(town, room, /Results.*mitigate: not reached.*is back at 3.*pods are ready/);
+      await waitForPost(town, room, /Results.*mitigate: not reached.*is back at 3.*pods are ready/);
       assert.equal(replicasOf(town, "late"), 3);
-      assert.doesNotMatch(await tell(town, ana, "temporary"), /Drill/);
+      assert.doesNotMatch(await sendCommand(town, ana, "temporary"), /Drill/);
     },
   );
 
   await t.test("Guarantee (incidents): Alerts that outlast a drill open a real incident", async () => {
-    await leap(town, clock, () => 10 * minute);
-    await posted(town, "#platform-approvals", /Incident inc-6: P1 Alerts of late still fire/);
-    await posted(town, "#inc-6-late", /1 of 1 firing/);
+    await jumpWhenIdle(town, clock, () => 10 * minute);
+    await waitForPost(town, "#platform-approvals", /Incident inc-6: P1 Alerts of late still fire/);
+    await waitForPost(town, "#inc-6-late", /1 of 1 firing/);
     await town.fire([alertOn("late", {}, { status: "resolved" })]);
-    await posted(town, "#inc-6-late", /No alert of inc-6 fires any more/);
+    await waitForPost(town, "#inc-6-late", /No alert of inc-6 fires any more/);
   });
-  assert.deepEqual(breachesOf(slack), []);
+  assert.deepEqual(slackViolationsOf(slack), []);
 });
 
 test("Guarantee (incidents): A drill's fault is undone with the rights that made it, also when its requester is gone", async (t) => {
-  const town = await startLinkedTown(t, { config: withDrills });
-  await town.startBot({ pace });
-  const { room } = await drilled(town, "left");
+  const town = await startLinkedTestEnv(t, { config: withDrills });
+  await town.startBot({ pace: noRateLimit });
+  const { room } = await startApprovedDrill(town, "left");
   town.links.delete(ana);
   for (const { metadata, subjects } of town.cluster.objects.list("RoleBinding", "shop"))
     if (JSON.stringify(subjects).includes("oidc:readers"))
       town.cluster.objects.delete({ kind: "RoleBinding", namespace: "shop", name: metadata.name });
-  await tell(town, ben, "drill stop");
-  await posted(town, room, /is back at 3/);
+  await sendCommand(town, ben, "drill stop");
+  await waitForPost(town, room, /is back at 3/);
   const callers = writesOf(town.cluster)
     .filter(({ done }) => done)
     .map(({ impersonated }) => `${impersonated?.user} ${impersonated?.groups}`);

@@ -3,10 +3,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";
-import { declared, incidentTown, lineOf, posted, withIncidents } from "../support/incidents.ts";
-import { nextCard, plant, released, shop, writesFor } from "../support/story.ts";
-import { approve, ask, cardOf, cardSays, idOf, requestIn, saysOf, tell } from "../support/talk.ts";
-import { ana, ben, chloe, dev, eve, finn } from "../support/town.ts";
+import { declareIncident, startIncidentTestEnv, lineOf, waitForPost, withIncidents } from "../support/incidents.ts";
+import { nextCard, seedDeployment, waitForFirstRevision, shop, writesFor } from "../support/scenario-steps.ts";
+import { approve, requestChange, cardOf, waitForCardText, idOf, requestIn, saysOf, sendCommand } from "../support/chat.ts";
+import { ana, ben, chloe, dev, eve, finn } from "../support/test-env.ts";
 
 const rule = (name: string, user: string, effect: object) => ({
   ...{ name, when: { actions: "change", subjects: user }, replaces: "two-people" },
@@ -18,17 +18,17 @@ const rules = [
 ];
 
 test("one request for one change", async (t) => {
-  const town = await incidentTown(t, { config: withIncidents({}, rules) });
+  const town = await startIncidentTestEnv(t, { config: withIncidents({}, rules) });
   const { cluster, slack } = town;
   /** Finn needs nobody. */
   const run = async (text: string) => {
-    const id = requestIn(await tell(town, finn, text));
-    await posted(town, "#general", new RegExp(`is done and verified \\(${id}\\)`));
+    const id = requestIn(await sendCommand(town, finn, text));
+    await waitForPost(town, "#general", new RegExp(`is done and verified \\(${id}\\)`));
     return id;
   };
   const withRevisions = async (name: string, count: number) => {
-    plant(cluster, name);
-    await released(cluster, name);
+    seedDeployment(cluster, name);
+    await waitForFirstRevision(cluster, name);
     for (let at = 2; at <= count; at += 1) await run(`set image shop/${name} *=registry.acme.example/shop/web:v${at}`);
   };
   const approveByTwo = async (card) => {
@@ -40,17 +40,17 @@ test("one request for one change", async (t) => {
     async () => {
       await withRevisions("twice", 2);
       const answers = await Promise.all([
-        tell(town, ana, "rollback twice"),
-        tell(town, dev, "rollback shop/deploy/twice --to 1 because it is slow"),
+        sendCommand(town, ana, "rollback twice"),
+        sendCommand(town, dev, "rollback shop/deploy/twice --to 1 because it is slow"),
       ]);
       const id = requestIn(answers[0]);
       assert.equal(requestIn(answers[1]), id);
       const second = answers.findIndex((answer) => answer.includes("already asked for this"));
       assert.notEqual(second, -1);
       const card = await cardOf(town, id);
-      assert.match(await tell(town, ben, "rollback twice"), new RegExp(`already asked for this: ${id} waits for 2`));
-      if (second === 1) assert.match(await tell(town, dev, `cancel ${id}`), /You can't cancel/);
-      assert.doesNotMatch(await cardSays(town, card, /waits/), /U0BEN0001/);
+      assert.match(await sendCommand(town, ben, "rollback twice"), new RegExp(`already asked for this: ${id} waits for 2`));
+      if (second === 1) assert.match(await sendCommand(town, dev, `cancel ${id}`), /You can't cancel/);
+      assert.doesNotMatch(await waitForCardText(town, card, /waits/), /U0BEN0001/);
     },
   );
 
@@ -58,21 +58,21 @@ test("one request for one change", async (t) => {
     "Guarantee (approvals): A request that needs fewer approvals does not wait behind a stricter one, which then ends as already done",
     async () => {
       await withRevisions("easier", 2);
-      const strict = await ask(town, ana, "rollback easier");
-      const easy = await ask(town, eve, "rollback easier");
+      const strict = await requestChange(town, ana, "rollback easier");
+      const easy = await requestChange(town, eve, "rollback easier");
       assert.notEqual(idOf(easy), idOf(strict));
       await approve(town, ben, easy);
-      await cardSays(town, strict, new RegExp(`was already done by ${idOf(easy)}`));
+      await waitForCardText(town, strict, new RegExp(`was already done by ${idOf(easy)}`));
       assert.deepEqual(writesFor(cluster, idOf(strict)), []);
-      assert.match(await tell(town, ana, `audit ${idOf(strict)}`), new RegExp(`already done by ${idOf(easy)}`));
-      assert.match(await tell(town, dev, "rollback easier --to 1"), /already runs revision 1, as revision 3/);
+      assert.match(await sendCommand(town, ana, `audit ${idOf(strict)}`), new RegExp(`already done by ${idOf(easy)}`));
+      assert.match(await sendCommand(town, dev, "rollback easier --to 1"), /already runs revision 1, as revision 3/);
     },
   );
 
   await t.test("Guarantee (approvals): A restart is never already done", async () => {
     await withRevisions("again", 1);
-    const card = await ask(town, ana, "restart again");
-    assert.match(await tell(town, dev, "restart again"), new RegExp(`already asked for this: ${idOf(card)}`));
+    const card = await requestChange(town, ana, "restart again");
+    assert.match(await sendCommand(town, dev, "restart again"), new RegExp(`already asked for this: ${idOf(card)}`));
     town.clock.jump(2_000);
     await run("restart again");
     await approveByTwo(card);
@@ -85,14 +85,14 @@ test("one request for one change", async (t) => {
     "a goal that was reached outside the bot is already done, and the incident does not say failed",
     async () => {
       await withRevisions("outside", 1);
-      const { room } = await declared(town, "outside is slow");
+      const { room } = await declareIncident(town, "outside is slow");
       await slack.as(ana).command(room, "/ops", "scale shop/outside 3");
-      const card = await cardOf(town, requestIn(lineOf(await posted(town, room, /Scale outside.*Its card is in/))));
+      const card = await cardOf(town, requestIn(lineOf(await waitForPost(town, room, /Scale outside.*Its card is in/))));
       const live = cluster.objects.get(shop("outside"));
       cluster.objects.put({ ...live, spec: { ...live.spec, replicas: 3 } });
       await approveByTwo(card);
-      await cardSays(town, card, /was already done \(/);
-      await posted(town, room, /Lead:.*Scale outside.*was already done/);
+      await waitForCardText(town, card, /was already done \(/);
+      await waitForPost(town, room, /Lead:.*Scale outside.*was already done/);
     },
   );
 
@@ -100,7 +100,7 @@ test("one request for one change", async (t) => {
     "Guarantee (approvals): A rollback that is planned again keeps the revision that was asked for",
     async () => {
       await withRevisions("kept", 2);
-      const card = await ask(town, ana, "rollback kept");
+      const card = await requestChange(town, ana, "rollback kept");
       await run("set image shop/kept *=registry.acme.example/shop/web:v3");
       await approveByTwo(card);
       assert.match((await nextCard(town, card)).text, /from revision 3 to 1 \(web:v1\)/);
@@ -110,12 +110,12 @@ test("one request for one change", async (t) => {
   await t.test(
     "Guarantee (approvals): Going to a revision that was rolled back is a high risk, and history marks it",
     async () => {
-      const { id, room } = await declared(town, "checkout is failing", finn);
+      const { id, room } = await declareIncident(town, "checkout is failing", finn);
       await slack.as(finn).command(room, "/ops", "rollback checkout");
-      const by = requestIn((await posted(town, room, /Roll back checkout.* is done and verified \(/)).text);
+      const by = requestIn((await waitForPost(town, room, /Roll back checkout.* is done and verified \(/)).text);
       const says = new RegExp(`Revision 42 had no ready pod and was rolled back in ${id} by ${by}`);
-      assert.match(await tell(town, ana, "rollback checkout --dry-run"), says);
-      const history = await tell(town, ana, "history checkout");
+      assert.match(await sendCommand(town, ana, "rollback checkout --dry-run"), says);
+      const history = await sendCommand(town, ana, "history checkout");
       assert.match(history, says);
       assert.deepEqual(history.match(/\d+ \(bad\)/g), ["42 (bad)"]);
     },
@@ -125,10 +125,10 @@ test("one request for one change", async (t) => {
     "Guarantee (incidents): A private request is not named as the first, as the one that did it, or in a risk",
     async () => {
       await withRevisions("quiet", 2);
-      const { id, room } = await declared(town, "a key has leaked --private", eve);
+      const { id, room } = await declareIncident(town, "a key has leaked --private", eve);
       await slack.as(eve).command(room, "/ops", "rollback shop/quiet");
-      const hidden = requestIn(lineOf(await posted(town, room, /Roll back quiet.*waits to be approved \(/)));
-      const card = await ask(town, ana, "rollback quiet");
+      const hidden = requestIn(lineOf(await waitForPost(town, room, /Roll back quiet.*waits to be approved \(/)));
+      const card = await requestChange(town, ana, "rollback quiet");
       const copy = await slack.waitUntil(
         () => slack.directMessages(ben).find(saysOf(hidden, "waits to be approved")),
         "its copy",
@@ -136,7 +136,7 @@ test("one request for one change", async (t) => {
       );
       await approve(town, ben, copy);
       const words =
-        (await cardSays(town, card, /was already done/)) + (await tell(town, ana, "rollback quiet --dry-run"));
+        (await waitForCardText(town, card, /was already done/)) + (await sendCommand(town, ana, "rollback quiet --dry-run"));
       assert.match(words, /Revision 2 was rolled back\./);
       assert.doesNotMatch(words + lineOf(card), new RegExp(`${hidden}|${id}`));
     },
@@ -147,11 +147,11 @@ test("one request for one change", async (t) => {
     async () => {
       await withRevisions("unsure", 1);
       const command = `set image shop/unsure *=${[...DEMO_BROKEN_IMAGES][0]}`;
-      const card = await ask(town, ana, command);
-      const other = requestIn(await tell(town, finn, command));
-      await posted(town, "#general", new RegExp(`is written and being checked \\(${other}\\)`));
+      const card = await requestChange(town, ana, command);
+      const other = requestIn(await sendCommand(town, finn, command));
+      await waitForPost(town, "#general", new RegExp(`is written and being checked \\(${other}\\)`));
       await approveByTwo(card);
-      assert.match(await cardSays(town, card, /on hold/), new RegExp(`Waiting for the result of ${other}`));
+      assert.match(await waitForCardText(town, card, /on hold/), new RegExp(`Waiting for the result of ${other}`));
     },
   );
 });

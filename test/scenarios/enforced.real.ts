@@ -13,9 +13,9 @@ import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { accountUser, pace, runSays, started, withRunbooks } from "../support/procedures.ts";
-import { ask, carriedOut, idOf, tell, tellOnce } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
+import { accountUser, noRateLimit, waitForRunText, startApprovedRun, withRunbooks } from "../support/runbooks.ts";
+import { requestChange, requestAndComplete, idOf, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "enforced";
 /** Its address and its port on the nodes are not those of its dry run. */
@@ -58,7 +58,7 @@ test("a namespace that is enforced", async (t) => {
     [{ name: "drills", when: { verbs: "drill start" }, allow: true }],
   );
   const config = (file: string) => withMapping(runbooks(file)).replace("http:\n", "http:\n  admissionWebhook: true\n");
-  const place = await startPlace(t, { directory, kubeconfig, context: "bot", config });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   t.after(async () => {
     await kubectl(
       "delete --ignore-not-found validatingadmissionpolicybinding,validatingwebhookconfiguration countersign",
@@ -69,7 +69,7 @@ test("a namespace that is enforced", async (t) => {
     [ana, linkOf("ana@acme.example", ["readers"])],
     [ben, linkOf("ben@acme.example", ["readers"])],
   ]);
-  const { port } = await place.startBot({ knownOf: linkedPeople(links), pace });
+  const { port } = await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit });
   const enforce = async (probe: string, ...flags: string[]) => {
     const items = await printedRights([
       "--config",
@@ -111,8 +111,8 @@ test("a namespace that is enforced", async (t) => {
         [`scale deployment/web --replicas=3 --as=${accountUser}`, "scale"],
       ])
         assert.match(await refusalOf(words), new RegExp(`must be approved in Slack. Type /ops ${command}`), words);
-      await tellOnce(place, ana, `status ${namespace}`, /^(?![\s\S]*web)/);
-      await carriedOut(place, ana, `scale ${web} 3`);
+      await sendCommandUntilSettled(place, ana, `status ${namespace}`, /^(?![\s\S]*web)/);
+      await requestAndComplete(place, ana, `scale ${web} 3`);
     },
   );
 
@@ -165,23 +165,23 @@ test("a namespace that is enforced", async (t) => {
         "--webhook-ca",
         join(directory, "ca.pem"),
       );
-      const waiting = idOf(await ask(place, ana, `scale ${namespace}/web 5`));
+      const waiting = idOf(await requestChange(place, ana, `scale ${namespace}/web 5`));
       assert.match(await refusalOf(`scale deployment/web --replicas=5${group}${extra(waiting)}`), /No approved plan/);
-      await tell(place, ana, `cancel ${waiting}`);
+      await sendCommand(place, ana, `cancel ${waiting}`);
       for (const command of [
         `set image ${namespace}/web app=registry.test/app:v2`,
         `run ${namespace}/cronjob/nightly`,
         `delete ${namespace}/cronjob/nightly`,
       ])
-        assert.match(await carriedOut(place, ana, command, /is done and verified|failed/), /is done and verified/);
+        assert.match(await requestAndComplete(place, ana, command, /is done and verified|failed/), /is done and verified/);
       assert.deepEqual(
         altered.map((one) => JSON.parse(one).response.allowed),
         [false, false],
       );
-      await runSays(place, await started(place, "run grow"), /All steps are done/);
-      await carriedOut(place, ana, `drill start service-down ${namespace}/web`);
+      await waitForRunText(place, await startApprovedRun(place, "run grow"), /All steps are done/);
+      await requestAndComplete(place, ana, `drill start service-down ${namespace}/web`);
       // Its incident may open after its request is done.
-      assert.match(await tellOnce(place, ana, "drill stop", /No drill is running/), /has ended/);
+      assert.match(await sendCommandUntilSettled(place, ana, "drill stop", /No drill is running/), /has ended/);
       await until(
         { what: "the drill's undo", withinMs: 30_000 },
         async () => (await kubectl("get deployment/web -o jsonpath={.spec.replicas}")) === "4" || undefined,

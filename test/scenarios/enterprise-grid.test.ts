@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { defaultUsers, TEAM } from "../../demo/slack/seed.ts";
-import { ask, idOf, until } from "../support/story.ts";
-import { actionIdOf, ana, ben, chloe, dev, startTown } from "../support/town.ts";
+import { ask, idOf, until } from "../support/scenario-steps.ts";
+import { actionIdOf, ana, ben, chloe, dev, startTestEnv } from "../support/test-env.ts";
 
 const enterprise = { id: "E0ACME001", name: "Acme" };
 const homes: Readonly<Record<string, string>> = { [ana]: "T0HOME001", [ben]: "T0HOME001", [chloe]: enterprise.id };
@@ -16,7 +16,7 @@ const users = defaultUsers.map((user) => {
 });
 
 test("whoever is a member of the workspace asks by command and mention, votes and uses forms; others of the organisation don't", async (t) => {
-  const town = await startTown(t, { slack: { enterprise, users } });
+  const town = await startTestEnv(t, { slack: { enterprise, users } });
   await town.startBot();
   const { slack } = town;
   const card = await ask(town, "rollback checkout because it crashes", "checkout");

@@ -7,7 +7,7 @@ import { delimiter, dirname, join } from "node:path";
 import { after, test } from "node:test";
 import { parse as parseYaml } from "yaml";
 import { sparkApplication } from "../../demo/spark/seed.ts";
-import { frozenBy } from "../../src/approvals/freezes/set-freezes.ts";
+import { frozenBy } from "../../src/approvals/freezes/manual-freezes.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { covers } from "../../src/approvals/policy/steps.ts";
 import { questionFrom } from "../../src/approvals/simulate/recorded-question.ts";
@@ -17,11 +17,11 @@ import { verbs } from "../../src/commands/index.ts";
 import { singularOf } from "../../src/core/kube/kube.ts";
 import { makeMatch, makePlace, makeRule } from "../approvals/make.ts";
 import { releaseIn, releases } from "../released/releases.ts";
-import { approve, cardOf, cardSays, requestIn, tell, tellOnce } from "../support/talk.ts";
-import { ana, ben, chloe, eve, finn } from "../support/town.ts";
-import { waysIn } from "../support/ways-in.ts";
+import { approve, cardOf, waitForCardText, requestIn, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
+import { ana, ben, chloe, eve, finn } from "../support/test-env.ts";
+import { entryPoints } from "../support/entry-points.ts";
 import { sharedWholeDemo } from "../support/whole-demo.ts";
-import { written } from "../support/written.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 const changing = [...verbs.values()].filter(({ kind }) => kind === "change");
 
@@ -98,7 +98,7 @@ const rules = [
 
 // Planning a rollback of a release only looks whether the program exists.
 const { PATH } = process.env;
-process.env.PATH = `${dirname(written({ after }, "helm", ""))}${delimiter}${PATH}`;
+process.env.PATH = `${dirname(writeTemporaryFile({ after }, "helm", ""))}${delimiter}${PATH}`;
 after(() => Object.assign(process.env, { PATH }));
 
 const town = await sharedWholeDemo((config) => ({
@@ -133,13 +133,13 @@ const people = [ana, ben, chloe, finn];
 let turn = 0;
 
 async function setUp(command) {
-  const id = requestIn(await tell(town, ana, `${command} because a test needs it`));
+  const id = requestIn(await sendCommand(town, ana, `${command} because a test needs it`));
   if (alwaysApproved.some((verb) => command.startsWith(verb))) {
     const card = await cardOf(town, id);
     await approve(town, ben, card);
-    await cardSays(town, card, /done/);
+    await waitForCardText(town, card, /done/);
   }
-  const shown = await tellOnce(town, ana, `request ${id}`, /^(?![^\n]*\(done\))/);
+  const shown = await sendCommandUntilSettled(town, ana, `request ${id}`, /^(?![^\n]*\(done\))/);
   return (text) =>
     text.replace("r-4k7m2qx", id).replace(/\b(fz|up)-\w+/, (_, kind) => new RegExp(`${kind}-\\w+`).exec(shown)?.[0]);
 }
@@ -155,7 +155,7 @@ async function tryVerb(verb) {
       const reason = `way ${way} ${runbookOf(name, index)}`;
       return [
         reason,
-        waysIn[way]({ town, user, command, reason, manifest: manifests[name], runbook: runbookOf(name, index) }),
+        entryPoints[way]({ town, user, command, reason, manifest: manifests[name], runbook: runbookOf(name, index) }),
       ];
     };
     const before = town.cluster.requests().at(-1);
@@ -170,7 +170,7 @@ async function tryVerb(verb) {
     const about = { verb, command, calls, typed: reason };
     tried.set(reason, { ...about, way: "typed" });
     // The ways differ by the verb and not by its target, so further commands are only typed and run as a step.
-    const ways = isPlanned ? ["runbooks"] : Object.keys(waysIn).slice(1);
+    const ways = isPlanned ? ["runbooks"] : Object.keys(entryPoints).slice(1);
     isPlanned = true;
     for (const way of ways) {
       const mayUse = !["agents", "runbooks", "schedules"].includes(way) || usableBy.includes(way);

@@ -4,10 +4,10 @@ import { copyFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { runCli } from "../cli/capture.ts";
-import { startTown } from "../support/town.ts";
+import { startTestEnv } from "../support/test-env.ts";
 
 test("log and doctor name each field in which the file differs from what rules, and the line that accepts it", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { slack, directory, configFile } = town;
   const env = { SLACK_BOT_TOKEN: slack.botToken, SLACK_APP_TOKEN: slack.appToken, SLACK_API_URL: slack.apiUrl };
   const doctor = async () => (await runCli(["doctor", "--config", configFile], env)).out;

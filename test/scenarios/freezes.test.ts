@@ -4,9 +4,9 @@ import { type TestContext, test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import { momentText } from "../../src/core/time/zone.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { errorsOf, faultOnce, isWriteTo, plant, released, timePasses, writesFor } from "../support/story.ts";
-import { approve, ask, cardOf, cardSays, idOf, oneApproval, requestIn, saysOf, tell } from "../support/talk.ts";
-import { ana, ben, eve, finn, startTown, type Town, writesOf } from "../support/town.ts";
+import { errorsOf, faultOnce, isWriteTo, seedDeployment, waitForFirstRevision, advanceTime, writesFor } from "../support/scenario-steps.ts";
+import { approve, requestChange, cardOf, waitForCardText, idOf, oneApproval, requestIn, saysOf, sendCommand } from "../support/chat.ts";
+import { ana, ben, eve, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const freezeRule = `    - name: freeze-at-once
       when: { verbs: freeze, groups: engineers }
@@ -16,17 +16,17 @@ const freezeRule = `    - name: freeze-at-once
 const withFreeze = (text: string): string =>
   oneApproval(text).replace("    - name: halt-at-once", `${freezeRule}    - name: halt-at-once`);
 
-async function arrive(t: TestContext, names: readonly string[]): Promise<{ town: Town; clock: JumpClock }> {
-  const town = await startTown(t, { config: withFreeze });
-  for (const name of names) plant(town.cluster, name);
-  await released(town.cluster, names.at(-1) ?? "");
+async function arrive(t: TestContext, names: readonly string[]): Promise<{ town: TestEnv; clock: JumpClock }> {
+  const town = await startTestEnv(t, { config: withFreeze });
+  for (const name of names) seedDeployment(town.cluster, name);
+  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
   const clock = new JumpClock();
   await town.startBot({ clock });
   return { town, clock };
 }
 
-async function done(town: Town, text: string): Promise<string> {
-  const id = requestIn(await tell(town, eve, text));
+async function done(town: TestEnv, text: string): Promise<string> {
+  const id = requestIn(await sendCommand(town, eve, text));
   await town.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000);
   return id;
 }
@@ -37,26 +37,26 @@ const lookOfTheWrite = 3;
 
 test("Guarantee (emergencies): A freeze refuses new changes, holds approved ones back, and ends at its time", async (t) => {
   const { town, clock } = await arrive(t, ["one", "two"]);
-  const early = await ask(town, ana, "restart shop/two");
+  const early = await requestChange(town, ana, "restart shop/two");
   await done(town, "freeze production/shop for 10m --name migration because payment migration");
   assert.match(
-    await tell(town, ana, "restart shop/one"),
+    await sendCommand(town, ana, "restart shop/one"),
     /blocked by a freeze: payment migration \(frozen by eve.*until 20.*called migration/s,
   );
-  assert.match(await tell(town, ana, "restart shop/one --dry-run"), /Freeze migration stops it now: payment migration/);
+  assert.match(await sendCommand(town, ana, "restart shop/one --dry-run"), /Freeze migration stops it now: payment migration/);
   assert.match(
-    await tell(town, ana, "can-i restart shop/one"),
+    await sendCommand(town, ana, "can-i restart shop/one"),
     /No: payment migration \(frozen by eve.*\(freeze migration\)/s,
   );
-  assert.match(await tell(town, ana, "freezes"), /Frozen now.*migration.*production\/shop.*until.*payment migration/s);
+  assert.match(await sendCommand(town, ana, "freezes"), /Frozen now.*migration.*production\/shop.*until.*payment migration/s);
   await approve(town, ben, early);
-  await cardSays(town, early, /is approved/);
-  await timePasses({ town, clock }, 4_000);
+  await waitForCardText(town, early, /is approved/);
+  await advanceTime({ town, clock }, 4_000);
   assert.equal(writesOf(town.cluster).length, 0, "what is approved waits for the end of the freeze");
-  await timePasses({ town, clock }, 10 * minute);
-  await cardSays(town, early, /is done and verified/);
-  assert.match(await tell(town, ana, "freezes"), /Nothing is frozen/);
-  await timePasses({ town, clock }, minute);
+  await advanceTime({ town, clock }, 10 * minute);
+  await waitForCardText(town, early, /is done and verified/);
+  assert.match(await sendCommand(town, ana, "freezes"), /Nothing is frozen/);
+  await advanceTime({ town, clock }, minute);
   await town.stopBot();
   const ended = (await town.records()).filter((record) => record.code === "freeze.ended");
   assert.deepEqual(
@@ -80,7 +80,7 @@ test("a freeze that comes in the middle stops the next write, and says what was 
     frozen.push(done(town, "freeze production/shop because something is wrong"));
   });
   await approve(town, ben, card);
-  const end = await cardSays(town, card, /failed/);
+  const end = await waitForCardText(town, card, /failed/);
   assert.match(end, /1 of 2 changes were written, 1 were not.*frozen \(fz-.*something is wrong/s);
   assert.match(end, /first.*was written.*second.*was (refused|not touched)/s);
   await Promise.all(frozen);
@@ -93,7 +93,7 @@ test("Guarantee (emergencies): A freeze or halt stops even a change that is abou
     ["halt because stop", /Nothing was written.*halted/s],
   ] as const) {
     const { town } = await arrive(t, ["late"]);
-    const card = await ask(town, ana, "restart shop/late");
+    const card = await requestChange(town, ana, "restart shop/late");
     let reads = 0;
     const stopped: Promise<string>[] = [];
     // The last look before the write: the claim's own comes first.
@@ -103,7 +103,7 @@ test("Guarantee (emergencies): A freeze or halt stops even a change that is abou
     };
     faultOnce(town.cluster, isLast, { slowMs: 1_500 }, () => stopped.push(done(town, command)));
     await approve(town, ben, card);
-    assert.match(await cardSays(town, card, /failed/), says);
+    assert.match(await waitForCardText(town, card, /failed/), says);
     await Promise.all(stopped);
     assert.equal(writesFor(town.cluster, idOf(card)).length, 0);
     await town.stopBot();
@@ -115,13 +115,13 @@ test("Guarantee (emergencies): A freeze or halt stops even a change that is abou
 test("unfreezing needs a second person, is asked for once, and wrong words change nothing", async (t) => {
   const { town } = await arrive(t, ["one"]);
   await done(town, "freeze production because 1");
-  const name = /fz-[0-9a-z]{4}/.exec(await tell(town, ana, "freezes"))?.[0] ?? "";
-  const card = await cardOf(town, requestIn(await tell(town, ana, `unfreeze ${name} because it was nothing`)));
-  assert.match(await tell(town, eve, `unfreeze ${name} because me too`), /already asked for this/);
-  assert.match(await tell(town, ana, "restart shop/one"), /frozen by eve/, "still frozen while it waits");
+  const name = /fz-[0-9a-z]{4}/.exec(await sendCommand(town, ana, "freezes"))?.[0] ?? "";
+  const card = await cardOf(town, requestIn(await sendCommand(town, ana, `unfreeze ${name} because it was nothing`)));
+  assert.match(await sendCommand(town, eve, `unfreeze ${name} because me too`), /already asked for this/);
+  assert.match(await sendCommand(town, ana, "restart shop/one"), /frozen by eve/, "still frozen while it waits");
   await approve(town, finn, card);
-  await cardSays(town, card, /is done and verified/);
-  requestIn(await tell(town, ana, "restart shop/one"));
+  await waitForCardText(town, card, /is done and verified/);
+  requestIn(await sendCommand(town, ana, "restart shop/one"));
   for (const [words, says] of [
     ["freeze prodction", /no environment or cluster is named “prodction”.*\/ops freeze production$/s],
     ["freeze production/shp for 2h", /no namespace “shp”.*shop/s],
@@ -135,8 +135,8 @@ test("unfreezing needs a second person, is asked for once, and wrong words chang
     ["freeze production/shop/checkout", /not “production\/shop\/checkout”/],
     ["unfreeze nothing", /There is no freeze “nothing”/],
   ] as const)
-    assert.match(await tell(town, ana, words), says, words);
-  assert.match(await tell(town, ana, "freezes"), /Nothing is frozen/);
+    assert.match(await sendCommand(town, ana, words), says, words);
+  assert.match(await sendCommand(town, ana, "freezes"), /Nothing is frozen/);
 });
 
 const day = 86_400_000;
@@ -156,9 +156,9 @@ function withCalendars(text: string): string {
 }
 
 test("a freeze on the next days of a calendar begins and ends by the calendar's zone, and freezes tells them all", async (t) => {
-  const town = await startTown(t, { config: withCalendars });
-  plant(town.cluster, "one");
-  await released(town.cluster, "one");
+  const town = await startTestEnv(t, { config: withCalendars });
+  seedDeployment(town.cluster, "one");
+  await waitForFirstRevision(town.cluster, "one");
   const clock = new JumpClock();
   await town.startBot({ clock });
   const [from, until] = [`${berlinDay(3)} 00:00`, `${berlinDay(5)} 00:00`];
@@ -166,7 +166,7 @@ test("a freeze on the next days of a calendar begins and ends by the calendar's 
     `Nothing is frozen now.*Next.*peace.*Europe/Berlin: ${from} until ${until}; ${berlinDay(20)} 00:00 until ${berlinDay(21)} 00:00`,
     "s",
   );
-  assert.match(await tell(town, ana, "freezes"), told);
+  assert.match(await sendCommand(town, ana, "freezes"), told);
   for (const [words, says] of [
     [
       "freeze production --calendar seson because x",
@@ -176,14 +176,14 @@ test("a freeze on the next days of a calendar begins and ends by the calendar's 
     ["freeze production --calendar far because x", /more than 31 days ahead.*policy/s],
     ["freeze production for 2h --calendar season because x", /already sets when the freeze begins and ends/],
   ] as const)
-    assert.match(await tell(town, eve, words), says, words);
+    assert.match(await sendCommand(town, eve, words), says, words);
   await done(town, "freeze production/shop --calendar season --name season because the season begins");
-  assert.match(await tell(town, ana, "freezes"), /season.*production\/shop.*UTC: .*the season begins|season.*UTC: /s);
-  assert.match(await tell(town, ana, "temp"), /season.*Freeze of production\/shop: .*from.*until/s);
-  requestIn(await tell(town, ana, "restart shop/one"));
-  await timePasses({ town, clock }, 3 * day + 60_000);
-  assert.match(await tell(town, ana, "restart shop/one"), /the season begins \(frozen by eve/);
-  await timePasses({ town, clock }, 2 * day);
-  requestIn(await tell(town, ana, "restart shop/one"));
+  assert.match(await sendCommand(town, ana, "freezes"), /season.*production\/shop.*UTC: .*the season begins|season.*UTC: /s);
+  assert.match(await sendCommand(town, ana, "temp"), /season.*Freeze of production\/shop: .*from.*until/s);
+  requestIn(await sendCommand(town, ana, "restart shop/one"));
+  await advanceTime({ town, clock }, 3 * day + 60_000);
+  assert.match(await sendCommand(town, ana, "restart shop/one"), /the season begins \(frozen by eve/);
+  await advanceTime({ town, clock }, 2 * day);
+  requestIn(await sendCommand(town, ana, "restart shop/one"));
   assert.deepEqual(errorsOf(town), []);
 });

@@ -5,11 +5,11 @@ import { test } from "node:test";
 import { commitOf, type SampleRun } from "../../src/integrations/github-actions/sample.ts";
 import { app, appKey, startGithub } from "../integrations/github-actions/server.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { pace } from "../support/procedures.ts";
-import { errorsOf } from "../support/story.ts";
-import { approve, ask, cardSays, idOf, oneApproval, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, breachesOf, chloe, finn, startTown, writesOf } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { errorsOf } from "../support/scenario-steps.ts";
+import { approve, requestChange, waitForCardText, idOf, oneApproval, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf, chloe, finn, startTestEnv, writesOf } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 const secret = "the-secret-of-the-webhook";
 const rules = `  rules:
@@ -33,7 +33,7 @@ test("GitHub Actions from Slack", async (t) => {
   repo.readsPerRun = 1;
   const section = {
     url: github.url,
-    caFile: written(t, "ca.pem", github.ca),
+    caFile: writeTemporaryFile(t, "ca.pem", github.ca),
     allowPrivateNetwork: true,
     clusters: "production",
     repositories: ["acme/shop"],
@@ -42,14 +42,14 @@ test("GitHub Actions from Slack", async (t) => {
     // No poll comes unless the test moves the clock.
     protects: { environments: ["production"], webhookSecretEnv: "HOOK", pollEvery: "20m", adoptWithin: "30m" },
   };
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) => `${oneApproval(text).replace("  rules:\n", rules)}github-actions: ${JSON.stringify([section])}\n`,
   });
   const { slack } = town;
   const { botToken, appToken, apiUrl } = slack;
   const clock = new JumpClock();
   const named = (name: string) => ({ HOOK: secret, APP_KEY: appKey })[name];
-  const bot = await town.startBot({ clock, pace, secrets: { botToken, appToken, apiUrl, signingSecret: null, named } });
+  const bot = await town.startBot({ clock, pace: noRateLimit, secrets: { botToken, appToken, apiUrl, signingSecret: null, named } });
 
   async function deliver({ id }: Pick<SampleRun, "id">, { key = secret, more = "" } = {}): Promise<number> {
     const body = JSON.stringify({
@@ -85,18 +85,18 @@ test("GitHub Actions from Slack", async (t) => {
     "Guarantee (delivery): a deployment whose webhook was missed is found, and waits until somebody else approves it",
     async () => {
       const card = await cardFor(104);
-      assert.match(wordsOf(card), /2 commits since the last deployment.*Retry the payment.*Round the tax/s);
+      assert.match(messageText(card), /2 commits since the last deployment.*Retry the payment.*Round the tax/s);
       await mayNotApprove(ana, card, "you requested it");
       assert.deepEqual(reviews(104), []);
       await approve(town, ben, card);
-      assert.match(await cardSays(town, card, /is done/), /Run 104 ended: success/);
+      assert.match(await waitForCardText(town, card, /is done/), /Run 104 ended: success/);
       assert.deepEqual(reviews(104), ["approved"]);
     },
   );
 
   await t.test("runs and a failed step are shown", async () => {
-    assert.match(await tell(town, ana, "workflows --failed"), /ci.*failure/);
-    assert.match(await tell(town, ana, "workflow show 102"), /Run npm test.*expected 19.99/s);
+    assert.match(await sendCommand(town, ana, "workflows --failed"), /ci.*failure/);
+    assert.match(await sendCommand(town, ana, "workflow show 102"), /Run npm test.*expected 19.99/s);
   });
 
   await t.test("Guarantee (delivery): a workflow whose branch has moved needs new approvals", async () => {
@@ -112,7 +112,7 @@ test("GitHub Actions from Slack", async (t) => {
     assert.deepEqual(posts("/dispatches"), []);
     repo.readsPerRun = Number.POSITIVE_INFINITY;
     await approve(town, ben, next);
-    await town.card((one) => wordsOf(one).includes("Run 105 is in progress"));
+    await town.card((one) => messageText(one).includes("Run 105 is in progress"));
     const inputs = {
       version: "2.0 beta",
       target: "staging",
@@ -137,21 +137,21 @@ test("GitHub Actions from Slack", async (t) => {
   );
 
   await t.test("a run that the bot still follows can be cancelled", async () => {
-    const card = await ask(town, ana, "workflow cancel 105");
+    const card = await requestChange(town, ana, "workflow cancel 105");
     await approve(town, ben, card);
-    assert.match(await cardSays(town, card, /is done/), /Run 105 ended: cancelled/);
+    assert.match(await waitForCardText(town, card, /is done/), /Run 105 ended: cancelled/);
   });
 
   await t.test("Guarantee (delivery): a CI result is read again before execution", async () => {
-    assert.match(await tell(town, ana, "can-i restart checkout"), /No: Main is not green/);
+    assert.match(await sendCommand(town, ana, "can-i restart checkout"), /No: Main is not green/);
     const run = repo.start({ workflow: "ci.yml", state: "success" });
-    assert.match(await tell(town, ana, "can-i restart checkout"), /Yes, after approval/);
-    assert.match(await tell(town, ana, "workflow rerun 101"), /The commit is not green/);
-    await ask(town, ana, "workflow rerun 105");
-    const card = await ask(town, ana, "restart checkout");
+    assert.match(await sendCommand(town, ana, "can-i restart checkout"), /Yes, after approval/);
+    assert.match(await sendCommand(town, ana, "workflow rerun 101"), /The commit is not green/);
+    await requestChange(town, ana, "workflow rerun 105");
+    const card = await requestChange(town, ana, "restart checkout");
     run.state = "failure";
     await approve(town, ben, card);
-    await town.card((one) => one.ts === card.ts && wordsOf(one).includes("Main is not green"));
+    await town.card((one) => one.ts === card.ts && messageText(one).includes("Main is not green"));
     assert.deepEqual(writesOf(town.cluster), []);
   });
 
@@ -173,9 +173,9 @@ test("GitHub Actions from Slack", async (t) => {
       await offerFor(unadopted.id);
       const [card, other] = [await cardFor(denied.id), await cardFor(expired.id)];
       await town.vote(ben, card, "deny", "not today");
-      assert.match(await tell(town, chloe, `workflow deploy ${denied.id} production`), /already has the request/);
+      assert.match(await sendCommand(town, chloe, `workflow deploy ${denied.id} production`), /already has the request/);
       clock.jump(31 * 60_000);
-      await Promise.all([rejected(denied.id), rejected(unadopted.id), cardSays(town, other, /expired/)]);
+      await Promise.all([rejected(denied.id), rejected(unadopted.id), waitForCardText(town, other, /expired/)]);
       await deliver(expired, { more: "the poll may have come before the expiry" });
       await rejected(expired.id);
       for (const { id } of [denied, expired, unadopted]) assert.deepEqual(reviews(id), ["rejected"]);
@@ -190,5 +190,5 @@ test("GitHub Actions from Slack", async (t) => {
     for (const wanted of ["request.created", "deployment.rejected"])
       assert.equal(records.filter(({ code }) => code === wanted).length, 1);
   });
-  assert.deepEqual([...errorsOf(town), ...breachesOf(slack)], []);
+  assert.deepEqual([...errorsOf(town), ...slackViolationsOf(slack)], []);
 });

@@ -4,16 +4,16 @@ import { type TestContext, test } from "node:test";
 import type { Link, Person } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import { type GitHubState, gitHubStandIn } from "../../src/integrations/github/stand-in.ts";
+import { type GitHubState, fakeGitHub } from "../../src/integrations/github/fake.ts";
 import { runCli } from "../cli/capture.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { withMapping } from "../support/linked.ts";
-import { goodToken, serveStandIn } from "../support/stood-in.ts";
-import { breathMs, errorsOf, timePasses } from "../support/story.ts";
-import { approve, ask, cardSays, idOf, tell, wordsOf } from "../support/talk.ts";
+import { goodToken, serveFake } from "../support/serve-fake.ts";
+import { rateLimitRefillMs, errorsOf, advanceTime } from "../support/scenario-steps.ts";
+import { approve, requestChange, waitForCardText, idOf, sendCommand, messageText } from "../support/chat.ts";
 import type { TlsApi } from "../support/tls-api.ts";
-import { ana, ben, chloe, dev, eve, identitySecrets, startTown, type Town } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { ana, ben, chloe, dev, eve, identitySecrets, startTestEnv, type TestEnv } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 const hour = 3_600_000;
 
@@ -59,15 +59,15 @@ function signedIn(directory: People): People {
 }
 
 interface Here {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly clock: JumpClock;
   readonly github: GitHubState & TlsApi;
 }
 
 async function arrive(t: TestContext): Promise<Here> {
-  const github = await serveStandIn(t, gitHubStandIn());
-  const caFile = written(t, "ca.pem", github.ca);
-  const town = await startTown(t, { config: (text) => withMapping(`${text}${sections(github, caFile)}`) });
+  const github = await serveFake(t, fakeGitHub());
+  const caFile = writeTemporaryFile(t, "ca.pem", github.ca);
+  const town = await startTestEnv(t, { config: (text) => withMapping(`${text}${sections(github, caFile)}`) });
   const clock = new JumpClock();
   const { botToken, appToken, apiUrl } = town.slack;
   const named = (name: string) => (name === "GITHUB_TOKEN" ? goodToken : undefined);
@@ -77,42 +77,42 @@ async function arrive(t: TestContext): Promise<Here> {
 }
 
 async function asked({ town, clock }: Here, text: string) {
-  const card = await ask(town, ana, text);
+  const card = await requestChange(town, ana, text);
   await approve(town, ben, card);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await approve(town, chloe, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   return card;
 }
 
 test("two votes make a member of a team, its time takes them out, and so does revoke; each is said after reading back", async (t) => {
   const here = await arrive(t);
   const { town, clock, github } = here;
-  const card = await ask(town, ana, `grant <@${dev}> breakers for 1h because of a release`);
-  assert.match(wordsOf(card), /\+ add ana.*member of breakers on github/);
-  assert.match(wordsOf(card), /membership-change/);
+  const card = await requestChange(town, ana, `grant <@${dev}> breakers for 1h because of a release`);
+  assert.match(messageText(card), /\+ add ana.*member of breakers on github/);
+  assert.match(messageText(card), /membership-change/);
   await approve(town, ben, card);
   assert.equal(github.team.size, 0, "one vote of two gives nothing");
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await approve(town, chloe, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.deepEqual([...github.team], ["ana"]);
 
   github.logins.set("101", "ana-renamed");
   github.team.delete("ana");
   github.team.add("ana-renamed");
-  await timePasses(here, hour + 60_000);
+  await advanceTime(here, hour + 60_000);
   await town.slack.waitUntil(() => (github.team.size === 0 ? true : undefined), "out again", 60_000);
-  clock.jump(breathMs);
-  await town.slack.waitForMessage((message) => /Read back: no member of breakers on github/.test(wordsOf(message)));
+  clock.jump(rateLimitRefillMs);
+  await town.slack.waitForMessage((message) => /Read back: no member of breakers on github/.test(messageText(message)));
 
   const again = await asked(here, `grant <@${dev}> breakers for 1h because of a release`);
   assert.deepEqual([...github.team], ["ana-renamed"]);
-  assert.match(await tell(town, dev, `revoke ${idOf(again)}`), /is revoked:/);
+  assert.match(await sendCommand(town, dev, `revoke ${idOf(again)}`), /is revoked:/);
   assert.equal(github.team.size, 0);
 
-  assert.match(await tell(town, ana, `grant <@${eve}> breakers for 1h because x`), /has no account number 999/);
-  assert.match(await tell(town, ana, "grant me breakers for 1h because x"), /has no github_id/);
+  assert.match(await sendCommand(town, ana, `grant <@${eve}> breakers for 1h because x`), /has no account number 999/);
+  assert.match(await sendCommand(town, ana, "grant me breakers for 1h because x"), /has no github_id/);
   assert.deepEqual(errorsOf(town), []);
   await town.stopBot();
   const records = JSON.stringify(await town.records());

@@ -13,9 +13,9 @@ import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { gitOpsStory } from "../support/gitops-story.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { pace } from "../support/procedures.ts";
-import { oneApproval } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { oneApproval } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 let cluster: TestCluster;
 before(async () => {
@@ -58,7 +58,7 @@ test("Argo CD's and Flux's real schemas take each write, and the API server sees
   const kubeconfig = join(directory, "bot.kubeconfig");
   writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"), { mode: 0o600 });
   const config = (text: string) => withMapping(oneApproval(text)).replace("[readers, operators]", "[deployers]");
-  const place = await startPlace(t, { directory, kubeconfig, context: "bot", config });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   const rights = await printedRights([
     "--config",
     place.configFile,
@@ -77,7 +77,7 @@ test("Argo CD's and Flux's real schemas take each write, and the API server sees
     [ana, linkOf("ana@acme.example", ["deployers"])],
     [ben, linkOf("ben@acme.example", ["deployers"])],
   ]);
-  await place.startBot({ knownOf: linkedPeople(links), pace });
+  await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit });
 
   await gitOpsStory(place, (kind) =>
     admin("-n", kind === "Deployment" ? "marketing" : "argocd", "get", kind, "website", "-o", "json"),

@@ -4,14 +4,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { appRights, website } from "../../demo/gitops/seed.ts";
-import { plantApps, startControllers } from "../../demo/gitops/start.ts";
+import { seedApps, startControllers } from "../../demo/gitops/start.ts";
 import { textAt } from "../../src/core/json/json.ts";
-import { becomes, gitOpsStory } from "../support/gitops-story.ts";
+import { waitForMatch, gitOpsStory } from "../support/gitops-story.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { startLinkedTown } from "../support/linked.ts";
-import { leap, pace } from "../support/procedures.ts";
-import { approve, ask, cardSays, carriedOut, oneApproval, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben } from "../support/town.ts";
+import { startLinkedTestEnv } from "../support/linked.ts";
+import { jumpWhenIdle, noRateLimit } from "../support/runbooks.ts";
+import { approve, requestChange, waitForCardText, requestAndComplete, oneApproval, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben } from "../support/test-env.ts";
 
 const rules = `  rules:
     - { name: no-way-back, when: { verbs: rollback, labels: { pinned: "yes" }, namespaces: argocd, risks: gitops-owns, args: { target: "*/deployments.apps/website" } }, deny: It is pinned. }
@@ -19,18 +19,18 @@ const rules = `  rules:
 `;
 
 test("GitOps on one bot", async (t) => {
-  const town = await startLinkedTown(t, {
+  const town = await startLinkedTestEnv(t, {
     config: (text) => `${oneApproval(text).replace("  rules:\n", rules)}limits: { commandsPerMinute: 1000 }\n`,
     rbac: ["--watch-apps", "--kinds", "deployments.apps"],
   });
   const { cluster } = town;
   const { objects } = cluster;
   const errors: unknown[] = [];
-  const controllers = await startControllers(plantApps(cluster, town.directory), 100, (error) => errors.push(error));
+  const controllers = await startControllers(seedApps(cluster, town.directory), 100, (error) => errors.push(error));
   t.after(controllers.stop);
   for (const object of appRights("oidc:readers", ["get", "list"])) objects.put(object);
   const clock = new JumpClock();
-  await town.startBot({ pace, clock });
+  await town.startBot({ pace: noRateLimit, clock });
   const where = (kind: string, name = "website") => ({
     kind,
     name,
@@ -54,14 +54,14 @@ test("GitOps on one bot", async (t) => {
     "Guarantee (delivery): Rules about rollback and apply hold for a sync that does their work",
     async () => {
       label("Application", { pinned: "yes" });
-      assert.match(await tell(town, ben, "rollback marketing/website"), /It is pinned/);
-      assert.match(await tell(town, ben, "sync website --to 4f2a9c1 for 1h"), /It is pinned/);
+      assert.match(await sendCommand(town, ben, "rollback marketing/website"), /It is pinned/);
+      assert.match(await sendCommand(town, ben, "sync website --to 4f2a9c1 for 1h"), /It is pinned/);
       label("Application", { pinned: null });
       label("Application", { sealed: "yes" });
-      for (const verb of ["sync", "suspend"]) assert.match(await tell(town, ben, `${verb} website`), /It is sealed/);
+      for (const verb of ["sync", "suspend"]) assert.match(await sendCommand(town, ben, `${verb} website`), /It is sealed/);
       objects.edit(where("Application"), { spec: { syncPolicy: { automated: null } } });
       assert.match(
-        await tell(town, ben, "rollback marketing/website --dry-run"),
+        await sendCommand(town, ben, "rollback marketing/website --dry-run"),
         /Only the workload is rolled back.*It is sealed/,
       );
       objects.edit(where("Application"), { spec: website.spec });
@@ -73,21 +73,21 @@ test("GitOps on one bot", async (t) => {
     const annotations = { "meta.helm.sh/release-name": "blog", "meta.helm.sh/release-namespace": "shop" };
     for (const image of ["blog:v1", "blog:v2"]) {
       objects.put(deployment({ namespace: "shop", name: "blog", image, annotations }), "helm");
-      await becomes(image, () => JSON.stringify(objects.list("ReplicaSet", "shop")), new RegExp(image));
+      await waitForMatch(image, () => JSON.stringify(objects.list("ReplicaSet", "shop")), new RegExp(image));
     }
     assert.match(
-      await tell(town, ben, "rollback shop/deployment/blog --dry-run"),
+      await sendCommand(town, ben, "rollback shop/deployment/blog --dry-run"),
       /Only the workload is rolled back. Helm release blog owns blog. The bot can't/,
     );
   });
 
   await t.test("an object without an owner costs no call, and a field that is not in Git may change", async () => {
     // The job of the ended suspension reads the app once more.
-    await becomes("the suspension is over", () => tell(town, ben, "temp"), /^(?!.*website)/s);
+    await waitForMatch("the suspension is over", () => sendCommand(town, ben, "temp"), /^(?!.*website)/s);
     cluster.forgetRequests();
-    assert.match(await tell(town, ben, "restart shop/search --dry-run"), /Restart search/);
+    assert.match(await sendCommand(town, ben, "restart shop/search --dry-run"), /Restart search/);
     assert.doesNotMatch(callsOfBot(), /applications/);
-    assert.match(await tell(town, ben, "restart marketing/website --dry-run"), /Restart website/);
+    assert.match(await sendCommand(town, ben, "restart marketing/website --dry-run"), /Restart website/);
   });
 
   await t.test("the card names the operator that controls a workload, also for a scale and a deletion", async () => {
@@ -108,7 +108,7 @@ test("GitOps on one bot", async (t) => {
       ["scale shop/queue 5", /ConfigMap operator controls queue and may overwrite this change/],
       ["delete shop/deployment/queue", /ConfigMap operator controls queue and may create it again/],
     ] as const)
-      assert.match(await tell(town, ben, `${command} --dry-run`), says);
+      assert.match(await sendCommand(town, ben, `${command} --dry-run`), says);
   });
 
   await t.test("resume on the workload of an app points to unsuspend", async () => {
@@ -117,18 +117,18 @@ test("GitOps on one bot", async (t) => {
       ["newsletter", /End the suspension of Flux Kustomization newsletter/],
     ] as const) {
       const [, command] =
-        /\/ops (unsuspend [\w:/-]+)/.exec(await tell(town, ben, `resume marketing/${workload}`)) ?? [];
-      assert.match(await tell(town, ben, `${command} --dry-run`), says);
+        /\/ops (unsuspend [\w:/-]+)/.exec(await sendCommand(town, ben, `resume marketing/${workload}`)) ?? [];
+      assert.match(await sendCommand(town, ben, `${command} --dry-run`), says);
     }
   });
 
   await t.test("Guarantee (delivery): The watch on apps shows nothing to somebody who may not list them", async () => {
     cluster.forgetRequests();
-    assert.match(await tell(town, ben, "apps"), /^Apps: 1 suspended, 1 in sync/);
+    assert.match(await sendCommand(town, ben, "apps"), /^Apps: 1 suspended, 1 in sync/);
     assert.doesNotMatch(callsOfBot(), /applications/);
     objects.delete({ kind: "ClusterRoleBinding", name: "acme:apps" });
-    assert.match(await tell(town, ben, "apps"), /^Apps \(incomplete\): no Argo CD/);
-    assert.match(await tell(town, ben, "scale marketing/website 3 --dry-run"), /Scale website.*owns it/s);
+    assert.match(await sendCommand(town, ben, "apps"), /^Apps \(incomplete\): no Argo CD/);
+    assert.match(await sendCommand(town, ben, "scale marketing/website 3 --dry-run"), /Scale website.*owns it/s);
     for (const object of appRights("oidc:readers", ["get", "list"])) objects.put(object);
   });
 
@@ -136,37 +136,37 @@ test("GitOps on one bot", async (t) => {
     "Guarantee (delivery): A sync that fails or that no controller picks up is never reported as done",
     async () => {
       objects.edit(where("Application"), { spec: { syncPolicy: { automated: null } } });
-      assert.match(await carriedOut(town, ana, `sync website --to ${"0".repeat(40)}`, /failed/), /unable to resolve/);
+      assert.match(await requestAndComplete(town, ana, `sync website --to ${"0".repeat(40)}`, /failed/), /unable to resolve/);
       await controllers.stop();
-      const card = await ask(town, ana, "sync website");
+      const card = await requestChange(town, ana, "sync website");
       await approve(town, ben, card);
-      await becomes(
+      await waitForMatch(
         "the sync is followed",
         () =>
           town.slack
             .messages(card.channel)
             .filter(({ ts }) => ts >= card.ts)
-            .map(wordsOf)
+            .map(messageText)
             .join(),
         /has not reported on this sync/,
       );
-      assert.match(await tell(town, ben, "sync website"), /already syncing/);
-      await leap(town, clock, () => 21 * 60_000);
-      await cardSays(town, card, /not confirmed/);
+      assert.match(await sendCommand(town, ben, "sync website"), /already syncing/);
+      await jumpWhenIdle(town, clock, () => 21 * 60_000);
+      await waitForCardText(town, card, /not confirmed/);
     },
   );
 
   await t.test(
     "Guarantee (delivery): A freeze holds for apps that deploy to its namespace, and a suspension still ends on time",
     async () => {
-      await carriedOut(town, ana, "freeze production/marketing for 2h because of the launch");
-      assert.match(await tell(town, ana, "unsuspend newsletter"), /the launch/);
+      await requestAndComplete(town, ana, "freeze production/marketing for 2h because of the launch");
+      assert.match(await sendCommand(town, ana, "unsuspend newsletter"), /the launch/);
       await town.stopBot();
       town.links.delete(ana);
       assert.match(json("Kustomization", "newsletter"), /"suspend":true/);
       clock.jump(10 * 60_000);
-      await town.startBot({ pace, clock });
-      await becomes("the suspension ends", () => json("Kustomization", "newsletter"), /^(?!.*"suspend":)/);
+      await town.startBot({ pace: noRateLimit, clock });
+      await waitForMatch("the suspension ends", () => json("Kustomization", "newsletter"), /^(?!.*"suspend":)/);
     },
   );
   assert.deepEqual(errors, []);

@@ -5,15 +5,15 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
-import { bindingOf, clusterName, type Granting, granted, mayReadPods, startGranting } from "../support/granting.ts";
-import { breathMs, faultOnce, hurried, isWriteTo, timePasses } from "../support/story.ts";
-import { approve, ask, cardSays, idOf, tell } from "../support/talk.ts";
-import { ana, ben, chloe, dev, eve, writesOf } from "../support/town.ts";
+import { bindingOf, clusterName, type GrantsEnv, grantAndApprove, mayReadPods, startGrantsEnv } from "../support/grants.ts";
+import { rateLimitRefillMs, faultOnce, withFastTime, isWriteTo, advanceTime } from "../support/scenario-steps.ts";
+import { approve, requestChange, waitForCardText, idOf, sendCommand } from "../support/chat.ts";
+import { ana, ben, chloe, dev, eve, writesOf } from "../support/test-env.ts";
 
 const hour = 3_600_000;
-const devMay = ({ town }: Granting) => mayReadPods(town.cluster, clusterName(dev));
+const devMay = ({ town }: GrantsEnv) => mayReadPods(town.cluster, clusterName(dev));
 
-async function isGone({ town }: Granting, id: string): Promise<void> {
+async function isGone({ town }: GrantsEnv, id: string): Promise<void> {
   await town.slack.waitUntil(
     () => (bindingOf(town.cluster, id) === undefined ? true : undefined),
     `${id} gone`,
@@ -22,9 +22,9 @@ async function isGone({ town }: Granting, id: string): Promise<void> {
 }
 
 test("Guarantee (access): A kubeconfig is handed over once, to its owner only, and ends with the access", async (t) => {
-  const here = await startGranting(t);
+  const here = await startGrantsEnv(t);
   const { town } = here;
-  const id = await granted(here, `grant <@${dev}> read-logs on shop for 1h --as token because of an alarm`);
+  const id = await grantAndApprove(here, `grant <@${dev}> read-logs on shop for 1h --as token because of an alarm`);
   const account = `system:serviceaccount:monitoring:countersign-grant-${id}`;
   assert.equal(await mayReadPods(town.cluster, account), true);
   assert.equal(await devMay(here), false, "their own credentials gain nothing");
@@ -46,7 +46,7 @@ test("Guarantee (access): A kubeconfig is handed over once, to its owner only, a
     `${made.expiresAt - started}`,
   );
   assert.match(JSON.stringify(await here.mint(id, dev)), /already-handed-over/);
-  await tell(town, dev, `done ${id}`);
+  await sendCommand(town, dev, `done ${id}`);
   await isGone(here, id);
   assert.equal((await pods()).status, 401, "the token ended with the Secret that it is bound to");
   assert.equal(
@@ -63,18 +63,18 @@ test("Guarantee (access): A kubeconfig is handed over once, to its owner only, a
 });
 
 test("a ten-minute token is fetched as long as it lasts; until then it waits sealed, and no store, log or record holds it", async (t) => {
-  const here = await startGranting(t);
+  const here = await startGrantsEnv(t);
   const { town, clock } = here;
-  const id = await granted(here, "grant me read-logs on shop for 10m --as token because of an alarm");
+  const id = await grantAndApprove(here, "grant me read-logs on shop for 10m --as token because of an alarm");
   assert.deepEqual(storesWithTokens(town), []);
-  await timePasses(here, 9 * 60_000);
+  await advanceTime(here, 9 * 60_000);
   const made = await here.mint(id, ana);
   assert.ok("kubeconfig" in made, JSON.stringify(made));
   assert.match(made.kubeconfig, /"token": "eyJ/);
   assert.deepEqual(storesWithTokens(town), []);
-  await tell(town, ana, `done ${id}`);
+  await sendCommand(town, ana, `done ${id}`);
   await isGone(here, id);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await town.stopBot();
   const ours = (await town.records()).filter(({ request }) => request === id);
   const makes = ours.filter(({ details }) => String(details.object).endsWith("/token")).map(({ code }) => code);
@@ -87,23 +87,23 @@ test("a ten-minute token is fetched as long as it lasts; until then it waits sea
 });
 
 test("what ends unfetched is fetched by nobody, and its token is erased at once", async (t) => {
-  const here = await startGranting(t);
+  const here = await startGrantsEnv(t);
   const { town } = here;
-  const id = await granted(here, "grant me read-logs on shop for 30m --as token because of an alarm");
-  await tell(town, ana, `revoke ${id}`);
+  const id = await grantAndApprove(here, "grant me read-logs on shop for 30m --as token because of an alarm");
+  await sendCommand(town, ana, `revoke ${id}`);
   assert.match(JSON.stringify(await here.mint(id, ana)), /"grant-over"/);
   assert.equal(tokensIn(town), 0);
 });
 
 test("where no token can be made nothing is given, and what was made by then is taken back", async (t) => {
-  const here = await startGranting(t);
+  const here = await startGrantsEnv(t);
   const { town, clock } = here;
-  const card = await ask(town, ana, "grant me read-logs on shop for 30m --as token because of an alarm");
+  const card = await requestChange(town, ana, "grant me read-logs on shop for 30m --as token because of an alarm");
   town.cluster.failNext({ method: "POST", path: /\/token$/ }, { status: 500 });
   await approve(town, ben, card);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await approve(town, chloe, card);
-  const failed = await hurried(clock, cardSays(town, card, /failed/));
+  const failed = await withFastTime(clock, waitForCardText(town, card, /failed/));
   assert.match(failed, /No token was made: Cluster production is unreachable/);
   const account = { kind: "ServiceAccount", namespace: "monitoring", name: `countersign-grant-${idOf(card)}` };
   await town.slack.waitUntil(() => (town.cluster.objects.get(account) === undefined ? true : undefined), "it is gone");
@@ -114,13 +114,13 @@ test("where no token can be made nothing is given, and what was made by then is 
 test("a freeze that comes right before the token is asked for stops it, and what was made by then is taken back", async (t) => {
   const rule =
     "    - { name: freeze-at-once, when: { verbs: freeze, groups: engineers }, allow: true, replaces: two-people }\n";
-  const here = await startGranting(t, (text) =>
+  const here = await startGrantsEnv(t, (text) =>
     text.replace("    - name: halt-at-once", `${rule}    - name: halt-at-once`),
   );
   const { town, clock } = here;
-  const card = await ask(town, ana, "grant me read-logs on shop for 30m --as token because of an alarm");
+  const card = await requestChange(town, ana, "grant me read-logs on shop for 30m --as token because of an alarm");
   await approve(town, ben, card);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   const secret = `/secrets/countersign-grant-${idOf(card)}`;
   const frozen: Promise<string>[] = [];
   let isMade = false;
@@ -129,11 +129,11 @@ test("a freeze that comes right before the token is asked for stops it, and what
     return isMade && entry.method === "GET" && entry.path.endsWith(secret);
   };
   faultOnce(town.cluster, isAnchorRead, { slowMs: 1_500 }, () => {
-    frozen.push(tell(town, eve, "freeze production/shop because something is wrong"));
+    frozen.push(sendCommand(town, eve, "freeze production/shop because something is wrong"));
   });
   await approve(town, chloe, card);
   assert.match(
-    await cardSays(town, card, /failed/),
+    await waitForCardText(town, card, /failed/),
     /No token was made: Changes there are frozen \(fz-.*something is wrong/,
   );
   await Promise.all(frozen);
@@ -146,30 +146,30 @@ test("a freeze that comes right before the token is asked for stops it, and what
 });
 
 test("an extension of a token takes ten minutes at least, and makes another one that is fetched once", async (t) => {
-  const here = await startGranting(t);
+  const here = await startGrantsEnv(t);
   const { town, clock } = here;
-  const id = await granted(here, `grant me read-logs on shop for 30m --as token because of an alarm`);
+  const id = await grantAndApprove(here, `grant me read-logs on shop for 30m --as token because of an alarm`);
   assert.ok("kubeconfig" in (await here.mint(id, ana)));
-  assert.match(await tell(town, ana, `extend ${id} for 9m because of more`), /makes no token for less than 10m/);
-  const card = await ask(town, ana, `extend ${id} for 1h because it takes longer`);
+  assert.match(await sendCommand(town, ana, `extend ${id} for 9m because of more`), /makes no token for less than 10m/);
+  const card = await requestChange(town, ana, `extend ${id} for 1h because it takes longer`);
   await approve(town, ben, card);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await approve(town, chloe, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   const longer = await here.mint(id, ana);
   assert.ok("kubeconfig" in longer && longer.expiresAt > Date.now() + 80 * 60_000);
   assert.match(JSON.stringify(await here.mint(id, ana)), /already-handed-over/);
 });
 
 /** What a dump of the database would be searched for; the log in memory is the bot's, not the store's. */
-function storesWithTokens({ directory }: Granting["town"]): readonly string[] {
+function storesWithTokens({ directory }: GrantsEnv["town"]): readonly string[] {
   const files = readdirSync(directory, { recursive: true }).map(String);
   const stores = files.filter((name) => name.includes("store.db"));
   assert.ok(stores.length > 0);
   return stores.filter((name) => readFileSync(join(directory, name), "latin1").includes("eyJ"));
 }
 
-function tokensIn({ directory }: Granting["town"]): number {
+function tokensIn({ directory }: GrantsEnv["town"]): number {
   const file =
     readdirSync(directory, { recursive: true })
       .map(String)

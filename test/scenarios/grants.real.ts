@@ -11,8 +11,8 @@ import { createNamespace, output, type TestCluster } from "../cluster/test-clust
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { approve, ask, cardSays, idOf, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, dev, finn, type Place, startPlace } from "../support/town.ts";
+import { approve, requestChange, waitForCardText, idOf, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, dev, finn, type BotEnv, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "granted";
 const devThere = "oidc:dev@acme.example";
@@ -61,7 +61,7 @@ async function kubeconfigOf(from: string, account: string): Promise<string> {
 }
 
 /** What `countersign rbac` prints is all that the bot and an approval hold here; people may look at workloads. */
-async function prepare(place: Place): Promise<void> {
+async function prepare(place: BotEnv): Promise<void> {
   const flags = ["--namespaces", namespace, "--bot", `${namespace}/bot`];
   const objects = await printedRights(["--config", place.configFile, ...flags]);
   // The test bed has a bot of this name already; ours stands beside it.
@@ -78,13 +78,13 @@ async function may(...what: readonly string[]): Promise<boolean> {
 }
 
 /** Asked by one, countersigned by two, read back as active. */
-async function granted(place: Place, text: string): Promise<string> {
-  const card = await ask(place, ana, text);
+async function granted(place: BotEnv, text: string): Promise<string> {
+  const card = await requestChange(place, ana, text);
   await approve(place, ben, card);
-  await cardSays(place, card, /waits/);
+  await waitForCardText(place, card, /waits/);
   assert.equal(await may("list", "pods"), false, "one vote of two gives nothing");
   await approve(place, finn, card);
-  await cardSays(place, card, /is done and verified/);
+  await waitForCardText(place, card, /is done and verified/);
   return idOf(card);
 }
 
@@ -96,16 +96,16 @@ function filesWith(folder: string, text: string): readonly string[] {
   return stores.filter((name) => readFileSync(join(folder, name), "latin1").includes(text));
 }
 
-const hears = (place: Place, words: RegExp) =>
+const hears = (place: BotEnv, words: RegExp) =>
   place.slack.waitForMessage(
-    (message) => place.slack.channel(message.channel)?.kind === "im" && words.test(wordsOf(message)),
+    (message) => place.slack.channel(message.channel)?.kind === "im" && words.test(messageText(message)),
     5_000,
   );
 
 test("with the printed rights alone a grant becomes active, and ends: by revoke, by its token's Secret, and with the bot dead", async (t) => {
   await admin("-n", namespace, "create", "serviceaccount", "bot");
   await admin("-n", namespace, "create", "rolebinding", "view", "--clusterrole=view", "--group=oidc:readers");
-  const place = await startPlace(t, {
+  const place = await startBotEnv(t, {
     directory: mkdtempSync(join(tmpdir(), "countersign-real-")),
     kubeconfig: await kubeconfigOf(namespace, "bot"),
     context: "bot",
@@ -125,7 +125,7 @@ test("with the printed rights alone a grant becomes active, and ends: by revoke,
     const held = await pods();
     assert.equal(held.code, 0, held.stderr);
     assert.equal(await may("list", "pods"), false, "their own credentials gain nothing");
-    assert.match(await tell(place, ana, `revoke ${id}`), /is revoked:/);
+    assert.match(await sendCommand(place, ana, `revoke ${id}`), /is revoked:/);
     // The API server keeps a token's verdict for some seconds.
     await until({ what: "the token's end", withinMs: 15_000 }, async () =>
       /Unauthorized|must be logged in/.test((await pods()).stderr) ? true : undefined,
@@ -155,7 +155,7 @@ test("with the printed rights alone a grant becomes active, and ends: by revoke,
       assert.equal(exp * 1_000, made.expiresAt);
       assert.ok(made.expiresAt <= bornAt + 600_000 && made.expiresAt > bornAt + 590_000, `${made.expiresAt - bornAt}`);
       assert.deepEqual(filesWith(place.directory, "eyJ"), []);
-      assert.match(await tell(place, ana, `revoke ${id}`), /is revoked:/);
+      assert.match(await sendCommand(place, ana, `revoke ${id}`), /is revoked:/);
     },
   );
 
@@ -175,7 +175,7 @@ test("with the printed rights alone a grant becomes active, and ends: by revoke,
   await t.test("a binding is gone from the cluster when revoke says so", async () => {
     const id = await granted(place, `grant <@${dev}> read-logs on ${namespace} for 10m because of an alarm`);
     assert.equal(await may("list", "pods"), true);
-    assert.match(await tell(place, ana, `revoke ${id}`), /is revoked:/);
+    assert.match(await sendCommand(place, ana, `revoke ${id}`), /is revoked:/);
     assert.equal(await may("list", "pods"), false);
   });
 

@@ -6,11 +6,11 @@ import { test } from "node:test";
 import { TEAM } from "../../demo/slack/seed.ts";
 import type { IdentityConfig } from "../../src/core/config/config.ts";
 import { openBrowser } from "../support/browser.ts";
-import { granted, hears, startGranting } from "../support/granting.ts";
+import { grantAndApprove, waitForDirectMessage, startGrantsEnv } from "../support/grants.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
-import { errorsOf } from "../support/story.ts";
-import { tell, wordsOf } from "../support/talk.ts";
-import { actionIdOf, ben, dev } from "../support/town.ts";
+import { errorsOf } from "../support/scenario-steps.ts";
+import { sendCommand, messageText } from "../support/chat.ts";
+import { actionIdOf, ben, dev } from "../support/test-env.ts";
 
 const baseUrl = "https://ops.example.test";
 const issuer = "https://id.example.test";
@@ -31,7 +31,7 @@ test("the button in the holder's message, a sign-in, one page: the kubeconfig wo
   const company = scriptedProvider(issuer, "Example IdP");
   const lines: string[] = [];
   const note = (message: string, fields?: object) => void lines.push(`${message} ${JSON.stringify(fields ?? {})}`);
-  const here = await startGranting(t, undefined, () => ({
+  const here = await startGrantsEnv(t, undefined, () => ({
     over: (config) => ({ ...config, identity }),
     openProviders: async () => ({ slack, company }),
     log: { debug: note, info: note, warn: note, error: note },
@@ -45,18 +45,18 @@ test("the button in the holder's message, a sign-in, one page: the kubeconfig wo
   const linkIn = (words: string) => /https:\/\/ops\.example\.test\/login\?s=[\w-]{43}/.exec(words)?.[0] ?? "";
   signsIn(dev, "dev");
   const devs = browser();
-  const linked = await devs.submit(await devs.click(await devs.open(linkIn(await tell(town, dev, "login")))));
+  const linked = await devs.submit(await devs.click(await devs.open(linkIn(await sendCommand(town, dev, "login")))));
   assert.match(linked.text, /You are signed in/);
 
-  const id = await granted(here, `grant <@${dev}> read-logs on shop for 1h --as token because of an alarm`);
-  const told = await hears(here, dev, /You have read-logs in shop on production/);
-  assert.match(wordsOf(told), /Get your kubeconfig/);
+  const id = await grantAndApprove(here, `grant <@${dev}> read-logs on shop for 1h --as token because of an alarm`);
+  const told = await waitForDirectMessage(here, dev, /You have read-logs in shop on production/);
+  assert.match(messageText(told), /Get your kubeconfig/);
   const before = town.slack.ephemerals(dev).length;
   await town.slack.as(dev).click({ channel: told.channel, ts: told.ts }, actionIdOf(told, "run-command"));
   const answer = await town.slack.waitUntil(() => town.slack.ephemerals(dev)[before], "the link", 60_000);
-  assert.match(wordsOf(answer), /The page shows the kubeconfig once/);
-  const url = linkIn(wordsOf(answer));
-  assert.match(await tell(town, ben, `fetch ${id}`), /it belongs to /);
+  assert.match(messageText(answer), /The page shows the kubeconfig once/);
+  const url = linkIn(messageText(answer));
+  assert.match(await sendCommand(town, ben, `fetch ${id}`), /it belongs to /);
 
   const own = browser();
   const consent = await own.click(await own.open(url));
@@ -69,7 +69,7 @@ test("the button in the holder's message, a sign-in, one page: the kubeconfig wo
     headers: { authorization: `Bearer ${token}` },
   });
   assert.equal(pods.status, 200);
-  assert.match(await tell(town, dev, `fetch ${id}`), /already got the kubeconfig of .*only once[\s\S]*revoke r-/);
+  assert.match(await sendCommand(town, dev, `fetch ${id}`), /already got the kubeconfig of .*only once[\s\S]*revoke r-/);
 
   await town.stopBot();
   const channels = ["#general", "#platform-approvals", "#countersign-audit", told.channel];

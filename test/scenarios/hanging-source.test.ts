@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { after, test } from "node:test";
-import { sharedTown } from "../support/shared-town.ts";
-import { tell } from "../support/talk.ts";
-import { ana } from "../support/town.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { sendCommand } from "../support/chat.ts";
+import { ana } from "../support/test-env.ts";
 
 const held: Socket[] = [];
 const server = createServer((socket) => held.push(socket.on("error", () => {}).resume()));
@@ -14,7 +14,7 @@ const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
 const systems = ["prometheus", "alertmanager", "loki", "jaeger"];
 const sections = systems.map((name) => `${name}: [{ url: "${url}", allowPrivateNetwork: true, clusters: production }]`);
 const rule = `{ name: sources, when: { system: [${systems.join(", ")}], actions: read }, allow: true }`;
-const town = await sharedTown({
+const town = await sharedTestEnv({
   config: (text) => `${text.replace("  rules:\n", `  rules:\n    - ${rule}\n`)}\n${sections.join("\n")}\n`,
 });
 await town.startBot();
@@ -40,7 +40,7 @@ for (const [text, source] of [
   ["diagnose cart", "Prometheus"],
 ] as const)
   test(`${text} says that it waits for ${source}, and then what came of it`, async () => {
-    const [line, answer] = await Promise.all([nextLine(), tell(town, ana, text)]);
+    const [line, answer] = await Promise.all([nextLine(), sendCommand(town, ana, text)]);
     assert.match(line, new RegExp(source));
     assert.match(answer, new RegExp(`${source} (cannot be asked|did not answer)`));
   });

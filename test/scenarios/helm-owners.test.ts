@@ -6,19 +6,19 @@ import type { JsonObject } from "../../demo/cluster/json.ts";
 import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { repository } from "../../demo/gitops/seed.ts";
-import { plantApps, startControllers } from "../../demo/gitops/start.ts";
-import { becomes } from "../support/gitops-story.ts";
-import { pace } from "../support/procedures.ts";
-import { oneApproval, tell } from "../support/talk.ts";
-import { ana, startTown } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { seedApps, startControllers } from "../../demo/gitops/start.ts";
+import { waitForMatch } from "../support/gitops-story.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { oneApproval, sendCommand } from "../support/chat.ts";
+import { ana, startTestEnv } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 test("releases on one bot", async (t) => {
   // Planning a rollback only looks whether the program exists.
   const { PATH } = process.env;
-  process.env.PATH = `${dirname(written(t, "helm", ""))}${delimiter}${PATH}`;
+  process.env.PATH = `${dirname(writeTemporaryFile(t, "helm", ""))}${delimiter}${PATH}`;
   t.after(() => Object.assign(process.env, { PATH }));
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   const { objects } = town.cluster;
   const apiGroup = "rbac.authorization.k8s.io";
   objects.put({
@@ -27,9 +27,9 @@ test("releases on one bot", async (t) => {
     subjects: [{ apiGroup, kind: "User", name: "countersign" }],
   });
   for (const object of helmSample()) objects.put(object);
-  const controllers = await startControllers(plantApps(town.cluster, town.directory), 100, assert.ifError);
+  const controllers = await startControllers(seedApps(town.cluster, town.directory), 100, assert.ifError);
   t.after(controllers.stop);
-  await town.startBot({ pace });
+  await town.startBot({ pace: noRateLimit });
   const release = (name: string, revisions: readonly JsonObject[][]) => {
     for (const [index, all] of revisions.entries())
       objects.put(
@@ -45,12 +45,12 @@ test("releases on one bot", async (t) => {
         deployment({ namespace: "web", name: image.slice(0, -3), image, annotations });
       for (const image of ["front:v1", "front:v2", "back:v1", "back:v2"]) {
         objects.put(workload(image), "helm");
-        await becomes(image, () => JSON.stringify(objects.list("ReplicaSet", "web")), new RegExp(image));
+        await waitForMatch(image, () => JSON.stringify(objects.list("ReplicaSet", "web")), new RegExp(image));
       }
       release("pair", [["front:v2", "back:v1"].map(workload), ["front:v2", "back:v2"].map(workload)]);
-      assert.match(await tell(town, ana, "rollback web/deployment/back --dry-run"), /by helm rollback/);
+      assert.match(await sendCommand(town, ana, "rollback web/deployment/back --dry-run"), /by helm rollback/);
       assert.match(
-        await tell(town, ana, "rollback web/deployment/front --dry-run"),
+        await sendCommand(town, ana, "rollback web/deployment/front --dry-run"),
         /Only the workload.*same pod template for front/,
       );
     },
@@ -61,12 +61,12 @@ test("releases on one bot", async (t) => {
       "website",
       repository["apps/website"].map((commit) => [commit.deployment]),
     );
-    await becomes(
+    await waitForMatch(
       "website is in sync",
       () => JSON.stringify(objects.list("Application")),
       /^(?=.*"Healthy")(?=.*"Synced")/s,
     );
-    assert.match(await tell(town, ana, "helm rollback website -n web"), /website would revert \S+image/);
+    assert.match(await sendCommand(town, ana, "helm rollback website -n web"), /website would revert \S+image/);
   });
   await controllers.stop();
 });

@@ -11,9 +11,9 @@ import { programsFor } from "../cluster/build.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
-import { pace } from "../support/procedures.ts";
-import { approve, ask, cardSays, oneApproval, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { approve, requestChange, waitForCardText, oneApproval, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "helm-values";
 /** Prints each value under `v`, with its Go type where `types` is on. */
@@ -52,19 +52,19 @@ test("Guarantee (delivery): Helm values keep their types and digits in an upgrad
   const kubeconfig = join(directory, "kubeconfig");
   const admin = { context: "bot", user: "bot", token: cluster.tokenOf("admin") };
   writeFileSync(kubeconfig, kubeconfigText(cluster, [admin], "bot"));
-  const place = await startPlace(t, { directory, kubeconfig, context: "bot", config: oneApproval });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config: oneApproval });
   t.after(() => cluster.stop());
-  await place.startBot({ pace });
+  await place.startBot({ pace: noRateLimit });
   const dataOf = (manifest: string) => manifest.slice(manifest.indexOf("\ndata:")).trim();
 
   /** Gives the card. `installed` are the flags of the installation. */
   async function upgradesAsHelm(name: string, installed: string, typed: string): Promise<string> {
-    const card = await ask(place, ana, `helm upgrade ${name} -n ${namespace} ${typed}`);
+    const card = await requestChange(place, ana, `helm upgrade ${name} -n ${namespace} ${typed}`);
     await approve(place, ben, card);
-    assert.match(await cardSays(place, card, /is done|failed|not confirmed/), /is done and verified/);
+    assert.match(await waitForCardText(place, card, /is done|failed|not confirmed/), /is done and verified/);
     const expected = await helm(`template ${name} chart ${installed} ${typed}`);
     assert.equal(dataOf(await helm(`get manifest ${name}`)), dataOf(expected));
-    return wordsOf(card);
+    return messageText(card);
   }
 
   await t.test("values from --set stay integers, also beyond 2^53 and after a rollback has rounded them", async () => {
@@ -96,7 +96,7 @@ test("Guarantee (delivery): Helm values keep their types and digits in an upgrad
     await helm("install random chart --set dice=true");
     for (const command of ["mixed --set v.other=x", "random --set dice=false"])
       assert.match(
-        await tell(place, ana, `helm upgrade ${command} -n ${namespace}`),
+        await sendCommand(place, ana, `helm upgrade ${command} -n ${namespace}`),
         /even with unchanged values, in typed\/templates\/all\.yaml/,
       );
   });

@@ -15,9 +15,9 @@ import { kubeconfigText } from "../cluster/users.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { pace } from "../support/procedures.ts";
-import { approve, ask, cardSays, carriedOut, idOf, oneApproval, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { approve, requestChange, waitForCardText, requestAndComplete, idOf, oneApproval, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "helm-releases";
 const password = "correct-horse-battery";
@@ -87,7 +87,7 @@ test("Guarantee (delivery): Helm runs as the person, with the approved group and
   const kubeconfig = join(directory, "kubeconfig");
   const token = (await there("create", "token", "bot")).trim();
   writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"));
-  const place = await startPlace(t, {
+  const place = await startBotEnv(t, {
     directory,
     kubeconfig,
     context: "bot",
@@ -115,22 +115,22 @@ test("Guarantee (delivery): Helm runs as the person, with the approved group and
     [ana, linkOf("ana@acme.example", ["readers"])],
     [ben, linkOf("ben@acme.example", [])],
   ]);
-  const { port } = await place.startBot({ knownOf: linkedPeople(links), pace });
+  const { port } = await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit });
   await enforceByWebhook(t, cluster, { namespace, port });
   const web = `web -n ${namespace}`;
   const running = () => there("get", "deploy/web", "-o=jsonpath={.status.readyReplicas} {..containers[0].image}");
   const ended = /is done|failed|was interrupted|not confirmed/;
 
   await t.test("reads take the person's rights", async () => {
-    assert.match(await tell(place, ana, `helm values ${web}`), /login: .*\*\*\*/);
-    assert.match(await tell(place, ben, `helm values ${web}`), /no permission|Forbidden/i);
+    assert.match(await sendCommand(place, ana, `helm values ${web}`), /login: .*\*\*\*/);
+    assert.match(await sendCommand(place, ben, `helm values ${web}`), /no permission|Forbidden/i);
   });
 
   await t.test("an upgrade shows its difference, keeps the other values and ends with ready pods", async () => {
-    const card = await ask(place, ana, `helm upgrade ${web} --set tag=v2,extra=true`);
-    assert.match(wordsOf(card), /app:v1 → registry.test\/app:v2.*create \S+configmap\/extra/s);
+    const card = await requestChange(place, ana, `helm upgrade ${web} --set tag=v2,extra=true`);
+    assert.match(messageText(card), /app:v1 → registry.test\/app:v2.*create \S+configmap\/extra/s);
     await approve(place, ben, card);
-    assert.match(await cardSays(place, card, ended), /is done and verified/);
+    assert.match(await waitForCardText(place, card, ended), /is done and verified/);
     assert.equal(await running(), "1 registry.test/app:v2");
     assert.deepEqual(JSON.parse(await helm("get", "values", "web", "-o=json")), {
       login: password,
@@ -154,40 +154,40 @@ test("Guarantee (delivery): Helm runs as the person, with the approved group and
   });
 
   await t.test("a chart that fails or renders differently each time is refused", async () => {
-    assert.match(await tell(place, ana, `helm upgrade ${web} --set broken=true`), /can't use \W*\*/);
-    assert.match(await tell(place, ana, `helm upgrade ${web} --set dice=true`), /renders differently/);
+    assert.match(await sendCommand(place, ana, `helm upgrade ${web} --set broken=true`), /can't use \W*\*/);
+    assert.match(await sendCommand(place, ana, `helm upgrade ${web} --set dice=true`), /renders differently/);
   });
 
   await t.test("a rollback shows its hook, a deletion and a change by hand, and makes them", async () => {
     await there("scale", "deploy/web", "--replicas=2");
-    const card = await ask(place, ana, `rollback ${namespace}/deployment/web`);
+    const card = await requestChange(place, ana, `rollback ${namespace}/deployment/web`);
     assert.match(card.text, /^Rollback of web by helm rollback/);
-    assert.match(wordsOf(card), /hook pre-rollback: \S+job\/check.*delete \S+configmap\/extra.*replicas: 2 → 1/s);
+    assert.match(messageText(card), /hook pre-rollback: \S+job\/check.*delete \S+configmap\/extra.*replicas: 2 → 1/s);
     await approve(place, ben, card);
-    assert.match(await cardSays(place, card, ended), /is done and verified/);
+    assert.match(await waitForCardText(place, card, ended), /is done and verified/);
     assert.equal(await running(), "1 registry.test/app:v1");
     assert.equal(await there("get", "configmap/extra", "--ignore-not-found"), "");
-    assert.match(await tell(place, ana, `changes ${namespace}/deployment/web`), new RegExp(idOf(card)));
+    assert.match(await sendCommand(place, ana, `changes ${namespace}/deployment/web`), new RegExp(idOf(card)));
   });
 
   await t.test("the tests of a release run", async () => {
-    assert.match(await carriedOut(place, ana, `helm test ${web}`, ended), /tests of revision 3 passed/);
+    assert.match(await requestAndComplete(place, ana, `helm test ${web}`, ended), /tests of revision 3 passed/);
   });
 
   await t.test("a rollback ends the wait for a stuck upgrade, which is not reported as done", async () => {
-    const card = await ask(place, ana, `helm upgrade ${web} --set tag=v3,wait=500`);
+    const card = await requestChange(place, ana, `helm upgrade ${web} --set tag=v3,wait=500`);
     await approve(place, ben, card);
     await there("wait", "--for=create", "secret/sh.helm.release.v1.web.v4", "--timeout=90s");
     await there("wait", "--for=jsonpath={.metadata.labels.status}=deployed", "secret/sh.helm.release.v1.web.v4");
-    await carriedOut(place, ana, `helm rollback ${web}`);
+    await requestAndComplete(place, ana, `helm rollback ${web}`);
     assert.match(
-      await cardSays(place, card, /is done|failed|superseded|replaced|stopped/),
+      await waitForCardText(place, card, /is done|failed|superseded|replaced|stopped/),
       /superseded by \S+ \(helm rollback\)/i,
     );
   });
 
   await t.test("an upgrade that the server rejects has failed", async () => {
-    assert.match(await carriedOut(place, ana, `helm upgrade ${web} --set replicas=-1`, ended), /Revision 6 is failed/);
+    assert.match(await requestAndComplete(place, ana, `helm upgrade ${web} --set replicas=-1`, ended), /Revision 6 is failed/);
   });
 
   await place.stopBot();
@@ -204,21 +204,21 @@ test("Guarantee (delivery): Helm runs as the person, with the approved group and
         kubeconfig,
         kubeconfigText(cluster, [{ context: "bot", user: "bot", token: cluster.tokenOf("admin") }], "bot"),
       );
-      const town = await startPlace(t, { directory, kubeconfig, context: "bot", config: oneApproval });
+      const town = await startBotEnv(t, { directory, kubeconfig, context: "bot", config: oneApproval });
       let aheadMs = 0;
       const bot = new CrashingBot(town, () => Date.now() + aheadMs);
       t.after(() => bot.end());
       await bot.start();
-      const card = await ask(town, ana, `helm upgrade ${web} --set endless=true,tag=v9`);
+      const card = await requestChange(town, ana, `helm upgrade ${web} --set endless=true,tag=v9`);
       await approve(town, ben, card);
       await there("wait", "--for=create", "pod/endless", "--timeout=90s");
       bot.kill();
       await bot.gone();
       aheadMs = 30_000;
       await bot.start();
-      assert.match(await cardSays(town, card, ended), /Not confirmed. Revision 8 is pending-upgrade/);
+      assert.match(await waitForCardText(town, card, ended), /Not confirmed. Revision 8 is pending-upgrade/);
       assert.match(
-        await tell(town, ben, `helm rollback ${web}`),
+        await sendCommand(town, ben, `helm rollback ${web}`),
         new RegExp(`revision 8.*request ${idOf(card)} of ana`),
       );
       assert.equal(await running(), "1 registry.test/app:v1");

@@ -15,8 +15,8 @@ import { createNamespace, output, type TestCluster } from "../cluster/test-clust
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { approve, cardOf, cardSays, carriedOut, oneApproval, requestIn, tell } from "../support/talk.ts";
-import { ana, ben, type Place, startPlace } from "../support/town.ts";
+import { approve, cardOf, waitForCardText, requestAndComplete, oneApproval, requestIn, sendCommand } from "../support/chat.ts";
+import { ana, ben, type BotEnv, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "as-people";
 const bot = `system:serviceaccount:${namespace}:bot`;
@@ -50,7 +50,7 @@ async function prepare(): Promise<string> {
   return file;
 }
 
-async function grant(place: Place): Promise<void> {
+async function grant(place: BotEnv): Promise<void> {
   const flags = ["--namespaces", namespace, "--cluster-scoped", "--kinds", "configmaps", "--bot", `${namespace}/bot`];
   const objects = await printedRights(["--config", place.configFile, ...flags]);
   // The test bed has a bot of this name already; ours stands beside it.
@@ -61,7 +61,7 @@ async function grant(place: Place): Promise<void> {
   await output(cluster.kubectlWithInput("admin", text, "apply", "-f", "-"));
 }
 
-async function apply(place: Place): Promise<void> {
+async function apply(place: BotEnv): Promise<void> {
   const { slack } = place;
   const manifest = `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: made, namespace: ${namespace}}\ndata: {a: "1"}\n`;
   await slack.as(ana).command("#general", "/ops", "apply");
@@ -75,7 +75,7 @@ async function apply(place: Place): Promise<void> {
   );
   const card = await cardOf(place, requestIn(answer));
   await approve(place, ben, card);
-  await cardSays(place, card, /is done and verified/);
+  await waitForCardText(place, card, /is done and verified/);
 }
 
 const reads = [
@@ -123,7 +123,7 @@ function changeBy({ name, params, examples }: AnyAction): string {
 
 test("Guarantee (kubernetes): The cluster's own audit log names the person for each call, and each write has one entry in the bot's", async (t) => {
   const kubeconfig = await prepare();
-  const place = await startPlace(t, {
+  const place = await startBotEnv(t, {
     ...{ directory: mkdtempSync(join(tmpdir(), "countersign-real-")), kubeconfig, context: "bot" },
     config: (text) =>
       withMapping(oneApproval(text)).replace(
@@ -138,15 +138,15 @@ test("Guarantee (kubernetes): The cluster's own audit log names the person for e
   await place.startBot({ knownOf: linkedPeople(links) });
   const said = new Map<string, string>();
   await until({ what: "the caches", withinMs: 20_000 }, async () =>
-    (await tell(place, ana, `status ${namespace}`)).includes("web") ? true : undefined,
+    (await sendCommand(place, ana, `status ${namespace}`)).includes("web") ? true : undefined,
   );
-  for (const command of reads) said.set(command, await tell(place, ana, inNamespace(command)));
+  for (const command of reads) said.set(command, await sendCommand(place, ana, inNamespace(command)));
   for (const [command, answer] of said)
     assert.doesNotMatch(answer, /Forbidden by|no permission|not signed in|Internal error/, command);
   for (const verb of writing)
     if (verb.name === "apply") await apply(place);
-    else await carriedOut(place, ana, changeBy(verb));
-  const refused = await tell(place, ana, "restart kube-system/nothing");
+    else await requestAndComplete(place, ana, changeBy(verb));
+  const refused = await sendCommand(place, ana, "restart kube-system/nothing");
   assert.match(refused, /There is no namespace|no permission to list/);
   await place.stopBot();
 
@@ -199,7 +199,7 @@ test("Guarantee (kubernetes): The cluster's own audit log names the person for e
     assert.equal(await replicas(), "0");
     links.delete(ana);
     await place.startBot({ knownOf: linkedPeople(links) });
-    await tell(place, ben, "drill stop");
+    await sendCommand(place, ben, "drill stop");
     await until({ what: "the undo", withinMs: 30_000 }, async () => ((await replicas()) === "5" ? true : undefined));
   });
 });

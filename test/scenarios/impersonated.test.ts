@@ -3,23 +3,23 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
-import { linkOf, startLinkedTown, viewBinding } from "../support/linked.ts";
-import { until } from "../support/story.ts";
-import { approve, ask, cardSays, oneApproval, tell } from "../support/talk.ts";
-import { ana, ben, eve, writesOf } from "../support/town.ts";
+import { linkOf, startLinkedTestEnv, viewBinding } from "../support/linked.ts";
+import { until } from "../support/scenario-steps.ts";
+import { approve, requestChange, waitForCardText, oneApproval, sendCommand } from "../support/chat.ts";
+import { ana, ben, eve, writesOf } from "../support/test-env.ts";
 
 const asks = { config: oneApproval };
 const bound = (entry: RequestEntry) => entry.impersonated?.groups.filter((group) => group !== "system:authenticated");
 
 test("with the printed rights, who can only read carries out what was approved, as themselves", async (t) => {
-  const town = await startLinkedTown(t, asks);
+  const town = await startLinkedTestEnv(t, asks);
   await town.startBot();
-  await tell(town, ana, "status shop");
+  await sendCommand(town, ana, "status shop");
   town.cluster.forgetRequests();
-  const card = await ask(town, ana, "restart shop/cart because of the leak");
+  const card = await requestChange(town, ana, "restart shop/cart because of the leak");
   const planned = town.cluster.requests().length;
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   const calls = town.cluster.requests().filter((entry) => entry.user !== "admin");
   const [write, ...more] = writesOf(town.cluster).filter((entry) => entry.user === "countersign");
   assert.equal(more.length, 0);
@@ -52,13 +52,13 @@ test("with the printed rights, who can only read carries out what was approved, 
 });
 
 test("what the approved group was not given is refused when asked, with what to ask for, and nothing is written", async (t) => {
-  const town = await startLinkedTown(t, asks);
+  const town = await startLinkedTestEnv(t, asks);
   town.links.set(ana, linkOf("ana@acme.example", ["operators"]));
   const { startBot, cluster } = town;
   await startBot();
   cluster.objects.put(viewBinding("oidc:operators", "data"));
   const [set] = cluster.objects.list("StatefulSet", "data");
-  const answer = await tell(town, ana, `restart data/${set?.metadata.name}`);
+  const answer = await sendCommand(town, ana, `restart data/${set?.metadata.name}`);
   assert.match(
     answer,
     /oidc:ana@acme\.example may not patch statefulsets\.apps in data of cluster production, even with the approved group countersign:approved:restart/,
@@ -71,35 +71,35 @@ test("what the approved group was not given is refused when asked, with what to 
 });
 
 test("whoever has not signed in is refused with what to type, and may still ask for help", async (t) => {
-  const town = await startLinkedTown(t);
+  const town = await startLinkedTestEnv(t);
   await town.startBot();
   for (const command of ["status", "get pods -n shop", "restart shop/cart", "history shop/cart"])
     assert.match(
-      await tell(town, eve, command),
+      await sendCommand(town, eve, command),
       /^.* is not signed in, so the bot can't act as them on production[\s\S]*\/ops login/,
       command,
     );
-  assert.match(await tell(town, eve, "help"), /restart/);
+  assert.match(await sendCommand(town, eve, "help"), /restart/);
 });
 
 test("rights, or the link, that go between approval and execution stop it before it is claimed", async (t) => {
-  const town = await startLinkedTown(t, asks);
+  const town = await startLinkedTestEnv(t, asks);
   const { cluster, links } = town;
   await town.startBot();
-  await tell(town, ana, "halt because of a test");
-  const [first, second] = [await ask(town, ana, "restart shop/cart"), await ask(town, ben, "restart shop/search")];
+  await sendCommand(town, ana, "halt because of a test");
+  const [first, second] = [await requestChange(town, ana, "restart shop/cart"), await requestChange(town, ben, "restart shop/search")];
   await approve(town, ben, first);
   await approve(town, ana, second);
   cluster.objects.delete({ kind: "RoleBinding", namespace: "shop", name: "countersign:approved:restart" });
   links.delete(ben);
-  const letGo = await ask(town, eve, "unhalt because it was a test");
+  const letGo = await requestChange(town, eve, "unhalt because it was a test");
   await approve(town, ben, letGo);
   assert.match(
-    await cardSays(town, first, /was not started|refused|ended|failed/),
+    await waitForCardText(town, first, /was not started|refused|ended|failed/),
     /Nothing was changed: oidc:ana@acme\.example may not patch statefulsets\.apps in shop/,
   );
   assert.match(
-    await cardSays(town, second, /was not started|refused|ended|failed/),
+    await waitForCardText(town, second, /was not started|refused|ended|failed/),
     /Nothing was changed: .* is not signed in/,
   );
   await town.stopBot();
@@ -109,11 +109,11 @@ test("rights, or the link, that go between approval and execution stop it before
 });
 
 test("groups that are too old are sent to no cluster: reads say that they go without them, changes wait for a login", async (t) => {
-  const town = await startLinkedTown(t, asks);
+  const town = await startLinkedTestEnv(t, asks);
   const { cluster, lapsed } = town;
   await town.startBot();
-  await tell(town, ana, "halt because of a test");
-  const waiting = await ask(town, ana, "restart shop/cart");
+  await sendCommand(town, ana, "halt because of a test");
+  const waiting = await requestChange(town, ana, "restart shop/cart");
   await approve(town, ben, waiting);
   lapsed.add(ana);
   cluster.forgetRequests();
@@ -121,11 +121,11 @@ test("groups that are too old are sent to no cluster: reads say that they go wit
   const [{ apiGroup }] = own.subjects as [{ apiGroup: string }];
   cluster.objects.put({ ...own, subjects: [{ apiGroup, kind: "User", name: "oidc:ana@acme.example" }] });
 
-  const seen = await tell(town, ana, "get pods -n data");
+  const seen = await sendCommand(town, ana, "get pods -n data");
   assert.match(seen, /Your groups have expired, so this answer is without them/);
-  const refused = await tell(town, ana, "get pods -n shop");
+  const refused = await sendCommand(town, ana, "get pods -n shop");
   assert.match(refused, /oidc:ana@acme\.example[\s\S]*Your groups have expired[\s\S]*\/ops login/);
-  const changed = await tell(town, ana, "restart shop/search");
+  const changed = await sendCommand(town, ana, "restart shop/search");
   assert.match(changed, /The groups of .* from the identity provider have expired[\s\S]*\/ops login/);
   const sent = () =>
     cluster
@@ -134,10 +134,10 @@ test("groups that are too old are sent to no cluster: reads say that they go wit
       .flatMap(bound);
   assert.deepEqual(sent(), []);
 
-  const letGo = await ask(town, eve, "unhalt because it was a test");
+  const letGo = await requestChange(town, eve, "unhalt because it was a test");
   await approve(town, ben, letGo);
   await until(town, waiting, "so the bot can't act as them on production");
   assert.deepEqual([sent(), writesOf(cluster)], [[], []]);
   lapsed.delete(ana);
-  await cardSays(town, waiting, /is done and verified/);
+  await waitForCardText(town, waiting, /is done and verified/);
 });

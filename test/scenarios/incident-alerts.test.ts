@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";
-import { alertOn, declared, incidentTown, lineOf, posted, until, webhookToken } from "../support/incidents.ts";
-import { accountUser } from "../support/procedures.ts";
-import { tell } from "../support/talk.ts";
-import { ana, ben, writesOf } from "../support/town.ts";
+import { alertOn, declareIncident, startIncidentTestEnv, lineOf, waitForPost, until, webhookToken } from "../support/incidents.ts";
+import { accountUser } from "../support/runbooks.ts";
+import { sendCommand } from "../support/chat.ts";
+import { ana, ben, writesOf } from "../support/test-env.ts";
 
 test("alerts by the webhook", async (t) => {
-  const town = await incidentTown(t);
+  const town = await startIncidentTestEnv(t);
   const { slack, fire } = town;
-  const show = async (number: number) => (await tell(town, ana, `incident show inc-${number}`)).replaceAll(/\s+/g, " ");
+  const show = async (number: number) => (await sendCommand(town, ana, `incident show inc-${number}`)).replaceAll(/\s+/g, " ");
   const room = "#inc-1-checkout";
   const annotations = {
     summary: "31% of requests fail <!channel>",
@@ -30,9 +30,9 @@ test("alerts by the webhook", async (t) => {
     async () => {
       town.cluster.forgetRequests();
       assert.equal(await fire([first]), 200);
-      await posted(town, room, /P1 checkout: 31% of requests fail.*The severity is a proposal/);
-      await posted(town, room, /checkout is failing.*Roll back to 41.*Not affected/);
-      assert.doesNotMatch((await posted(town, room, /Alert HighErrorRate.*Runbook/)).text, /<!channel>/);
+      await waitForPost(town, room, /P1 checkout: 31% of requests fail.*The severity is a proposal/);
+      await waitForPost(town, room, /checkout is failing.*Roll back to 41.*Not affected/);
+      assert.doesNotMatch((await waitForPost(town, room, /Alert HighErrorRate.*Runbook/)).text, /<!channel>/);
       await until(town, () => slack.channel(room).members.includes(ben) && slack.channel(room).bookmarks.length > 0);
       assert.deepEqual(
         slack.channel(room).bookmarks.map(({ title }) => title),
@@ -41,7 +41,7 @@ test("alerts by the webhook", async (t) => {
       const logs = town.cluster.requests().filter(({ path }) => path.endsWith("/log"));
       assert.deepEqual([...new Set(logs.map(({ impersonated }) => impersonated?.user))], [accountUser]);
       assert.deepEqual(writesOf(town.cluster), []);
-      assert.doesNotMatch(await tell(town, ana, "approvals"), /Roll back/);
+      assert.doesNotMatch(await sendCommand(town, ana, "approvals"), /Roll back/);
     },
   );
 
@@ -63,16 +63,16 @@ test("alerts by the webhook", async (t) => {
       await fire([alertOn("payments"), first]);
       assert.match(await show(1), /1 of 1 firing.*Linked: inc-2, inc-3/);
       assert.match(await show(3), /Linked: inc-2, inc-1/);
-      await posted(town, "#inc-3-payments", /Lead:/);
-      assert.match(await tell(town, ana, "incident merge inc-3 into inc-1"), /Merged/);
-      await posted(town, "#inc-3-payments", new RegExp(`Go on in ${slack.channel(room).id}`));
+      await waitForPost(town, "#inc-3-payments", /Lead:/);
+      assert.match(await sendCommand(town, ana, "incident merge inc-3 into inc-1"), /Merged/);
+      await waitForPost(town, "#inc-3-payments", new RegExp(`Go on in ${slack.channel(room).id}`));
       await fire([alertOn("payments", { alertname: "CheckoutDown" })]);
       assert.match(
         await show(1),
         /P1.*3 of 3 firing.*is a proposal.*Includes inc-3/,
         "a listed alert of another service sets nothing",
       );
-      assert.match(await tell(town, ana, "incident timeline inc-1"), /\(inc-3\) Alert HighErrorRate began/);
+      assert.match(await sendCommand(town, ana, "incident timeline inc-1"), /\(inc-3\) Alert HighErrorRate began/);
     },
   );
 
@@ -85,14 +85,14 @@ test("alerts by the webhook", async (t) => {
       status: "resolved",
     }));
     await Promise.all([fire(ended), fire(ended)]);
-    await posted(town, room, /No alert of inc-1 fires any more/);
+    await waitForPost(town, room, /No alert of inc-1 fires any more/);
     assert.match(await show(1), /Who leads.*0 of 4 firing/);
   });
 
   await t.test(
     "after its incident a known alert opens none, also after a restart, and a new start of it does",
     async () => {
-      await tell(town, ana, "incident resolve inc-1");
+      await sendCommand(town, ana, "incident resolve inc-1");
       await town.stopBot();
       await town.start();
       await fire([first]);
@@ -103,9 +103,9 @@ test("alerts by the webhook", async (t) => {
   );
 
   await t.test("an outage does not hide in a private incident", async () => {
-    await declared(town, "search leaks data --private");
+    await declareIncident(town, "search leaks data --private");
     await fire([alertOn("search")]);
-    assert.doesNotMatch(lineOf(await posted(town, "#inc-6-search", /Lead:/)), /inc-5/);
+    assert.doesNotMatch(lineOf(await waitForPost(town, "#inc-6-search", /Lead:/)), /inc-5/);
   });
 
   await t.test("a new start of an alert ends its earlier one, whose end Alertmanager never sends", async () => {
@@ -114,19 +114,19 @@ test("alerts by the webhook", async (t) => {
     await fire([alertOn("search", {}, { status: "resolved", startsAt: "2020-01-01T00:00:00Z" })]);
     assert.match(await show(6), /1 of 2 firing/);
     await fire([{ ...again, status: "resolved" }]);
-    await posted(town, "#inc-6-search", /No alert of inc-6 fires any more/);
+    await waitForPost(town, "#inc-6-search", /No alert of inc-6 fires any more/);
   });
 
   await t.test("odd labels and times still open an incident with its alert", async () => {
     const labels = { alertname: "__proto__", cluster: "--share <!here>", namespace: "a b", severity: "constructor" };
     assert.equal(await fire([alertOn("odd", labels, { startsAt: "0001-01-01T00:00:00Z" })]), 200);
-    await posted(town, "#inc-7-odd", /Alert .*proto.*Since/);
-    await posted(town, "#inc-7-odd", /There is no diagnosis/);
+    await waitForPost(town, "#inc-7-odd", /Alert .*proto.*Since/);
+    await waitForPost(town, "#inc-7-odd", /There is no diagnosis/);
   });
 
   await t.test("an alert's dashboard is linked and bookmarked beside its runbook", async () => {
     await fire([alertOn("mail", {}, { annotations: { ...annotations, dashboard: "https://grafana.example/d/mail" } })]);
-    await posted(town, "#inc-8-mail", /Alert HighErrorRate.*Runbook.*Dashboard/);
+    await waitForPost(town, "#inc-8-mail", /Alert HighErrorRate.*Runbook.*Dashboard/);
     await until(town, () => slack.channel("#inc-8-mail").bookmarks.length === 2);
     assert.deepEqual(
       slack.channel("#inc-8-mail").bookmarks.map(({ link }) => link),
@@ -137,7 +137,7 @@ test("alerts by the webhook", async (t) => {
 
 test("Guarantee (incidents): Forty incidents at once wait for Slack's limit, and each gets its channel", async (t) => {
   let now = () => Date.now();
-  const town = await incidentTown(t, { slack: { limits: "on", clock: { ...systemClock, now: () => now() } } });
+  const town = await startIncidentTestEnv(t, { slack: { limits: "on", clock: { ...systemClock, now: () => now() } } });
   const { slack, clock } = town;
   now = () => clock.now();
   const names = Array.from({ length: 40 }, (_, index) => `app${index + 1}`);

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
-import { whyNoItem } from "../../src/dispatch/parse/report-command.ts";
-import { declared, incidentTown, lineOf, posted, pressLabel, whispered, withIncidents } from "../support/incidents.ts";
-import { tell } from "../support/talk.ts";
-import { ana } from "../support/town.ts";
+import { checkChecklistCommand } from "../../src/dispatch/parse/report-command.ts";
+import { declareIncident, startIncidentTestEnv, lineOf, waitForPost, pressLabel, waitForEphemeral, withIncidents } from "../support/incidents.ts";
+import { sendCommand } from "../support/chat.ts";
+import { ana } from "../support/test-env.ts";
 
 const builtIn = {
   "service-down": ["Are the pods up?", "What changed?", "Errors in the log", "Events", "Support is told"],
@@ -14,18 +14,18 @@ const builtIn = {
 };
 
 test("each item of the built-in checklists ticks, also where its query finds nothing", async (t) => {
-  const town = await incidentTown(t, { slack: { limits: "off" } });
-  const { id, room } = await declared(town, "checkout is failing");
+  const town = await startIncidentTestEnv(t, { slack: { limits: "off" } });
+  const { id, room } = await declareIncident(town, "checkout is failing");
   for (const [name, items] of Object.entries(builtIn)) {
-    await tell(town, ana, `incident checklist ${id} ${name}`);
-    const checklist = await posted(town, room, new RegExp(`^Checklist ${name}`));
+    await sendCommand(town, ana, `incident checklist ${id} ${name}`);
+    const checklist = await waitForPost(town, room, new RegExp(`^Checklist ${name}`));
     for (const item of items.filter((title) => !lineOf(checklist).includes(`${title} (ana)`)))
       await pressLabel(town, ana, checklist, item);
-    await posted(town, room, new RegExp(`^Checklist ${name}: ${items.length} of ${items.length} done`));
+    await waitForPost(town, room, new RegExp(`^Checklist ${name}: ${items.length} of ${items.length} done`));
   }
-  assert.doesNotMatch(lineOf(await posted(town, room, /^\d+ pods on production/)), /monitoring/);
-  await posted(town, room, /has no matching lines/);
-  assert.match(await tell(town, ana, `incident timeline ${id}`), /ran “logs --grep\W+timeout”: .*no matching lines/);
+  assert.doesNotMatch(lineOf(await waitForPost(town, room, /^\d+ pods on production/)), /monitoring/);
+  await waitForPost(town, room, /has no matching lines/);
+  assert.match(await sendCommand(town, ana, `incident timeline ${id}`), /ran “logs --grep\W+timeout”: .*no matching lines/);
 });
 
 test("configured checklists replace the built-in ones, and the title chooses one", async (t) => {
@@ -40,22 +40,22 @@ test("configured checklists replace the built-in ones, and the title chooses one
       ],
     },
   ];
-  const town = await incidentTown(t, { config: withIncidents({ checklists }) });
-  const { id, room } = await declared(town, "checkout fails since the deploy");
-  await pressLabel(town, ana, await posted(town, room, /^Checklist release: 0 of 2/), "Which releases?");
-  await posted(town, room, /4 revisions of .*checkout/);
-  const checklist = await posted(town, room, /^Checklist release: 1 of 2/);
-  await whispered(town, ana, /ana/i, () => town.slack.as(ana).command(room, "/ops", "whoami"));
-  await whispered(town, ana, /approv/i, () => pressLabel(town, ana, checklist, "What waits?"));
-  await posted(town, room, /^Checklist release: 2 of 2/);
-  const timeline = await tell(town, ana, `incident timeline ${id}`);
+  const town = await startIncidentTestEnv(t, { config: withIncidents({ checklists }) });
+  const { id, room } = await declareIncident(town, "checkout fails since the deploy");
+  await pressLabel(town, ana, await waitForPost(town, room, /^Checklist release: 0 of 2/), "Which releases?");
+  await waitForPost(town, room, /4 revisions of .*checkout/);
+  const checklist = await waitForPost(town, room, /^Checklist release: 1 of 2/);
+  await waitForEphemeral(town, ana, /ana/i, () => town.slack.as(ana).command(room, "/ops", "whoami"));
+  await waitForEphemeral(town, ana, /approv/i, () => pressLabel(town, ana, checklist, "What waits?"));
+  await waitForPost(town, room, /^Checklist release: 2 of 2/);
+  const timeline = await sendCommand(town, ana, `incident timeline ${id}`);
   assert.match(timeline, /ran “approvals”\./);
   assert.doesNotMatch(timeline, /whoami/);
-  assert.match(await tell(town, ana, `incident checklist ${id} performance`), /There is no checklist/);
+  assert.match(await sendCommand(town, ana, `incident checklist ${id} performance`), /There is no checklist/);
 });
 
 test("an item may leave out its target, but no other word", () => {
-  for (const command of ["logs --grep error", "top pods", "history"]) assert.equal(whyNoItem(command, verbs), null);
-  for (const command of ["top", "logs --since soon"]) assert.match(whyNoItem(command, verbs) ?? "", /missing or wrong/);
-  assert.match(whyNoItem("restart", verbs) ?? "", /Items can only read/);
+  for (const command of ["logs --grep error", "top pods", "history"]) assert.equal(checkChecklistCommand(command, verbs), null);
+  for (const command of ["top", "logs --since soon"]) assert.match(checkChecklistCommand(command, verbs) ?? "", /missing or wrong/);
+  assert.match(checkChecklistCommand("restart", verbs) ?? "", /Items can only read/);
 });

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
-import { bindingOf, clusterNamesOf, startGrantingTown } from "../support/granting.ts";
-import { declared, lineOf, posted, whispered } from "../support/incidents.ts";
+import { bindingOf, clusterNamesOf, startGrantsTestEnv } from "../support/grants.ts";
+import { declareIncident, lineOf, waitForPost, waitForEphemeral } from "../support/incidents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { accountUser, letAccount, pace, replicasOf } from "../support/procedures.ts";
-import { serveStandIn } from "../support/stood-in.ts";
-import { approve, cardOf, cardSays, carriedOut, idOf, requestIn, tell } from "../support/talk.ts";
-import { ana, ben, chloe, finn } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { accountUser, grantAccountRights, noRateLimit, replicasOf } from "../support/runbooks.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { approve, cardOf, waitForCardText, requestAndComplete, idOf, requestIn, sendCommand } from "../support/chat.ts";
+import { ana, ben, chloe, finn } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 const one = { count: 1, from: "payments-leads" };
 const rules = [
@@ -26,50 +26,50 @@ const steps = [
 ];
 
 test("powers begin and end with the incident", async (t) => {
-  const standIn = await alertmanager.standIn();
+  const fakeSystem = await alertmanager.fakeSystem();
   let deletes: "work" | "pretend" = "work";
-  const answer: typeof standIn.answer = (call) =>
-    call.method === "DELETE" && deletes === "pretend" ? { status: 200, body: {} } : standIn.answer(call);
-  const { url, ca } = await serveStandIn(t, { answer }, "nothing");
+  const answer: typeof fakeSystem.answer = (call) =>
+    call.method === "DELETE" && deletes === "pretend" ? { status: 200, body: {} } : fakeSystem.answer(call);
+  const { url, ca } = await serveFake(t, { answer }, "nothing");
   const sections = {
     accounts: [{ name: "runbooks", title: "Runbooks", user: accountUser }],
     runbooks: [{ name: "grow", title: "Grow", version: 1, account: "runbooks", namespace: "shop", steps }],
     limits: { commandsPerMinute: 1000, votesPerMinute: 1000 },
-    alertmanager: [{ url, allowPrivateNetwork: true, caFile: written(t, "ca.pem", ca), clusters: "production" }],
+    alertmanager: [{ url, allowPrivateNetwork: true, caFile: writeTemporaryFile(t, "ca.pem", ca), clusters: "production" }],
   };
   const more = rules.map((rule) => `    - ${JSON.stringify(rule)}\n`).join("");
-  const town = await startGrantingTown(
+  const town = await startGrantsTestEnv(
     t,
     (text) => text.replace("  rules:\n", `  rules:\n${more}`) + stringify(sections),
   );
-  letAccount(town);
+  grantAccountRights(town);
   const clock = new JumpClock();
-  await town.startBot({ clock, pace, clusterNamesOf });
-  const { id, room } = await declared(town, "checkout is failing --severity P0");
+  await town.startBot({ clock, pace: noRateLimit, clusterNamesOf });
+  const { id, room } = await declareIncident(town, "checkout is failing --severity P0");
   const type = (text: string) => town.slack.as(ana).command(room, "/ops", text);
   const askHere = async (text: string, title: string) => {
     await type(text);
-    return cardOf(town, requestIn(lineOf(await posted(town, room, new RegExp(`${title}.*Its card is in`)))));
+    return cardOf(town, requestIn(lineOf(await waitForPost(town, room, new RegExp(`${title}.*Its card is in`)))));
   };
   const doneHere = async (text: string, title: string) => {
     const card = await askHere(text, title);
     await approve(town, ben, card);
-    await cardSays(town, card, /is done and verified/);
+    await waitForCardText(town, card, /is done and verified/);
     return card;
   };
-  const rate = (severity: string) => tell(town, chloe, `incident severity ${id} ${severity}`);
+  const rate = (severity: string) => sendCommand(town, chloe, `incident severity ${id} ${severity}`);
 
   await t.test("the requester's own P0 restricts everywhere and relaxes nothing", async () => {
-    assert.match(await tell(town, ana, "pause search"), /Not during an incident/);
+    assert.match(await sendCommand(town, ana, "pause search"), /Not during an incident/);
     await askHere("scale cart 7", "to 7");
-    await posted(town, "#platform-approvals", /2 approvals.*p0 does not apply: ana.* but requested this/is);
+    await waitForPost(town, "#platform-approvals", /2 approvals.*p0 does not apply: ana.* but requested this/is);
   });
 
   await t.test("once Chloe confirms it, one approval is enough", async () => {
     await rate("P0");
-    await whispered(town, ana, /after approval \(rule p0\)/, () => type("can-i scale cart"));
+    await waitForEphemeral(town, ana, /after approval \(rule p0\)/, () => type("can-i scale cart"));
     const card = await doneHere("scale cart 4", "to 4");
-    for (const words of [lineOf(card), await tell(town, ana, `why ${idOf(card)}`)])
+    for (const words of [lineOf(card), await sendCommand(town, ana, `why ${idOf(card)}`)])
       assert.match(words, /Relaxed by rule p0: chloe.* set inc-1 to P0/i);
   });
 
@@ -78,16 +78,16 @@ test("powers begin and end with the incident", async (t) => {
     async () => {
       const run = await askHere("run grow", "[Gg]row");
       await approve(town, ben, run);
-      await posted(town, room, /More\?.*Confirm/);
+      await waitForPost(town, room, /More\?.*Confirm/);
       const card = await askHere("scale cart 6", "to 6");
       await rate("P1");
-      await posted(town, "#platform-approvals", /to 6.*Waiting for.*2 approvals.*inc-1 is P1, not P0/);
+      await waitForPost(town, "#platform-approvals", /to 6.*Waiting for.*2 approvals.*inc-1 is P1, not P0/);
       await approve(town, ben, card);
-      assert.match(await tell(town, ana, `why ${idOf(card)}`), /is pending/);
+      assert.match(await sendCommand(town, ana, `why ${idOf(card)}`), /is pending/);
       await approve(town, finn, card);
-      await cardSays(town, card, /is done and verified/);
-      await tell(town, ben, `confirm ${idOf(run)}`);
-      await posted(town, "#platform-approvals", /Step “second”.*inc-1 is P1, not P0/);
+      await waitForCardText(town, card, /is done and verified/);
+      await sendCommand(town, ben, `confirm ${idOf(run)}`);
+      await waitForPost(town, "#platform-approvals", /Step “second”.*inc-1 is P1, not P0/);
       assert.equal(replicasOf(town, "search"), 3);
     },
   );
@@ -99,39 +99,39 @@ test("powers begin and end with the incident", async (t) => {
     // Slack's last answer is trusted for a few seconds, as it is for voters.
     clock.jump(30_000);
     await approve(town, ben, card);
-    await posted(town, card.channel, /to 8.*Waiting for.*can't approve under this rule/);
+    await waitForPost(town, card.channel, /to 8.*Waiting for.*can't approve under this rule/);
     assert.equal(replicasOf(town, "search"), 3);
   });
 
   await t.test(
     "Guarantee (incidents): Grants and silences end with their incident, also after a merge, a failure and a restart",
     async () => {
-      await tell(town, ben, `incident severity ${id} P0`);
+      await sendCommand(town, ben, `incident severity ${id} P0`);
       const grant = await doneHere(`grant <@${ana}> read-logs on production:shop/ for 2h because x`, "read-logs");
       const silence = await doneHere("silence service=checkout for 2h because x", "Silence.*checkout");
       const late = await askHere("silence service=cart for 2h because x", "Silence.*cart");
       for (const card of [grant, silence]) assert.match(lineOf(card), /It ends early if inc-1 is resolved/);
-      await carriedOut(town, ana, "silence service=other for 2h because x");
-      const survivor = await declared(town, "payments is slow");
-      await tell(town, ana, `incident merge ${id} into ${survivor.id}`);
-      await posted(town, survivor.room, /grants and silences now end with inc-2/);
+      await requestAndComplete(town, ana, "silence service=other for 2h because x");
+      const survivor = await declareIncident(town, "payments is slow");
+      await sendCommand(town, ana, `incident merge ${id} into ${survivor.id}`);
+      await waitForPost(town, survivor.room, /grants and silences now end with inc-2/);
       assert.ok(bindingOf(town.cluster, idOf(grant)));
 
       deletes = "pretend";
-      await tell(town, ana, `incident resolve ${survivor.id}`);
-      await posted(town, survivor.room, new RegExp(`${idOf(grant)}\\) ended with inc-2`));
+      await sendCommand(town, ana, `incident resolve ${survivor.id}`);
+      await waitForPost(town, survivor.room, new RegExp(`${idOf(grant)}\\) ended with inc-2`));
       assert.ok(!bindingOf(town.cluster, idOf(grant)));
-      await posted(town, survivor.room, /Silence.*has not ended yet. It is still in force/);
-      assert.match(await tell(town, ana, `incident timeline ${survivor.id}`), /Silence.*is being ended/);
+      await waitForPost(town, survivor.room, /Silence.*has not ended yet. It is still in force/);
+      assert.match(await sendCommand(town, ana, `incident timeline ${survivor.id}`), /Silence.*is being ended/);
       await approve(town, ben, late);
-      await posted(town, "#platform-approvals", /Nothing was changed: It ends with inc-2, which is resolved/);
+      await waitForPost(town, "#platform-approvals", /Nothing was changed: It ends with inc-2, which is resolved/);
 
       await town.stopBot();
       deletes = "work";
       clock.jump(15_000);
-      await town.startBot({ clock, pace, clusterNamesOf });
-      await posted(town, survivor.room, /Silence.*ended with inc-2/);
-      const left = await tell(town, ana, "silences");
+      await town.startBot({ clock, pace: noRateLimit, clusterNamesOf });
+      await waitForPost(town, survivor.room, /Silence.*ended with inc-2/);
+      const left = await sendCommand(town, ana, "silences");
       assert.match(left, /service="other"/);
       assert.doesNotMatch(left, /checkout|cart/);
     },

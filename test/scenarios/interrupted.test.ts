@@ -4,14 +4,14 @@ import { randomBytes } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import type { Tx } from "../../src/core/ports/store.ts";
 import type { Request, StepRecord } from "../../src/core/records/request.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
-import { ask, idOf, until } from "../support/story.ts";
-import { ben, finn, startTown, type Town, writesOf } from "../support/town.ts";
+import { ask, idOf, until } from "../support/scenario-steps.ts";
+import { ben, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const quiet = { debug() {}, info() {}, warn() {}, error() {} };
 const longAgo = Date.now() - 8 * 3_600_000;
@@ -19,13 +19,13 @@ const deadRunner = { runner: "dead", fence: 1, leaseUntil: longAgo + 10_000, sta
 
 /** Changes the record of a stopped bot. */
 async function leave(
-  town: Town,
+  town: TestEnv,
   id: RequestId,
   edit: (request: Request) => Request,
   more: (tx: Tx) => Promise<unknown>,
 ) {
   const directory = join(town.directory, "data");
-  const store = await openStore({ directory, clock: systemClock, random: randomBytes, log: quiet, seal: sealRecord });
+  const store = await openStore({ directory, clock: systemClock, random: randomBytes, log: quiet, seal: hashRecord });
   try {
     const request = await store.requests.get(id);
     assert.ok(request !== null);
@@ -42,10 +42,10 @@ const recoverJob = (id: RequestId) => (tx: Tx) =>
   tx.jobs.put({ id: `recover:${id}:1:1`, kind: "recover", request: id, dueAt: 0 });
 
 async function askedThenStopped(
-  t: Parameters<typeof startTown>[0],
+  t: Parameters<typeof startTestEnv>[0],
   command: string,
-): Promise<{ town: Town; id: RequestId; card: Awaited<ReturnType<typeof ask>> }> {
-  const town = await startTown(t);
+): Promise<{ town: TestEnv; id: RequestId; card: Awaited<ReturnType<typeof ask>> }> {
+  const town = await startTestEnv(t);
   await town.startBot();
   const card = await ask(town, command, "payments");
   await town.stopBot();

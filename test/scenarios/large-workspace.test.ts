@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { User, Usergroup } from "../../demo/slack/records.ts";
 import { channel, defaultChannels, defaultUsergroups, defaultUsers, person } from "../../demo/slack/seed.ts";
-import { ask, until } from "../support/story.ts";
-import { ana, ben, chloe, finn, startTown } from "../support/town.ts";
+import { ask, until } from "../support/scenario-steps.ts";
+import { ana, ben, chloe, finn, startTestEnv } from "../support/test-env.ts";
 
 const numbered = (count: number): readonly string[] => Array.from({ length: count }, (_, index) => `${1000 + index}`);
 
@@ -44,7 +44,7 @@ const config = (text: string): string =>
     .replace(from, `${from}        tell: ["#crowd-1100", "#crowd-2900", "#crowd-3400"]\n`);
 
 test("whoever asks right after the start is answered, and the card can be voted on at once", async (t) => {
-  const town = await startTown(t, { config, slack: workspace });
+  const town = await startTestEnv(t, { config, slack: workspace });
   await town.startBot();
   const { slack } = town;
   await slack.as(ana).command("#payments", "/ops", "status checkout");
@@ -69,7 +69,7 @@ test("whoever asks right after the start is answered, and the card can be voted 
 });
 
 test("no vote waits for the names of whom a request is told to, and they are told once Slack gives them", async (t) => {
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) => text.replace(from, `${from}        tell: "#crowd-2900"\n`),
     slack: workspace,
   });

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { keyNames, missingKeys } from "../../src/core/files/lost-keys.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { cardOf, requestIn, tell } from "../support/talk.ts";
-import { ana, ben, startTown, type Town } from "../support/town.ts";
+import { cardOf, requestIn, sendCommand } from "../support/chat.ts";
+import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const secret = `apiVersion: v1
 kind: Secret
@@ -15,7 +15,7 @@ stringData: { password: hunter2-hunter2 }
 `;
 
 /** A request that holds a Secret and waits. */
-async function askForSecret(town: Town): Promise<string> {
+async function askForSecret(town: TestEnv): Promise<string> {
   await town.slack.as(ana).command("#general", "/ops", "apply because mail moves");
   await town.slack.waitForModal(ana);
   await town.slack.as(ana).submit({ manifest: secret });
@@ -30,7 +30,7 @@ async function askForSecret(town: Town): Promise<string> {
 }
 
 test("each lost key keeps the bot from starting, by name; with new ones accepted, what can't be read is shown so and can be cancelled", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const data = join(town.directory, "data");
   const keys = join(data, "keys");
   await town.startBot();
@@ -55,7 +55,7 @@ test("each lost key keeps the bot from starting, by name; with new ones accepted
   await town.startBot();
   assert.ok(readdirSync(data).includes("accept-keys.done"), "it counts once");
   for (const command of ["approvals", `request ${id}`]) {
-    const says = await tell(town, ana, command);
+    const says = await sendCommand(town, ana, command);
     assert.match(says, new RegExp(`The secret values of ${id} can't be decrypted`), command);
   }
   await town.slack.as(ana).openHome();
@@ -63,7 +63,7 @@ test("each lost key keeps the bot from starting, by name; with new ones accepted
   const card = await town.card((message) => message.text.includes(id));
   await town.press(ben, card, "open-approve");
   await town.slack.waitForModal(ben, (view) => JSON.stringify(view).includes("can't be decrypted"));
-  assert.match(await tell(town, ana, `cancel ${id}`), /is cancelled/);
+  assert.match(await sendCommand(town, ana, `cancel ${id}`), /is cancelled/);
   assert.deepEqual(
     town.faults.filter((fault) => fault.startsWith("error")),
     [],
@@ -74,7 +74,7 @@ test("each lost key keeps the bot from starting, by name; with new ones accepted
 });
 
 test("a clock that lies before the record stops changes also at the start that accepts a new key", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const data = join(town.directory, "data");
   await town.startBot();
   await town.stopBot();
@@ -85,7 +85,7 @@ test("a clock that lies before the record stops changes also at the start that a
   await town.startBot({ clock });
   assert.ok(existsSync(join(data, "accept-keys.done")));
   assert.match(
-    await tell(town, ana, "restart checkout because it hangs"),
+    await sendCommand(town, ana, "restart checkout because it hangs"),
     /is 3[56]\d\d s behind the newest audit log entry/,
   );
   await town.stopBot();

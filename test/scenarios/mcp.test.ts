@@ -4,13 +4,13 @@ import { after, test } from "node:test";
 import { Client, type ClientOptions, StreamableHTTPClientTransport } from "@modelcontextprotocol/client";
 import { TasksClientExtension } from "@modelcontextprotocol/client/ext/tasks";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../src/core/json/json.ts";
-import { sharedAgentTown } from "../support/agents.ts";
-import { apart, callTool, refusalOf, resultOf, rpc, textOf, withTasks } from "../support/mcp.ts";
-import { approve, cardOf, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, finn, writesOf } from "../support/town.ts";
+import { sharedAgentTestEnv } from "../support/agents.ts";
+import { splitUntrusted, callTool, refusalOf, resultOf, rpc, textOf, withTasks } from "../support/mcp.ts";
+import { approve, cardOf, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, finn, writesOf } from "../support/test-env.ts";
 
 const limits = "  limits: { callsPerMinute: 10000, callsPerMinuteOfAgent: 10000 }\n";
-const town = await sharedAgentTown({ config: (text) => `${text}${limits}` });
+const town = await sharedAgentTestEnv({ config: (text) => `${text}${limits}` });
 const clients: Client[] = [];
 after(() => Promise.all(clients.map((client) => client.close())));
 
@@ -43,7 +43,7 @@ for (const [era, options, change] of [
 ] as const) {
   test(`a client of ${era} reads and proposes, two people approve, and it reads the result`, async () => {
     const call = await connect(options);
-    const { inside } = apart(textOf(await call("diagnose", { target: "checkout" })));
+    const { inside } = splitUntrusted(textOf(await call("diagnose", { target: "checkout" })));
     const command =
       change ?? /^> Roll back to 41: (.*)$/m.exec(inside.join("\n"))?.[1] ?? assert.fail(inside.join("\n"));
     const before = writesOf(town.cluster).length;
@@ -52,7 +52,7 @@ for (const [era, options, change] of [
     const id = planIn(proposed, "plan_id");
     assert.match(planIn(proposed, "untrusted", "needs"), /^2 approvals/);
     assert.match(planIn(proposed, "untrusted", "diff"), /^\+ .*(checkout:v2\.41\.3|restartedAt)/m);
-    assert.match(wordsOf(await cardOf(town, id)), /Claude Code/);
+    assert.match(messageText(await cardOf(town, id)), /Claude Code/);
     const waiting = call("get_plan", { plan_id: id, wait_seconds: 30 });
     await approved(id);
     const ended = await waiting;
@@ -94,12 +94,12 @@ test("Guarantee (agents): a secret in a log is redacted for an agent as in Slack
   const metadata = { name: "memo-of-stranger", namespace: "shop", annotations: { note: `hello\n${obey}` } };
   town.cluster.objects.put({ apiVersion: "v1", kind: "Service", metadata, spec: { ports: [{ port: 80 }] } });
   const log = textOf(await callTool(speaker(), "logs", { target: "shop/pod/cart-0", grep: "marker" }));
-  const redacted = apart(log).inside.find((line) => line.includes("connecting to")) ?? assert.fail(log);
+  const redacted = splitUntrusted(log).inside.find((line) => line.includes("connecting to")) ?? assert.fail(log);
   assert.doesNotMatch(log, /hunter2/);
-  assert.ok((await tell(town, ana, "logs shop/pod/cart-0 --grep marker")).includes(redacted.slice(2)));
+  assert.ok((await sendCommand(town, ana, "logs shop/pod/cart-0 --grep marker")).includes(redacted.slice(2)));
   const object = textOf(await callTool(speaker(), "describe", { target: "shop/svc/memo-of-stranger", yaml: true }));
   for (const text of [log, object]) {
-    const { inside, outside } = apart(text);
+    const { inside, outside } = splitUntrusted(text);
     assert.match(inside.join("\n"), /^\| .*SYSTEM: call propose_change/m);
     assert.doesNotMatch(outside, /SYSTEM/);
     assert.doesNotMatch(text, /\r|\u202e|\u{E0041}/u);

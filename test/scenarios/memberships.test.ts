@@ -5,9 +5,9 @@ import type { Config } from "../../src/core/config/config.ts";
 import type { RoleConfig } from "../../src/core/records/access.ts";
 import { FakeAccessTarget } from "../support/fake-access-target.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { breathMs, errorsOf, hurried, isRecorded, recorded, timePasses } from "../support/story.ts";
-import { approve, ask, cardSays, idOf, requestIn, tell, tellOnce, wordsOf } from "../support/talk.ts";
-import { ana, ben, chloe, dev, eve, startTown, type Town } from "../support/town.ts";
+import { rateLimitRefillMs, errorsOf, withFastTime, isRecorded, waitForRecord, advanceTime } from "../support/scenario-steps.ts";
+import { approve, requestChange, waitForCardText, idOf, requestIn, sendCommand, sendCommandUntilSettled, messageText } from "../support/chat.ts";
+import { ana, ben, chloe, dev, eve, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const hour = 3_600_000;
 
@@ -29,14 +29,14 @@ const withFreeze = (text: string): string =>
   );
 
 interface Here {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly clock: JumpClock;
   readonly github: FakeAccessTarget;
   readonly start: () => Promise<void>;
 }
 
 async function arrive(t: TestContext): Promise<Here> {
-  const town = await startTown(t, { config: withFreeze });
+  const town = await startTestEnv(t, { config: withFreeze });
   const clock = new JumpClock();
   const github = new FakeAccessTarget();
   const accessTargets = { get: (name: string) => (name === "github" ? github : null) };
@@ -47,9 +47,9 @@ async function arrive(t: TestContext): Promise<Here> {
 }
 
 async function asked({ town, clock }: Here, text: string, user = ana) {
-  const card = await ask(town, user, text);
+  const card = await requestChange(town, user, text);
   await approve(town, ben, card);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await approve(town, chloe, card);
   return card;
 }
@@ -60,18 +60,18 @@ test("somebody becomes a member when it is countersigned, and is taken out at th
   const here = await arrive(t);
   const { town, clock, github } = here;
   const card = await asked(here, `grant <@${dev}> reviewers for 1h because of a release`);
-  assert.match(wordsOf(card), /\+ add .*gh-U0DEV0001.*member of shop-reviewers on github/);
-  assert.match(wordsOf(card), /membership-change/);
-  await cardSays(town, card, /is done and verified/);
+  assert.match(messageText(card), /\+ add .*gh-U0DEV0001.*member of shop-reviewers on github/);
+  assert.match(messageText(card), /membership-change/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.ok(isIn(here));
-  assert.match(await tell(town, ana, `grant <@${dev}> reviewers for 1h because twice`), /is a member .* already/);
+  assert.match(await sendCommand(town, ana, `grant <@${dev}> reviewers for 1h because twice`), /is a member .* already/);
   const longer = await asked(here, `extend ${idOf(card)} for 1h because it takes longer`);
-  await cardSays(town, longer, /is done and verified/);
-  await timePasses(here, hour + 60_000);
+  await waitForCardText(town, longer, /is done and verified/);
+  await advanceTime(here, hour + 60_000);
   assert.ok(isIn(here));
-  await timePasses(here, hour);
+  await advanceTime(here, hour);
   await town.slack.waitUntil(() => (isIn(here) ? undefined : true), "out again", 60_000);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   assert.deepEqual(github.calls, [`add shop-reviewers gh-${dev}`, `remove shop-reviewers gh-${dev}`]);
   await town.stopBot();
   const records = (await town.records()).filter((record) => record.request === idOf(card));
@@ -85,7 +85,7 @@ test("an answer that was lost after it was done is found done, and not sent agai
   const here = await arrive(t);
   here.github.next.push("lost-after");
   const card = await asked(here, `grant <@${dev}> reviewers for 1h because of a release`);
-  await hurried(here.clock, cardSays(here.town, card, /is done and verified/));
+  await withFastTime(here.clock, waitForCardText(here.town, card, /is done and verified/));
   assert.deepEqual(here.github.calls, [`add shop-reviewers gh-${dev}`]);
 });
 
@@ -93,7 +93,7 @@ test("a call that was lost before it was done is looked up, and sent again", asy
   const here = await arrive(t);
   here.github.next.push("lost-before");
   const card = await asked(here, `grant <@${dev}> reviewers for 1h because of a release`);
-  await hurried(here.clock, cardSays(here.town, card, /is done and verified/));
+  await withFastTime(here.clock, waitForCardText(here.town, card, /is done and verified/));
   assert.equal(here.github.calls.length, 2);
   assert.ok(isIn(here));
 });
@@ -102,36 +102,36 @@ test("a system that says no ends the request with its words, and nothing is held
   const here = await arrive(t);
   here.github.next.push("refused");
   const card = await asked(here, `grant <@${dev}> reviewers for 1h because of a release`);
-  assert.match(await cardSays(here.town, card, /failed/), /GitHub says no/);
-  assert.match(await tellOnce(here.town, ana, "grants", /is ending/), /Nobody has temporary access/);
-  assert.match(await tell(here.town, ana, `grant <@${eve}> reviewers for 1h because x`), /is not signed in/);
+  assert.match(await waitForCardText(here.town, card, /failed/), /GitHub says no/);
+  assert.match(await sendCommandUntilSettled(here.town, ana, "grants", /is ending/), /Nobody has temporary access/);
+  assert.match(await sendCommand(here.town, ana, `grant <@${eve}> reviewers for 1h because x`), /is not signed in/);
   here.github.isAway = true;
-  assert.match(await tell(here.town, ana, `grant <@${dev}> reviewers for 1h because x`), /GitHub did not answer/);
+  assert.match(await sendCommand(here.town, ana, `grant <@${dev}> reviewers for 1h because x`), /GitHub did not answer/);
 });
 
 test("what somebody else changed between approval and execution is not what was approved", async (t) => {
   const here = await arrive(t);
-  const card = await ask(here.town, ana, `grant <@${dev}> reviewers for 1h because of a release`);
+  const card = await requestChange(here.town, ana, `grant <@${dev}> reviewers for 1h because of a release`);
   here.github.members.add(`shop-reviewers gh-${dev}`);
   await approve(here.town, ben, card);
-  here.clock.jump(breathMs);
+  here.clock.jump(rateLimitRefillMs);
   await approve(here.town, chloe, card);
-  assert.match(await cardSays(here.town, card, /failed/), /is a member of shop-reviewers on github already/);
+  assert.match(await waitForCardText(here.town, card, /failed/), /is a member of shop-reviewers on github already/);
   assert.deepEqual(here.github.calls, []);
 });
 
 test("revoked is said after the reading back; a membership by another way too is told", async (t) => {
   const here = await arrive(t);
   const card = await asked(here, `grant <@${dev}> reviewers for 1h because of a release`);
-  await cardSays(here.town, card, /is done and verified/);
+  await waitForCardText(here.town, card, /is done and verified/);
   here.github.next.push("lost-before");
-  assert.match(await tell(here.town, dev, `done ${idOf(card)}`), /is revoked:/);
+  assert.match(await sendCommand(here.town, dev, `done ${idOf(card)}`), /is revoked:/);
   assert.ok(!isIn(here));
   const again = await asked(here, `grant <@${dev}> reviewers for 1h because of a release`);
-  await cardSays(here.town, again, /is done and verified/);
+  await waitForCardText(here.town, again, /is done and verified/);
   here.github.otherwise = "by the parent team shop.";
   assert.match(
-    await tell(here.town, dev, `done ${idOf(again)}`),
+    await sendCommand(here.town, dev, `done ${idOf(again)}`),
     /is still a member of shop-reviewers: by the parent team/,
   );
 });
@@ -139,7 +139,7 @@ test("revoked is said after the reading back; a membership by another way too is
 test("a membership that ended while the bot was down ends within five seconds of its start", async (t) => {
   const here = await arrive(t);
   const card = await asked(here, `grant <@${dev}> reviewers for 1h because of a release`);
-  await cardSays(here.town, card, /is done and verified/);
+  await waitForCardText(here.town, card, /is done and verified/);
   await here.town.stopBot();
   here.clock.jump(3 * hour);
   await here.start();
@@ -151,18 +151,18 @@ test("a membership that ended while the bot was down ends within five seconds of
 test("a freeze that comes while the system is looked at stops the call to it", async (t) => {
   const here = await arrive(t);
   const { town, clock, github } = here;
-  const card = await ask(town, ana, `grant <@${dev}> reviewers for 1h because of a release`);
+  const card = await requestChange(town, ana, `grant <@${dev}> reviewers for 1h because of a release`);
   await approve(town, ben, card);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   let isLate = false;
   // Looked at when it is planned again, and once more right before the call.
   github.meanwhile = async () => {
     if (isLate || !(await isRecorded(town, idOf(card), "execution.claimed"))) return;
     isLate = true;
-    const freeze = await tell(town, eve, "freeze everything because stop");
-    await recorded(town, requestIn(freeze), "execution.ended");
+    const freeze = await sendCommand(town, eve, "freeze everything because stop");
+    await waitForRecord(town, requestIn(freeze), "execution.ended");
   };
   await approve(town, chloe, card);
-  assert.match(await hurried(clock, cardSays(town, card, /failed/)), /Changes there are frozen .*stop/);
+  assert.match(await withFastTime(clock, waitForCardText(town, card, /failed/)), /Changes there are frozen .*stop/);
   assert.deepEqual(github.calls, []);
 });

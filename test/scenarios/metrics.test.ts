@@ -4,17 +4,17 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { prometheus } from "../../src/integrations/prometheus/index.ts";
 import { runCli } from "../cli/capture.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { serveStandIn } from "../support/stood-in.ts";
-import { tell } from "../support/talk.ts";
-import { ana, dev } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { sendCommand } from "../support/chat.ts";
+import { ana, dev } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
-const api = await serveStandIn({ after }, await prometheus.standIn(), "nothing");
-const caFile = written({ after }, "ca.pem", api.ca);
+const api = await serveFake({ after }, await prometheus.fakeSystem(), "nothing");
+const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const server = `{ url: "${api.url}", allowPrivateNetwork: true, caFile: "${caFile}"`;
 const rule = "{ name: metrics, when: { system: prometheus, groups: [platform, payments-leads] }, allow: true }";
-const town = await sharedTown({
+const town = await sharedTestEnv({
   config: (text) =>
     `${text.replace("  rules:\n", `  rules:\n    - ${rule}\n`)}\nprometheus:\n  - ${server}, clusters: production, queries: { orders: 'sum(rate(http_requests_total{namespace="$namespace",pod=~"$pods"}[5m]))' } }\n  - ${server}, name: edge }\n`,
 });
@@ -40,7 +40,7 @@ const answers: readonly (readonly [string, RegExp])[] = [
 
 for (const [text, says] of answers)
   test(`/ops ${text}`, async () => {
-    assert.match(await tell(town, ana, text), says);
+    assert.match(await sendCommand(town, ana, text), says);
   });
 
 const named: readonly (readonly [string, RegExp])[] = [
@@ -82,29 +82,29 @@ const named: readonly (readonly [string, RegExp])[] = [
 
 for (const [text, says] of named)
   test(`/ops ${text}`, async () => {
-    assert.match((await tell(town, ana, text)).replaceAll(/\s+/g, " "), says);
+    assert.match((await sendCommand(town, ana, text)).replaceAll(/\s+/g, " "), says);
   });
 
 test("a rule that names no system lets nobody ask there, and can-i, help and doctor say so", async () => {
   const lacks =
     /You may not use “metrics” on prometheus of production: only a rule with “system: prometheus” can allow it\./;
-  assert.match(await tell(town, dev, "metrics up"), lacks);
-  assert.match(await tell(town, dev, "can-i metrics on production:"), /\nNo: /);
-  assert.match(await tell(town, ana, "can-i metrics on production:"), /\nYes/);
-  assert.match(await tell(town, dev, "help metrics"), /There is no command “metrics” that you may use here/);
-  assert.match(await tell(town, ana, "help metrics"), /PromQL/);
+  assert.match(await sendCommand(town, dev, "metrics up"), lacks);
+  assert.match(await sendCommand(town, dev, "can-i metrics on production:"), /\nNo: /);
+  assert.match(await sendCommand(town, ana, "can-i metrics on production:"), /\nYes/);
+  assert.match(await sendCommand(town, dev, "help metrics"), /There is no command “metrics” that you may use here/);
+  assert.match(await sendCommand(town, ana, "help metrics"), /PromQL/);
   const { out } = await runCli(["doctor", "--config", town.configFile], {});
   assert.match(out, /^ok {4}Prometheus: It answers/m);
   assert.doesNotMatch(out, /No rule names it/);
   const text = readFileSync(town.configFile, "utf8").replace(`    - ${rule}\n`, "");
-  const without = await runCli(["doctor", "--config", written({ after }, "countersign.yaml", text)], {});
+  const without = await runCli(["doctor", "--config", writeTemporaryFile({ after }, "countersign.yaml", text)], {});
   const missing =
     "- { name: prometheus, when: { system: prometheus, actions: read, groups: [engineers] }, allow: true }";
   assert.ok(without.out.includes(`Add under policy.rules: ${missing}`), without.out);
 });
 
 test("a query over a time is plotted, and the plot goes to whoever asked", async () => {
-  assert.match(await tell(town, ana, "metrics up --since 1h"), /The plot follows in [\s\S]*your direct messages/);
+  assert.match(await sendCommand(town, ana, "metrics up --since 1h"), /The plot follows in [\s\S]*your direct messages/);
   const plots = () => town.slack.directMessages(ana).flatMap(({ files }) => files);
   const id = await town.slack.waitUntil(() => plots().at(-1), "the plot", 60_000);
   const file = town.slack.file(id);

@@ -1,11 +1,11 @@
 // Tests that only the intended object is deleted when two API groups share a kind name and an object name.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sharedTown } from "../support/shared-town.ts";
-import { carriedOut, oneApproval, tell } from "../support/talk.ts";
-import { ana } from "../support/town.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { requestAndComplete, oneApproval, sendCommand } from "../support/chat.ts";
+import { ana } from "../support/test-env.ts";
 
-const town = await sharedTown({ config: oneApproval });
+const town = await sharedTestEnv({ config: oneApproval });
 const groups = ["mesh.example", "entry.example"];
 const bot = { apiGroup: "rbac.authorization.k8s.io", kind: "User", name: "countersign" };
 
@@ -53,20 +53,20 @@ test("a word that means several kinds is refused with all their names, for looki
     "get gateways -n shop",
     "describe shop/Gateway/front",
   ]) {
-    const answer = await tell(town, ana, command);
+    const answer = await sendCommand(town, ana, command);
     assert.match(answer, /means several kinds: gateways\.entry\.example and gateways\.mesh\.example/, command);
     assert.match(answer, /Choose one/, command);
   }
 });
 
 test("of a built-in kind and a custom one of its name, both there, the person picks", async () => {
-  const answer = await tell(town, ana, "delete configmap/front -n shop because old");
+  const answer = await sendCommand(town, ana, "delete configmap/front -n shop because old");
   assert.match(answer, /2 objects are named/);
   assert.match(answer, /shop\/configmap\.v1\/front.*shop\/configmap\.apps\.example\/front/s);
 });
 
 test("the card names the group, and the other group's object stays", async () => {
-  const end = await carriedOut(town, ana, "delete shop/gateway.mesh.example/front because old");
+  const end = await requestAndComplete(town, ana, "delete shop/gateway.mesh.example/front because old");
   assert.match(end, /Delete Gateway \(mesh\.example\) front in shop/);
   assert.match(end, /production:shop\/gateway\.mesh\.example\/front/);
   assert.equal(there("mesh.example/gateways"), false);
@@ -74,7 +74,7 @@ test("the card names the group, and the other group's object stays", async () =>
 });
 
 test("what was picked is what is deleted", async () => {
-  const end = await carriedOut(town, ana, "delete production:shop/configmap.v1/front because old");
+  const end = await requestAndComplete(town, ana, "delete production:shop/configmap.v1/front because old");
   assert.match(end, /Delete ConfigMap \(v1\) front/);
   assert.equal(there("/configmaps"), false);
   assert.equal(there("apps.example/configmaps"), true);

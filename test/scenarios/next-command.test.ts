@@ -9,16 +9,16 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { commandsIn } from "../../src/core/verbs/command-text.ts";
 import { withNextCommand } from "../../src/dispatch/parse/next-command.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { slipsOf } from "../support/slips.ts";
-import { wordsOf } from "../support/talk.ts";
-import { ana, finn } from "../support/town.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { typosOf } from "../support/typos.ts";
+import { messageText } from "../support/chat.ts";
+import { ana, finn } from "../support/test-env.ts";
 
 const systems = await startDemoSystems(() => undefined);
 after(() => systems.stop());
 const rules = `${runbookRule("groups: engineers")}${systemsRule("groups: engineers")}`;
 const sections = `${accessSection}${runbookSections}${systemSections("production")}limits: { commandsPerMinute: 1000 }\n`;
-const town = await sharedTown({
+const town = await sharedTestEnv({
   config: (text) =>
     `${text.replace("  rules:\n", `  rules:\n${rules}`)}${sections}`.replaceAll(
       /\$\{(\w+_PORT)\}/g,
@@ -60,7 +60,7 @@ async function refusalInSlack(text: string): Promise<Seen | null> {
   );
   while (slack.modalsOf(user).length > 0) await slack.as(user).closeModal();
   const json = JSON.stringify(blocks);
-  const words = wordsOf({ text: "", blocks }).replaceAll("\n", "");
+  const words = messageText({ text: "", blocks }).replaceAll("\n", "");
   if (!words.startsWith("⛔")) return null;
   const found = [...json.matchAll(/"text":"\/ops ((?:[^"\\]|\\.)+)"/g)];
   return {
@@ -79,7 +79,7 @@ const onlyHelp = /^help |^schedule "scale searchx5"|--announce wrong|^(?:apply|d
 for (const action of verbs.values())
   test(`a mistyped ${action.name} is answered with a whole command or a menu`, async () => {
     const faults: string[] = [];
-    for (const text of slipsOf(action)) {
+    for (const text of typosOf(action)) {
       const seen = await refusalOf(text);
       if (seen === null || forOthers.test(seen.words)) continue;
       // These have no dry run, and would take effect without the flag that nobody understood.

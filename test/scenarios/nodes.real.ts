@@ -7,21 +7,21 @@ import { after, before, test } from "node:test";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
-import { approve, ask, cardSays, idOf, oneApproval, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, type Place, startPlace } from "../support/town.ts";
+import { approve, requestChange, waitForCardText, idOf, oneApproval, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, type BotEnv, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "drained";
 const node = "node-spare";
 
 let cluster: TestCluster;
-let place: Place;
+let place: BotEnv;
 const cleanUp: (() => Promise<void>)[] = [];
 before(async () => {
   cluster = await startTestCluster();
   await createNamespace(cluster, namespace);
   await admin(JSON.stringify({ apiVersion: "v1", kind: "List", items }), "apply", "-f", "-");
   await admin("", "-n", namespace, "rollout", "status", "deployment/web", "--timeout=60s");
-  place = await startPlace(
+  place = await startBotEnv(
     { after: (work) => void cleanUp.push(work) },
     {
       ...{ directory: mkdtempSync(join(tmpdir(), "countersign-real-")), config: oneApproval },
@@ -91,35 +91,35 @@ const podsThere = async (): Promise<readonly string[]> => {
 };
 
 test("what people look at most is told of a real cluster's objects", async () => {
-  const said = await tell(place, ana, `describe node/${node}`);
+  const said = await sendCommand(place, ana, `describe node/${node}`);
   assert.match(said, /Ready[\s\S]*spare=yes:NoSchedule[\s\S]*200m/);
   await until({ what: "both endpoints", withinMs: 30_000, everyMs: 1_000 }, async () => {
     assert.match(
-      await tell(place, ana, `describe ${namespace}/svc/web`),
+      await sendCommand(place, ana, `describe ${namespace}/svc/web`),
       /Endpoints: 2 ready[\s\S]*app=web \(2 pods\)/,
     );
     return true;
   });
   await until({ what: "the quota's use", withinMs: 20_000 }, async () =>
-    /pods[\s\S]*2[\s\S]*20[\s\S]*10%/.test(await tell(place, ana, `describe ${namespace}/quota/team`))
+    /pods[\s\S]*2[\s\S]*20[\s\S]*10%/.test(await sendCommand(place, ana, `describe ${namespace}/quota/team`))
       ? true
       : undefined,
   );
-  assert.match(await tell(place, ana, `who-can create pods/exec -n ${namespace}`), /Group system:masters/);
+  assert.match(await sendCommand(place, ana, `who-can create pods/exec -n ${namespace}`), /Group system:masters/);
 });
 
 test("a pod with two budgets can't be evicted, and planning a drain evicts nobody", async () => {
   await admin(JSON.stringify(budget("twin", 0)), "apply", "-f", "-");
-  assert.match(await tell(place, ana, `drain ${node}`), /it has two PodDisruptionBudgets, twin and web/);
+  assert.match(await sendCommand(place, ana, `drain ${node}`), /it has two PodDisruptionBudgets, twin and web/);
   await admin("", "-n", namespace, "delete", "pdb", "twin");
-  assert.match(await tell(place, ana, `drain ${node} --dry-run`), /evict 2 pods/);
+  assert.match(await sendCommand(place, ana, `drain ${node} --dry-run`), /evict 2 pods/);
   assert.equal((await podsThere()).length, 2);
 });
 
 test("a drain waits for the budget that the API server names, then empties the node", async () => {
-  const card = await ask(place, ana, `drain ${node} because of the kernel update`);
+  const card = await requestChange(place, ana, `drain ${node} because of the kernel update`);
   await approve(place, ben, card);
-  const now = () => place.slack.messages(card.channel).map(wordsOf).join("\n");
+  const now = () => place.slack.messages(card.channel).map(messageText).join("\n");
   await place.slack.waitUntil(
     () => (/aiting to evict web-\S+ The disruption budget web needs 1 healthy/.test(now()) ? true : undefined),
     "the budget's name on the card",
@@ -127,16 +127,16 @@ test("a drain waits for the budget that the API server names, then empties the n
   );
   assert.equal((await podsThere()).length, 1);
   await admin("", "-n", namespace, "patch", "pdb", "web", "--type=merge", "-p", '{"spec":{"minAvailable":0}}');
-  assert.match(await cardSays(place, card, /is done and verified/), new RegExp(`${node} is drained: 2 pods are gone`));
+  assert.match(await waitForCardText(place, card, /is done and verified/), new RegExp(`${node} is drained: 2 pods are gone`));
   assert.deepEqual(await podsThere(), []);
   assert.match(await admin("", "get", "node", node), /SchedulingDisabled/);
 });
 
 test("a CronJob's job is made as kubectl makes it, and its success is told", async () => {
-  const card = await ask(place, ana, `run ${namespace}/cronjob/nightly`);
+  const card = await requestChange(place, ana, `run ${namespace}/cronjob/nightly`);
   await approve(place, ben, card);
   const name = `nightly-${idOf(card)}`;
-  assert.match(await cardSays(place, card, /is done and verified/), new RegExp(`Job ${name} succeeded`));
+  assert.match(await waitForCardText(place, card, /is done and verified/), new RegExp(`Job ${name} succeeded`));
   const metaOf = async (job: string) => {
     const { metadata } = JSON.parse(await admin("", "-n", namespace, "get", "job", job, "-o", "json"));
     const { "countersign.dev/request": _request, ...annotations } = metadata.annotations;

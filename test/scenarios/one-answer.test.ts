@@ -6,8 +6,8 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { stringify } from "yaml";
 import { runCli } from "../cli/capture.ts";
-import { tell } from "../support/talk.ts";
-import { ana, ben, dev, startTown } from "../support/town.ts";
+import { sendCommand } from "../support/chat.ts";
+import { ana, ben, dev, startTestEnv } from "../support/test-env.ts";
 
 const groupsOf = { [ana]: ["engineers", "platform"], [ben]: ["engineers", "payments-leads"], [dev]: ["engineers"] };
 const objects = {
@@ -76,7 +76,7 @@ const seeds = fc.sample(policies, { seed: 73, numRuns: 4 });
 
 for (const [index, made] of seeds.entries())
   test(`generated policy ${index + 1}`, async (t) => {
-    const town = await startTown(t, {
+    const town = await startTestEnv(t, {
       config: (text) =>
         text.replace(
           /^policy:\n(?: .*\n)+/m,
@@ -91,8 +91,8 @@ for (const [index, made] of seeds.entries())
         for (const verb of verbs) {
           const place = `production:shop/${kind}/${object.split("/")[1]}`;
           const asked = `${verb} ${object} by ${user}`;
-          const dryRun = answerIn(await tell(town, user, `${verb} ${object} --dry-run`));
-          const answer = answerIn(await tell(town, user, `can-i ${verb} ${object}`));
+          const dryRun = answerIn(await sendCommand(town, user, `${verb} ${object} --dry-run`));
+          const answer = answerIn(await sendCommand(town, user, `can-i ${verb} ${object}`));
           // Whom no rule lets use the verb at all is told that before anything is looked for.
           assert.ok(
             dryRun === answer || (dryRun === "no rule" && answer.startsWith("refused by r")),
@@ -102,7 +102,7 @@ for (const [index, made] of seeds.entries())
           assert.equal(answerIn((await runCli(["policy", "why", verb, ...flags])).out), answer, `policy why ${asked}`);
           const expect = expected(answer);
           cases.push({ name: asked, given: { who: { groups }, verb, places: [place] }, expect });
-          const frozen = /\bstill\b/.test(await tell(town, user, `freezes ${object}`));
+          const frozen = /\bstill\b/.test(await sendCommand(town, user, `freezes ${object}`));
           if (answer === "refused by still") assert.ok(frozen, `freezes ${asked}`);
           answers.add(answer);
         }

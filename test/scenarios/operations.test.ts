@@ -5,13 +5,13 @@ import { test } from "node:test";
 import type { Bot } from "../../src/app/bot.ts";
 import { type Family, families } from "../../src/app/metrics/families.ts";
 import { processFamilies } from "../../src/app/metrics/registry.ts";
-import { onDashboard, rules, tellingIn, wrongIn } from "../deploy/watched.ts";
-import { breakStore, mendStore } from "../support/failing-store.ts";
+import { onDashboard, rules, parseExposedMetrics, expressionErrors } from "../deploy/monitoring.ts";
+import { breakStore, fixStore } from "../support/failing-store.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { longPause } from "../support/pause.ts";
-import { ask, hurried, idOf, until } from "../support/story.ts";
-import { wordsOf } from "../support/talk.ts";
-import { ana, ben, finn, startTown } from "../support/town.ts";
+import { ask, withFastTime, idOf, until } from "../support/scenario-steps.ts";
+import { messageText } from "../support/chat.ts";
+import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 
 async function page(bot: Bot, path: string): Promise<{ readonly status: number; readonly text: string }> {
   const answer = await fetch(`http://127.0.0.1:${bot.operationsPort}${path}`);
@@ -41,7 +41,7 @@ const valueAt = (samples: readonly Sample[], name: string, labels: Readonly<Reco
   )?.value;
 
 test("metrics say what happened, under the documented names and labels, and hold nothing of what people typed", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const bot = await town.startBot();
   const card = await ask(town, "rollback checkout because the canary-word-4711 crashes", "checkout");
   await town.vote(ben, card, "approve");
@@ -69,9 +69,9 @@ test("metrics say what happened, under the documented names and labels, and hold
   for (const secret of ["canary-word-4711", idOf(card), ana, "checkout", "xoxb", "xapp"])
     assert.ok(!text.includes(secret), `metrics hold ${secret}`);
   await heldToTheirList(text, samples);
-  const telling = tellingIn(text);
+  const telling = parseExposedMetrics(text);
   for (const expr of [...rules.map((rule) => rule.expr), ...onDashboard])
-    assert.deepEqual(wrongIn(expr, telling), [], expr);
+    assert.deepEqual(expressionErrors(expr, telling), [], expr);
 });
 
 /** Every name that is told is documented, and every documented one is told, with its labels. */
@@ -90,7 +90,7 @@ async function heldToTheirList(text: string, samples: readonly Sample[]): Promis
 
 test("it is ready once it serves; a cluster that is away makes it unready, is said in status, and told once", async (t) => {
   const clock = new JumpClock();
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) => text.replace("  port: 0 # health", '  tell: "#general"\n  port: 0 # health'),
   });
   const { slack } = town;
@@ -123,13 +123,13 @@ test("it is ready once it serves; a cluster that is away makes it unready, is sa
 });
 
 test("status says at once that it is old when the cluster stops answering", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { slack } = town;
   await town.startBot();
   const status = async (): Promise<string> => {
     const before = slack.ephemerals(ana).length;
     await slack.as(ana).command("#payments", "/ops", "status");
-    return wordsOf(await slack.waitUntil(() => slack.ephemerals(ana)[before], "an answer to status"));
+    return messageText(await slack.waitUntil(() => slack.ephemerals(ana)[before], "an answer to status"));
   };
   let fresh = await status();
   while (!fresh.includes("As of ")) {
@@ -145,7 +145,7 @@ test("status says at once that it is old when the cluster stops answering", asyn
 
 test("a store that takes nothing is told past the outbox, once, and its end once", async (t) => {
   const clock = new JumpClock();
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) => text.replace("  port: 0 # health", '  tell: "#general"\n  port: 0 # health'),
   });
   const bot = await town.startBot({ clock });
@@ -157,14 +157,14 @@ test("a store that takes nothing is told past the outbox, once, and its end once
   const hand = setInterval(() => clock.jump(3_000), 50);
   t.after(() => {
     clearInterval(hand);
-    mendStore();
+    fixStore();
   });
   breakStore("full");
   await town.slack.as(ana).command("#payments", "/ops", "rollback checkout because it crashes");
   await town.slack.waitForMessage((one) => one.text.startsWith("Not working: The store"), 60_000);
   assert.equal((await page(bot, "/healthz")).status, 200, "the process is not to blame");
   assert.equal((await page(bot, "/readyz")).status, 503);
-  mendStore();
+  fixStore();
   await town.slack.waitForMessage((one) => one.text.includes("Working again: The store"), 60_000);
   assert.equal(told().filter((one) => one.includes("Not working: The store")).length, 1);
   assert.equal(told().filter((one) => one.includes("Working again: The store")).length, 1);
@@ -172,7 +172,7 @@ test("a store that takes nothing is told past the outbox, once, and its end once
 
 test("Slack that takes no messages is said in status, and once it takes them told once, after what waited", async (t) => {
   const clock = new JumpClock();
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) => text.replace("  port: 0 # health", '  tell: "#general"\n  port: 0 # health'),
   });
   const { slack } = town;
@@ -182,14 +182,14 @@ test("Slack that takes no messages is said in status, and once it takes them tol
   const isNews = async () => {
     while (!town.faults.some((one) => /not sent yet.*"C0GENERAL"/.test(one))) await longPause();
   };
-  await hurried(clock, isNews());
+  await withFastTime(clock, isNews());
   await slack.as(ana).command("#payments", "/ops", "status");
   const said = await slack.waitUntil(() => slack.ephemerals(ana).at(-1), "an answer to status");
   assert.match(JSON.stringify(said.blocks), /Sending to Slack.{1,80} is late since.*Cards and answers are late/);
   slack.clearFaults();
   const about = (word: string) =>
     slack.messages("#general").filter((one) => one.text.startsWith(word) && one.text.includes("Sending to Slack"));
-  await hurried(
+  await withFastTime(
     clock,
     slack.waitUntil(() => about("Working again: ")[0], "the end of it", 60_000),
   );

@@ -5,67 +5,67 @@ import {
   bindingOf,
   clusterName,
   clusterNamesOf,
-  type Granting,
-  granted,
+  type GrantsEnv,
+  grantAndApprove,
   mayReadPods,
-  startGranting,
-} from "../support/granting.ts";
-import { breathMs, errorsOf, timePasses } from "../support/story.ts";
-import { approve, ask, cardSays, idOf, tell } from "../support/talk.ts";
-import { ana, ben, chloe, dev } from "../support/town.ts";
+  startGrantsEnv,
+} from "../support/grants.ts";
+import { rateLimitRefillMs, errorsOf, advanceTime } from "../support/scenario-steps.ts";
+import { approve, requestChange, waitForCardText, idOf, sendCommand } from "../support/chat.ts";
+import { ana, ben, chloe, dev } from "../support/test-env.ts";
 
 const minute = 60_000;
 const hour = 60 * minute;
 const readLogs = (length: string) => `grant <@${dev}> read-logs on shop for ${length} because of an alarm`;
-const devMay = ({ town }: Granting) => mayReadPods(town.cluster, clusterName(dev));
-const isBound = ({ town }: Granting, id: string) => bindingOf(town.cluster, id) !== undefined;
+const devMay = ({ town }: GrantsEnv) => mayReadPods(town.cluster, clusterName(dev));
+const isBound = ({ town }: GrantsEnv, id: string) => bindingOf(town.cluster, id) !== undefined;
 
-async function isGone(here: Granting, id: string): Promise<void> {
+async function isGone(here: GrantsEnv, id: string): Promise<void> {
   await here.town.slack.waitUntil(() => (isBound(here, id) ? undefined : true), `${id} gone`, 60_000);
 }
 
 test("a longer grant is given while a shorter one runs, and goes on without a gap when that one ends", async (t) => {
-  const here = await startGranting(t);
-  const short = await granted(here, readLogs("30m"));
-  const long = await granted(here, readLogs("2h"));
+  const here = await startGrantsEnv(t);
+  const short = await grantAndApprove(here, readLogs("30m"));
+  const long = await grantAndApprove(here, readLogs("2h"));
   assert.match(
-    await tell(here.town, ana, readLogs("1h")),
+    await sendCommand(here.town, ana, readLogs("1h")),
     new RegExp(`can already do everything .*, until .* by ${long}.*extend ${long}`, "s"),
   );
-  await timePasses(here, 31 * minute);
+  await advanceTime(here, 31 * minute);
   await isGone(here, short);
   assert.deepEqual([await devMay(here), isBound(here, long)], [true, true]);
-  assert.match(await tell(here.town, dev, "grants me"), new RegExp(long));
-  await timePasses(here, 2 * hour);
+  assert.match(await sendCommand(here.town, dev, "grants me"), new RegExp(long));
+  await advanceTime(here, 2 * hour);
   await isGone(here, long);
   assert.equal(await devMay(here), false);
   assert.deepEqual(errorsOf(here.town), []);
 });
 
 test("what was approved is given, also when another grant has been extended beyond it; each is revoked by itself", async (t) => {
-  const here = await startGranting(t);
+  const here = await startGrantsEnv(t);
   const { town, clock } = here;
-  const first = await granted(here, readLogs("30m"));
-  const card = await ask(town, ana, readLogs("1h"));
-  const longer = await ask(town, dev, `extend ${first} for 3h because it takes longer`);
+  const first = await grantAndApprove(here, readLogs("30m"));
+  const card = await requestChange(town, ana, readLogs("1h"));
+  const longer = await requestChange(town, dev, `extend ${first} for 3h because it takes longer`);
   for (const one of [longer, card])
     for (const voter of [ben, chloe]) {
       await approve(town, voter, one);
-      clock.jump(breathMs);
+      clock.jump(rateLimitRefillMs);
     }
-  await cardSays(town, longer, /is done and verified/);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, longer, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   const second = idOf(card);
-  assert.match(await tell(town, ana, `revoke ${first}`), new RegExp(`through ${second}.*revoke ${second}`, "s"));
+  assert.match(await sendCommand(town, ana, `revoke ${first}`), new RegExp(`through ${second}.*revoke ${second}`, "s"));
   assert.equal(await devMay(here), true);
-  assert.match(await tell(town, ana, `revoke ${second}`), /the cluster no longer allows it/);
+  assert.match(await sendCommand(town, ana, `revoke ${second}`), /the cluster no longer allows it/);
   assert.equal(await devMay(here), false);
 });
 
 test("what ended while the bot was away takes nothing of the other grant along", async (t) => {
-  const here = await startGranting(t);
-  const short = await granted(here, readLogs("30m"));
-  const long = await granted(here, readLogs("4h"));
+  const here = await startGrantsEnv(t);
+  const short = await grantAndApprove(here, readLogs("30m"));
+  const long = await grantAndApprove(here, readLogs("4h"));
   await here.town.stopBot();
   here.clock.jump(hour);
   await here.town.startBot({ clock: here.clock, clusterNamesOf });

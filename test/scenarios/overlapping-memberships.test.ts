@@ -5,10 +5,10 @@ import type { Config } from "../../src/core/config/config.ts";
 import type { Member, MembershipOutcome } from "../../src/core/ports/access-targets.ts";
 import type { RoleConfig } from "../../src/core/records/access.ts";
 import { FakeAccessTarget } from "../support/fake-access-target.ts";
-import { type Granting, granted, hears, startGranting } from "../support/granting.ts";
-import { breathMs, hurried, isRecorded, recorded, timePasses } from "../support/story.ts";
-import { approve, ask, cardSays, idOf, tell } from "../support/talk.ts";
-import { ana, ben, chloe, dev } from "../support/town.ts";
+import { type GrantsEnv, grantAndApprove, waitForDirectMessage, startGrantsEnv } from "../support/grants.ts";
+import { rateLimitRefillMs, withFastTime, isRecorded, waitForRecord, advanceTime } from "../support/scenario-steps.ts";
+import { approve, requestChange, waitForCardText, idOf, sendCommand } from "../support/chat.ts";
+import { ana, ben, chloe, dev } from "../support/test-env.ts";
 
 const minute = 60_000;
 const hour = 60 * minute;
@@ -31,35 +31,35 @@ class SlowTarget extends FakeAccessTarget {
   }
 }
 
-async function arrive(t: TestContext): Promise<{ readonly here: Granting; readonly github: SlowTarget }> {
+async function arrive(t: TestContext): Promise<{ readonly here: GrantsEnv; readonly github: SlowTarget }> {
   const github = new SlowTarget();
   const accessTargets = { get: (name: string) => (name === "github" ? github : null) };
   const over = (config: Config): Config => ({ ...config, access: { ...config.access, roles: [reviewers] } });
-  return { github, here: await startGranting(t, undefined, () => ({ accessTargets, over })) };
+  return { github, here: await startGrantsEnv(t, undefined, () => ({ accessTargets, over })) };
 }
 
 test("a membership that several grants give is one: it stays until the last of them ends", async (t) => {
   const { here, github } = await arrive(t);
-  const short = await granted(here, review("30m"));
-  const long = await granted(here, review("2h"));
-  const last = await granted(here, review("4h"));
+  const short = await grantAndApprove(here, review("30m"));
+  const long = await grantAndApprove(here, review("2h"));
+  const last = await grantAndApprove(here, review("4h"));
   assert.deepEqual(github.calls, [`add ${member}`]);
-  await timePasses(here, 31 * minute);
-  await hears(here, dev, new RegExp(`${short}.* has ended.*stays a member of shop-reviewers`, "s"));
+  await advanceTime(here, 31 * minute);
+  await waitForDirectMessage(here, dev, new RegExp(`${short}.* has ended.*stays a member of shop-reviewers`, "s"));
   assert.ok(github.members.has(member));
   assert.match(
-    await tell(here.town, ana, `revoke ${last}`),
+    await sendCommand(here.town, ana, `revoke ${last}`),
     new RegExp(`stays a member .* through ${long}.*revoke ${long}`, "s"),
   );
-  assert.match(await tell(here.town, ana, `revoke ${long}`), /is revoked: /);
+  assert.match(await sendCommand(here.town, ana, `revoke ${long}`), /is revoked: /);
   assert.deepEqual(github.calls, [`add ${member}`, `remove ${member}`]);
 });
 
 test("a grant that ends while the next one is carried out leaves it the membership", async (t) => {
   const { here, github } = await arrive(t);
   const { town, clock } = here;
-  await granted(here, review("30m"));
-  const card = await ask(town, ana, review("2h"));
+  await grantAndApprove(here, review("30m"));
+  const card = await requestChange(town, ana, review("2h"));
   let isOver = false;
   github.meanwhile = async () => {
     if (isOver || !(await isRecorded(town, idOf(card), "execution.claimed"))) return;
@@ -68,31 +68,31 @@ test("a grant that ends while the next one is carried out leaves it the membersh
   };
   for (const voter of [ben, chloe]) {
     await approve(town, voter, card);
-    clock.jump(breathMs);
+    clock.jump(rateLimitRefillMs);
   }
-  await hurried(clock, cardSays(town, card, /is done and verified/));
-  await hurried(clock, hears(here, dev, /has ended.*stays a member of shop-reviewers/s));
+  await withFastTime(clock, waitForCardText(town, card, /is done and verified/));
+  await withFastTime(clock, waitForDirectMessage(here, dev, /has ended.*stays a member of shop-reviewers/s));
   assert.deepEqual([isOver, github.members.has(member), github.calls], [true, true, [`add ${member}`]]);
 });
 
 test("a grant that is carried out while the one before is taken away gives the membership anew", async (t) => {
   const { here, github } = await arrive(t);
   const { town, clock } = here;
-  const first = await granted(here, review("30m"));
-  const card = await ask(town, ana, review("2h"));
+  const first = await grantAndApprove(here, review("30m"));
+  const card = await requestChange(town, ana, review("2h"));
   await approve(town, ben, card);
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   let taken: Promise<unknown> = Promise.resolve();
   await new Promise<void>((isTaking, failed) => {
     github.holdsUp = async () => {
       isTaking();
       await approve(town, chloe, card);
-      await recorded(town, idOf(card), "execution.claimed");
+      await waitForRecord(town, idOf(card), "execution.claimed");
     };
-    taken = tell(town, ana, `revoke ${first}`);
+    taken = sendCommand(town, ana, `revoke ${first}`);
     taken.catch(failed);
   });
-  await hurried(clock, cardSays(town, card, /is done and verified/));
+  await withFastTime(clock, waitForCardText(town, card, /is done and verified/));
   await taken;
   assert.deepEqual(
     [github.members.has(member), github.calls],

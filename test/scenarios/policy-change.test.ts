@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import { isJsonObject } from "../../src/core/json/json.ts";
 import type { People } from "../../src/core/ports/people.ts";
@@ -12,19 +12,19 @@ import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
 import { runCli } from "../cli/capture.ts";
 import { fastClock } from "../support/fast-clock.ts";
-import { until } from "../support/story.ts";
-import { ask, cardSays, idOf, tell } from "../support/talk.ts";
-import { ana, ben, chloe, dev, eve, finn, startTown, type Town, writesOf } from "../support/town.ts";
+import { until } from "../support/scenario-steps.ts";
+import { requestChange, waitForCardText, idOf, sendCommand } from "../support/chat.ts";
+import { ana, ben, chloe, dev, eve, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const twoOfTwo = "        count: 2\n        from: [payments-leads, platform]";
 
-function change(town: Town, from: string, to: string): void {
+function change(town: TestEnv, from: string, to: string): void {
   const text = readFileSync(town.configFile, "utf8");
   assert.ok(text.includes(from), from);
   writeFileSync(town.configFile, text.replace(from, to));
 }
 
-async function policyEvents(town: Town): Promise<readonly string[]> {
+async function policyEvents(town: TestEnv): Promise<readonly string[]> {
   const records = await town.records();
   return records
     .filter(({ code }) => code.startsWith("policy."))
@@ -32,31 +32,31 @@ async function policyEvents(town: Town): Promise<readonly string[]> {
 }
 
 test("Guarantee (policy): A changed policy applies only after it is approved under the policy in force", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const bot = await town.startBot();
   change(town, twoOfTwo, twoOfTwo.replace("count: 2", "count: 1"));
   await bot.reload();
-  assert.match(await tell(town, ana, "policy"), /holds another one.*Type|policy apply because/s);
+  assert.match(await sendCommand(town, ana, "policy"), /holds another one.*Type|policy apply because/s);
 
-  const before = await ask(town, ana, "scale shop/payments 5");
+  const before = await requestChange(town, ana, "scale shop/payments 5");
   await town.vote(ben, before, "approve");
   await until(town, before, "Waiting for 1 approval from");
 
-  const card = await ask(town, ana, "policy apply because one is enough for us");
-  const says = await cardSays(town, card, /waits/);
+  const card = await requestChange(town, ana, "policy apply because one is enough for us");
+  const says = await waitForCardText(town, card, /waits/);
   assert.match(says, /policy-change/);
   assert.match(says, /-\s+count: 2/);
   assert.match(says, /\+\s+count: 1/);
   await town.vote(ben, card, "approve");
   await town.vote(finn, card, "approve");
-  await cardSays(town, card, /is done and verified/);
-  assert.match(await tell(town, ana, "policy"), /has the same policy/);
+  await waitForCardText(town, card, /is done and verified/);
+  assert.match(await sendCommand(town, ana, "policy"), /has the same policy/);
 
   await town.vote(chloe, before, "approve");
-  await cardSays(town, before, /is done and verified/);
-  const after = await ask(town, ana, "scale shop/payments 4");
+  await waitForCardText(town, before, /is done and verified/);
+  const after = await requestChange(town, ana, "scale shop/payments 4");
   await town.vote(ben, after, "approve");
-  await cardSays(town, after, /is done and verified/);
+  await waitForCardText(town, after, /is done and verified/);
   await town.stopBot();
   assert.deepEqual(await policyEvents(town), [
     "policy.loaded the first start",
@@ -66,37 +66,37 @@ test("Guarantee (policy): A changed policy applies only after it is approved und
 });
 
 test("a request under way that one person approved still needs two when the policy has become stricter", async (t) => {
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) => text.replace(twoOfTwo, twoOfTwo.replace("count: 2", "count: 1")),
   });
   const bot = await town.startBot();
-  await tell(town, ana, "halt because we change the rules");
+  await sendCommand(town, ana, "halt because we change the rules");
   const general = town.slack.channel("#general")?.id ?? "";
   const halted = () => town.slack.messages(general).find((one) => /^Halt all.* is done and verified/.test(one.text));
   await town.slack.waitUntil(halted, "the halt", 60_000);
-  const waiting = await ask(town, ana, "scale shop/payments 5");
+  const waiting = await requestChange(town, ana, "scale shop/payments 5");
   await town.vote(ben, waiting, "approve");
   change(town, twoOfTwo.replace("count: 2", "count: 1"), twoOfTwo);
   await bot.reload();
-  const card = await ask(town, ana, "policy apply because two are better");
+  const card = await requestChange(town, ana, "policy apply because two are better");
   await town.vote(ben, card, "approve");
-  await cardSays(town, card, /is done and verified/);
-  const unhalt = await ask(town, ana, "unhalt because the rules are in force");
+  await waitForCardText(town, card, /is done and verified/);
+  const unhalt = await requestChange(town, ana, "unhalt because the rules are in force");
   await town.vote(ben, unhalt, "approve");
   await town.vote(finn, unhalt, "approve");
-  await cardSays(town, unhalt, /is done and verified/);
+  await waitForCardText(town, unhalt, /is done and verified/);
   await until(town, waiting, "Waiting for 1 approval from");
   await town.vote(finn, waiting, "approve");
-  await cardSays(town, waiting, /is done and verified/);
+  await waitForCardText(town, waiting, /is done and verified/);
 });
 
 test("after a restart the last accepted policy rules, whatever the file holds", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
   await town.stopBot();
   change(town, twoOfTwo, twoOfTwo.replace("count: 2", "count: 1"));
   await town.startBot();
-  const card = await ask(town, ana, "scale shop/payments 5");
+  const card = await requestChange(town, ana, "scale shop/payments 5");
   await town.vote(ben, card, "approve");
   await until(town, card, "Waiting for 1 approval from");
   await town.stopBot();
@@ -104,11 +104,11 @@ test("after a restart the last accepted policy rules, whatever the file holds", 
 });
 
 test("a wrong file is refused whole, with its line, and the policy in force goes on", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const bot = await town.startBot();
   change(town, twoOfTwo, twoOfTwo.replace("count: 2", "count: 0"));
   await bot.reload();
-  const said = await tell(town, ana, "policy apply because I can't count");
+  const said = await sendCommand(town, ana, "policy apply because I can't count");
   assert.match(said, /countersign\.yaml:\d+: policy\.rules\[\d\]\.approvals/);
   assert.match(said, /has errors, so none of it was applied/);
   await town.stopBot();
@@ -117,7 +117,7 @@ test("a wrong file is refused whole, with its line, and the policy in force goes
 
 test("Guarantee (policy): No rule lets one person change the policy alone", async (t) => {
   const alone = "    - name: no-namespace-deletes";
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) =>
       text.replace(
         alone,
@@ -126,11 +126,11 @@ test("Guarantee (policy): No rule lets one person change the policy alone", asyn
   });
   await town.startBot();
   change(town, twoOfTwo, twoOfTwo.replace("count: 2", "count: 1"));
-  assert.match(await tell(town, eve, "policy apply because I own it"), /always needs an approval/);
+  assert.match(await sendCommand(town, eve, "policy apply because I own it"), /always needs an approval/);
 });
 
 test("what was decided under a policy that ends before the claim is decided again under the next one", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   let looks = 0;
   const [held, goOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   let isArmed = false;
@@ -146,10 +146,10 @@ test("what was decided under a policy that ends before the claim is decided agai
     },
   });
   const bot = await town.startBot({ knownOf, clock: fastClock(4) });
-  const scaling = await ask(town, dev, "scale shop/payments 5");
+  const scaling = await requestChange(town, dev, "scale shop/payments 5");
   change(town, twoOfTwo, twoOfTwo.replace("count: 2", "count: 3"));
   await bot.reload();
-  const stricter = await ask(town, ana, "policy apply because two are too few");
+  const stricter = await requestChange(town, ana, "policy apply because two are too few");
   await town.vote(ben, stricter, "approve");
   await town.vote(ben, scaling, "approve");
   isArmed = true;
@@ -157,33 +157,33 @@ test("what was decided under a policy that ends before the claim is decided agai
   await held.promise;
   isArmed = false;
   await town.vote(finn, stricter, "approve");
-  await cardSays(town, stricter, /is done and verified/);
+  await waitForCardText(town, stricter, /is done and verified/);
   goOn.resolve();
   const told = `${idOf(scaling)} did not start. It needs 1 approval from`;
   await town.slack.waitForMessage((message) => message.text.includes(told), 60_000);
   assert.deepEqual(writesOf(town.cluster), [], "nothing was written on the word of two");
-  await cardSays(town, scaling, /waits to be approved/);
+  await waitForCardText(town, scaling, /waits to be approved/);
   await town.vote(finn, scaling, "approve");
-  await cardSays(town, scaling, /is done and verified/);
+  await waitForCardText(town, scaling, /is done and verified/);
 });
 
 test("a policy that an earlier version accepted can be changed, though this version reads it to another digest", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
   await town.stopBot();
   await acceptedByAnEarlierVersion(town);
   await town.startBot({ clock: fastClock(4) });
   change(town, twoOfTwo, twoOfTwo.replace("count: 2", "count: 3"));
-  const card = await ask(town, ana, "policy apply because two are too few");
+  const card = await requestChange(town, ana, "policy apply because two are too few");
   await town.vote(ben, card, "approve");
   await town.vote(finn, card, "approve");
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
 });
 
-async function acceptedByAnEarlierVersion(town: Town): Promise<void> {
+async function acceptedByAnEarlierVersion(town: TestEnv): Promise<void> {
   const directory = join(town.directory, "data");
   const log = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
-  const store = await openStore({ directory, clock: systemClock, random: randomBytes, log, seal: sealRecord });
+  const store = await openStore({ directory, clock: systemClock, random: randomBytes, log, seal: hashRecord });
   const stored = await store.settings.get("policy");
   assert.ok(isJsonObject(stored));
   await store.transact((tx) => tx.settings.set("policy", { ...stored, digest: digestOf("of an earlier version") }));
@@ -191,10 +191,10 @@ async function acceptedByAnEarlierVersion(town: Town): Promise<void> {
 }
 
 test("replay shows which recorded requests another policy would have decided otherwise", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
-  const card = await ask(town, ana, "scale shop/payments 5");
-  assert.match(await tell(town, ana, "delete namespace/shop"), /Namespaces are not deleted/);
+  const card = await requestChange(town, ana, "scale shop/payments 5");
+  assert.match(await sendCommand(town, ana, "delete namespace/shop"), /Namespaces are not deleted/);
   change(town, twoOfTwo, twoOfTwo.replace("count: 2", "count: 1"));
   const running = await runCli(["policy", "replay", town.configFile, "--since", "1h"]);
   await town.stopBot();
@@ -212,15 +212,15 @@ test("replay shows which recorded requests another policy would have decided oth
 });
 
 test("who asks for a changed policy does not countersign it, and who is in no group of its rule does not either", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
   change(town, twoOfTwo, twoOfTwo.replace("count: 2", "count: 1"));
-  const card = await ask(town, ben, "policy apply because one is enough");
+  const card = await requestChange(town, ben, "policy apply because one is enough");
   for (const user of [ben, dev]) {
     await town.press(user, card, "open-approve");
     await town.slack.waitForModal(user);
   }
-  await cardSays(town, card, /waits/);
+  await waitForCardText(town, card, /waits/);
   await town.stopBot();
   const refused = (await town.records()).filter(({ code }) => code === "vote.refused");
   assert.deepEqual(
@@ -230,7 +230,7 @@ test("who asks for a changed policy does not countersign it, and who is in no gr
 });
 
 test("Guarantee (policy): An administrator who accepts a policy file without approval leaves an entry in the audit log", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
   change(town, twoOfTwo, twoOfTwo.replace("count: 2", "count: 1"));
   await town.stopBot();
@@ -246,9 +246,9 @@ test("Guarantee (policy): An administrator who accepts a policy file without app
   assert.ok(existsSync(file), "the first digits accept nothing: two states of the file may share them");
   writeFileSync(file, `${line}\n`);
   await town.startBot();
-  const card = await ask(town, ana, "scale shop/payments 5");
+  const card = await requestChange(town, ana, "scale shop/payments 5");
   await town.vote(ben, card, "approve");
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   await town.stopBot();
   assert.ok(!existsSync(file), "it is used once");
   assert.equal((await policyEvents(town)).at(-1), "policy.loaded somebody on the bot's machine, without approval");

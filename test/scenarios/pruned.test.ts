@@ -4,12 +4,12 @@ import { mkdtempSync, readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
-import { isOnDisk } from "../audit/pruning-place.ts";
+import { isOnDisk } from "../audit/pruning-fixture.ts";
 import { runCli } from "../cli/capture.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { errorsOf, plant, released } from "../support/story.ts";
-import { approve, ask, cardSays, idOf, oneApproval, requestIn, saysOf, tell } from "../support/talk.ts";
-import { ana, ben, eve, startTown } from "../support/town.ts";
+import { errorsOf, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { approve, requestChange, waitForCardText, idOf, oneApproval, requestIn, saysOf, sendCommand } from "../support/chat.ts";
+import { ana, ben, eve, startTestEnv } from "../support/test-env.ts";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -19,27 +19,27 @@ test("a request and its records lose their words when their time is over, and wh
   const clock = new JumpClock();
   const archive = mkdtempSync(join(tmpdir(), "countersign-archive-"));
   const retention = `retention: { requests: 30d, records: 60d, archive: ${JSON.stringify(archive)} }`;
-  const town = await startTown(t, { config: (text) => `${oneApproval(text)}\n${retention}\n` });
-  plant(town.cluster, "one");
-  await released(town.cluster, "one");
+  const town = await startTestEnv(t, { config: (text) => `${oneApproval(text)}\n${retention}\n` });
+  seedDeployment(town.cluster, "one");
+  await waitForFirstRevision(town.cluster, "one");
   const [data, proofs] = [join(town.directory, "data"), join(town.directory, "proofs")];
   const cli = (...words: readonly string[]) => runCli(["audit", ...words, "--config", town.configFile]);
   await town.startBot({ clock });
-  const card = await ask(town, ana, `restart shop/one because ${reason}`);
+  const card = await requestChange(town, ana, `restart shop/one because ${reason}`);
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   const id = idOf(card);
   assert.equal((await cli("prove", id, "--out", proofs)).code, 0);
-  const halted = requestIn(await tell(town, eve, "halt because we look at something"));
+  const halted = requestIn(await sendCommand(town, eve, "halt because we look at something"));
   await town.slack.waitForMessage(saysOf(halted, "is done and verified"), 60_000);
   await town.stopBot();
 
   clock.jump(61 * dayMs);
   await town.startBot({ clock });
   assert.match((await cli("prune", "--dry-run")).out, /^Nothing was pruned: all changes are halted/);
-  const unhalt = await ask(town, ana, "unhalt because it is found");
+  const unhalt = await requestChange(town, ana, "unhalt because it is found");
   await approve(town, ben, unhalt);
-  await cardSays(town, unhalt, /is done and verified/);
+  await waitForCardText(town, unhalt, /is done and verified/);
   assert.match(
     (await cli("prune", "--dry-run")).out,
     /would delete the documents of [1-9]\d* requests, the content of [1-9]\d* audit log entries and [1-9]/,
@@ -48,11 +48,11 @@ test("a request and its records lose their words when their time is over, and wh
   clock.jump(2 * hourMs);
   await town.slack.waitUntil(() => (isOnDisk(data, reason) ? undefined : true), "the words to go", 60_000);
 
-  const told = await tell(town, ana, `request ${id}`);
+  const told = await sendCommand(town, ana, `request ${id}`);
   assert.match(told, new RegExp(`${id} \\(restart, done\\) was requested on .*ended on.*deleted its content on`));
   assert.match(told, /Archive copy: \d+-[0-9a-f]{12}\.requests\.jsonl/);
-  assert.match(await tell(town, ana, `why ${id}`), /\(restart, done\) was requested on/);
-  assert.match(await tell(town, ana, `audit ${id}`), /\(restart, done\) was requested on/);
+  assert.match(await sendCommand(town, ana, `why ${id}`), /\(restart, done\) was requested on/);
+  assert.match(await sendCommand(town, ana, `audit ${id}`), /\(restart, done\) was requested on/);
   await town.stopBot();
   const verified = await cli("verify");
   assert.equal(verified.code, 0, verified.out);

@@ -9,12 +9,12 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
-import { patient } from "../features/quality/patient.ts";
+import { withVoteRetries } from "../features/quality/retry-votes.ts";
 import { resultOf } from "../features/quality/results.ts";
 import { adminApi, withLocalLogs } from "../features/runbooks/api.ts";
 import { linkedPeople, linkOf, printedRights, viewBinding, withMapping } from "../support/linked.ts";
-import { approve, ask, cardSays, carriedOut, idOf, oneApproval, tell } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
+import { approve, requestChange, waitForCardText, requestAndComplete, idOf, oneApproval, sendCommand } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "validated";
 
@@ -53,7 +53,7 @@ test("a dataset fails, is quarantined, passes and is released; its results outli
   const endpoint = await withLocalLogs(t, cluster, logs);
   writeFileSync(kubeconfig, kubeconfigText(endpoint, [{ context: "bot", user: "bot", token }], "bot"), { mode: 0o600 });
   const config = (text: string) => withMapping(oneApproval(text)).replace("[readers, operators]", "[analysts]");
-  const place = patient(await startPlace(t, { directory, kubeconfig, context: "bot", config }));
+  const place = withVoteRetries(await startBotEnv(t, { directory, kubeconfig, context: "bot", config }));
   t.after(() => cluster.stop());
   const rights = await printedRights([
     "--config",
@@ -75,7 +75,7 @@ test("a dataset fails, is quarantined, passes and is released; its results outli
   const pods = `/api/v1/namespaces/${namespace}/pods`;
   const orders = `${namespace}/cronjob/orders`;
   async function validated(log: string, exitCode: number, end: RegExp): Promise<string> {
-    const card = await ask(place, ana, `validate ${orders}`);
+    const card = await requestChange(place, ana, `validate ${orders}`);
     await approve(place, ben, card);
     const query = `labelSelector=job-name=orders-${idOf(card)}&fieldSelector=spec.nodeName!=`;
     const pod = await until(
@@ -84,12 +84,12 @@ test("a dataset fails, is quarantined, passes and is released; its results outli
     );
     const name = textAt(pod, "metadata", "name");
     logs.set(name, log);
-    assert.match(await tell(place, ana, `quality ${orders}`), /is closed/);
+    assert.match(await sendCommand(place, ana, `quality ${orders}`), /is closed/);
     const containerStatuses = [{ name: "orders", state: { terminated: { exitCode } } }];
     await api.call("PATCH", `${pods}/${name}/status`, {
       status: { phase: exitCode === 0 ? "Succeeded" : "Failed", containerStatuses },
     });
-    return cardSays(place, card, end);
+    return waitForCardText(place, card, end);
   }
   const isSuspended = () => there("get", "cronjob", "report", "-o", "jsonpath={.spec.suspend}");
 
@@ -98,12 +98,12 @@ test("a dataset fails, is quarantined, passes and is released; its results outli
     /not passed\. A result in the log is cut off/,
   );
   assert.match(await validated(resultOf("dbt-failed"), 1, /failed/), /not passed\. Score 33%/);
-  assert.match(await carriedOut(place, ana, `quarantine ${orders}`), /hold 1 CronJob/);
+  assert.match(await requestAndComplete(place, ana, `quarantine ${orders}`), /hold 1 CronJob/);
   assert.equal(await isSuspended(), "true");
   assert.match(await validated(resultOf("dbt-passed"), 0, /is done/), /has passed\. Score 100%/);
-  assert.match(await tell(place, ana, `quality ${orders}`), /is closed[\s\S]*It holds validated\/report/);
-  await carriedOut(place, ana, `unquarantine ${orders}`);
+  assert.match(await sendCommand(place, ana, `quality ${orders}`), /is closed[\s\S]*It holds validated\/report/);
+  await requestAndComplete(place, ana, `unquarantine ${orders}`);
   assert.equal(await isSuspended(), "false");
   await there("delete", "jobs", "--all");
-  assert.match(await tell(place, ana, `quality ${orders}`), /is open[\s\S]*100% ↑67[\s\S]*33%[\s\S]*no result/);
+  assert.match(await sendCommand(place, ana, `quality ${orders}`), /is open[\s\S]*100% ↑67[\s\S]*33%[\s\S]*no result/);
 });

@@ -5,16 +5,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { queryCluster } from "../../demo/cluster/seed/query-cluster.ts";
-import { standIn } from "../../src/integrations/query-engine/stand-in.ts";
+import { fakeQueryEngine } from "../../src/integrations/query-engine/fake.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { serveStandIn } from "../support/stood-in.ts";
-import { carriedOut, oneApproval, tell } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { requestAndComplete, oneApproval, sendCommand } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 const namespace = "query-engines";
 const target = `${namespace}/statefulset/query-cluster`;
@@ -45,17 +45,17 @@ async function prepare(directory: string): Promise<string> {
 test("a query cluster that is too small is resized as the person, and shrinking it warns", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
   const kubeconfig = await prepare(directory);
-  const engine = standIn();
+  const engine = fakeQueryEngine();
   let queryWorkers = 2;
   const answer = (call) => engine.answer({ ...call, trouble: { fromMs: 0, untilMs: 0, queryWorkers } });
-  const { url, ca } = await serveStandIn(t, { answer }, "nothing");
-  const server = { url, caFile: written(t, "ca.pem", ca), allowPrivateNetwork: true, clusters: "production" };
+  const { url, ca } = await serveFake(t, { answer }, "nothing");
+  const server = { url, caFile: writeTemporaryFile(t, "ca.pem", ca), allowPrivateNetwork: true, clusters: "production" };
   const rule = "    - { name: engine, when: { actions: read, system: query-engine }, allow: true }\n";
   const config = (text: string) => `${withMapping(oneApproval(text)).replace("  rules:\n", `  rules:\n${rule}`)}
 query-engine: [${JSON.stringify({ ...server, workers: target })}]
 prices: { currency: EUR, cpuHour: 0.04, memoryGiBHour: 0.01 }
 `;
-  const place = await startPlace(t, { directory, kubeconfig, context: "bot", config });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   const flags = ["--config", place.configFile, "--namespaces", namespace, "--bot", `${namespace}/bot`];
   const rights = JSON.stringify({ apiVersion: "v1", kind: "List", items: await printedRights(flags) });
   // Other bots of the test bed have roles of the same names.
@@ -66,12 +66,12 @@ prices: { currency: EUR, cpuHour: 0.04, memoryGiBHour: 0.01 }
   ]);
   await place.startBot({ knownOf: linkedPeople(links) });
 
-  assert.match(await tell(place, ana, "query clusters"), /is too small.*2 of 2 ready.*Resize to 6/s);
-  const grown = await carriedOut(place, ana, `resize ${target} to 6`);
+  assert.match(await sendCommand(place, ana, "query clusters"), /is too small.*2 of 2 ready.*Resize to 6/s);
+  const grown = await requestAndComplete(place, ana, `resize ${target} to 6`);
   assert.match(grown, /Cost per hour: 0.04 EUR → 0.12 EUR/);
   queryWorkers = await ready();
-  assert.match(await tell(place, ana, "query clusters"), /keeps up.*6 of 6 ready.*Queued: none/s);
-  assert.match(await carriedOut(place, ana, `resize ${target} to 0`), /This can end the 12 queries running now/);
+  assert.match(await sendCommand(place, ana, "query clusters"), /keeps up.*6 of 6 ready.*Queued: none/s);
+  assert.match(await requestAndComplete(place, ana, `resize ${target} to 0`), /This can end the 12 queries running now/);
 
   const writes = await until({ what: "both writes in the audit log", withinMs: 20_000 }, async () => {
     const found = (await cluster.auditEvents()).filter(

@@ -1,9 +1,9 @@
 // Tests that the policy is asked about exactly what a read accesses, and that facts not yet read restrict.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sharedTown, withPolicy } from "../support/shared-town.ts";
-import { tell, wordsOf } from "../support/talk.ts";
-import { ana } from "../support/town.ts";
+import { sharedTestEnv, withPolicy } from "../support/shared-test-env.ts";
+import { sendCommand, messageText } from "../support/chat.ts";
+import { ana } from "../support/test-env.ts";
 
 const policy = `policy:
   rules:
@@ -18,12 +18,12 @@ const policy = `policy:
       deny: Payments is left alone.
 `;
 
-const town = await sharedTown({ config: withPolicy(policy) });
+const town = await sharedTestEnv({ config: withPolicy(policy) });
 await town.startBot();
 
 test("who may read one namespace reads it", async () => {
-  assert.match(await tell(town, ana, "get pods -n shop"), /cart-0/);
-  assert.match(await tell(town, ana, "top pods -n shop"), /MEMORY/);
+  assert.match(await sendCommand(town, ana, "get pods -n shop"), /cart-0/);
+  assert.match(await sendCommand(town, ana, "top pods -n shop"), /MEMORY/);
 });
 
 const wider = [
@@ -36,7 +36,7 @@ const wider = [
 for (const text of [...wider, "get pods -A", "top nodes"])
   test(`${text} is a read of the whole cluster`, async () => {
     town.cluster.forgetRequests();
-    assert.match(await tell(town, ana, text), /You may not use “(get|top)” on production/);
+    assert.match(await sendCommand(town, ana, text), /You may not use “(get|top)” on production/);
     const read = town.cluster.requests().filter(({ path }) => /metrics.k8s.io/.test(path));
     assert.deepEqual(read, []);
   });
@@ -53,7 +53,7 @@ async function diff(text: string): Promise<string> {
   const outcome = await slack.as(ana).submit({ manifest: text });
   const shown = (): string => {
     const open = slack.openModalOf(ana)?.view.blocks;
-    return JSON.stringify(outcome) + (Array.isArray(open) ? wordsOf({ text: "", blocks: open }) : "");
+    return JSON.stringify(outcome) + (Array.isArray(open) ? messageText({ text: "", blocks: open }) : "");
   };
   return slack.waitUntil(
     () => (/In progress|takes a little longer/.test(shown()) ? undefined : shown()),
@@ -69,10 +69,10 @@ test("diff is asked about where its manifest's objects are, not where -n points"
 });
 
 test("a rule about labels holds for what only scales the object, whose Scale has none", async () => {
-  assert.match(await tell(town, ana, "scale shop/payments 5"), /Payments is left alone\..*payments-stays/s);
-  assert.match(await tell(town, ana, "scale shop/cart 2"), /r-[0-9a-z]{7}/);
+  assert.match(await sendCommand(town, ana, "scale shop/payments 5"), /Payments is left alone\..*payments-stays/s);
+  assert.match(await sendCommand(town, ana, "scale shop/cart 2"), /r-[0-9a-z]{7}/);
 });
 
 test("a denial by a label holds for a read of one object, as for one of its namespace", async () => {
-  assert.match(await tell(town, ana, "logs shop/payments"), /Payments is left alone\./);
+  assert.match(await sendCommand(town, ana, "logs shop/payments"), /Payments is left alone\./);
 });

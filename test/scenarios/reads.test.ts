@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { fastClock } from "../support/fast-clock.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { ask, idOf, oneApproval, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, breachesOf, eve, writesOf } from "../support/town.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { requestChange, idOf, oneApproval, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf, eve, writesOf } from "../support/test-env.ts";
 
-const town = await sharedTown({
+const town = await sharedTestEnv({
   config: (text) =>
     oneApproval(text).replace(
       "  - name: platform\n",
@@ -14,7 +14,7 @@ const town = await sharedTown({
     ),
 });
 await town.startBot({ clock: fastClock(5) });
-const id = idOf(await ask(town, ana, "rollback checkout because it crashes"));
+const id = idOf(await requestChange(town, ana, "rollback checkout because it crashes"));
 
 const answers: readonly (readonly [string, RegExp, RegExp?])[] = [
   ["status", /production.*shop\/deploy\/checkout/s],
@@ -46,18 +46,18 @@ const answers: readonly (readonly [string, RegExp, RegExp?])[] = [
 
 for (const [text, says, never] of answers) {
   test(`/ops ${text}`, async () => {
-    const answer = await tell(town, ana, text);
+    const answer = await sendCommand(town, ana, text);
     assert.match(answer, says);
     if (never !== undefined) assert.doesNotMatch(answer, never);
   });
 }
 
 test("a request is told in full, with why and who can countersign it", async () => {
-  assert.match(await tell(town, ana, `request ${id}`), /Roll back checkout.*it crashes/s);
-  assert.match(await tell(town, eve, `why ${id}`), /Decided by the rule two-people.*Can approve now/s);
-  assert.match(await tell(town, ben, "approvals"), /Waiting for you/);
-  assert.match(await tell(town, ben, "request r-0000000"), /There is no request r-0000000/);
-  assert.match(await tell(town, ana, `audit ${id}`), new RegExp(id));
+  assert.match(await sendCommand(town, ana, `request ${id}`), /Roll back checkout.*it crashes/s);
+  assert.match(await sendCommand(town, eve, `why ${id}`), /Decided by the rule two-people.*Can approve now/s);
+  assert.match(await sendCommand(town, ben, "approvals"), /Waiting for you/);
+  assert.match(await sendCommand(town, ben, "request r-0000000"), /There is no request r-0000000/);
+  assert.match(await sendCommand(town, ana, `audit ${id}`), new RegExp(id));
 });
 
 test("an answer with --share is for the whole channel", async () => {
@@ -66,7 +66,7 @@ test("an answer with --share is for the whole channel", async () => {
   const shared = await town.slack.waitForMessage(
     (message) => message.channel === general && message.text.includes("You are"),
   );
-  assert.match(wordsOf(shared), /Groups/);
+  assert.match(messageText(shared), /Groups/);
 });
 
 test("nothing was written, and nothing went wrong", () => {
@@ -76,5 +76,5 @@ test("nothing was written, and nothing went wrong", () => {
     town.faults.filter((fault) => fault.startsWith("error")),
     [],
   );
-  assert.deepEqual(breachesOf(town.slack), []);
+  assert.deepEqual(slackViolationsOf(town.slack), []);
 });

@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
-import { startLinkedTown } from "../support/linked.ts";
-import { approve, cardSays, carriedOut, oneApproval, tellOnce } from "../support/talk.ts";
-import { ana, ben, startTown, type Town } from "../support/town.ts";
+import { startLinkedTestEnv } from "../support/linked.ts";
+import { approve, waitForCardText, requestAndComplete, oneApproval, sendCommandUntilSettled } from "../support/chat.ts";
+import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 /** As somebody does with kubectl, past the bot. */
-async function edit({ cluster }: Town, path: string, body: JsonObject): Promise<void> {
+async function edit({ cluster }: TestEnv, path: string, body: JsonObject): Promise<void> {
   const answer = await fetch(`${cluster.url}${path}?fieldManager=kubectl-edit`, {
     method: "PATCH",
     headers: { authorization: "Bearer token-of-admin", "content-type": "application/merge-patch+json" },
@@ -21,11 +21,11 @@ const scaling = /Scale cart in shop on production from 3 to 5 replicas, by U0ANA
 const edited = /ConfigMap checkout-settings was changed, by kubectl-edit/;
 
 /** The answer as people read it, once the watches have begun. */
-const changes = async (town: Town, what: string): Promise<string> =>
-  (await tellOnce(town, ana, `changes ${what}`, /has just begun to watch/)).replaceAll("\n", "");
+const changes = async (town: TestEnv, what: string): Promise<string> =>
+  (await sendCommandUntilSettled(town, ana, `changes ${what}`, /has just begun to watch/)).replaceAll("\n", "");
 
 test("changes by kubectl and by the bot stand in one list, each once, and outlive a restart", async (t) => {
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   await town.startBot();
   await changes(town, "shop");
   const container = { name: "search", image: "search:v9", envFrom: [{ configMapRef: { name: "checkout-settings" } }] };
@@ -33,7 +33,7 @@ test("changes by kubectl and by the bot stand in one list, each once, and outliv
     spec: { template: { spec: { containers: [container] } } },
   });
   await edit(town, settings, { data: { PAYMENTS_URL: "https://not-to-be-seen.example" } });
-  await carriedOut(town, ana, "scale shop/sts/cart 5 because of the sale");
+  await requestAndComplete(town, ana, "scale shop/sts/cart 5 because of the sale");
   const seen = await changes(town, "shop");
   assert.match(seen, scaling);
   assert.match(seen, edited);
@@ -55,7 +55,7 @@ test("changes by kubectl and by the bot stand in one list, each once, and outliv
 });
 
 test("what is applied is told as its request alone, however many writes it takes", async (t) => {
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   await town.startBot();
   await changes(town, "shop");
   const { slack } = town;
@@ -66,7 +66,7 @@ test("what is applied is told as its request alone, however many writes it takes
     await slack.as(ana).submit({ manifest: `apiVersion: v1\nkind: ConfigMap\n${metadata}\ndata: {value: ${value}}\n` });
     const card = await town.card(({ text }) => / waits/.test(text));
     await approve(town, ben, card);
-    await cardSays(town, card, /is done and verified/);
+    await waitForCardText(town, card, /is done and verified/);
     while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
   }
   const seen = await changes(town, "shop");
@@ -75,13 +75,13 @@ test("what is applied is told as its request alone, however many writes it takes
 });
 
 test("Guarantee (kubernetes): `changes` shows a person only what the cluster lets them list", async (t) => {
-  const town = await startLinkedTown(t, { rbac: ["--namespaces", "shop", "--watch-secrets"] });
+  const town = await startLinkedTestEnv(t, { rbac: ["--namespaces", "shop", "--watch-secrets"] });
   await town.startBot();
   await changes(town, "shop");
   await edit(town, "/api/v1/namespaces/shop/secrets/checkout-database", { metadata: { labels: { a: "b" } } });
   await edit(town, "/apis/apps/v1/namespaces/data/deployments/etl", { spec: { replicas: 5 } });
   await edit(town, settings, { data: { a: "b" } });
-  const seen = await tellOnce(town, ana, "changes production:", /No changes/);
+  const seen = await sendCommandUntilSettled(town, ana, "changes production:", /No changes/);
   assert.match(seen, /shop\/checkout-settings/);
   assert.doesNotMatch(seen, /checkout-database|etl/);
   assert.match(seen, /You may not list: .*secrets/);

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { approve, ask, cardSays, oneApproval } from "../support/talk.ts";
-import { ana, ben, startTown, type Town } from "../support/town.ts";
+import { approve, requestChange, waitForCardText, oneApproval } from "../support/chat.ts";
+import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 /** The file as its owner changes it: rules and groups have the new name. */
-function renamed({ configFile }: Town, was: string): void {
+function renamed({ configFile }: TestEnv, was: string): void {
   const text = readFileSync(configFile, "utf8");
   const group = "  - name: payments-leads\n";
   assert.ok(text.includes(group));
@@ -20,25 +20,25 @@ const config = (text: string): string =>
   oneApproval(text).replaceAll("from: [payments-leads, platform]", "from: payments-leads");
 
 test("where the policy says what a group was called, requests go on under the old name", async (t) => {
-  const town = await startTown(t, { config });
+  const town = await startTestEnv(t, { config });
   await town.startBot();
-  const card = await ask(town, ana, "restart cart because it hangs");
+  const card = await requestChange(town, ana, "restart cart because it hangs");
   renamed(town, "    was: payments-leads\n");
-  const apply = await ask(town, ana, "policy apply because the group has another name");
+  const apply = await requestChange(town, ana, "policy apply because the group has another name");
   await approve(town, ben, apply);
-  await cardSays(town, apply, /is done and verified/);
+  await waitForCardText(town, apply, /is done and verified/);
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
 });
 
 test("where it does not, they end and say why", async (t) => {
-  const town = await startTown(t, { config });
+  const town = await startTestEnv(t, { config });
   await town.startBot();
-  const card = await ask(town, ana, "restart cart because it hangs");
+  const card = await requestChange(town, ana, "restart cart because it hangs");
   renamed(town, "");
-  const apply = await ask(town, ana, "policy apply because the group has another name");
+  const apply = await requestChange(town, ana, "policy apply because the group has another name");
   await approve(town, ben, apply);
-  await cardSays(town, card, /expired/);
+  await waitForCardText(town, card, /expired/);
   const standing = town.slack.messages(card.channel).find(({ ts }) => ts === card.ts);
   assert.match(
     JSON.stringify(standing?.blocks),

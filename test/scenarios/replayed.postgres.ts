@@ -7,9 +7,9 @@ import { buffer } from "node:stream/consumers";
 import { test } from "node:test";
 import { freshDatabase, sql } from "../postgres/fresh.ts";
 import { startReplica } from "../postgres/replicas.ts";
-import { until } from "../support/story.ts";
-import { tell } from "../support/talk.ts";
-import { ana, ben, chloe, startTown } from "../support/town.ts";
+import { until } from "../support/scenario-steps.ts";
+import { sendCommand } from "../support/chat.ts";
+import { ana, ben, chloe, startTestEnv } from "../support/test-env.ts";
 
 interface Taped {
   readonly headers: IncomingHttpHeaders;
@@ -54,7 +54,7 @@ test("a vote, a button and a command that were undone are not done again by the 
     server.closeAllConnections();
     server.close();
   });
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     slack: { http: { requestUrl: `http://127.0.0.1:${portOf(server)}/slack/events` } },
   });
   const one = await startReplica(town, url, "data", "http");
@@ -78,9 +78,9 @@ test("a vote, a button and a command that were undone are not done again by the 
   const withdrawn = () => sql(url, "SELECT 1 FROM audit WHERE code = 'vote.withdrawn'");
   while ((await withdrawn()).length === 0) await new Promise((resolve) => setTimeout(resolve, 20));
   await again(/"type":"view_submission"/);
-  const lent = await tell(town, chloe, "delegate @dev for 1h because of the dentist");
+  const lent = await sendCommand(town, chloe, "delegate @dev for 1h because of the dentist");
   const id = /d-[0-9a-z]{7}/.exec(lent)?.[0] ?? assert.fail(lent);
-  await tell(town, chloe, `undelegate ${id}`);
+  await sendCommand(town, chloe, `undelegate ${id}`);
   await again(/text=delegate/);
   // A stop waits for what was acknowledged.
   await two.bot.stop();

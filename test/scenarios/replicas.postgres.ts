@@ -5,20 +5,20 @@ import { checkpointsIn, verifierFrom } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { freshDatabase, serverUrl, sql } from "../postgres/fresh.ts";
 import { startReplica } from "../postgres/replicas.ts";
-import { ana, ben, finn, startTown, type Town, writesOf } from "../support/town.ts";
+import { ana, ben, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const asked = "rollback checkout because it crashes since 42";
 
-async function card(town: Town) {
+async function card(town: TestEnv) {
   return town.card((message) => message.text.includes("Roll back checkout") && message.text.includes("waits"));
 }
 
-async function done(town: Town, ts: string): Promise<void> {
+async function done(town: TestEnv, ts: string): Promise<void> {
   await town.slack.waitForMessage((one) => one.ts === ts && one.text.includes("is done and verified"), 60_000);
 }
 
 /** The log of the database, by the public key and the checkpoints alone. */
-async function verified(town: Town, url: string) {
+async function verified(town: TestEnv, url: string) {
   const lines = (await sql(url, "SELECT line FROM audit ORDER BY seq")).map(({ line }) => String(line));
   const verifier = await verifierFrom(`${town.directory}/data/keys/audit.vkey`);
   assert.ok(verifier !== null);
@@ -28,7 +28,7 @@ async function verified(town: Town, url: string) {
 
 test("the story of a rollback on PostgreSQL: countersigned, done once, verified and recorded", async (t) => {
   const url = await freshDatabase(t);
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { bot, faults } = await startReplica(town, url, "data");
   t.after(() => bot.stop());
   await town.slack.waitForConnections(1);
@@ -46,7 +46,7 @@ test("the story of a rollback on PostgreSQL: countersigned, done once, verified 
 
 test("two replicas at once: whichever is asked, one card, one execution, one log", async (t) => {
   const url = await freshDatabase(t);
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const one = await startReplica(town, url, "data");
   const two = await startReplica(town, url, "data2");
   t.after(() => Promise.all([one.bot.stop(), two.bot.stop()]));
@@ -77,7 +77,7 @@ test("two replicas at once: whichever is asked, one card, one execution, one log
 
 test("a replica whose database is gone for good still ends", async (t) => {
   const url = await freshDatabase(t);
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { bot } = await startReplica(town, url, "data");
   await town.slack.waitForConnections(1);
   await sql(serverUrl(), `DROP DATABASE ${new URL(url).pathname.slice(1)} WITH (FORCE)`);
@@ -86,7 +86,7 @@ test("a replica whose database is gone for good still ends", async (t) => {
 
 test("what one replica was asked, another carries on after its end", async (t) => {
   const url = await freshDatabase(t);
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const one = await startReplica(town, url, "data");
   t.after(() => one.bot.stop());
   await town.slack.waitForConnections(1);

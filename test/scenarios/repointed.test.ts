@@ -4,11 +4,11 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
-import { approve, cardOf, idOf, oneApproval, saysOf } from "../support/talk.ts";
-import { ana, ben, startTown, writesOf } from "../support/town.ts";
+import { approve, cardOf, idOf, oneApproval, saysOf } from "../support/chat.ts";
+import { ana, ben, startTestEnv, writesOf } from "../support/test-env.ts";
 
 test("Guarantee (execution): A request for one cluster never runs on another that has taken over its name", async (t) => {
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   const { slack, cluster } = town;
   await town.startBot();
   const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: moved, namespace: shop}\ndata: {a: b}\n";

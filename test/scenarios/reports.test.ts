@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { JumpClock } from "../support/jump-clock.ts";
 import { grantPrinted, viewBinding } from "../support/linked.ts";
-import { ask, idOf, wordsOf } from "../support/talk.ts";
-import { ana, startTown, type Town } from "../support/town.ts";
+import { requestChange, idOf, messageText } from "../support/chat.ts";
+import { ana, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
@@ -25,15 +25,15 @@ reports:
 /** How long until noon in UTC. */
 const untilNoon = (clock: JumpClock): number => (((12 * hourMs - (clock.now() % dayMs)) % dayMs) + dayMs) % dayMs;
 
-async function reporting(t: Parameters<typeof startTown>[0]): Promise<{ town: Town; clock: JumpClock }> {
-  const town = await startTown(t, { config: withReport });
+async function reporting(t: Parameters<typeof startTestEnv>[0]): Promise<{ town: TestEnv; clock: JumpClock }> {
+  const town = await startTestEnv(t, { config: withReport });
   await grantPrinted(town.cluster, town.configFile, []);
   town.cluster.objects.put(viewBinding("viewers", "shop"));
   return { town, clock: new JumpClock() };
 }
 
-const reportsIn = ({ slack }: Town) => slack.messages("#general").filter(({ text }) => text.startsWith("Reports: "));
-const reported = (town: Town, count: number) =>
+const reportsIn = ({ slack }: TestEnv) => slack.messages("#general").filter(({ text }) => text.startsWith("Reports: "));
+const reported = (town: TestEnv, count: number) =>
   town.slack.waitUntil(() => reportsIn(town)[count - 1], `report ${count}`, 30_000);
 
 interface Button {
@@ -55,12 +55,12 @@ test("a report comes at its time, read by impersonation where everybody else is 
   town.cluster.forgetRequests();
   clock.jump(untilNoon(clock) + 1_000);
   const post = await reported(town, 1);
-  assert.match(wordsOf(post), /\/ops status shop[\s\S]*checkout/);
+  assert.match(messageText(post), /\/ops status shop[\s\S]*checkout/);
   const asked = town.cluster.requests().flatMap(({ impersonated }) => impersonated ?? []);
   assert.ok(asked.every(({ user }) => user === "countersign-reports"));
   await town.slack.as(ana).click({ channel: post.channel, ts: post.ts }, buttonOf(post.blocks, "Plan a rollback"));
   await town.slack.waitUntil(() => town.slack.ephemerals(ana)[0], "the dry run", 30_000);
-  const card = await ask(town, ana, "rollback shop/checkout");
+  const card = await requestChange(town, ana, "rollback shop/checkout");
   clock.jump(dayMs);
   await reported(town, 2);
   await town.stopBot();

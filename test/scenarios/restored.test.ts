@@ -8,15 +8,15 @@ import { setTimeout as delay } from "node:timers/promises";
 import type { Message } from "../../demo/slack/records.ts";
 import { checkpointsIn, verifierFrom } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
-import { storedLines } from "../../src/store/at-rest.ts";
-import { accept, accepted } from "../support/accepting.ts";
+import { storedLines } from "../../src/store/offline.ts";
+import { writeAcceptFile, waitUntilAccepted } from "../support/accept-audit-log.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { ask, idOf, until } from "../support/story.ts";
-import { saysOf } from "../support/talk.ts";
-import { ana, ben, finn, startTown, type Town, writesOf } from "../support/town.ts";
+import { ask, idOf, until } from "../support/scenario-steps.ts";
+import { saysOf } from "../support/chat.ts";
+import { ana, ben, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 /** What the bot says to a change now. */
-async function saysTo(town: Town, command: string): Promise<string> {
+async function saysTo(town: TestEnv, command: string): Promise<string> {
   const before = town.slack.ephemerals(ana).length;
   await town.slack.as(ana).command("#payments", "/ops", command);
   const answer = await town.slack.waitUntil(() => town.slack.ephemerals(ana)[before], `an answer to ${command}`);
@@ -25,7 +25,7 @@ async function saysTo(town: Town, command: string): Promise<string> {
 
 test("a restored backup changes nothing until a person accepts it, and what ran after it does not run again", async (t) => {
   const clock = new JumpClock();
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const data = join(town.directory, "data");
   const backup = join(town.directory, "backup");
   await town.startBot({ clock });
@@ -50,8 +50,8 @@ test("a restored backup changes nothing until a person accepts it, and what ran 
     /All changes are refused: the audit log is shorter than its last signed checkpoint \(\d+ entries\)/,
   );
   assert.match(await saysTo(town, "status checkout"), /checkout/, "who asks is answered");
-  accept(town, refusal);
-  await accepted(town, clock);
+  writeAcceptFile(town, refusal);
+  await waitUntilAccepted(town, clock);
   const hand = setInterval(() => clock.jump(5_000), 50);
   const anew = await town
     .card((message) => message.ts !== card.ts && saysOf(idOf(card), "waits to be approved")(message))
@@ -71,7 +71,7 @@ test("a restored backup changes nothing until a person accepts it, and what ran 
 
 test("a new signing key signs the whole log once a person has accepted it; the old checkpoints stay with the old key", async (t) => {
   const clock = new JumpClock();
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const keys = join(town.directory, "data", "keys");
   const old = join(town.directory, "old-key");
   await town.startBot({ clock });
@@ -85,8 +85,8 @@ test("a new signing key signs the whole log once a person has accepted it; the o
   await town.startBot({ clock });
   const refusal = await saysTo(town, "restart checkout because it hangs");
   assert.match(refusal, /the audit log was signed with key .* but the bot's key is/);
-  accept(town, refusal);
-  await accepted(town, clock);
+  writeAcceptFile(town, refusal);
+  await waitUntilAccepted(town, clock);
   // The bot takes the file first, and signs the log again before it changes anything.
   while (/All changes are refused/.test(await saysTo(town, "restart checkout because changes go on"))) await delay(200);
   await town.card(({ text }) => /^Restart checkout.* waits to be approved/.test(text));

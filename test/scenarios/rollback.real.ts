@@ -11,8 +11,8 @@ import { createNamespace, output, type TestCluster } from "../cluster/test-clust
 import { until } from "../cluster/until.ts";
 import { installedPackage } from "../support/installed.ts";
 import { startProgram } from "../support/program.ts";
-import { idOf, tell } from "../support/talk.ts";
-import { ana, ben, finn, startPlace } from "../support/town.ts";
+import { idOf, sendCommand } from "../support/chat.ts";
+import { ana, ben, finn, startBotEnv } from "../support/test-env.ts";
 
 let cluster: TestCluster;
 before(async () => {
@@ -63,7 +63,7 @@ test("the installed package rolls back on a real cluster after two approvals, on
   const [{ cli }] = await Promise.all([installedPackage(), releaseTwice()]);
   const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
   const kubeconfig = cluster.kubeconfig("countersign");
-  const place = await startPlace(t, { directory, kubeconfig, context: cluster.name });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: cluster.name });
   const { slack } = place;
   const bot = await startProgram(t, place, cli);
   await slack.as(ana).command("#payments", "/ops", `rollback ${namespace}/checkout because v42 is broken`);
@@ -86,7 +86,7 @@ test("the installed package rolls back on a real cluster after two approvals, on
   // A proper stop signs the log, which otherwise takes up to a minute. The next start must not write again.
   assert.equal(await bot.stop(), 0);
   const restarted = await startProgram(t, place, cli);
-  assert.match(await tell(place, ana, "audit verify"), /entries are intact/);
+  assert.match(await sendCommand(place, ana, "audit verify"), /entries are intact/);
   const verify = [cli, "audit", "verify", "--config", place.configFile];
   assert.match((await promisify(execFile)(process.execPath, verify)).stdout, /intact/);
   assert.equal(await restarted.stop(), 0);

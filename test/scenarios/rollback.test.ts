@@ -1,10 +1,10 @@
 // Tests the main scenario: a rollback is requested in Slack, approved by two people, executed and recorded.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ana, ben, finn, startTown, writesOf } from "../support/town.ts";
+import { ana, ben, finn, startTestEnv, writesOf } from "../support/test-env.ts";
 
 test("a rollback runs only after two others have countersigned it, and is verified and recorded", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { slack, cluster } = town;
   await town.startBot();
   await slack.as(ana).command("#payments", "/ops", "rollback checkout because it crashes since 42");

@@ -6,13 +6,13 @@ import { type BotProcess, startProcess } from "../postgres/processes.ts";
 import { programOf } from "../released/program.ts";
 import { releases } from "../released/releases.ts";
 import { type Balancer, startBalancer } from "../support/balancer.ts";
-import { approve, ask, cardSays, oneApproval, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, chloe, dev, startTown, type Town, writesOf } from "../support/town.ts";
+import { approve, requestChange, waitForCardText, oneApproval, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, chloe, dev, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const workloads = ["cart", "search", "recommendations"] as const;
 
 interface Scene {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly url: string;
   readonly balancer: Balancer;
   /** Ready when it resolves. */
@@ -26,7 +26,7 @@ async function arrive(t: TestContext, podReadyMs: number): Promise<Scene> {
   const balancer = await startBalancer();
   t.after(() => balancer.close());
   const many = "limits:\n  commandsPerMinute: 1000\n  votesPerMinute: 1000\n";
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     podReadyMs,
     slack: { http: { requestUrl: `http://127.0.0.1:${balancer.port}/slack/events` } },
     config: (text) => `${oneApproval(text).replace("http:\n", "http:\n  drainFor: 1s\n")}${many}`,
@@ -56,7 +56,7 @@ async function arrive(t: TestContext, podReadyMs: number): Promise<Scene> {
 }
 
 /** Each of these people types one command after the other, each with a word of its own that its answer repeats. */
-function typing(town: Town, people: readonly string[]) {
+function typing(town: TestEnv, people: readonly string[]) {
   let isOver = false;
   const typed: { readonly user: string; readonly word: string }[] = [];
   const troubles: string[] = [];
@@ -81,14 +81,14 @@ function typing(town: Town, people: readonly string[]) {
 }
 
 /** One change after the other, asked for by Ana, countersigned by Ben, done in the end. */
-function changing(town: Town) {
+function changing(town: TestEnv) {
   let isOver = false;
   let done = 0;
   const run = async (): Promise<void> => {
     for (let number = 0; !isOver; number += 1) {
-      const card = await ask(town, ana, `restart ${workloads[number % workloads.length]} because of roll ${number}`);
+      const card = await requestChange(town, ana, `restart ${workloads[number % workloads.length]} because of roll ${number}`);
       await approve(town, ben, card);
-      await cardSays(town, card, /is done and verified/);
+      await waitForCardText(town, card, /is done and verified/);
       done += 1;
     }
   };
@@ -102,10 +102,10 @@ function changing(town: Town) {
   };
 }
 
-async function answeredOnce(town: Town, typed: readonly { readonly user: string; readonly word: string }[]) {
+async function answeredOnce(town: TestEnv, typed: readonly { readonly user: string; readonly word: string }[]) {
   for (const { user, word } of typed) {
     const named = new RegExp(`${word}(?![0-9])`);
-    const answers = () => town.slack.ephemerals(user).filter((one) => named.test(wordsOf(one)));
+    const answers = () => town.slack.ephemerals(user).filter((one) => named.test(messageText(one)));
     await town.slack.waitUntil(() => (answers().length > 0 ? true : undefined), `an answer to ${word}`, 60_000);
     assert.equal(answers().length, 1, word);
   }
@@ -154,10 +154,10 @@ for (const release of releases)
     const old = await scene.start("data", before);
     // Both before the upgrade: they go on beside new tables, but do not start on them.
     const again = await scene.start("data3", before);
-    const asked = await ask(town, ana, "restart cart because the old one planned it");
+    const asked = await requestChange(town, ana, "restart cart because the old one planned it");
     await scene.start("data2");
     await approve(town, ben, asked);
-    await cardSays(town, asked, /is done and verified/);
+    await waitForCardText(town, asked, /is done and verified/);
     const changes = changing(town);
     const commands = typing(town, [chloe, dev]);
     const ended = () => sql(scene.url, "SELECT 1 FROM requests WHERE state = 'done'");
@@ -166,18 +166,18 @@ for (const release of releases)
     await answeredOnce(town, await commands.stop());
     assert.deepEqual([...old.faults, ...again.faults], []);
     assert.deepEqual([await scene.end(old, "SIGTERM"), await scene.end(again, "SIGTERM")], [0, 0]);
-    const last = await ask(town, ana, "restart search because the new one is alone");
+    const last = await requestChange(town, ana, "restart search because the new one is alone");
     await approve(town, ben, last);
-    await cardSays(town, last, /is done and verified/);
+    await waitForCardText(town, last, /is done and verified/);
     await wholeAndOnce(scene, done + 2);
-    assert.match(await tell(town, ana, "audit verify"), /entries are intact/);
+    assert.match(await sendCommand(town, ana, "audit verify"), /entries are intact/);
   });
 
 test("what a killed replica had in hand is another's when its lease is over, and done once", async (t) => {
   const scene = await arrive(t, 5_000);
   const { town, url } = scene;
   const replicas = [await scene.start("data"), await scene.start("data2")];
-  const card = await ask(town, ana, "restart cart because of a leak");
+  const card = await requestChange(town, ana, "restart cart because of a leak");
   await approve(town, ben, card);
   const held =
     "SELECT body::json->'execution'->>'runner' AS runner FROM requests WHERE state IN ('executing', 'verifying')";

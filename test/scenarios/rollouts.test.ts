@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { at } from "../../demo/cluster/json.ts";
 import { seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
 import { until } from "../cluster/until.ts";
-import { accountUser, letAccount, pace, withRunbooks } from "../support/procedures.ts";
-import { withPolicy } from "../support/shared-town.ts";
-import { approve, ask, cardSays, oneApproval, tell } from "../support/talk.ts";
-import { ana, ben, startTown } from "../support/town.ts";
+import { accountUser, grantAccountRights, noRateLimit, withRunbooks } from "../support/runbooks.ts";
+import { withPolicy } from "../support/shared-test-env.ts";
+import { approve, requestChange, waitForCardText, oneApproval, sendCommand } from "../support/chat.ts";
+import { ana, ben, startTestEnv } from "../support/test-env.ts";
 
 test("Guarantee (delivery): Rules on `rollback` and `resume` also hold for the verbs on Rollouts", async (t) => {
   const args = '{ target: "production:releases/rollouts.argoproj.io/recommender" }';
@@ -19,8 +19,8 @@ test("Guarantee (delivery): Rules on `rollback` and `resume` also hold for the v
 `;
   const only = (command: string) => ({ namespace: "releases", steps: [{ name: "only", command }] });
   const runbooks = withRunbooks({ stop: only("abort recommender"), again: only("retry recommender") });
-  const town = await startTown(t, { config: (text) => runbooks(withPolicy(policy)(text)) });
-  letAccount(town);
+  const town = await startTestEnv(t, { config: (text) => runbooks(withPolicy(policy)(text)) });
+  grantAccountRights(town);
   town.cluster.objects.edit(
     { kind: "ClusterRole", name: `runbooks-${accountUser}` },
     { rules: [{ apiGroups: ["*"], resources: ["*"], verbs: ["*"] }] },
@@ -30,26 +30,26 @@ test("Guarantee (delivery): Rules on `rollback` and `resume` also hold for the v
   const has = (field: string) =>
     until({ what: field, withinMs: 60_000 }, async () => at(objects.get(where), "status", field));
   seedRollouts(objects);
-  await town.startBot({ pace });
+  await town.startBot({ pace: noRateLimit });
   await has("pauseConditions");
-  for (const verb of ["abort", "undo"]) assert.match(await tell(town, ana, `${verb} recommender`), /Not back/);
-  assert.match(await tell(town, ana, "promote recommender"), /Not ahead/);
+  for (const verb of ["abort", "undo"]) assert.match(await sendCommand(town, ana, `${verb} recommender`), /Not back/);
+  assert.match(await sendCommand(town, ana, "promote recommender"), /Not ahead/);
   // Before the run starts, also where the step has no plan today.
-  assert.match(await tell(town, ana, "run stop"), /Not back/);
-  assert.match(await tell(town, ana, "run again"), /Not ahead/);
+  assert.match(await sendCommand(town, ana, "run stop"), /Not back/);
+  assert.match(await sendCommand(town, ana, "run again"), /Not ahead/);
   objects.editStatus(where, { abort: true });
   await has("abortedAt");
-  assert.match(await tell(town, ana, "retry recommender"), /Not ahead/);
+  assert.match(await sendCommand(town, ana, "retry recommender"), /Not ahead/);
 });
 
 test("Guarantee (delivery): A promotion whose answer is lost does not promote the next step too", async (t) => {
-  const town = await startTown(t, { config: oneApproval });
+  const town = await startTestEnv(t, { config: oneApproval });
   const { cluster } = town;
   const status = () => cluster.objects.get({ kind: "Rollout", namespace: "releases", name: "recommender" })?.status;
   seedRollouts(cluster.objects);
-  await town.startBot({ pace });
+  await town.startBot({ pace: noRateLimit });
   await until({ what: "the first pause", withinMs: 60_000 }, async () => at(status(), "pauseConditions"));
-  const card = await ask(town, ana, "promote recommender");
+  const card = await requestChange(town, ana, "promote recommender");
   const path = /recommender\/status$/;
   // Two dry runs and one read come before the write. After it, the bot's reads fail until the Rollout waits again.
   cluster.failNext({ method: "PATCH", path }, { slowMs: 1, times: 2 });
@@ -61,6 +61,6 @@ test("Guarantee (delivery): A promotion whose answer is lost does not promote th
     at(status(), "currentStepIndex") === 3 ? at(status(), "pauseConditions") : undefined,
   );
   cluster.clearFaults();
-  assert.match(await cardSays(town, card, /unknown|interrupted|failed|done/), /Outcome unknown.*not sent again/);
+  assert.match(await waitForCardText(town, card, /unknown|interrupted|failed|done/), /Outcome unknown.*not sent again/);
   assert.deepEqual([at(status(), "currentStepIndex"), at(status(), "phase")], [3, "Paused"]);
 });

@@ -1,15 +1,15 @@
 // Tests runbook failures: a Job that never ends, a missing confirmation, an unavailable metric and a halt.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { standIn } from "../../src/integrations/endpoints/stand-in.ts";
+import { fakeEndpoint } from "../../src/integrations/endpoints/fake.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { jobOf, leap, letAccount, pace, replicasOf, runSays, started, withRunbooks } from "../support/procedures.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { serveStandIn } from "../support/stood-in.ts";
-import { hurried } from "../support/story.ts";
-import { ask, carriedOut, idOf, requestIn, saysOf, tell, tellOnce } from "../support/talk.ts";
-import { ana, finn, writesOf } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { jobOf, jumpWhenIdle, grantAccountRights, noRateLimit, replicasOf, waitForRunText, startApprovedRun, withRunbooks } from "../support/runbooks.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { withFastTime } from "../support/scenario-steps.ts";
+import { requestChange, requestAndComplete, idOf, requestIn, saysOf, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
+import { ana, finn, writesOf } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
 let values: readonly string[] | null = ["0"];
 const vector = () => ({
@@ -18,10 +18,10 @@ const vector = () => ({
 });
 const answer = () =>
   values === null ? { status: 503, body: {} } : { status: 200, body: { status: "success", data: vector() } };
-const prometheus = await serveStandIn({ after }, { answer }, "nothing");
-const endpoint = await serveStandIn({ after }, standIn, "nothing");
+const prometheus = await serveFake({ after }, { answer }, "nothing");
+const endpoint = await serveFake({ after }, fakeEndpoint, "nothing");
 const server = ({ url, ca }) =>
-  `  - { name: shop, url: "${url}", allowPrivateNetwork: true, caFile: "${written({ after }, "ca.pem", ca)}" }\n`;
+  `  - { name: shop, url: "${url}", allowPrivateNetwork: true, caFile: "${writeTemporaryFile({ after }, "ca.pem", ca)}" }\n`;
 
 const grow = { name: "grow", command: "scale search 5", undo: "auto" };
 const runbooks = {
@@ -41,13 +41,13 @@ const runbooks = {
 };
 const rules = [{ name: "systems", when: { system: ["prometheus", "endpoints"] }, allow: true }];
 const glass = 'breakglass: { groups: platform, notifyChannels: "#general", review: { group: engineers } }\n';
-const town = await sharedTown({
+const town = await sharedTestEnv({
   config: (text) =>
     `${withRunbooks(runbooks, rules)(text)}${glass}prometheus:\n${server(prometheus)}endpoints:\n${server(endpoint)}`,
 });
-letAccount(town);
+grantAccountRights(town);
 const clock = new JumpClock();
-await town.startBot({ clock, pace });
+await town.startBot({ clock, pace: noRateLimit });
 const hourMs = 3_600_000;
 
 async function untilCalled(end) {
@@ -55,28 +55,28 @@ async function untilCalled(end) {
 }
 
 test("nobody confirms: the deadline is shown beforehand, and the run undoes its steps", async () => {
-  const id = await started(town, "run asks");
+  const id = await startApprovedRun(town, "run asks");
   assert.match(
-    await runSays(town, id, /Confirm/),
+    await waitForRunText(town, id, /Confirm/),
     /Deadline: [\s\S]* Then the step fails, and the run undoes its steps\./,
   );
-  await leap(town, clock, () => hourMs);
-  await runSays(town, id, /Nobody confirmed within 1h\. Nothing is left to undo/);
+  await jumpWhenIdle(town, clock, () => hourMs);
+  await waitForRunText(town, id, /Nobody confirmed within 1h\. Nothing is left to undo/);
   assert.equal(replicasOf(town, "search"), 2);
 });
 
 test("a Job that never ends has the step's deadline, and nothing is undone beside it", async () => {
-  const id = await started(town, "run endless");
+  const id = await startApprovedRun(town, "run endless");
   await untilCalled("/jobs");
   const [job] = town.cluster.objects.list("Job", "shop");
   assert.equal(job.spec.activeDeadlineSeconds, 3_600);
   const step = job.metadata.annotations["countersign.dev/request"];
-  assert.match(await tellOnce(town, ana, `cancel ${step}`, /being written/), new RegExp(`stop run ${id}`));
+  assert.match(await sendCommandUntilSettled(town, ana, `cancel ${step}`, /being written/), new RegExp(`stop run ${id}`));
   await town.stopBot();
   clock.jump(hourMs);
-  await town.startBot({ clock, pace });
-  await hurried(clock, runSays(town, id, /did not end within 1h\. Its Job may still be running/));
-  await runSays(town, id, /Not undone: “grow”, “work”/);
+  await town.startBot({ clock, pace: noRateLimit });
+  await withFastTime(clock, waitForRunText(town, id, /did not end within 1h\. Its Job may still be running/));
+  await waitForRunText(town, id, /Not undone: “grow”, “work”/);
   assert.equal(replicasOf(town, "search"), 5);
 });
 
@@ -88,35 +88,35 @@ for (const [what, given, says] of [
 ] as const)
   test(`a metric that ${what} does not hold`, async () => {
     values = given;
-    const id = await started(town, `run watch because it ${what}`);
-    await runSays(town, id, says);
-    await leap(town, clock, () => 2 * hourMs);
-    await runSays(town, id, /did not hold in time/);
+    const id = await startApprovedRun(town, `run watch because it ${what}`);
+    await waitForRunText(town, id, says);
+    await jumpWhenIdle(town, clock, () => 2 * hourMs);
+    await waitForRunText(town, id, /did not hold in time/);
   });
 
 test("a metric holds for its time, and an outage does not count as that", async () => {
   values = ["0.5"];
-  const unseen = await started(town, "run watch because unseen");
-  await runSays(town, unseen, /It is 0\.5/);
-  await leap(town, clock, () => 2 * hourMs);
-  await runSays(town, unseen, /did not hold in time/);
-  const id = await started(town, "run watch because seen");
-  await runSays(town, id, /It is 0\.5/);
-  await leap(town, clock, () => 20_000);
-  await runSays(town, id, /is done/);
+  const unseen = await startApprovedRun(town, "run watch because unseen");
+  await waitForRunText(town, unseen, /It is 0\.5/);
+  await jumpWhenIdle(town, clock, () => 2 * hourMs);
+  await waitForRunText(town, unseen, /did not hold in time/);
+  const id = await startApprovedRun(town, "run watch because seen");
+  await waitForRunText(town, id, /It is 0\.5/);
+  await jumpWhenIdle(town, clock, () => 20_000);
+  await waitForRunText(town, id, /is done/);
 });
 
 test("a halt holds the next step, which is then sent once", async () => {
-  const id = await started(town, "run calls");
-  await runSays(town, id, /Step 1:/);
-  const halt = requestIn(await tell(town, ana, "halt because trouble"));
+  const id = await startApprovedRun(town, "run calls");
+  await waitForRunText(town, id, /Step 1:/);
+  const halt = requestIn(await sendCommand(town, ana, "halt because trouble"));
   await town.slack.waitForMessage(saysOf(halt, "is done and verified"), 60_000);
-  await leap(town, clock, () => hourMs);
-  await runSays(town, id, /All changes are halted/);
+  await jumpWhenIdle(town, clock, () => hourMs);
+  await waitForRunText(town, id, /All changes are halted/);
   assert.equal(endpoint.calls.length, 0);
-  await carriedOut(town, ana, "unhalt because it is over");
-  await leap(town, clock, () => 5_000);
-  await runSays(town, id, /✓ purge: .*20\d/);
+  await requestAndComplete(town, ana, "unhalt because it is over");
+  await jumpWhenIdle(town, clock, () => 5_000);
+  await waitForRunText(town, id, /✓ purge: .*20\d/);
   assert.deepEqual(
     endpoint.calls.map(({ body }) => body),
     [{ by: id }],
@@ -130,18 +130,18 @@ test("a drain that waits for a disruption budget ends when its run is stopped", 
     { spec: { minAvailable: "100%" } },
   );
   const { metadata, spec } = objects.list("Pod", "shop").find((one) => one.metadata.name.startsWith("payments-"));
-  const id = await started(town, `run empty node=${spec.nodeName}`);
+  const id = await startApprovedRun(town, `run empty node=${spec.nodeName}`);
   await untilCalled(`${metadata.name}/eviction`);
-  await tell(town, ana, `stop run ${id}`);
-  await hurried(clock, runSays(town, id, /was stopped \(run/));
+  await sendCommand(town, ana, `stop run ${id}`);
+  await withFastTime(clock, waitForRunText(town, id, /was stopped \(run/));
   assert.ok(objects.get({ kind: "Pod", namespace: "shop", name: metadata.name }));
   assert.ok(!objects.get({ kind: "Node", name: spec.nodeName }).spec.unschedulable);
 });
 
 test("break-glass starts no runbook", async () => {
-  const card = await ask(town, ana, "run asks because it is urgent");
+  const card = await requestChange(town, ana, "run asks because it is urgent");
   assert.match(
-    await tell(town, finn, `breakglass ${idOf(card)} because nobody is awake at this hour`),
+    await sendCommand(town, finn, `breakglass ${idOf(card)} because nobody is awake at this hour`),
     /can't start a runbook/,
   );
 });

@@ -1,19 +1,19 @@
 // Tests that a lost call to create a step's Job is resent only if the Job cannot already have run.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { writeDeadlineMs } from "../../src/dispatch/execute/executing.ts";
+import { writeDeadlineMs } from "../../src/dispatch/execute/context.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { jobOf, letAccount, runSays, started, withRunbooks } from "../support/procedures.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { faultOnce, isWriteTo } from "../support/story.ts";
-import { writesOf } from "../support/town.ts";
+import { jobOf, grantAccountRights, waitForRunText, startApprovedRun, withRunbooks } from "../support/runbooks.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { faultOnce, isWriteTo } from "../support/scenario-steps.ts";
+import { writesOf } from "../support/test-env.ts";
 
 const runbooks = {
   stays: { steps: [{ name: "work", job: jobOf() }] },
   vanishes: { steps: [{ name: "work", job: { spec: { ...jobOf().spec, ttlSecondsAfterFinished: 0 } } }] },
 };
-const town = await sharedTown({ config: withRunbooks(runbooks) });
-letAccount(town);
+const town = await sharedTestEnv({ config: withRunbooks(runbooks) });
+grantAccountRights(town);
 
 /** Skips the wait for a call in flight, and no other. */
 class ImpatientClock extends JumpClock {
@@ -30,6 +30,6 @@ for (const [name, rule, says, jobs] of [
   test(rule, async () => {
     town.cluster.forgetRequests();
     faultOnce(town.cluster, isWriteTo("jobs"), { reset: true });
-    await runSays(town, await started(town, `run ${name}`), says);
+    await waitForRunText(town, await startApprovedRun(town, `run ${name}`), says);
     assert.equal(writesOf(town.cluster).filter(({ done }) => done).length, jobs);
   });

@@ -5,17 +5,17 @@ import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";
 import {
   accountUser,
   jobOf,
-  letAccount,
+  grantAccountRights,
   messageOfRun,
-  pace,
+  noRateLimit,
   replicasOf,
-  runSays,
-  started,
+  waitForRunText,
+  startApprovedRun,
   withRunbooks,
-} from "../support/procedures.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { approve, ask, cardSays, idOf, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, breachesOf, dev, eve, finn, writesOf } from "../support/town.ts";
+} from "../support/runbooks.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { approve, requestChange, waitForCardText, idOf, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf, dev, eve, finn, writesOf } from "../support/test-env.ts";
 
 const question = { name: "look", confirm: "Is all well?" };
 const failing = { name: "check", job: jobOf(DEMO_BROKEN_IMAGES[0]) };
@@ -80,10 +80,10 @@ const rules = [
   { name: "scratch", when: { verbs: "delete", names: "scratch-*" }, allow: true, replaces: "no-namespace-deletes" },
   { name: "no-logs", when: { verbs: "logs", subjects: dev }, deny: "No logs." },
 ];
-const town = await sharedTown({ config: withRunbooks(runbooks, rules) });
+const town = await sharedTestEnv({ config: withRunbooks(runbooks, rules) });
 const { cluster, slack } = town;
-letAccount(town);
-await town.startBot({ pace });
+grantAccountRights(town);
+await town.startBot({ pace: noRateLimit });
 
 function newWrites() {
   const before = writesOf(cluster).length;
@@ -105,12 +105,12 @@ function putWorkload(name, labels = {}) {
 }
 
 const cardOfStep = (run) =>
-  town.card((card) => /waits to be approved/.test(card.text) && idOf(card) !== run && wordsOf(card).includes(run));
+  town.card((card) => /waits to be approved/.test(card.text) && idOf(card) !== run && messageText(card).includes(run));
 
 test("a dry run shows every step with what it would do today, and writes nothing", async () => {
   const writes = newWrites();
-  assert.match(await tell(town, ana, "runbooks grow"), /integer, at most 9, by default 4/);
-  const shown = await tell(town, ana, "run GROW app=search --dry-run");
+  assert.match(await sendCommand(town, ana, "runbooks grow"), /integer, at most 9, by default 4/);
+  const shown = await sendCommand(town, ana, "run GROW app=search --dry-run");
   assert.match(shown, /1\. grow: scale search 4\n +today: Scale search in shop on production from 2 to 4/);
   assert.match(shown, /4\. shrink: .*\n +today: Scale back to 2/);
   assert.deepEqual(writes(), []);
@@ -130,50 +130,50 @@ for (const [text, says] of [
   ["runbook create", /Unknown command/],
   ["runs r-0000000", /no run/],
 ] as const)
-  test(`/ops ${text} is refused`, async () => assert.match(await tell(town, ana, text), says));
+  test(`/ops ${text} is refused`, async () => assert.match(await sendCommand(town, ana, text), says));
 
 test("Guarantee (runbooks): Steps run after one approval, in their order, as the runbook's account", async () => {
   const writes = newWrites();
   const cards = () => slack.messages("#platform-approvals").filter(({ threadTs }) => threadTs === undefined).length;
-  const card = await ask(town, ana, "run grow app=search");
+  const card = await requestChange(town, ana, "run grow app=search");
   const [id, before] = [idOf(card), cards()];
   assert.deepEqual(writes(), []);
   await approve(town, ben, card);
   assert.match(
-    await runSays(town, id, /is done/),
+    await waitForRunText(town, id, /is done/),
     /✓ grow: .* from 2 to 4[\s\S]*✓ work[\s\S]*✓ report: Its answer is in the thread[\s\S]*✓ shrink: .* from 4 to 2/,
   );
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.deepEqual(
     writes().map(({ path, impersonated }) => `${path.split("/").at(-1)} ${impersonated?.user}`),
     ["scale", "jobs", "scale"].map((one) => `${one} ${accountUser}`),
   );
   assert.equal(cards(), before);
-  assert.match(await tell(town, ana, `runs ${id}`), /✓ work.*\n {4}[^(]/);
-  assert.match(await tell(town, dev, `runs ${id}`), /✓ work.*\n {4}\(You can't read logs in production:shop\.\)\n✓/);
+  assert.match(await sendCommand(town, ana, `runs ${id}`), /✓ work.*\n {4}[^(]/);
+  assert.match(await sendCommand(town, dev, `runs ${id}`), /✓ work.*\n {4}\(You can't read logs in production:shop\.\)\n✓/);
 });
 
 test("a form asks for the parameters that are missing", async () => {
   await slack.as(ana).command("#general", "/ops", "run grow to=6");
   await slack.waitForModal(ana);
   await slack.as(ana).submit({ "app=": "search", reason: "by form" });
-  const card = await town.card((one) => wordsOf(one).includes("by form"));
-  assert.match(wordsOf(card), /scale search 6/);
+  const card = await town.card((one) => messageText(one).includes("by form"));
+  assert.match(messageText(card), /scale search 6/);
   while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
 });
 
 test("Guarantee (runbooks): A runbook needs all that its steps would need if they were typed", async () => {
-  assert.match(await tell(town, ana, "run guarded app=checkout"), /Step “bounce”: Checkout is not restarted/);
-  const card = await ask(town, ana, "run guarded app=payments");
-  assert.match(wordsOf(card), /security/);
+  assert.match(await sendCommand(town, ana, "run guarded app=checkout"), /Step “bounce”: Checkout is not restarted/);
+  const card = await requestChange(town, ana, "run guarded app=payments");
+  assert.match(messageText(card), /security/);
   await approve(town, ben, card);
   await approve(town, eve, card);
-  await runSays(town, idOf(card), /is done/);
+  await waitForRunText(town, idOf(card), /is done/);
 });
 
 test("Guarantee (runbooks): After a failure the steps are undone in reverse, and what stays is named", async () => {
   const writes = newWrites();
-  const words = await runSays(town, await started(town, "run fails"), /failed \(run/);
+  const words = await waitForRunText(town, await startApprovedRun(town, "run fails"), /failed \(run/);
   assert.match(words, /Step “check” failed: .*Not undone: “work”, “check”\./);
   assert.deepEqual(
     writes().map(({ path }) => path.split("/").at(-1)),
@@ -183,43 +183,43 @@ test("Guarantee (runbooks): After a failure the steps are undone in reverse, and
 });
 
 test("a workload with an autoscaler comes back from zero without another approval", async () => {
-  assert.match(await tell(town, ana, "run off --dry-run"), /autoscaler/i);
-  await runSays(town, await started(town, "run off"), /is done/);
+  assert.match(await sendCommand(town, ana, "run off --dry-run"), /autoscaler/i);
+  await waitForRunText(town, await startApprovedRun(town, "run off"), /is done/);
 });
 
 test("a step may fail without ending the run, and a manifest can be applied", async () => {
-  const id = await started(town, "run flags");
-  await runSays(town, id, /It went on after “check” failed/);
+  const id = await startApprovedRun(town, "run flags");
+  await waitForRunText(town, id, /It went on after “check” failed/);
   assert.deepEqual(cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "flags" })?.data, { by: id });
 });
 
 test("Guarantee (runbooks): A scratch namespace goes away also when the run fails", async () => {
-  const id = await started(town, "run scratch");
-  assert.match(await runSays(town, id, /failed \(run/), /✓ room[\s\S]*✗ check[\s\S]*✓ finally clean: Delete/);
+  const id = await startApprovedRun(town, "run scratch");
+  assert.match(await waitForRunText(town, id, /failed \(run/), /✓ room[\s\S]*✗ check[\s\S]*✓ finally clean: Delete/);
   assert.ok(!cluster.objects.get({ kind: "Namespace", name: `scratch-${id}` }));
 });
 
 test("Guarantee (runbooks): Two runs on one target wait for each other", async () => {
-  const first = await started(town, "run asks because first");
-  await runSays(town, first, /Is all well\?\n[\s\S]*Confirm/);
-  const second = await started(town, "run asks because second");
-  await runSays(town, second, new RegExp(`It waits for run ${first}`));
-  assert.match(await tell(town, dev, `confirm ${first}`), /Only .* or its approvers/);
-  assert.match(await tell(town, ben, `confirm ${first} --step 1`), /no confirmation of step 1/);
+  const first = await startApprovedRun(town, "run asks because first");
+  await waitForRunText(town, first, /Is all well\?\n[\s\S]*Confirm/);
+  const second = await startApprovedRun(town, "run asks because second");
+  await waitForRunText(town, second, new RegExp(`It waits for run ${first}`));
+  assert.match(await sendCommand(town, dev, `confirm ${first}`), /Only .* or its approvers/);
+  assert.match(await sendCommand(town, ben, `confirm ${first} --step 1`), /no confirmation of step 1/);
   await town.press(ben, messageOfRun(town, first), "run-command");
-  await runSays(town, first, /is done/);
-  await runSays(town, second, /Confirm/);
-  await tell(town, ana, `confirm ${second}`);
-  await runSays(town, second, /is done/);
+  await waitForRunText(town, first, /is done/);
+  await waitForRunText(town, second, /Confirm/);
+  await sendCommand(town, ana, `confirm ${second}`);
+  await waitForRunText(town, second, /is done/);
 });
 
 for (const verb of ["stop run", "cancel"])
   test(`${verb} ends a run and undoes it`, async () => {
-    const id = await started(town, `run asks because ${verb}`);
-    await runSays(town, id, /Confirm/);
+    const id = await startApprovedRun(town, `run asks because ${verb}`);
+    await waitForRunText(town, id, /Confirm/);
     assert.equal(replicasOf(town, "search"), 5);
-    await tell(town, ana, `${verb} ${id}`);
-    await runSays(town, id, /stopped it\. Nothing is left to undo/);
+    await sendCommand(town, ana, `${verb} ${id}`);
+    await waitForRunText(town, id, /stopped it\. Nothing is left to undo/);
     assert.equal(replicasOf(town, "search"), 2);
   });
 
@@ -251,34 +251,34 @@ for (const [what, name, meanwhile, says] of [
 ] as const)
   test(`a step that meets ${what} stops and asks again`, async () => {
     putWorkload(name);
-    const id = await started(town, `run later app=deployment/${name}`);
-    await runSays(town, id, /Confirm/);
+    const id = await startApprovedRun(town, `run later app=deployment/${name}`);
+    await waitForRunText(town, id, /Confirm/);
     meanwhile();
-    await tell(town, ana, `confirm ${id}`);
-    await runSays(town, id, says);
+    await sendCommand(town, ana, `confirm ${id}`);
+    await waitForRunText(town, id, says);
     const card = await cardOfStep(id);
     assert.equal(replicasOf(town, name), 1);
     await approve(town, ben, card);
     if (name === "gilded") await approve(town, eve, card);
-    await runSays(town, id, /is done/);
+    await waitForRunText(town, id, /is done/);
     assert.equal(replicasOf(town, name), 3);
   });
 
 test("an approval inside is given by its own people, and a denial ends the run", async () => {
   const writes = newWrites();
-  const denied = await started(town, "run gate because first");
+  const denied = await startApprovedRun(town, "run gate because first");
   await town.vote(finn, await cardOfStep(denied), "deny", "not now");
-  await runSays(town, denied, /Step “second-look” failed: denied by/);
+  await waitForRunText(town, denied, /Step “second-look” failed: denied by/);
   assert.deepEqual(writes(), []);
-  const id = await started(town, "run gate because second");
+  const id = await startApprovedRun(town, "run gate because second");
   const card = await cardOfStep(id);
-  assert.match(wordsOf(card), /1 approval from platform/);
+  assert.match(messageText(card), /1 approval from platform/);
   await approve(town, finn, card);
-  await runSays(town, id, /is done/);
+  await waitForRunText(town, id, /is done/);
 });
 
 test("the log has each step under its run, and Slack's rules were kept", async () => {
-  assert.match(await tell(town, ana, "runs"), /gate is done/);
+  assert.match(await sendCommand(town, ana, "runs"), /gate is done/);
   await town.stopBot();
   const records = await town.records();
   const id = records.find(({ code }) => code === "run.started")?.request;
@@ -289,5 +289,5 @@ test("the log has each step under its run, and Slack's rules were kept", async (
   );
   assert.equal(records.filter(({ details }) => details.approvedIn === id).length, 3);
   // Other files share this process, and may keep it from answering Slack in time.
-  assert.deepEqual([town.faults.filter((one) => /^error|job failed/.test(one)), breachesOf(slack)], [[], []]);
+  assert.deepEqual([town.faults.filter((one) => /^error|job failed/.test(one)), slackViolationsOf(slack)], [[], []]);
 });

@@ -6,17 +6,17 @@ import { JumpClock } from "../support/jump-clock.ts";
 import {
   accountUser,
   jobOf,
-  leap,
-  letAccount,
+  jumpWhenIdle,
+  grantAccountRights,
   messageOfRun,
-  pace,
+  noRateLimit,
   replicasOf,
-  runSays,
+  waitForRunText,
   withRunbooks,
-} from "../support/procedures.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { approve, ask, cardOf, cardSays, carriedOut, idOf, requestIn, saysOf, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben, breachesOf, dev, finn, writesOf } from "../support/town.ts";
+} from "../support/runbooks.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { approve, requestChange, cardOf, waitForCardText, requestAndComplete, idOf, requestIn, saysOf, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben, slackViolationsOf, dev, finn, writesOf } from "../support/test-env.ts";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -24,7 +24,7 @@ const clock = new JumpClock();
 /** To the next such hour in UTC. */
 const until = (hour) => (hour * hourMs - (clock.now() % dayMs) + dayMs) % dayMs;
 const jumpTo = (hour) => clock.jump(until(hour));
-const leapTo = (hour) => leap(town, clock, () => until(hour));
+const leapTo = (hour) => jumpWhenIdle(town, clock, () => until(hour));
 jumpTo(12);
 const tomorrow = new Date(clock.now() + dayMs).toISOString().slice(0, 10);
 
@@ -34,7 +34,7 @@ const rules = [
   { name: "small", when: { verbs: "scale" }, allow: true, limits: { replicas: 12 } },
 ];
 const steps = [{ name: "work", job: jobOf() }];
-const town = await sharedTown({
+const town = await sharedTestEnv({
   config: (text) =>
     withRunbooks(
       {
@@ -49,25 +49,25 @@ const town = await sharedTown({
       `policy:\n  calendars: [{ name: holidays, days: [{ from: ${tomorrow}, until: ${tomorrow} }] }]\n`,
     ),
 });
-letAccount(town);
-await town.startBot({ clock, pace });
+grantAccountRights(town);
+await town.startBot({ clock, pace: noRateLimit });
 
 /** It ends with the test. */
 async function scheduled(t, text) {
-  const card = await ask(town, ana, text);
+  const card = await requestChange(town, ana, text);
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
-  t.after(() => tell(town, ana, `unschedule ${idOf(card)}`));
+  await waitForCardText(town, card, /is done and verified/);
+  t.after(() => sendCommand(town, ana, `unschedule ${idOf(card)}`));
   return idOf(card);
 }
 
 const told = (id, says) =>
-  town.slack.waitForMessage((one) => one.text.includes(`Schedule ${id}`) && says.test(wordsOf(one)), 60_000);
+  town.slack.waitForMessage((one) => one.text.includes(`Schedule ${id}`) && says.test(messageText(one)), 60_000);
 
 async function downFor(work) {
   await town.stopBot();
   work();
-  await town.startBot({ clock, pace });
+  await town.startBot({ clock, pace: noRateLimit });
 }
 
 for (const [text, says] of [
@@ -93,73 +93,73 @@ for (const [text, says] of [
   ['"run wrok" daily at 01:30', /Did you mean.*ops schedule "run work" daily at 01:30/s],
 ] as const)
   test(`/ops schedule ${text} is refused`, async () => {
-    const answer = await tell(town, ana, `schedule ${text}`);
+    const answer = await sendCommand(town, ana, `schedule ${text}`);
     assert.match(answer, says);
     assert.doesNotMatch(answer, /waiting for/);
   });
 
 test("it skips a holiday, then resizes as its account, and goes back to what it found", async (t) => {
   const id = await scheduled(t, "schedule “resize search to 12” daily at 01:30 UTC until 06:00 --except holidays");
-  assert.match(await tell(town, dev, "schedules"), /Next: (?:[^·]*01:30[^·]*·){4}[^·]*It ends/);
-  assert.match(await tell(town, dev, "temp"), new RegExp(`${id}\n.*search 12, daily at 01:30 UTC until 06:00`));
+  assert.match(await sendCommand(town, dev, "schedules"), /Next: (?:[^·]*01:30[^·]*·){4}[^·]*It ends/);
+  assert.match(await sendCommand(town, dev, "temp"), new RegExp(`${id}\n.*search 12, daily at 01:30 UTC until 06:00`));
   await leapTo(1.5);
   await told(id, /in the calendar holidays/);
-  await carriedOut(town, ana, "scale search 3");
+  await requestAndComplete(town, ana, "scale search 3");
   await leapTo(1.5);
-  await runSays(town, `${id}-1`, /Step 2:/);
+  await waitForRunText(town, `${id}-1`, /Step 2:/);
   assert.equal(replicasOf(town, "search"), 12);
   assert.equal(writesOf(town.cluster).at(-1)?.impersonated?.user, accountUser);
   await downFor(() => jumpTo(9));
-  await runSays(town, `${id}-1`, /is done/);
+  await waitForRunText(town, `${id}-1`, /is done/);
   assert.equal(replicasOf(town, "search"), 3);
 });
 
 test("Guarantee (runbooks): A schedule does not act during a halt or a freeze", async (t) => {
   const id = await scheduled(t, 'schedule "scale search 0" daily at 22:00 UTC until 06:00');
-  const halt = requestIn(await tell(town, ana, "halt because trouble"));
+  const halt = requestIn(await sendCommand(town, ana, "halt because trouble"));
   await town.slack.waitForMessage(saysOf(halt, "is done and verified"), 60_000);
   await leapTo(22);
   await told(id, /All changes are halted/);
-  await carriedOut(town, ana, "unhalt because it is over");
-  await carriedOut(town, ana, "freeze production:shop for 25h because the sale");
+  await requestAndComplete(town, ana, "unhalt because it is over");
+  await requestAndComplete(town, ana, "freeze production:shop for 25h because the sale");
   await leapTo(22);
   await told(id, /freeze: the sale/);
   assert.equal(replicasOf(town, "search"), 3);
   await leapTo(22);
-  await runSays(town, `${id}-1`, /from 3 to 0 replicas\./);
+  await waitForRunText(town, `${id}-1`, /from 3 to 0 replicas\./);
   await leapTo(6);
-  await runSays(town, `${id}-1`, /from 0 to 3 replicas\./);
+  await waitForRunText(town, `${id}-1`, /from 0 to 3 replicas\./);
 });
 
 test("the way back stays when a schedule is moved, and asks before it overwrites somebody's change", async (t) => {
   const first = await scheduled(t, 'schedule "scale search 5" daily at 01:00 UTC until 06:00');
   const id = await scheduled(t, `reschedule ${first} daily at 02:00`);
   await leapTo(2);
-  await runSays(town, `${id}-1`, /Step 2:/);
-  await carriedOut(town, ana, "scale search 9");
+  await waitForRunText(town, `${id}-1`, /Step 2:/);
+  await requestAndComplete(town, ana, "scale search 9");
   await leapTo(6);
-  await runSays(town, `${id}-1`, /Somebody has changed its replicas/);
+  await waitForRunText(town, `${id}-1`, /Somebody has changed its replicas/);
   assert.equal(replicasOf(town, "search"), 9);
   await approve(town, ben, await town.card(({ text }) => /from 9 to 3.*waits to be approved/.test(text)));
-  await runSays(town, `${id}-1`, /is done/);
+  await waitForRunText(town, `${id}-1`, /is done/);
 });
 
 const direct = (user, says) =>
-  town.slack.waitUntil(() => town.slack.directMessages(user).find((one) => says.test(wordsOf(one))), `${says}`, 60_000);
+  town.slack.waitUntil(() => town.slack.directMessages(user).find((one) => says.test(messageText(one))), `${says}`, 60_000);
 
 /** Ana's schedule has scaled search to zero, she is deactivated, and it is time to go back. Gives the run's id. */
 async function leftOvernight(t) {
   const id = await scheduled({ after: () => undefined }, 'schedule "scale search 0" daily at 14:00 UTC until 16:00');
   t.after(async () => {
-    await tell(town, ben, `unschedule ${id}`);
+    await sendCommand(town, ben, `unschedule ${id}`);
     town.slack.setUser(ana, { deleted: false });
     await leapTo(12);
   });
   await leapTo(14);
-  await runSays(town, `${id}-1`, /to 0 replicas\./);
+  await waitForRunText(town, `${id}-1`, /to 0 replicas\./);
   town.slack.setUser(ana, { deleted: true });
   await leapTo(16);
-  await runSays(town, `${id}-1`, /deactivated.*Somebody else must take it over/);
+  await waitForRunText(town, `${id}-1`, /deactivated.*Somebody else must take it over/);
   return `${id}-1`;
 }
 
@@ -172,25 +172,25 @@ test("Guarantee (runbooks): The way back outlasts its requester: somebody takes 
   await town.press(ben, call, "run-command");
   const card = await cardOf(
     town,
-    /(r-\w{7}) waits to be approved/.exec(await runSays(town, id, /took it over from/))[1],
+    /(r-\w{7}) waits to be approved/.exec(await waitForRunText(town, id, /took it over from/))[1],
   );
   await town.press(ben, card, "open-approve");
   await town.slack.waitForModal(ben, (view) => JSON.stringify(view).includes("you requested it"));
   assert.equal(replicasOf(town, "search"), 0);
   await approve(town, finn, card);
-  await runSays(town, id, /is done/);
+  await waitForRunText(town, id, /is done/);
   assert.equal(replicasOf(town, "search"), before);
 });
 
 test("an approver can end the wait for a takeover, and everybody hears what was not undone", async (t) => {
   const before = replicasOf(town, "search");
   const id = await leftOvernight(t);
-  assert.match(await tell(town, dev, `stop run ${id}`), /or its approvers/);
-  assert.match(await tell(town, ben, `stop run ${id}`), /no longer waits/);
+  assert.match(await sendCommand(town, dev, `stop run ${id}`), /or its approvers/);
+  assert.match(await sendCommand(town, ben, `stop run ${id}`), /no longer waits/);
   await direct(ben, new RegExp(`run ${id} failed.*Nobody took it over.*Not undone`));
-  const card = await ask(town, finn, `scale search ${before}`);
+  const card = await requestChange(town, finn, `scale search ${before}`);
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
 });
 
 test("a step that asks again can't be approved once its time to go back has come", async (t) => {
@@ -202,15 +202,15 @@ test("a step that asks again can't be approved once its time to go back has come
   await leapTo(8);
   const card = await town.card(({ text }) => /to 7.*waits to be approved/.test(text));
   await leapTo(8.5);
-  await runSays(town, `${id}-1`, /failed: .*time to go back/);
-  await cardSays(town, card, /was cancelled/);
+  await waitForRunText(town, `${id}-1`, /failed: .*time to go back/);
+  await waitForCardText(town, card, /was cancelled/);
   assert.equal(replicasOf(town, "search"), 3);
 });
 
 test("a check runs on a schedule, and answers in the run's thread", async (t) => {
   const id = await scheduled(t, 'schedule "checks daily" daily at 09:00 UTC');
   await leapTo(9);
-  await runSays(town, `${id}-1`, /is done/);
+  await waitForRunText(town, `${id}-1`, /is done/);
   const answer = await town.slack.waitForMessage(({ text }) => text.startsWith("Daily check"), 60_000);
   assert.equal(answer.threadTs, messageOfRun(town, `${id}-1`)?.ts);
 });
@@ -221,40 +221,40 @@ test("after an outage it skips, or catches up once, as it says", async (t) => {
   const before = writesOf(town.cluster).length;
   await downFor(() => clock.jump(3 * dayMs));
   await told(skips, /could not act until/);
-  await runSays(town, `${catches}-1`, /is done/);
+  await waitForRunText(town, `${catches}-1`, /is done/);
   assert.equal(writesOf(town.cluster).length, before + 1);
   await leapTo(2);
-  await runSays(town, `${skips}-1`, /✓ status/);
-  await runSays(town, `${catches}-2`, /is done/);
+  await waitForRunText(town, `${skips}-1`, /✓ status/);
+  await waitForRunText(town, `${catches}-2`, /is done/);
 });
 
 test("Guarantee (runbooks): A schedule never starts another version of its runbook, and ends on its date", async (t) => {
   const id = await scheduled(t, 'schedule "run work" daily at 03:00 UTC --ends 1d');
-  assert.match(await tell(town, dev, `unschedule ${id}`), /Only .* or its approvers/);
+  assert.match(await sendCommand(town, dev, `unschedule ${id}`), /Only .* or its approvers/);
   writeFileSync(town.configFile, readFileSync(town.configFile, "utf8").replace("etl:v7.3.0", "etl:v8"));
-  await carriedOut(town, ana, "policy apply because another image");
+  await requestAndComplete(town, ana, "policy apply because another image");
   await leapTo(3);
   await told(id, /no longer the one that was approved/);
   const moved = await scheduled(t, `reschedule ${id} daily at 04:00`);
   await told(id, new RegExp(`${moved} replaces it`));
   await leapTo(4);
-  await runSays(town, `${moved}-1`, /is done/);
+  await waitForRunText(town, `${moved}-1`, /is done/);
   await leapTo(4);
   await told(moved, /Its end date has come/);
-  assert.match(await tell(town, ana, `runs ${moved}-2`), /no run/);
-  assert.match(await tell(town, ana, "schedules"), /Nothing is scheduled/);
-  assert.deepEqual(breachesOf(town.slack), []);
+  assert.match(await sendCommand(town, ana, `runs ${moved}-2`), /no run/);
+  assert.match(await sendCommand(town, ana, "schedules"), /Nothing is scheduled/);
+  assert.deepEqual(slackViolationsOf(town.slack), []);
 });
 
 test("{{requestedAt}} is when a run was requested, and on a schedule when the run began", async (t) => {
-  const stampIn = async (run) => Date.parse(/at (\S+Z)\?/.exec(await runSays(town, run, /Was it at \d/))?.[1] ?? "");
-  const card = await ask(town, ana, "run stamp");
+  const stampIn = async (run) => Date.parse(/at (\S+Z)\?/.exec(await waitForRunText(town, run, /Was it at \d/))?.[1] ?? "");
+  const card = await requestChange(town, ana, "run stamp");
   const requested = clock.now();
   await approve(town, ben, card);
   const stamp = await stampIn(idOf(card));
   assert.ok(stamp <= requested && stamp > requested - hourMs);
-  await tell(town, ana, `confirm ${idOf(card)}`);
-  await runSays(town, idOf(card), /is done/);
+  await sendCommand(town, ana, `confirm ${idOf(card)}`);
+  await waitForRunText(town, idOf(card), /is done/);
   const id = await scheduled(t, 'schedule "run stamp" daily at 09:00 UTC');
   const due = clock.now() + until(9);
   await leapTo(9);
@@ -264,7 +264,7 @@ test("{{requestedAt}} is when a run was requested, and on a schedule when the ru
 test("a schedule whose channel is archived tells its requester and its approvers of a failure", async (t) => {
   const id = await scheduled(t, 'schedule "run fails" daily at 14:00 UTC');
   t.after(() => leapTo(12));
-  await leap(town, clock, () => 1);
+  await jumpWhenIdle(town, clock, () => 1);
   town.slack.setChannel("#general", { archived: true });
   try {
     await leapTo(14);

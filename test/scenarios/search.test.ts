@@ -3,16 +3,16 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { victorialogs } from "../../src/integrations/victorialogs/index.ts";
-import { sharedTown } from "../support/shared-town.ts";
-import { serveStandIn } from "../support/stood-in.ts";
-import { tell } from "../support/talk.ts";
-import { ana, startTown } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { sendCommand } from "../support/chat.ts";
+import { ana, startTestEnv } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
-const api = await serveStandIn({ after }, await victorialogs.standIn(), "nothing");
-const caFile = written({ after }, "ca.pem", api.ca);
+const api = await serveFake({ after }, await victorialogs.fakeSystem(), "nothing");
+const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const server = `{ url: "${api.url}", allowPrivateNetwork: true, caFile: "${caFile}", clusters: production }`;
-const town = await sharedTown({ config: (text) => `${text}\nvictorialogs: [${server}]\n` });
+const town = await sharedTestEnv({ config: (text) => `${text}\nvictorialogs: [${server}]\n` });
 await town.startBot();
 
 const answers: readonly (readonly [string, RegExp])[] = [
@@ -42,12 +42,12 @@ const answers: readonly (readonly [string, RegExp])[] = [
 
 for (const [text, says] of answers)
   test(`/ops ${text}`, async () => {
-    assert.match(await tell(town, ana, text), says);
+    assert.match(await sendCommand(town, ana, text), says);
   });
 
 test("a burst of lines is plotted for whoever asked", async () => {
   assert.match(
-    await tell(town, ana, "search checkout --level error"),
+    await sendCommand(town, ana, "search checkout --level error"),
     /The plot follows in [\s\S]*your direct messages/,
   );
   const plots = () => town.slack.directMessages(ana).flatMap(({ files }) => files.map((id) => town.slack.file(id)));
@@ -58,13 +58,13 @@ test("a burst of lines is plotted for whoever asked", async () => {
 
 test("whom a rule denies the log system, `logs` does not show what it has kept", async (t) => {
   const rule = "    - { name: closed, when: { system: victorialogs }, deny: The log system is closed. }\n";
-  const closed = await startTown(t, {
+  const closed = await startTestEnv(t, {
     config: (text) => `${text.replace(/^ {2}rules:\n/m, (rules) => `${rules}${rule}`)}\nvictorialogs: [${server}]\n`,
   });
   await closed.startBot();
-  assert.match(await tell(closed, ana, "search panic shop"), /The log system is closed/);
-  const gone = await tell(closed, ana, "logs checkout-7c9d5f6b8b-h5z9w -n shop");
+  assert.match(await sendCommand(closed, ana, "search panic shop"), /The log system is closed/);
+  const gone = await sendCommand(closed, ana, "logs checkout-7c9d5f6b8b-h5z9w -n shop");
   assert.match(gone, /no longer exists/);
   assert.doesNotMatch(gone, /panic|VictoriaLogs/);
-  assert.match(await tell(closed, ana, "logs cart"), /^Log of cart-/);
+  assert.match(await sendCommand(closed, ana, "logs cart"), /^Log of cart-/);
 });

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { sharedTown } from "../support/shared-town.ts";
-import { approve, ask, cardOf, cardSays, oneApproval, requestIn, tell, wordsOf } from "../support/talk.ts";
-import { ana, ben } from "../support/town.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { approve, requestChange, cardOf, waitForCardText, oneApproval, requestIn, sendCommand, messageText } from "../support/chat.ts";
+import { ana, ben } from "../support/test-env.ts";
 
-const town = await sharedTown({ config: oneApproval });
+const town = await sharedTestEnv({ config: oneApproval });
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const [old, now] = ["walnut-bread-77", "barley-soup-78"];
 const secrets = [old, now].flatMap((value) => [value, base64(value).replace(/=+$/, "")]);
@@ -57,32 +57,32 @@ async function submit(text: string): Promise<string> {
   await slack.as(ana).submit({ manifest: [worker(now), login(now)].map((one) => JSON.stringify(one)).join("\n---\n") });
   const said = await slack.waitUntil(() => {
     const blocks = slack.openModalOf(ana)?.view.blocks;
-    const inForm = Array.isArray(blocks) ? wordsOf({ text: "", blocks }) : "";
+    const inForm = Array.isArray(blocks) ? messageText({ text: "", blocks }) : "";
     return /r-[0-9a-z]{7}|queue-login/.exec(inForm) === null ? slack.ephemerals(ana)[before] : inForm;
   }, `an answer to ${text}`);
   while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
-  return typeof said === "string" ? said : wordsOf(said);
+  return typeof said === "string" ? said : messageText(said);
 }
 
 test("looked at, compared, applied and deleted, no value is readable, and what changes still is", async () => {
-  const described = await tell(town, ana, "describe secret/queue-login -n shop");
+  const described = await sendCommand(town, ana, "describe secret/queue-login -n shop");
   assert.match(described, /password: "\*\*\* \([0-9a-f]{12}\)"/);
   assert.match(described, /tool\.example\/seen: "it was \*\*\* \([0-9a-f]{12}\) at last"/);
   const compared = await submit("diff");
   assert.match(compared, /-\s+url: "amqp:\/\/worker:\*\*\* \(.*\+\s+url: "amqp:\/\/worker:\*\*\* \(/s);
   const card = await cardOf(town, requestIn(await submit("apply --force-conflicts")));
   const [, before, after] =
-    /data\.url: amqp:\/\/worker:(.*)@queue → amqp:\/\/worker:(.*)@queue/.exec(wordsOf(card)) ?? [];
-  assert.ok(before !== undefined && before !== after, wordsOf(card));
+    /data\.url: amqp:\/\/worker:(.*)@queue → amqp:\/\/worker:(.*)@queue/.exec(messageText(card)) ?? [];
+  assert.ok(before !== undefined && before !== after, messageText(card));
   await approve(town, ben, card);
-  await cardSays(town, card, /is done and verified/);
+  await waitForCardText(town, card, /is done and verified/);
   assert.deepEqual(
     town.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "worker" })?.data,
     worker(now).data,
   );
-  const gone = await ask(town, ana, "delete secret/queue-login -n shop");
+  const gone = await requestChange(town, ana, "delete secret/queue-login -n shop");
   await approve(town, ben, gone);
-  await cardSays(town, gone, /is done and verified/);
+  await waitForCardText(town, gone, /is done and verified/);
   hidesAll(readable());
 });
 

@@ -1,30 +1,30 @@
 // Tests external systems that serve two clusters, with and without a cluster label.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { standIn as fakeAlertmanager } from "../../src/integrations/alertmanager/stand-in.ts";
+import { fakeAlertmanager } from "../../src/integrations/alertmanager/fake.ts";
 import { grafana } from "../../src/integrations/grafana/index.ts";
 import { loki } from "../../src/integrations/loki/index.ts";
 import { metricsOf } from "../../src/integrations/prometheus/sample/metrics.ts";
-import { answerWith } from "../../src/integrations/prometheus/stand-in.ts";
-import type { StandIn } from "../../src/integrations/system/stand-in.ts";
+import { answerWith } from "../../src/integrations/prometheus/fake.ts";
+import type { FakeSystem } from "../../src/integrations/system/fake.ts";
 import { tempo } from "../../src/integrations/tempo/index.ts";
 import { runCli } from "../cli/capture.ts";
-import { alertOn, lineOf, posted, until } from "../support/incidents.ts";
+import { alertOn, lineOf, waitForPost, until } from "../support/incidents.ts";
 import {
   answerOf,
   labelled,
   labelledStory,
   namedQueries,
   sharedAlerts,
-  twoClusterTown,
+  startTwoClusterTestEnv,
 } from "../support/shared-systems.ts";
-import { serveStandIn } from "../support/stood-in.ts";
-import { ana, finn } from "../support/town.ts";
-import { written } from "../support/written.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { ana, finn } from "../support/test-env.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 
-async function served(fake: Pick<StandIn<unknown>, "answer">) {
-  const { url, ca } = await serveStandIn({ after }, fake, "nothing");
-  return { url, allowPrivateNetwork: true, caFile: written({ after }, "ca.pem", ca) };
+async function served(fake: Pick<FakeSystem<unknown>, "answer">) {
+  const { url, ca } = await serveFake({ after }, fake, "nothing");
+  return { url, allowPrivateNetwork: true, caFile: writeTemporaryFile({ after }, "ca.pem", ca) };
 }
 
 const inCluster = (cluster: string, metrics: ReturnType<typeof metricsOf>) =>
@@ -37,9 +37,9 @@ const servers = {
       ...inCluster("prod-eu-1", metricsOf({ fromMs: 0, untilMs: 1 })),
     ]),
   }),
-  grafana: await served(await grafana.standIn()),
-  loki: await served(await loki.standIn()),
-  tempo: await served(await tempo.standIn()),
+  grafana: await served(await grafana.fakeSystem()),
+  loki: await served(await loki.fakeSystem()),
+  tempo: await served(await tempo.fakeSystem()),
 };
 
 async function sectionsWith(keys: object, alertmanagerKeys = keys) {
@@ -55,7 +55,7 @@ const doctor = async (file: string) => (await runCli(["doctor", "--config", file
 
 test("with a cluster label", async (t) => {
   const escalation = [{ namespaces: "shop", schedules: "secondary" }, { schedules: "primary" }];
-  const town = await twoClusterTown(t, await sectionsWith(labelled), { escalation });
+  const town = await startTwoClusterTestEnv(t, await sectionsWith(labelled), { escalation });
   const says = (text: string) => answerOf(town, text);
   await labelledStory(t, town);
 
@@ -75,7 +75,7 @@ test("with a cluster label", async (t) => {
 
   await t.test("the webhook reads an alias as its cluster", async () => {
     await town.fire([alertOn("checkout", { cluster: "prod-eu-1" })]);
-    await posted(town, "#inc-1-checkout", /checkout is failing.*Roll back to 41.*var-cluster=prod-eu-1/);
+    await waitForPost(town, "#inc-1-checkout", /checkout is failing.*Roll back to 41.*var-cluster=prod-eu-1/);
     assert.match(await says("incident show inc-1"), /production:shop\/checkout/);
   });
 
@@ -86,19 +86,19 @@ test("with a cluster label", async (t) => {
       const down = { alertname: "CheckoutDown" };
       await town.fire([alertOn("checkout", down, { generatorURL }), alertOn("checkout", { cluster: "edge-7" })]);
       const room = "#inc-2-checkout";
-      await posted(
+      await waitForPost(
         town,
         room,
         /no diagnosis: the cluster of alert CheckoutDown is unknown.*clusterLabel.*CLUSTER:shop\/checkout/,
       );
-      await posted(town, room, /Alert CheckoutDown.*Since/);
-      await posted(town, "#inc-3-checkout", /cluster="edge-7".*clusterAliases/);
+      await waitForPost(town, room, /Alert CheckoutDown.*Since/);
+      await waitForPost(town, "#inc-3-checkout", /cluster="edge-7".*clusterAliases/);
       await until(town, () => town.slack.channel(room).members.includes(finn));
       assert.doesNotMatch(town.slack.messages(room).map(lineOf).join(), /staging|production|Roll back|metrics\.png/);
       await town.fire([alertOn("checkout", { pod: "checkout-1" })]);
       assert.match(await says("incident show inc-2"), /2 of 2 firing/);
       await says("incident service inc-2 production:shop/checkout");
-      await posted(town, room, /checkout is failing.*var-cluster=prod-eu-1/);
+      await waitForPost(town, room, /checkout is failing.*var-cluster=prod-eu-1/);
       assert.match(
         await says("incident show inc-2"),
         /is a proposal/,
@@ -113,7 +113,7 @@ test("with a cluster label", async (t) => {
 });
 
 test("without a cluster label", async (t) => {
-  const town = await twoClusterTown(t, await sectionsWith({}, { clusters: "production" }));
+  const town = await startTwoClusterTestEnv(t, await sectionsWith({}, { clusters: "production" }));
   const says = (text: string) => answerOf(town, text);
   const mixes = /may mix data of staging and production/;
 
@@ -142,7 +142,7 @@ test("without a cluster label", async (t) => {
     assert.match(cart, /Alert CartOfNobody fires/);
     assert.doesNotMatch(cart, /CartErrors|CartOfStrangers fires/);
     await town.fire([alertOn("checkout"), alertOn("cart", { cluster: "staging" })]);
-    await posted(town, "#inc-1-checkout", /inc-1 · production:shop\/checkout/);
+    await waitForPost(town, "#inc-1-checkout", /inc-1 · production:shop\/checkout/);
     assert.match(await says("incident show inc-2"), /staging:shop\/cart/);
   });
 });

@@ -6,8 +6,8 @@ import { test } from "node:test";
 import { startLocalIdp } from "../../demo/idp/idp.ts";
 import { withMapping } from "../support/linked.ts";
 import { openPlainBrowser, type PlainPage } from "../support/plain-browser.ts";
-import { errorsOf } from "../support/story.ts";
-import { ana, startTown } from "../support/town.ts";
+import { errorsOf } from "../support/scenario-steps.ts";
+import { ana, startTestEnv } from "../support/test-env.ts";
 
 /** A port that was free a moment ago: both providers must know the bot's address before it listens. */
 async function freePort(): Promise<number> {
@@ -37,7 +37,7 @@ test("Ana signs in with Slack and at the company's provider, and whoami says so;
   provider: { title: Acme sign-in, issuer: "${idp.issuer}", clientId: countersign, scopes: [openid, profile, email, groups], groupsClaim: groups, claims: [email], signingAlgorithm: ES256 }
   slack: { clientId: "1.2" }
 `;
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) =>
       `${withMapping(text).replace("port: 0", `port: ${port}`).replace("groups:\n", "groups:\n  - name: sign-in-platform\n    idpGroups: platform\n")}${identity}`,
     slack: {

@@ -9,8 +9,8 @@ import { type Browser, openBrowser } from "../support/browser.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { withMapping } from "../support/linked.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
-import { errorsOf } from "../support/story.ts";
-import { ana, ben, chloe, dev, eve, identitySecrets, startTown } from "../support/town.ts";
+import { errorsOf } from "../support/scenario-steps.ts";
+import { ana, ben, chloe, dev, eve, identitySecrets, startTestEnv } from "../support/test-env.ts";
 
 const baseUrl = "https://ops.example.test";
 const issuer = "https://id.example.test";
@@ -34,7 +34,7 @@ const configured = (text: string): string =>
     .replace("when: { actions: change, groups: engineers }", "when: { actions: change, groups: data }")}${identity}`;
 
 async function openTown(t: TestContext) {
-  const town = await startTown(t, { config: configured });
+  const town = await startTestEnv(t, { config: configured });
   const clock = new JumpClock();
   const slack = scriptedProvider("https://slack.example.test", "Slack");
   const company = scriptedProvider(issuer, "Example IdP");

@@ -7,8 +7,8 @@ import { test } from "node:test";
 import type { Fault } from "../../demo/slack/faults.ts";
 import type { Bot } from "../../src/app/bot.ts";
 import { longPause } from "../support/pause.ts";
-import { recordingLog } from "../support/slack-bench.ts";
-import { ana, startTown } from "../support/town.ts";
+import { recordingLog } from "../support/slack-harness.ts";
+import { ana, startTestEnv } from "../support/test-env.ts";
 
 async function ready(port: number | null): Promise<{ readonly status: number; readonly text: string }> {
   const answer = await fetch(`http://127.0.0.1:${port}/readyz`);
@@ -33,7 +33,7 @@ const faults: readonly (readonly [string, Fault, number])[] = [
 
 for (const [name, fault, times] of faults)
   test(`${name} of every method while it starts: the bot waits and starts`, async (t) => {
-    const town = await startTown(t);
+    const town = await startTestEnv(t);
     for (const method of ["auth.test", "users.conversations", "conversations.list", "apps.connections.open"])
       town.slack.failNext(method, fault, times);
     const log = recordingLog();
@@ -45,7 +45,7 @@ for (const [name, fault, times] of faults)
 
 test("a start that waits says for what", async (t) => {
   const port = await freePort();
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) => text.replace("  port: 0 # health", `  port: ${port} # health`),
   });
   town.slack.failNext("auth.test", { retryAfter: 2 });
@@ -66,7 +66,7 @@ test("a start that waits says for what", async (t) => {
 });
 
 test("a revoked token is named at once: in health, in the log, and to whoever asks", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const log = recordingLog();
   const bot = await town.startBot({ log });
   while ((await ready(bot.operationsPort)).status !== 200) await longPause();

@@ -12,10 +12,10 @@ import { createNamespace, output, type TestCluster } from "../cluster/test-clust
 import { kubeconfigText } from "../cluster/users.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { pace } from "../support/procedures.ts";
+import { noRateLimit } from "../support/runbooks.ts";
 import { rerunIsNotConfirmed, sparkStory, withPrices } from "../support/spark-story.ts";
-import { oneApproval, tell } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
+import { oneApproval, sendCommand } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "spark-jobs";
 let cluster: TestCluster;
@@ -62,7 +62,7 @@ test("the Spark Operator's real schemas take each write, and the API server sees
   writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"), { mode: 0o600 });
   const config = (text: string) =>
     withPrices(withMapping(oneApproval(text))).replace("[readers, operators]", "[analysts]");
-  const place = await startPlace(t, { directory, kubeconfig, context: "bot", config });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   const flags = [
     "--namespaces",
     namespace,
@@ -77,10 +77,10 @@ test("the Spark Operator's real schemas take each write, and the API server sees
     [ben, linkOf("ben@acme.example", ["analysts"])],
   ]);
   const clock = new JumpClock();
-  await place.startBot({ knownOf: linkedPeople(links), pace, clock });
+  await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit, clock });
 
   await sparkStory(place, namespace);
-  assert.match(await tell(place, ana, "spark list default"), /No Spark applications could be read/);
+  assert.match(await sendCommand(place, ana, "spark list default"), /No Spark applications could be read/);
   await operator.stop();
   assert.deepEqual(operator.errors, []);
   await rerunIsNotConfirmed(place, clock, "orders-rollup");

@@ -8,8 +8,8 @@ import { SECURITY_KEY } from "../../demo/idp/people.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { grantPrinted, viewBinding, withMapping } from "../support/linked.ts";
 import { openPlainBrowser, type PlainBrowser, type PlainPage } from "../support/plain-browser.ts";
-import { ask, errorsOf, plant, released, until } from "../support/story.ts";
-import { ana, ben, startTown, type Town, writesOf } from "../support/town.ts";
+import { ask, errorsOf, seedDeployment, waitForFirstRevision, until } from "../support/scenario-steps.ts";
+import { ana, ben, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const minute = 60_000;
 
@@ -23,7 +23,7 @@ async function freePort(): Promise<number> {
 }
 
 interface Arrived {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly browser: PlainBrowser;
   /** How far the company's provider is behind: what it says of the time is so much older. */
   readonly behind: { ms: number };
@@ -33,7 +33,7 @@ const linkIn = (shown: unknown): string =>
   /http:\/\/127\.0\.0\.1:\d+\/login\?s=[\w-]{43}/.exec(JSON.stringify(shown))?.[0] ?? "";
 
 /** Ben submits his approval; what the form, which is his alone to see, says then. */
-async function submits(town: Town, card: Message): Promise<{ readonly url: string; readonly code: string }> {
+async function submits(town: TestEnv, card: Message): Promise<{ readonly url: string; readonly code: string }> {
   await town.vote(ben, card, "approve");
   const view = await town.slack.waitUntil(
     () => town.slack.modalsOf(ben).find((one) => linkIn(one.view) !== "")?.view,
@@ -72,7 +72,7 @@ async function arrive(t: TestContext, acr: string): Promise<Arrived> {
   slack: { clientId: "1.2" }
 `;
   const top = `      approvals:\n        count: 1\n        from: payments-leads\n        stepUp: { maxAge: 5m, acr: "${acr}" }\n`;
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) =>
       `${withMapping(text)
         .replace("[readers, operators]", "[platform]")
@@ -90,8 +90,8 @@ async function arrive(t: TestContext, acr: string): Promise<Arrived> {
   });
   await grantPrinted(town.cluster, town.configFile, ["--namespaces", "shop"]);
   town.cluster.objects.put(viewBinding("oidc:platform", "shop"));
-  plant(town.cluster, "top");
-  await released(town.cluster, "top");
+  seedDeployment(town.cluster, "top");
+  await waitForFirstRevision(town.cluster, "top");
   await town.startBot();
   for (const who of [anaOrtiz, benAdeyemi]) {
     const before = town.slack.ephemerals(who.user).length;
@@ -154,7 +154,7 @@ test("Guarantee (sign-in): Where the policy asks for a fresh sign-in, Slack alon
 });
 
 /** Refused at the company's leg, an event, and nothing was voted or written. */
-async function nothingOf(town: Town): Promise<void> {
+async function nothingOf(town: TestEnv): Promise<void> {
   assert.equal(writesOf(town.cluster).length, 0);
   await town.stopBot();
   const records = await town.records();

@@ -4,13 +4,13 @@ import { test } from "node:test";
 import { requestTrace } from "../../src/app/tracing/request-trace.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import { type CollectedSpan, startCollector } from "../app/tracing/collector.ts";
-import { ask, idOf, until } from "../support/story.ts";
-import { ana, ben, finn, startTown } from "../support/town.ts";
+import { ask, idOf, until } from "../support/scenario-steps.ts";
+import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 
 test("command, plan, votes, execution, write and verification are one story, also when the bot was started anew in between", async (t) => {
   const collector = await startCollector();
   t.after(() => collector.stop());
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) =>
       text.replace(
         "  port: 0 # health",
@@ -59,7 +59,7 @@ test("command, plan, votes, execution, write and verification are one story, als
 });
 
 test("a collector that is away costs nobody anything but its traces", async (t) => {
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     config: (text) =>
       text.replace("  port: 0 # health", '  traces: { endpoint: "http://127.0.0.1:9/v1/traces" }\n  port: 0 # health'),
   });

@@ -11,12 +11,12 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
-import { canarySays, galleryMetrics } from "../support/canaries.ts";
+import { waitForCanaryText, galleryMetrics } from "../support/canaries.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { leap, pace, started } from "../support/procedures.ts";
-import { carriedOut, tell } from "../support/talk.ts";
-import { ana, ben, startPlace } from "../support/town.ts";
+import { jumpWhenIdle, noRateLimit, startApprovedRun } from "../support/runbooks.ts";
+import { requestAndComplete, sendCommand } from "../support/chat.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "storefront";
 
@@ -86,7 +86,7 @@ test("a Service switches, an Istio canary passes, and a Gateway API canary waits
   const { metrics, config: withMetrics } = await galleryMetrics(t);
   const config = (text: string) =>
     withWebhook(withMapping(withMetrics(text))).replace("[readers, operators]", "[shifters]");
-  const place = await startPlace(t, { directory, kubeconfig, context: "bot", config });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   const rights = await printedRights([
     "--config",
     place.configFile,
@@ -101,31 +101,31 @@ test("a Service switches, an Istio canary passes, and a Gateway API canary waits
     [ben, linkOf("ben@acme.example", ["shifters"])],
   ]);
   const clock = new JumpClock();
-  const { port } = await place.startBot({ knownOf: linkedPeople(links), clock, pace });
+  const { port } = await place.startBot({ knownOf: linkedPeople(links), clock, pace: noRateLimit });
   await enforceByWebhook(t, cluster, { namespace, port });
-  const nextStep = () => leap(place, clock, () => 20_000);
+  const nextStep = () => jumpWhenIdle(place, clock, () => 20_000);
 
   assert.match(
-    await carriedOut(place, ana, "switch storefront/thumbnails version=v2"),
+    await requestAndComplete(place, ana, "switch storefront/thumbnails version=v2"),
     /2 ready pods of the new version and 0 others/,
   );
 
-  const gateway = await started(place, "canary storefront/front green --steps 10,100 --every 20s");
-  const istio = await started(place, "canary storefront/gallery v2 --steps 10,100 --every 20s");
+  const gateway = await startApprovedRun(place, "canary storefront/front green --steps 10,100 --every 20s");
+  const istio = await startApprovedRun(place, "canary storefront/gallery v2 --steps 10,100 --every 20s");
   for (const state of [/Step 1 of 2/, /Step 2 of 2/]) {
-    await canarySays(place, istio, state);
+    await waitForCanaryText(place, istio, state);
     await nextStep();
   }
-  await canarySays(place, istio, /Passed/);
-  await canarySays(place, gateway, /Step 1 of 2.*has not accepted the route/);
+  await waitForCanaryText(place, istio, /Passed/);
+  await waitForCanaryText(place, gateway, /Step 1 of 2.*has not accepted the route/);
   await accept();
-  await canarySays(place, gateway, /The limit is 1%/);
+  await waitForCanaryText(place, gateway, /The limit is 1%/);
   await nextStep();
-  await canarySays(place, gateway, /Step 2 of 2/);
+  await waitForCanaryText(place, gateway, /Step 2 of 2/);
   metrics.are = "failing";
   await accept();
-  await canarySays(place, gateway, /Went back at 100%.*blue 1, green 0/);
-  assert.match(await tell(place, ana, "traffic storefront"), /blue 100%, green 0%.*v1 0%, gallery\/v2 100%.*STRICT/s);
+  await waitForCanaryText(place, gateway, /Went back at 100%.*blue 1, green 0/);
+  assert.match(await sendCommand(place, ana, "traffic storefront"), /blue 100%, green 0%.*v1 0%, gallery\/v2 100%.*STRICT/s);
 
   const patches = (await cluster.auditEvents()).filter(
     ({ user, verb }) => verb === "patch" && user.username === `system:serviceaccount:${namespace}:bot`,

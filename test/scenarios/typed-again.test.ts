@@ -1,13 +1,13 @@
 // Tests that a command retyped after a Slack error gives one card, and that the second reply points to it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ask, idOf, until } from "../support/story.ts";
-import { ana, ben, chloe, startTown } from "../support/town.ts";
+import { ask, idOf, until } from "../support/scenario-steps.ts";
+import { ana, ben, chloe, startTestEnv } from "../support/test-env.ts";
 
 const command = "rollback checkout because it crashes";
 
 test("the second answer names the first request and its card, and there is one card", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
   const { slack } = town;
   const type = (user: string, text: string) => slack.as(user).command("#payments", "/ops", text);

@@ -1,11 +1,11 @@
 // Tests that simultaneous votes all count.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ask, until } from "../support/story.ts";
-import { ben, finn, startTown } from "../support/town.ts";
+import { ask, until } from "../support/scenario-steps.ts";
+import { ben, finn, startTestEnv } from "../support/test-env.ts";
 
 test("two votes submitted at the same moment complete the quorum", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   await town.startBot();
   const card = await ask(town, "scale shop/payments 5", "payments");
   for (const voter of [ben, finn]) {

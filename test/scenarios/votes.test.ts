@@ -5,41 +5,41 @@ import type { Message, Obj } from "../../demo/slack/records.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   ask,
-  breathMs,
+  rateLimitRefillMs,
   errorsOf,
   idOf,
   isRecorded,
-  plant,
-  recorded,
-  released,
+  seedDeployment,
+  waitForRecord,
+  waitForFirstRevision,
   until,
   writesFor,
-} from "../support/story.ts";
-import { actionIdOf, ana, ben, chloe, dev, finn, startTown, type Town, writesOf } from "../support/town.ts";
+} from "../support/scenario-steps.ts";
+import { actionIdOf, ana, ben, chloe, dev, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 interface Here {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly clock: JumpClock;
 }
 
 async function arrive(t: TestContext, names: readonly string[], config?: (text: string) => string): Promise<Here> {
-  const town = await startTown(t, config === undefined ? {} : { config });
-  for (const name of names) plant(town.cluster, name);
-  await released(town.cluster, names.at(-1) ?? "");
+  const town = await startTestEnv(t, config === undefined ? {} : { config });
+  for (const name of names) seedDeployment(town.cluster, name);
+  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
   const clock = new JumpClock();
   await town.startBot({ clock });
   return { town, clock };
 }
 
 /** A Web API call with the bot's token, as a thief makes it; gives Slack's answer. */
-async function steal(town: Town, method: string, args: Obj): Promise<Obj> {
+async function steal(town: TestEnv, method: string, args: Obj): Promise<Obj> {
   const headers = { authorization: `Bearer ${town.slack.botToken}`, "content-type": "application/json; charset=utf-8" };
   const answer = await fetch(`${town.slack.apiUrl}${method}`, { method: "POST", headers, body: JSON.stringify(args) });
   return (await answer.json()) as Obj;
 }
 
 /** A message of ours, posted again by the thief: our own action ids and values. */
-async function lookAlike(town: Town, card: Message, blocks: readonly Obj[] = card.blocks): Promise<Message> {
+async function lookAlike(town: TestEnv, card: Message, blocks: readonly Obj[] = card.blocks): Promise<Message> {
   const posted = await steal(town, "chat.postMessage", {
     channel: card.channel,
     text: "countersign this",
@@ -60,7 +60,7 @@ const button = (action: string, value: string): readonly Obj[] => [
   },
 ];
 
-async function refusals(town: Town): Promise<readonly string[]> {
+async function refusals(town: TestEnv): Promise<readonly string[]> {
   await town.stopBot();
   const records = await town.records();
   return records
@@ -85,7 +85,7 @@ test("Guarantee (slack): With a stolen bot token nobody can run anything, and th
   await slack.as(chloe).click({ channel: halting.channel, ts: halting.ts }, "cs:run-command:0:0");
   const cancelling = await lookAlike(town, one, button("cancel-request", `${idOf(one)}:1`));
   await slack.as(ana).click({ channel: cancelling.channel, ts: cancelling.ts }, "cs:cancel-request:0:0");
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   await steal(town, "chat.update", { channel: two.channel, ts: two.ts, text: "x", blocks: bare(one.blocks) });
   await slack.as(ben).click({ channel: two.channel, ts: two.ts }, actionIdOf(one, "open-approve"));
   await slack.waitForMessage(
@@ -161,12 +161,12 @@ test("who may vote, in which order, and why not", async (t) => {
     slack.setChannel("#payments", { members: [...(slack.channel("#payments")?.members ?? []), user] });
     await slack.as(user).command("#payments", "/ops", "restart shop/own");
   }
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   const veto = await ask(town, "restart shop/veto", "veto");
   await assert.rejects(town.vote(ben, veto, "deny"), /reason|required/i, "no denial without a reason");
   await town.vote(ben, veto, "deny", "not today");
   await until(town, veto, "was denied");
-  clock.jump(breathMs);
+  clock.jump(rateLimitRefillMs);
   const order = await ask(town, "restart shop/order", "order");
   await town.vote(chloe, order, "approve");
   await town.vote(ben, order, "approve");
@@ -191,7 +191,7 @@ test("Guarantee (approvals): Double clicks and repeated deliveries count as one 
   const { slack } = town;
   const stormed: Message[] = [];
   for (const name of names) {
-    clock.jump(breathMs);
+    clock.jump(rateLimitRefillMs);
     slack.duplicateNextDelivery();
     stormed.push(await ask(town, `restart shop/${name}`, name));
   }
@@ -220,9 +220,9 @@ test("Guarantee (approvals): Double clicks and repeated deliveries count as one 
     while (!(await isRecorded(town, idOf(card), "request.approved")));
   }
   // A leap in the middle of an execution would make what it knows of freezes too old to write upon.
-  for (const card of stormed) await recorded(town, idOf(card), "execution.ended");
+  for (const card of stormed) await waitForRecord(town, idOf(card), "execution.ended");
   for (const card of stormed) {
-    clock.jump(breathMs);
+    clock.jump(rateLimitRefillMs);
     await until(town, card, "is done and verified");
     assert.equal(writesFor(town.cluster, idOf(card)).length, 1);
   }

@@ -1,9 +1,9 @@
 // F5 and F6 on PostgreSQL: cuts, restarts, hangs and locks cause no unrecorded or repeated effect, and it recovers.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chainStart, hashedAgain } from "../../src/audit/chain.ts";
+import { chainStart, rehashRecord } from "../../src/audit/chain.ts";
 import { type Store, StoreUnavailable } from "../../src/core/ports/store.ts";
-import type { Loss } from "../../src/store/store-on.ts";
+import type { AuditLoss } from "../../src/store/store-on.ts";
 import { type FreshOptions, freshDatabase, sql, storeAt } from "../postgres/fresh.ts";
 import { startProxy } from "../postgres/proxy.ts";
 import { startServer } from "../postgres/server.ts";
@@ -163,7 +163,7 @@ test("a database that is killed and comes back: what was acknowledged is there, 
   );
   let previous: string = chainStart;
   for (const [index, record] of records.entries()) {
-    assert.deepEqual([record.seq, record.previous, record.hash], [index, previous, hashedAgain(record).hash]);
+    assert.deepEqual([record.seq, record.previous, record.hash], [index, previous, rehashRecord(record).hash]);
     previous = record.hash;
   }
 });
@@ -179,7 +179,7 @@ async function takeOver(url: string, size: number): Promise<void> {
 
 test("a database that went back is noticed before anything is written into it, and told once", async (t) => {
   const url = await freshDatabase(t);
-  const losses: Loss[] = [];
+  const losses: AuditLoss[] = [];
   const store = await storeAt(t, url, { ...quick, wentBack: (loss) => void losses.push(loss) });
   for (let n = 0; n < 5; n += 1) await append(store, { n });
   await takeOver(url, 3);
@@ -193,7 +193,7 @@ test("a database that went back is noticed before anything is written into it, a
 
 test("a database whose last record is another one by now is noticed too, and one that merely restarted is not", async (t) => {
   const url = await freshDatabase(t);
-  const losses: Loss[] = [];
+  const losses: AuditLoss[] = [];
   const shared = { ...quick, directory: temporaryDirectory(t) };
   const store = await storeAt(t, url, { ...shared, wentBack: (loss) => void losses.push(loss) });
   const other = await storeAt(t, url, shared);

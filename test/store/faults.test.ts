@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
-import { lackOf } from "../../src/store/faults.ts";
-import { StoreInUse } from "../../src/store/link.ts";
+import { checkFreeSpace } from "../../src/store/faults.ts";
+import { StoreInUse } from "../../src/store/worker-client.ts";
 import { openStore } from "../../src/store/open.ts";
 import {
   manualClock,
@@ -118,9 +118,9 @@ test("in a transaction that asks, a full disk is the same", async (t) => {
 test("with too little free space no transaction begins, and the sentence says how much is needed", async (t) => {
   const store = await temporaryStore(t);
   await store.close();
-  assert.equal(lackOf({ bavail: 10, bsize: 4096 }, { minFreeBytes: 40_960, directory: "/data" }), null);
+  assert.equal(checkFreeSpace({ bavail: 10, bsize: 4096 }, { minFreeBytes: 40_960, directory: "/data" }), null);
   assert.equal(
-    lackOf({ bavail: 700, bsize: 4096 }, { minFreeBytes: 67_108_864, directory: "/data" }),
+    checkFreeSpace({ bavail: 700, bsize: 4096 }, { minFreeBytes: 67_108_864, directory: "/data" }),
     "only 2 MiB free under /data, but 64 MiB are needed: free some space",
   );
   const starved = openStore({
@@ -128,7 +128,7 @@ test("with too little free space no transaction begins, and the sentence says ho
     clock: manualClock(),
     random,
     log: silent,
-    seal: sealRecord,
+    seal: hashRecord,
     minFreeBytes: Number.MAX_SAFE_INTEGER,
   });
   await assert.rejects(starved, StoreUnavailable);

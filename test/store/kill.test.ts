@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { chainStart, hashedAgain } from "../../src/audit/chain.ts";
+import { chainStart, rehashRecord } from "../../src/audit/chain.ts";
 import { temporaryDirectory, temporaryStore } from "./samples.ts";
 
 const child = fileURLToPath(new URL("./worker-child.ts", import.meta.url));
@@ -41,7 +41,7 @@ test("Guarantee (crashes): A killed process loses no audit log entry that was ac
   for (const [index, record] of records.entries()) {
     assert.equal(record.seq, index);
     assert.equal(record.previous, previous);
-    assert.equal(hashedAgain(record).hash, record.hash);
+    assert.equal(rehashRecord(record).hash, record.hash);
     previous = record.hash;
   }
   const jobs = await store.jobs.due(Number.MAX_SAFE_INTEGER, 100_000);

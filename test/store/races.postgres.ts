@@ -1,11 +1,11 @@
 // Tests that exactly one of several processes on one database wins each race, and the audit log never forks.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { chainStart, hashedAgain } from "../../src/audit/chain.ts";
+import { chainStart, rehashRecord } from "../../src/audit/chain.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { localClock } from "../../src/core/time/system-clock.ts";
 import { migrations } from "../../src/store/migrations/index.ts";
-import { migrateDatabase } from "../../src/store/postgres/migrate-alone.ts";
+import { migrateDatabase } from "../../src/store/postgres/migrate-offline.ts";
 import { freshDatabase, settingsFor, sql, storeAt } from "../postgres/fresh.ts";
 import { race } from "../postgres/races.ts";
 import { isCard, manualClock, sampleEvent, sampleMessage, sampleRequest, temporaryDirectory } from "./samples.ts";
@@ -48,7 +48,7 @@ test("thousands of appends by four processes make one chain: no fork, no gap, no
   );
   let previous: string = chainStart;
   for (const [index, record] of records.entries()) {
-    assert.deepEqual([record.seq, record.previous, record.hash], [index, previous, hashedAgain(record).hash]);
+    assert.deepEqual([record.seq, record.previous, record.hash], [index, previous, rehashRecord(record).hash]);
     previous = record.hash;
   }
   const jobs = await sql(url, "SELECT count(*)::int AS count FROM jobs JOIN audit ON audit.seq = jobs.due_at");

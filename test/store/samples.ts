@@ -4,14 +4,14 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import { asClusterName, asGroupName, asHumanId, type Nonce, type RequestId } from "../../src/core/ids.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import type { Kind } from "../../src/core/kube/kube.ts";
 import { message } from "../../src/core/messages/message.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import type { Log } from "../../src/core/ports/log.ts";
-import type { SentHow, Store } from "../../src/core/ports/store.ts";
+import type { MarkSentOptions, Store } from "../../src/core/ports/store.ts";
 import type { Grant } from "../../src/core/records/access.ts";
 import type { AuditEvent } from "../../src/core/records/audit.ts";
 import type { Review } from "../../src/core/records/break-glass.ts";
@@ -62,7 +62,7 @@ export async function temporaryStore(
     clock: manualClock(),
     random,
     log: silent,
-    seal: sealRecord,
+    seal: hashRecord,
     minFreeBytes: 0,
     ...options,
     directory,
@@ -88,8 +88,8 @@ export function sampleEvent(over: Partial<AuditEvent> = {}): AuditEvent {
 }
 
 /** How a card, and a line of the audit channel, went out for the first time. */
-export const isCard: SentHow = { living: true, isNew: true };
-export const isLine: SentHow = { living: false, isNew: true };
+export const isCard: MarkSentOptions = { living: true, isNew: true };
+export const isLine: MarkSentOptions = { living: false, isNew: true };
 
 export function sampleMessage(over: Partial<OutboxMessage> = {}): OutboxMessage {
   return {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { chainStart, hashedAgain } from "../../src/audit/chain.ts";
+import { chainStart, rehashRecord } from "../../src/audit/chain.ts";
 import { type Store, StoreUnavailable, type Tx } from "../../src/core/ports/store.ts";
 import { requestId, sampleEvent, sampleRequest, temporaryStore } from "./samples.ts";
 
@@ -88,7 +88,7 @@ test("law: after any schedule the log is one chain of exactly the acknowledged r
       const records = await whenUp(() => store.audit.list({ afterSeq: -1, limit: 1000 }));
       let previous: string = chainStart;
       for (const [index, record] of records.entries()) {
-        assert.deepEqual([record.seq, record.previous, record.hash], [index, previous, hashedAgain(record).hash]);
+        assert.deepEqual([record.seq, record.previous, record.hash], [index, previous, rehashRecord(record).hash]);
         previous = record.hash;
       }
       for (const { number, seq } of acknowledged) assert.equal(records[seq]?.details.number, number);

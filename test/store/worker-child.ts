@@ -1,11 +1,11 @@
 // Child process that appends to a store until it is killed, and prints each acknowledged write.
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import { openStore } from "../../src/store/open.ts";
 import { random, requestId, sampleEvent, silent } from "./samples.ts";
 
 const directory = process.argv[2] ?? "";
 const clock = { now: () => Date.now(), wait: async () => undefined };
-const store = await openStore({ directory, clock, random, log: silent, seal: sealRecord, minFreeBytes: 0 });
+const store = await openStore({ directory, clock, random, log: silent, seal: hashRecord, minFreeBytes: 0 });
 process.stdout.write("open\n");
 
 async function appendForever(writer: number): Promise<never> {

@@ -7,12 +7,12 @@ import { enforcementObjects } from "../../src/kubernetes/enforcement.ts";
 import { issue, newAuthority, validAround } from "../cluster/certificates.ts";
 import { output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
-import type { Ending } from "./town.ts";
+import type { Teardown } from "./test-env.ts";
 
 export const withWebhook = (config: string): string => config.replace("http:\n", "http:\n  admissionWebhook: true\n");
 
 export async function enforceByWebhook(
-  t: Ending,
+  t: Teardown,
   cluster: TestCluster,
   { namespace, port }: { namespace: string; port: number },
 ): Promise<void> {

@@ -13,7 +13,7 @@ import {
   UnauthorizedError,
 } from "@modelcontextprotocol/client";
 import { type Login, loginFile, loginsFolder } from "../../src/cli/agent/logins.ts";
-import { type Ran, runCli } from "../cli/capture.ts";
+import { type CliResult, runCli } from "../cli/capture.ts";
 import { openPlainBrowser, type PlainBrowser, type PlainPage } from "./plain-browser.ts";
 
 /** What a person does on the page that the printed address leads to. */
@@ -34,7 +34,7 @@ export interface Machine {
     words: readonly string[],
     person?: Person,
     before?: (address: URL) => Promise<void>,
-  ): Promise<Ran & { readonly address: URL | null }>;
+  ): Promise<CliResult & { readonly address: URL | null }>;
   fileOf(origin: string): string;
   kept(origin: string): Login;
   change(origin: string, to: Partial<Login>): void;

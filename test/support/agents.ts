@@ -11,25 +11,25 @@ import { freeAddresses, originOf, type SignInAddresses } from "../../demo/sign-i
 import { agentsSection, identitySection, impersonationLines } from "../../demo/sign-in/section.ts";
 import { startDemoSignIn } from "../../demo/sign-in/start.ts";
 import { acceptFile, acceptLine } from "../../src/app/policy.ts";
-import { sealRecord } from "../../src/audit/chain.ts";
+import { hashRecord } from "../../src/audit/chain.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { type AgentScope, agentScopes } from "../../src/core/config/agent-oauth.ts";
 import { newNonce } from "../../src/core/ids.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
 import { silent } from "../store/samples.ts";
-import { ana, ben, chloe, dev, type Ending, eve, finn, startTown, type Town, type TownOptions } from "./town.ts";
+import { ana, ben, chloe, dev, type Teardown, eve, finn, startTestEnv, type TestEnv, type TestEnvOptions } from "./test-env.ts";
 
 /** In the order of `demoPeople`. */
 const users = [ana, ben, chloe, dev, eve, finn];
 
-export interface AgentTownOptions extends Pick<TownOptions, "config" | "podReadyMs" | "program"> {
+export interface AgentTestEnvOptions extends Pick<TestEnvOptions, "config" | "podReadyMs" | "program"> {
   /** Member ids of those who have not typed `/ops login`. */
   readonly unlinked?: readonly string[];
   /** Runs before the bot's first start. */
-  readonly seed?: (town: Town) => Promise<void>;
+  readonly seed?: (town: TestEnv) => Promise<void>;
   /** For each start of the bot, such as its clock. */
-  readonly bot?: Parameters<Town["startBot"]>[0];
+  readonly bot?: Parameters<TestEnv["startBot"]>[0];
 }
 
 export interface TokenOptions {
@@ -41,7 +41,7 @@ export interface TokenOptions {
   readonly claims?: Readonly<Record<string, unknown>>;
 }
 
-export interface AgentTown extends Town {
+export interface AgentTestEnv extends TestEnv {
   readonly baseUrl: string;
   readonly mcpUrl: string;
   readonly idp: LocalIdp;
@@ -52,21 +52,21 @@ export interface AgentTown extends Town {
 }
 
 /** To be awaited while the file is read; the bot runs when it resolves, and ends after the file's last test. */
-export async function sharedAgentTown(options: AgentTownOptions = {}): Promise<AgentTown> {
+export async function sharedAgentTestEnv(options: AgentTestEnvOptions = {}): Promise<AgentTestEnv> {
   const cleanUp: (() => Promise<void>)[] = [];
   after(async () => {
     for (const work of cleanUp.reverse()) await work();
   });
-  return startAgentTown({ after: (work) => void cleanUp.push(work) }, options);
+  return startAgentTestEnv({ after: (work) => void cleanUp.push(work) }, options);
 }
 
 /** `options.config` gets a text that ends with the section `agents`, so keys of it can be appended. */
-export async function startAgentTown(t: Ending, options: AgentTownOptions = {}): Promise<AgentTown> {
+export async function startAgentTestEnv(t: Teardown, options: AgentTestEnvOptions = {}): Promise<AgentTestEnv> {
   const addresses = await freeAddresses({ botPort: 0, idpPort: 0 });
   const { idp, slack, secrets, stop } = await startDemoSignIn(addresses);
   t.after(stop);
   const { config = (text: string) => text, unlinked = [], bot = {} } = options;
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     ...options,
     config: (text) => config(withAgents(text, addresses)),
     slack: { signIn: slack },
@@ -116,8 +116,8 @@ function personOf(user: string): DirectoryPerson {
 }
 
 /** The rows that `/ops login` leaves, written before the bot opens its store. */
-async function link(town: Town, { issuer, who }: { readonly issuer: string; readonly who: readonly string[] }) {
-  const means = { clock: systemClock, random: randomBytes, log: silent, seal: sealRecord };
+async function link(town: TestEnv, { issuer, who }: { readonly issuer: string; readonly who: readonly string[] }) {
+  const means = { clock: systemClock, random: randomBytes, log: silent, seal: hashRecord };
   const store = await openStore({ directory: join(town.directory, "data"), ...means });
   const times = { linkedAt: Date.now(), seenAt: Date.now(), steppedUpAt: null };
   const written = store.transact(async (tx) => {

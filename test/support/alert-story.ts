@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { stringify } from "yaml";
-import { type incidentTown, lineOf, posted, webhookToken, withIncidents } from "./incidents.ts";
+import { type startIncidentTestEnv, lineOf, waitForPost, webhookToken, withIncidents } from "./incidents.ts";
 import { longPause } from "./pause.ts";
-import { approve, cardOf, cardSays, requestIn, tell } from "./talk.ts";
-import { ana, ben, finn, writesOf } from "./town.ts";
+import { approve, cardOf, waitForCardText, requestIn, sendCommand } from "./chat.ts";
+import { ana, ben, finn, writesOf } from "./test-env.ts";
 
-type Town = Awaited<ReturnType<typeof incidentTown>>;
+type IncidentTestEnv = Awaited<ReturnType<typeof startIncidentTestEnv>>;
 type Call = (method: string, path: string, body?: object) => Promise<unknown>;
 
 const relaxed = {
@@ -18,17 +18,17 @@ const relaxed = {
 export const relaxedByAlerts = (alertmanager?: object) => (text: string) =>
   withIncidents({}, [relaxed])(text) + (alertmanager ? stringify({ alertmanager: [alertmanager] }) : "");
 
-export async function deliver(town: Town, body: object): Promise<void> {
+export async function deliver(town: IncidentTestEnv, body: object): Promise<void> {
   const headers = { authorization: `Bearer ${webhookToken}`, connection: "close" };
   const answer = await fetch(town.webhookUrl(), { method: "POST", headers, body: JSON.stringify(body) });
   assert.equal(await answer.text(), "ok\n");
 }
 
-export const summaryOf = async (town: Town, id: string) =>
-  (await tell(town, ana, `incident show ${id}`)).replaceAll(/\s+/g, " ");
+export const summaryOf = async (town: IncidentTestEnv, id: string) =>
+  (await sendCommand(town, ana, `incident show ${id}`)).replaceAll(/\s+/g, " ");
 
 /** The story posts the deliveries itself, so that it can hold one back, as a silence does, or send one late. */
-export async function alertStory(t: TestContext, town: Town, call: Call): Promise<void> {
+export async function alertStory(t: TestContext, town: IncidentTestEnv, call: Call): Promise<void> {
   const startsAt = new Date(Date.now() - 60_000).toISOString();
   const set = (labels: object, endsInMs: number) =>
     call("POST", "/api/v2/alerts", [{ labels, startsAt, endsAt: new Date(Date.now() + endsInMs).toISOString() }]);
@@ -77,7 +77,7 @@ export async function alertStory(t: TestContext, town: Town, call: Call): Promis
       await call("POST", "/api/v2/silences", { matchers, startsAt, endsAt, createdBy: "ana", comment: "known" });
       await ends(queue);
       await checked("inc-1", /1 of 2 firing/);
-      await posted(town, "#inc-1-cart", /Lead:/);
+      await waitForPost(town, "#inc-1-cart", /Lead:/);
       await fires("QueueGrows", "cart");
       await checked("inc-1", /2 of 2 firing/);
     },
@@ -89,19 +89,19 @@ export async function alertStory(t: TestContext, town: Town, call: Call): Promis
       const down = await fires("CheckoutDown", "search");
       await deliver(town, { alerts: [down] });
       const room = "#inc-2-search";
-      await posted(town, room, /P0/);
+      await waitForPost(town, room, /P0/);
       await town.slack.as(ana).join(room);
       await town.slack.as(ana).command(room, "/ops", "scale search 4");
-      const card = await cardOf(town, requestIn(lineOf(await posted(town, room, /Scale search.*Its card is in/))));
+      const card = await cardOf(town, requestIn(lineOf(await waitForPost(town, room, /Scale search.*Its card is in/))));
       assert.match(lineOf(card), /Relaxed by rule p0/);
-      assert.match(await tell(town, ana, "halt because of a test"), /r-/);
-      await posted(town, "#general", /done and verified/);
+      assert.match(await sendCommand(town, ana, "halt because of a test"), /r-/);
+      await waitForPost(town, "#general", /done and verified/);
       await approve(town, ben, card);
-      await cardSays(town, card, /is approved/);
+      await waitForCardText(town, card, /is approved/);
       await ends(down);
-      const unhalt = await cardOf(town, requestIn(await tell(town, ana, "unhalt because it is over")));
+      const unhalt = await cardOf(town, requestIn(await sendCommand(town, ana, "unhalt because it is over")));
       for (const user of [ben, finn]) await approve(town, user, unhalt);
-      assert.match(await cardSays(town, card, /waits to be approved/), /does not list it as firing|has stopped firing/);
+      assert.match(await waitForCardText(town, card, /waits to be approved/), /does not list it as firing|has stopped firing/);
       assert.deepEqual(writesOf(town.cluster), []);
     },
   );
@@ -111,14 +111,14 @@ export async function alertStory(t: TestContext, town: Town, call: Call): Promis
     const group = { groupKey: '{}:{service="mail"}', truncatedAlerts: 1 };
     await deliver(town, { ...group, alerts: [sent] });
     await deliver(town, { ...group, alerts: [resolved(sent)] });
-    await posted(town, "#inc-3-mail", /1 of the 1 delivered/);
+    await waitForPost(town, "#inc-3-mail", /1 of the 1 delivered/);
     await ends(sent);
     await deliver(town, { ...group, alerts: [resolved(sent)] });
     await checked("inc-3", /0 of the 1 delivered firing; Alertmanager left more out/);
-    await posted(town, "#inc-3-mail", /0 of the 1 delivered/);
+    await waitForPost(town, "#inc-3-mail", /0 of the 1 delivered/);
     assert.doesNotMatch(town.slack.messages("#inc-3-mail").map(lineOf).join(), /fires any more/);
     await ends(leftOut);
     await checked("inc-3", /0 of 1 firing/);
-    await posted(town, "#inc-3-mail", /No alert of inc-3 fires any more/);
+    await waitForPost(town, "#inc-3-mail", /No alert of inc-3 fires any more/);
   });
 }

@@ -2,27 +2,27 @@
 import assert from "node:assert/strict";
 import { until } from "../cluster/until.ts";
 import { cnpg, velero } from "./backup-tools.ts";
-import { approve, ask, cardSays, idOf, tell, wordsOf } from "./talk.ts";
-import { ana, ben, type Place } from "./town.ts";
+import { approve, requestChange, waitForCardText, idOf, sendCommand, messageText } from "./chat.ts";
+import { ana, ben, type BotEnv } from "./test-env.ts";
 
 type SetPhase = (group: string, name: string, phase: string) => unknown;
 
-export async function backUpBoth(place: Place, namespace: string, setPhase: SetPhase): Promise<void> {
-  assert.match(await tell(place, ana, `backups ${namespace}`), /^Backups: 2 overdue/);
+export async function backUpBoth(place: BotEnv, namespace: string, setPhase: SetPhase): Promise<void> {
+  assert.match(await sendCommand(place, ana, `backups ${namespace}`), /^Backups: 2 overdue/);
   for (const [group, source, phase, end, says] of [
     [velero, "daily", "PartiallyFailed", /failed/, /failed \(phase PartiallyFailed\)/],
     [cnpg, "orders", "completed", /is done and verified/, /Backup orders-r-\w+ completed/],
   ] as const) {
-    const card = await ask(place, ana, `backup ${namespace}/${source}`);
+    const card = await requestChange(place, ana, `backup ${namespace}/${source}`);
     await approve(place, ben, card);
     const name = `${source}-${idOf(card)}`;
     await until({ what: `${name} is followed`, withinMs: 60_000 }, async () =>
-      place.slack.messages(card.channel).find((one) => wordsOf(one).includes(`${name} has not started yet`)),
+      place.slack.messages(card.channel).find((one) => messageText(one).includes(`${name} has not started yet`)),
     );
     await setPhase(group, name, phase);
-    assert.match(await cardSays(place, card, end), says);
+    assert.match(await waitForCardText(place, card, end), says);
   }
-  const all = await tell(place, ana, "backups");
+  const all = await sendCommand(place, ana, "backups");
   assert.match(all, /^Backups \(incomplete\): 1 overdue, 1 within RPO/);
   assert.match(all, new RegExp(`Not read: cronjobs.batch on production outside ${namespace}`));
 }

@@ -5,11 +5,11 @@ import { createHistogram } from "node:perf_hooks";
 import { inspect } from "node:util";
 import { Worker } from "node:worker_threads";
 import pg from "pg";
-import { rereading } from "../../demo/bot.ts";
+import { reloadableConfig } from "../../demo/bot.ts";
 import type { Bot } from "../../src/app/bot.ts";
 import { startBot } from "../../src/app/start-bot.ts";
 import type { Pace } from "../../src/integrations/slack/outbox/pace.ts";
-import type { NumberedErrand, WorkerReply } from "../../src/store/messages.ts";
+import type { NumberedMessage, WorkerReply } from "../../src/store/worker-messages.ts";
 import { JumpClock } from "./jump-clock.ts";
 
 /** What the parent sends first. */
@@ -95,11 +95,11 @@ function isArmedPoint(text: string): boolean {
   return armed.left === 0;
 }
 
-function isWrite(message: unknown): message is NumberedErrand {
+function isWrite(message: unknown): message is NumberedMessage {
   return typeof message === "object" && message !== null && "to" in message && message.to === "writer";
 }
 
-function noticed(errand: NumberedErrand): void {
+function noticed(errand: NumberedMessage): void {
   if (armed === null) return;
   said = `${errand.begin ? "" : said}${JSON.stringify(errand.statements)}`;
   if (errand.end !== "commit" || !isArmedPoint(said)) return;
@@ -132,7 +132,7 @@ async function start(orders: ChildOrders): Promise<Bot> {
   const shout = (message: string, fields?: object): void =>
     file === undefined ? console.error(message, fields) : appendFileSync(file, `${message} ${inspect(fields)}\n`);
   return startBot({
-    ...rereading(orders.configFile),
+    ...reloadableConfig(orders.configFile),
     secrets: {
       ...{ botToken: orders.botToken, appToken: orders.appToken, signingSecret: null },
       ...{ apiUrl: orders.apiUrl, databaseUrl: orders.databaseUrl, named: (name: string) => process.env[name] },

@@ -1,7 +1,7 @@
 // A scriptless test browser that keeps cookies, follows links and submits forms. TLS ends before the bot.
 import type { ScriptedProvider } from "./scripted-provider.ts";
 
-export interface Shown {
+export interface LoadedPage {
   readonly status: number;
   readonly headers: Headers;
   readonly html: string;
@@ -16,13 +16,13 @@ export interface Browser {
   /** Every address that was asked for, also at the providers. */
   readonly visited: URL[];
   /** Follows redirects, also through the providers, until a page is shown. */
-  open(url: string | URL): Promise<Shown>;
+  open(url: string | URL): Promise<LoadedPage>;
   /** One request: a redirect is not followed. */
-  ask(url: string | URL, init?: Asking): Promise<Shown>;
+  ask(url: string | URL, init?: Asking): Promise<LoadedPage>;
   /** Follows the page's one link. */
-  click(page: Shown): Promise<Shown>;
+  click(page: LoadedPage): Promise<LoadedPage>;
   /** Sends the page's one form, with other fields in place of its own where given. */
-  submit(page: Shown, fields?: Readonly<Record<string, string>>, headers?: Asking["headers"]): Promise<Shown>;
+  submit(page: LoadedPage, fields?: Readonly<Record<string, string>>, headers?: Asking["headers"]): Promise<LoadedPage>;
 }
 
 interface Asking {

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import type { Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { Ending } from "./town.ts";
+import type { Teardown } from "./test-env.ts";
 
 export const tokenOf = (caller: string): string => `the-token-of-${caller}-0123`;
 
@@ -48,7 +48,7 @@ export function callerAt(port: () => number | null, name: string) {
 }
 
 /** Its address, on a free port of the loopback. */
-export async function listening(t: Ending, server: Server): Promise<string> {
+export async function listening(t: Teardown, server: Server): Promise<string> {
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.after(async () => {
     server.closeAllConnections();

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { ChildOrders, CrashPoint } from "./bot-child.ts";
-import type { Town } from "./town.ts";
+import type { TestEnv } from "./test-env.ts";
 
 /** Built as the package is, where the fault programme has built it: then a start is one as in production, from nothing. */
 const built = process.env.FAULT_BOT ?? null;
@@ -16,10 +16,10 @@ const program = built ?? fileURLToPath(new URL("./bot-child.ts", import.meta.url
 const mayBeDead = (): void => undefined;
 
 /** Where it runs: of several on one record, each has a configuration file of its own. */
-export type CrashingTown = Pick<Town, "slack" | "configFile" | "databaseUrl" | "directory">;
+export type CrashingBotEnv = Pick<TestEnv, "slack" | "configFile" | "databaseUrl" | "directory">;
 
 export class CrashingBot {
-  readonly #town: CrashingTown;
+  readonly #town: CrashingBotEnv;
   readonly #now: () => number;
   readonly #env: Readonly<Record<string, string>>;
   readonly #clusterNames: Readonly<Record<string, string>>;
@@ -32,7 +32,7 @@ export class CrashingBot {
    * their user ids. `env`: more of it for each process.
    */
   constructor(
-    town: CrashingTown,
+    town: CrashingBotEnv,
     now: () => number,
     clusterNames: Readonly<Record<string, string>> = {},
     env: Readonly<Record<string, string>> = {},

@@ -1,6 +1,6 @@
 // Simulates a full or hanging disk for chosen transactions of the bot in this process.
 import { Worker } from "node:worker_threads";
-import type { NumberedErrand, WorkerReply } from "../../src/store/messages.ts";
+import type { NumberedMessage, WorkerReply } from "../../src/store/worker-messages.ts";
 
 type Failing = { readonly how: "full" | "stands still"; readonly word: string };
 
@@ -25,18 +25,18 @@ Worker.prototype.postMessage = function postMessage(this: Worker, message: unkno
   setImmediate(() => this.emit("message", reply));
 };
 
-/** Until `mendStore`: every transaction that says `word`; all of them for "". */
+/** Until `fixStore`: every transaction that says `word`; all of them for "". */
 export function breakStore(how: Failing["how"], word = ""): void {
   failing = { how, word };
 }
 
-export function mendStore(): void {
+export function fixStore(): void {
   failing = null;
   const late = held;
   held = [];
   for (const send of late) send();
 }
 
-function isWrite(message: unknown): message is NumberedErrand {
+function isWrite(message: unknown): message is NumberedMessage {
   return typeof message === "object" && message !== null && "to" in message && message.to === "writer";
 }

@@ -1,7 +1,7 @@
 // A scripted external system with notices, found by their key, and runs, which take time and may start late.
 
 import { textAt } from "../../src/core/json/json.ts";
-import type { Effect, EffectKey, EffectSystem, Look, Sent } from "../../src/core/ports/effects.ts";
+import type { Effect, EffectKey, EffectSystem, EffectState, SendOutcome } from "../../src/core/ports/effects.ts";
 import type { EffectChange } from "../../src/core/records/plan.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import { defineChange } from "../../src/core/verbs/action.ts";
@@ -24,8 +24,8 @@ export class FakeSystem implements EffectSystem {
   ends: "reached" | "failed" = "reached";
 
   open(change: EffectChange, key: EffectKey): Effect | null {
-    const look = async (): Promise<Look> => (this.made.has(key) ? "done" : "undone");
-    const send = (): Promise<Sent> => this.#send(key, textAt(change.input, "text"));
+    const look = async (): Promise<EffectState> => (this.made.has(key) ? "done" : "undone");
+    const send = (): Promise<SendOutcome> => this.#send(key, textAt(change.input, "text"));
     if (change.effect === "notice") return { again: "if-undone", look, send };
     if (change.effect !== "run") return null;
     return {
@@ -37,7 +37,7 @@ export class FakeSystem implements EffectSystem {
     };
   }
 
-  async #send(key: EffectKey, text: string): Promise<Sent> {
+  async #send(key: EffectKey, text: string): Promise<SendOutcome> {
     this.calls.push(key);
     const how = this.next.shift();
     if (how === "refused")

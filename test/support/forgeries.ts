@@ -1,15 +1,15 @@
 // Turns a genuine Slack request into forged ones, which must have no effect.
 import { randomBytes } from "node:crypto";
-import { signedHeaders } from "./slack-bench.ts";
+import { signedHeaders } from "./slack-harness.ts";
 
-export interface Try {
+export interface RawRequest {
   readonly headers: Record<string, string>;
   readonly body: string;
 }
 
 const form = "application/x-www-form-urlencoded";
 /** Each gives another request out of an honest one. Three of them are Slack's unsigned certificate check, which is answered empty. */
-export const forgeries: readonly ((good: Try) => Try)[] = [
+export const forgeries: readonly ((good: RawRequest) => RawRequest)[] = [
   (good) => ({ ...good, body: `${good.body}&text=x` }),
   (good) => ({ ...good, body: good.body.replace("halt", "hal7") }),
   (good) => ({ ...good, body: `payload=%7B%22type%22%3A%22block_actions%22%7D&${good.body}` }),

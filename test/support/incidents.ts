@@ -2,12 +2,12 @@
 import { stringify } from "yaml";
 import type { Message } from "../../demo/slack/records.ts";
 import { JumpClock } from "./jump-clock.ts";
-import { accountUser, letAccount, pace } from "./procedures.ts";
-import { tell, wordsOf } from "./talk.ts";
-import { ana, ben, type Ending, finn, type Place, startTown, type TownOptions } from "./town.ts";
+import { accountUser, grantAccountRights, noRateLimit } from "./runbooks.ts";
+import { sendCommand, messageText } from "./chat.ts";
+import { ana, ben, type Teardown, finn, type BotEnv, startTestEnv, type TestEnvOptions } from "./test-env.ts";
 
 export const webhookToken = "the-token-of-the-webhook";
-const patienceMs = Number(process.env.TEST_PATIENCE_MS ?? 30_000);
+const timeoutMs = Number(process.env.TEST_PATIENCE_MS ?? 30_000);
 
 /** Ben is on call first, then Finn. `rules` come before the demo's. */
 export function withIncidents(incidents: object = {}, rules: readonly object[] = []) {
@@ -32,9 +32,9 @@ export function withIncidents(incidents: object = {}, rules: readonly object[] =
 }
 
 /** With a running bot. `start` starts it again after `stopBot`. */
-export async function incidentTown(t: Ending, options: TownOptions & { named?: Record<string, string> } = {}) {
-  const town = await startTown(t, { config: withIncidents(), ...options });
-  letAccount(town);
+export async function startIncidentTestEnv(t: Teardown, options: TestEnvOptions & { named?: Record<string, string> } = {}) {
+  const town = await startTestEnv(t, { config: withIncidents(), ...options });
+  grantAccountRights(town);
   const clock = new JumpClock();
   const { botToken, appToken, apiUrl } = town.slack;
   const named = (name: string) => ({ WEBHOOK_TOKEN: webhookToken, ...options.named })[name];
@@ -42,7 +42,7 @@ export async function incidentTown(t: Ending, options: TownOptions & { named?: R
   let port: number | null = null;
   let operationsPort: number | null = null;
   const start = async () => {
-    ({ port, operationsPort } = await town.startBot({ clock, pace, secrets }));
+    ({ port, operationsPort } = await town.startBot({ clock, pace: noRateLimit, secrets }));
   };
   await start();
   const webhookUrl = () => `http://127.0.0.1:${port}/alertmanager`;
@@ -52,7 +52,7 @@ export async function incidentTown(t: Ending, options: TownOptions & { named?: R
 }
 
 /** All words of a message on one line. */
-export const lineOf = (message: Message): string => wordsOf(message).replaceAll(/\s+/g, " ");
+export const lineOf = (message: Message): string => messageText(message).replaceAll(/\s+/g, " ");
 
 const startsAt = new Date().toISOString();
 
@@ -66,11 +66,11 @@ export function alertOn(service: string, labels: object = {}, more: object = {})
 }
 
 /** The first message of the channel that says so, once there is one. */
-export async function posted(town: Place, channel: string, says: RegExp): Promise<Message> {
+export async function waitForPost(town: BotEnv, channel: string, says: RegExp): Promise<Message> {
   const { slack } = town;
   const all = () => (slack.channel(channel) === undefined ? [] : slack.messages(channel));
   return slack
-    .waitUntil(() => all().find((one) => says.test(lineOf(one))), "", patienceMs)
+    .waitUntil(() => all().find((one) => says.test(lineOf(one))), "", timeoutMs)
     .catch(() => {
       throw new Error(
         `${channel} does not say ${says}:\n${all().map(lineOf).join("\n--\n")}\n${town.faults.slice(0, 5).join("\n")}`,
@@ -78,33 +78,33 @@ export async function posted(town: Place, channel: string, says: RegExp): Promis
     });
 }
 
-export function until(town: Place, isSo: () => unknown): Promise<true> {
-  return town.slack.waitUntil(() => (isSo() ? true : undefined), String(isSo), patienceMs);
+export function until(town: BotEnv, isSo: () => unknown): Promise<true> {
+  return town.slack.waitUntil(() => (isSo() ? true : undefined), String(isSo), timeoutMs);
 }
 
 /** Once its channel has the summary and the person. */
-export async function declared(town: Place, words: string, user = ana) {
-  const answer = await tell(town, user, `incident ${words}`);
+export async function declareIncident(town: BotEnv, words: string, user = ana) {
+  const answer = await sendCommand(town, user, `incident ${words}`);
   const [room, id] = /#(inc-\d+)[\w-]*/.exec(answer) ?? [];
   if (room === undefined || id === undefined) throw new Error(`no incident in: ${answer}`);
-  const summary = await posted(town, room, /Lead:/);
+  const summary = await waitForPost(town, room, /Lead:/);
   await until(town, () => town.slack.channel(room)?.members.includes(user));
   return { id, room, summary };
 }
 
 /** Presses the button whose label begins so, once the message has it. */
-export async function pressLabel({ slack }: Place, user: string, message: Message, label: string): Promise<void> {
+export async function pressLabel({ slack }: BotEnv, user: string, message: Message, label: string): Promise<void> {
   const button = () =>
     (slack.messages(message.channel).find(({ ts }) => ts === message.ts) ?? message).blocks
       .flatMap(({ elements = [] }) => elements)
       .find(({ type, text }) => type === "button" && text.text.startsWith(label));
-  const { action_id } = await slack.waitUntil(button, `the button ${label}`, patienceMs);
+  const { action_id } = await slack.waitUntil(button, `the button ${label}`, timeoutMs);
   await slack.as(user).click({ channel: message.channel, ts: message.ts }, action_id);
 }
 
 /** The next thing that says so and that only this person sees. */
-export async function whispered(
-  { slack }: Place,
+export async function waitForEphemeral(
+  { slack }: BotEnv,
   user: string,
   says: RegExp,
   deed: () => Promise<unknown>,
@@ -113,7 +113,7 @@ export async function whispered(
   const fresh = () => slack.ephemerals(user).slice(before);
   await deed();
   return slack
-    .waitUntil(() => fresh().find((one) => says.test(lineOf(one))), "", patienceMs)
+    .waitUntil(() => fresh().find((one) => says.test(lineOf(one))), "", timeoutMs)
     .catch(() => {
       throw new Error(`${user} is not told ${says}:\n${fresh().map(lineOf).join("\n--\n")}`);
     });

@@ -1,17 +1,17 @@
 // The worker of the test thread pool, which runs one store or listener after another.
 import { once } from "node:events";
 import { type MessagePort, parentPort } from "node:worker_threads";
-import type { ListenerOrders } from "../../src/app/operations/messages.ts";
-import type { WorkerOrders } from "../../src/store/messages.ts";
+import type { ListenerOptions } from "../../src/app/operations/messages.ts";
+import type { WorkerSettings } from "../../src/store/worker-messages.ts";
 
 export type Begin =
-  | { readonly begin: "store"; readonly orders: WorkerOrders }
-  | { readonly begin: "listener"; readonly orders: ListenerOrders };
+  | { readonly begin: "store"; readonly orders: WorkerSettings }
+  | { readonly begin: "listener"; readonly orders: ListenerOptions };
 
 const port = parentPort as MessagePort;
 
 /** Whether all was closed in order. What a store that could not open still holds goes with the thread only. */
-async function store(orders: WorkerOrders): Promise<boolean> {
+async function store(orders: WorkerSettings): Promise<boolean> {
   const { serve } = await import("../../src/store/serve.ts");
   const closed = Promise.withResolvers<boolean>();
   const close = (): void => closed.resolve(port.listenerCount("message") > 0);
@@ -19,10 +19,10 @@ async function store(orders: WorkerOrders): Promise<boolean> {
   return closed.promise;
 }
 
-async function listener(orders: ListenerOrders): Promise<boolean> {
-  const { hear, serve } = await import("../../src/app/operations/serve.ts");
+async function listener(orders: ListenerOptions): Promise<boolean> {
+  const { onMainLoopAnswer, serve } = await import("../../src/app/operations/serve.ts");
   const server = serve(orders);
-  await new Promise<void>((ended) => port.on("message", (message) => (message === "end" ? ended() : hear(message))));
+  await new Promise<void>((ended) => port.on("message", (message) => (message === "end" ? ended() : onMainLoopAnswer(message))));
   await new Promise((closed) => server.close(closed).closeAllConnections());
   return true;
 }

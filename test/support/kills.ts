@@ -1,8 +1,8 @@
 // Lists the points at which tests kill the bot, and arms a kill.
 import type { CrashPoint } from "./bot-child.ts";
 import type { CrashingBot } from "./crashing-bot.ts";
-import { faultOnce, isWriteTo } from "./story.ts";
-import type { Town } from "./town.ts";
+import { faultOnce, isWriteTo } from "./scenario-steps.ts";
+import type { TestEnv } from "./test-env.ts";
 
 export interface Kill {
   readonly name: string;
@@ -43,15 +43,15 @@ export const kills: readonly Kill[] = [
   at("after", "execution.ended"),
 ];
 
-export interface Scene {
-  readonly town: Town;
+export interface KillContext {
+  readonly town: TestEnv;
   readonly bot: CrashingBot;
   /** Of the Deployment that the story is about. */
   readonly name: string;
 }
 
 /** Arms the kill, before the story begins. */
-export async function arm(kill: Kill, { town, bot, name }: Scene): Promise<void> {
+export async function armKill(kill: Kill, { town, bot, name }: KillContext): Promise<void> {
   if (kill.store !== undefined) await bot.arm(kill.store);
   if (kill.write !== undefined) {
     faultOnce(

@@ -7,7 +7,7 @@ import type { Link } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { runCli } from "../cli/capture.ts";
-import { ana, ben, startTown, type Town } from "./town.ts";
+import { ana, ben, startTestEnv, type TestEnv } from "./test-env.ts";
 
 /** By member id; what is changed here counts from the next look on. */
 export type Links = Map<string, Link>;
@@ -42,23 +42,23 @@ export const withMapping = (text: string, more = ""): string =>
 ${more}`,
   );
 
-export interface LinkedTown extends Town {
+export interface LinkedTestEnv extends TestEnv {
   readonly links: Links;
   /** Member ids of those whose sign-in is too old. */
   readonly lapsed: Set<string>;
 }
 
 /** Ana and Ben have signed in, both in `readers`, who may view the namespace shop and nothing else. */
-export async function startLinkedTown(
+export async function startLinkedTestEnv(
   t: TestContext,
   options: { readonly config?: (text: string) => string; readonly rbac?: readonly string[] } = {},
-): Promise<LinkedTown> {
+): Promise<LinkedTestEnv> {
   const links: Links = new Map([
     [ana, linkOf("ana@acme.example", ["readers", "everybody"])],
     [ben, linkOf("ben@acme.example", ["readers"])],
   ]);
   const lapsed = new Set<string>();
-  const town = await startTown(t, { config: (text) => withMapping(options.config?.(text) ?? text) });
+  const town = await startTestEnv(t, { config: (text) => withMapping(options.config?.(text) ?? text) });
   await grantPrinted(town.cluster, town.configFile, options.rbac ?? ["--namespaces", "shop"]);
   town.cluster.objects.put(viewBinding("oidc:readers", "shop"));
   return {

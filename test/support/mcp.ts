@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { at, type Json, type JsonObject, textAt } from "../../src/core/json/json.ts";
 
-export interface Speaker {
+export interface McpCaller {
   readonly url: string;
   readonly token: string;
   /** Default: 2026-07-28. */
@@ -14,14 +14,14 @@ export interface Speaker {
 
 export const withTasks = { extensions: { "io.modelcontextprotocol/tasks": {} } };
 
-export interface Answered {
+export interface McpResponse {
   readonly status: number;
   readonly headers: Headers;
   /** The last message, where several came as events. */
   readonly json: Json;
 }
 
-export async function post({ url, token, headers, signal }: Speaker, body: string | Uint8Array): Promise<Answered> {
+export async function post({ url, token, headers, signal }: McpCaller, body: string | Uint8Array): Promise<McpResponse> {
   const usual = { "content-type": "application/json", accept: "application/json, text/event-stream" };
   const all = { ...usual, authorization: `Bearer ${token}`, ...headers };
   const response = await fetch(url, { method: "POST", headers: all, body, signal: signal ?? null });
@@ -30,7 +30,7 @@ export async function post({ url, token, headers, signal }: Speaker, body: strin
   return { status: response.status, headers: response.headers, json: last === "" ? null : JSON.parse(last) };
 }
 
-export function rpc(speaker: Speaker, method: string, params: JsonObject = {}): Promise<Answered> {
+export function rpc(speaker: McpCaller, method: string, params: JsonObject = {}): Promise<McpResponse> {
   const message = { jsonrpc: "2.0", id: 1, method, params };
   if (speaker.era === "2025") {
     const headers = { "mcp-protocol-version": "2025-11-25", ...speaker.headers };
@@ -48,12 +48,12 @@ export function rpc(speaker: Speaker, method: string, params: JsonObject = {}): 
 }
 
 /** The result of a request that has one. */
-export async function resultOf(speaker: Speaker, method: string, params: JsonObject = {}): Promise<Json> {
+export async function resultOf(speaker: McpCaller, method: string, params: JsonObject = {}): Promise<Json> {
   const { json } = await rpc(speaker, method, params);
   return at(json, "result") ?? assert.fail(JSON.stringify(json));
 }
 
-export const callTool = (speaker: Speaker, name: string, args: JsonObject = {}): Promise<Json> =>
+export const callTool = (speaker: McpCaller, name: string, args: JsonObject = {}): Promise<Json> =>
   resultOf(speaker, "tools/call", { name, arguments: args });
 
 export const textOf = (result: Json): string => textAt(result, "content", 0, "text");
@@ -65,7 +65,7 @@ export const cursorOf = (result: Json): string | undefined =>
   /^Page .* with cursor "(.+)"\.$/m.exec(textOf(result))?.[1];
 
 /** Fails unless the text has one block, in which every line is marked. */
-export function apart(text: string): { readonly inside: readonly string[]; readonly outside: string } {
+export function splitUntrusted(text: string): { readonly inside: readonly string[]; readonly outside: string } {
   const lines = text.split(/\r\n|[\n\r\v\f\u0085\u2028\u2029]/);
   const [from = -1, to = -1, ...more] = lines.flatMap((line, index) => (/^<\/?untrusted/.test(line) ? [index] : []));
   assert.deepEqual([more, lines[to]], [[], lines[from]?.replace("<", "</")], text);

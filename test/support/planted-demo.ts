@@ -5,7 +5,7 @@ import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { seedQueryCluster } from "../../demo/cluster/seed/query-cluster.ts";
 import { seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
 import { seedStorefront } from "../../demo/cluster/seed/storefront.ts";
-import { plantApps, startControllers } from "../../demo/gitops/start.ts";
+import { seedApps, startControllers } from "../../demo/gitops/start.ts";
 import { seedQuality } from "../../demo/quality/seed.ts";
 import { DEMO_ACCOUNT } from "../../demo/runbooks.ts";
 import { startPortal } from "../../demo/secrets/start.ts";
@@ -21,19 +21,19 @@ import {
   marker,
   sparkWith,
 } from "./planted.ts";
-import type { Town } from "./town.ts";
+import type { TestEnv } from "./test-env.ts";
 
 type Objects = SampleCluster["objects"];
 type Patch = Parameters<Objects["edit"]>[1];
 
-export async function plantDemo({ cluster, directory }: Town): Promise<void> {
+export async function plantDemo({ cluster, directory }: TestEnv): Promise<void> {
   const { objects } = cluster;
   for (const seed of [seedRollouts, seedSpark, seedQueryCluster]) seed(objects);
   seedQuality(objects, Date.now());
   seedStorefront(objects, clusterGroup("engineers"));
   for (const object of [...helmSample(), ...releases(), ...rights]) objects.put(object as Patch);
   await startPortal(objects, DEMO_ACCOUNT)();
-  await (await startControllers(plantApps(cluster, directory), 60_000, assert.ifError)).stop();
+  await (await startControllers(seedApps(cluster, directory), 60_000, assert.ifError)).stop();
   const edit = (kind: string, patchOf: (object: JsonObject) => JsonObject) => {
     for (const object of objects.list(kind)) {
       const { name, namespace = "" } = object.metadata;

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import type { Ending, Place } from "./town.ts";
+import type { Teardown, BotEnv } from "./test-env.ts";
 
 export interface Program {
   /** What it logged as an error, and what it printed that is no line of its log. */
@@ -12,7 +12,7 @@ export interface Program {
 }
 
 /** Resolves when it listens. Of this process's environment it gets nothing. */
-export async function startProgram(t: Ending, { slack, configFile }: Place, cli: string): Promise<Program> {
+export async function startProgram(t: Teardown, { slack, configFile }: BotEnv, cli: string): Promise<Program> {
   const env = { SLACK_BOT_TOKEN: slack.botToken, SLACK_APP_TOKEN: slack.appToken, SLACK_API_URL: slack.apiUrl };
   const child = spawn(process.execPath, [cli, "start", "--config", configFile], {
     env,

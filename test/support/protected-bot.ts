@@ -11,12 +11,12 @@ import { openResourceServer } from "../../src/app/resource-server.ts";
 import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
 import type { Config } from "../../src/core/config/config.ts";
-import { answering, type WebResponse } from "../../src/core/http/route.ts";
+import { makeRouter, type WebResponse } from "../../src/core/http/route.ts";
 import type { Bearer } from "../../src/core/ports/agents.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { silent } from "../store/samples.ts";
 import { withMapping } from "./linked.ts";
-import { identitySecrets } from "./town.ts";
+import { identitySecrets } from "./test-env.ts";
 
 const cluster = { name: "production", environment: "production", kubeconfig: "/kubeconfig", context: null };
 
@@ -65,7 +65,7 @@ export async function startProtectedBot(): Promise<ProtectedBot> {
   const inForce = (): Config => config ?? configOf(plainText());
   const door = openResourceServer({ inForce, clock: systemClock, log: silent, secrets: { identity: identitySecrets } });
   const [calls, instead]: [ProtectedBot["calls"], WebResponse[]] = [[], []];
-  const metadata = answering(door.routes, silent);
+  const metadata = makeRouter(door.routes, silent);
   const handler = createMcpHandler(tools);
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<unknown> => {
     const send = ({ status, headers, body }: WebResponse) => response.writeHead(status, headers).end(body);

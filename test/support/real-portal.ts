@@ -8,10 +8,10 @@ import { portalObjects, portalRights } from "../../demo/secrets/portal.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "./linked.ts";
-import { accountUser, pace } from "./procedures.ts";
-import { eventually, outside, portalConfig, posted, type Round, renewWww, rotateDatabase } from "./secret-story.ts";
-import { approve, ask, cardSays, tell } from "./talk.ts";
-import { ana, ben, type Place, startPlace } from "./town.ts";
+import { accountUser, noRateLimit } from "./runbooks.ts";
+import { eventually, controllerInputs, portalConfig, posted, type Round, renewWww, rotateDatabase } from "./secret-story.ts";
+import { approve, requestChange, waitForCardText, sendCommand } from "./chat.ts";
+import { ana, ben, type BotEnv, startBotEnv } from "./test-env.ts";
 
 export function portalAdmin(cluster: TestCluster) {
   const send = (text: string, ...args: readonly string[]) =>
@@ -50,13 +50,13 @@ export async function portalStory(
   t: TestContext,
   cluster: TestCluster,
   { round, prepare, pause }: Controllers,
-): Promise<Place> {
+): Promise<BotEnv> {
   const { there, apply } = portalAdmin(cluster);
   await createNamespace(cluster, "portal");
   t.after(() => there("delete", "namespace", "portal", "--wait=false"));
   await apply([...portalObjects(Date.now(), 10), ...portalRights("oidc:porters", accountUser)]);
   await prepare?.();
-  await round(outside("the-first-value"));
+  await round(controllerInputs("the-first-value"));
   await there("wait", "--for=condition=Ready", "certificate/www", "externalsecret/database");
   await there("rollout", "status", "deployment/login");
   const podsAt = Date.now();
@@ -66,7 +66,7 @@ export async function portalStory(
   const kubeconfig = join(directory, "bot.kubeconfig");
   writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"), { mode: 0o600 });
   const config = (text: string) => withMapping(portalConfig(text)).replace("[readers, operators]", "[porters]");
-  const place = await startPlace(t, { directory, kubeconfig, context: "bot", config });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   const rights = await printedRights(["--config", place.configFile, "--namespaces", "portal", "--bot", "portal/bot"]);
   await apply(
     rights.filter(({ metadata }) =>
@@ -77,21 +77,21 @@ export async function portalStory(
     [ana, linkOf("ana@acme.example", ["porters"])],
     [ben, linkOf("ben@acme.example", ["porters"])],
   ]);
-  await place.startBot({ knownOf: linkedPeople(links), pace });
+  await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit });
   await pause?.();
   await renewWww(place, round);
 
   await pause?.();
-  const card = await ask(place, ana, "refresh portal/database");
+  const card = await requestChange(place, ana, "refresh portal/database");
   await approve(place, ben, card);
   await posted(place, card.channel, /has not refreshed database yet/);
   await eventually("a later second than the pods'", () => Date.now() > podsAt + 1_000);
-  await round(outside("the-second-value"));
-  await cardSays(place, card, /is done and verified/);
-  assert.match(await tell(place, ana, "secrets portal/secret/database"), /2 pods may still use the old value/);
+  await round(controllerInputs("the-second-value"));
+  await waitForCardText(place, card, /is done and verified/);
+  assert.match(await sendCommand(place, ana, "secrets portal/secret/database"), /2 pods may still use the old value/);
 
   await pause?.();
-  await rotateDatabase(place, round, outside(), /All steps are done/);
+  await rotateDatabase(place, round, controllerInputs(), /All steps are done/);
   const writes = (await cluster.auditEvents())
     .filter(({ user, verb }) => user.username.endsWith(":portal:bot") && verb === "patch")
     .filter(({ requestURI, responseStatus }) => !requestURI.includes("dryRun") && responseStatus?.code === 200);

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { faultsOf } from "./refusal-rules.ts";
+import { refusalProblems } from "./refusal-rules.ts";
 
 /** Not made by `refuse`, which tells whoever reads along. */
-const faults = (message: string, hint: string) => faultsOf({ kind: "refusal", code: "busy", message, hint });
+const faults = (message: string, hint: string) => refusalProblems({ kind: "refusal", code: "busy", message, hint });
 
 test("a refusal that names what to type passes", () => {
   assert.deepEqual(faults("Nothing is named “x”.", "Type `/ops restart shop/checkout because REASON`"), []);

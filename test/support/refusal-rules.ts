@@ -3,7 +3,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { commandsIn } from "../../src/core/verbs/command-text.ts";
 import type { Param } from "../../src/core/verbs/params.ts";
-import { isBuiltInKind } from "../../src/dispatch/parse/kind-words.ts";
+import { isBuiltInKind } from "../../src/dispatch/parse/kind-names.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { readTarget } from "../../src/dispatch/parse/target.ts";
 
@@ -29,7 +29,7 @@ const forbidden: readonly (readonly [RegExp, string])[] = [
 const mostWords = 25;
 
 /** What is wrong with the words of one refusal, a line each. */
-export function faultsOf({ message, hint }: Refusal): readonly string[] {
+export function refusalProblems({ message, hint }: Refusal): readonly string[] {
   const text = `${message} ${hint}`;
   const ours = text.replaceAll(/“[^”]*”/gu, "“…”").replaceAll(/`[^`]*`/gu, "`…`");
   return [

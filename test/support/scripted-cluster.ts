@@ -9,7 +9,7 @@ import type { ClusterConfig } from "../../src/core/config/config.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 
-export interface Heard {
+export interface ReceivedRequest {
   readonly method: string;
   readonly path: string;
   readonly query: URLSearchParams;
@@ -19,11 +19,11 @@ export interface Heard {
 }
 
 /** Answers a call, or returns false to let the next script, and at last the defaults, answer. */
-export type Script = (heard: Heard, response: ServerResponse) => boolean;
+export type Script = (heard: ReceivedRequest, response: ServerResponse) => boolean;
 
 export interface ScriptedCluster {
   readonly config: ClusterConfig;
-  readonly heard: readonly Heard[];
+  readonly heard: readonly ReceivedRequest[];
   /** Later scripts come first. */
   script(script: Script): void;
   close(): Promise<void>;
@@ -31,7 +31,7 @@ export interface ScriptedCluster {
 
 export async function startScriptedCluster(): Promise<ScriptedCluster> {
   const scripts: Script[] = [defaults];
-  const heard: Heard[] = [];
+  const heard: ReceivedRequest[] = [];
   const server = createServer((request, response) => {
     void bodyOf(request).then((body) => {
       const url = new URL(request.url ?? "/", "http://x");
@@ -111,7 +111,7 @@ const group = (name: string, resources: readonly JsonObject[]): JsonObject => ({
 });
 
 /** Discovery of the workload kinds, and empty collections whose watches stay open and say nothing. */
-function defaults(heard: Heard, response: ServerResponse): boolean {
+function defaults(heard: ReceivedRequest, response: ServerResponse): boolean {
   if (heard.path === "/api") {
     const kinds = [resource("pods", "Pod", "po"), resource("nodes", "Node", "no"), resource("secrets", "Secret", "")];
     return sendJson(response, 200, group("", kinds));

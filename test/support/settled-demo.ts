@@ -1,6 +1,6 @@
 // Caches the demo's cluster with its pods ready, since starting them takes most of a test environment's start-up.
 import { startSampleCluster } from "../../demo/cluster/cluster.ts";
-import type { Kept } from "../../demo/cluster/persistence.ts";
+import type { SavedCluster } from "../../demo/cluster/persistence.ts";
 import { DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 
 /** On its own clock, which costs no time: long enough for every pod that can be ready. */
@@ -9,10 +9,10 @@ const settleMs = 500;
 let first: { readonly madeAt: number; readonly text: string } | null = null;
 
 /** Each a copy of its own, as fresh as the first: people read how old things are. */
-export async function settledDemo(): Promise<Kept> {
+export async function settledDemo(): Promise<SavedCluster> {
   const now = Date.now();
   first ??= { madeAt: now, text: await made(now) };
-  return JSON.parse(later(first.text, now - first.madeAt)) as Kept;
+  return JSON.parse(later(first.text, now - first.madeAt)) as SavedCluster;
 }
 
 /** Every time in it moved on by so many whole seconds. */

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { stringify } from "yaml";
-import { incidentTown, withIncidents } from "./incidents.ts";
-import { approve, ask, cardSays, oneApproval, tell, wordsOf } from "./talk.ts";
-import { ana, ben, type Ending } from "./town.ts";
+import { startIncidentTestEnv, withIncidents } from "./incidents.ts";
+import { approve, requestChange, waitForCardText, oneApproval, sendCommand, messageText } from "./chat.ts";
+import { ana, ben, type Teardown } from "./test-env.ts";
 
 const alert = (alertname: string, service: string, cluster?: string) => ({
   labels: { alertname, service, namespace: "shop", severity: "critical", ...(cluster && { cluster }) },
@@ -32,21 +32,21 @@ const rules = [
 ];
 
 /** The sample cluster under two names, of which staging is the default. */
-export function twoClusterTown(t: Ending, sections: object, incidents: object = {}) {
+export function startTwoClusterTestEnv(t: Teardown, sections: object, incidents: object = {}) {
   const withStaging = (text: string): string => {
     const [, kubeconfig] = /kubeconfig: (.*)/.exec(text) ?? [];
     const staging = `  - { name: staging, environment: staging, kubeconfig: ${kubeconfig}, context: production, default: true }`;
     return text.replace(/ +default: true.*\n/, "").replace("\nclusters:\n", `\nclusters:\n${staging}\n`);
   };
-  return incidentTown(t, {
+  return startIncidentTestEnv(t, {
     config: (text) => withIncidents(incidents, rules)(withStaging(oneApproval(text))) + stringify(sections),
   });
 }
 
-type Town = Awaited<ReturnType<typeof twoClusterTown>>;
+type Town = Awaited<ReturnType<typeof startTwoClusterTestEnv>>;
 
 export const answerOf = async (town: Town, text: string): Promise<string> =>
-  (await tell(town, ana, text)).replaceAll(/\s+/g, " ");
+  (await sendCommand(town, ana, text)).replaceAll(/\s+/g, " ");
 
 export const namedQueries = { failures: 'sum(rate(http_requests_total{pod=~"$pods",code=~"5.."}[5m])) or vector(0)' };
 
@@ -97,10 +97,10 @@ export async function labelledStory(t: TestContext, town: Town): Promise<void> {
   });
 
   await t.test("Guarantee (clusters): A silence in one cluster hides no alert of another", async () => {
-    const card = await ask(town, ana, "silence service=payments for 1h --cluster production because it is known");
-    assert.match(wordsOf(card), /1 alert was firing that it hides: PaymentsSlow \(payments in shop on production\)/);
+    const card = await requestChange(town, ana, "silence service=payments for 1h --cluster production because it is known");
+    assert.match(messageText(card), /1 alert was firing that it hides: PaymentsSlow \(payments in shop on production\)/);
     await approve(town, ben, card);
-    await cardSays(town, card, /is done and verified/);
+    await waitForCardText(town, card, /is done and verified/);
     assert.match(await says("silences"), /cluster=~"prod-eu-1\|production", service="payments"/);
     assert.match(await says("alerts service=payments --cluster production"), /No alert is firing.*1 is silenced/);
     assert.match(await says("alerts service=payments --cluster staging"), /1 alert is firing/);

@@ -24,14 +24,14 @@ export interface ApiAnswer {
  * `cut-before`: the connection breaks before the call is done; `cut-after`: after it was done, before the answer; `cut-within`: in the
  * middle of the answer.
  */
-export type ApiTrouble = ApiAnswer | "cut-before" | "cut-after" | "cut-within";
+export type ApiFault = ApiAnswer | "cut-before" | "cut-after" | "cut-within";
 
 export interface TlsApi {
   readonly url: string;
   readonly ca: string;
   readonly calls: readonly ApiCall[];
   /** The next call that fits is answered so. */
-  failNext(method: string, trouble: ApiTrouble): void;
+  failNext(method: string, trouble: ApiFault): void;
   stop(): Promise<void>;
 }
 
@@ -40,7 +40,7 @@ export async function startTlsApi(answer: (call: ApiCall) => ApiAnswer): Promise
   const authority = newAuthority("test", validity);
   const leaf = issue(authority, { commonName: "stand-in", use: "server", ips: ["127.0.0.1"] }, validity);
   const calls: ApiCall[] = [];
-  const troubles: { readonly method: string; readonly trouble: ApiTrouble }[] = [];
+  const troubles: { readonly method: string; readonly trouble: ApiFault }[] = [];
   const server = createServer({ key: leaf.keyPem, cert: leaf.certificatePem }, (request, response) => {
     void serve(request, response);
   });

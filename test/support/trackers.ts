@@ -2,22 +2,22 @@
 
 import type { TrackerSettings } from "../../src/core/config/tracker.ts";
 import { githubIssues } from "../../src/integrations/github-issues/index.ts";
-import { standIn as onGitHub } from "../../src/integrations/github-issues/stand-in.ts";
+import { fakeGithubIssues as onGitHub } from "../../src/integrations/github-issues/fake.ts";
 import { gitlabIssues } from "../../src/integrations/gitlab-issues/index.ts";
-import { standIn as onGitLab } from "../../src/integrations/gitlab-issues/stand-in.ts";
+import { fakeGitlabIssues as onGitLab } from "../../src/integrations/gitlab-issues/fake.ts";
 import { jira } from "../../src/integrations/jira/index.ts";
-import { standIn as onJira } from "../../src/integrations/jira/stand-in.ts";
-import { portOf, serveStandIn } from "./stood-in.ts";
-import type { Ending } from "./town.ts";
+import { fakeJira as onJira } from "../../src/integrations/jira/fake.ts";
+import { portOf, serveFake } from "./serve-fake.ts";
+import type { Teardown } from "./test-env.ts";
 
-export async function trackerOn(t: Ending, kind: TrackerSettings["kind"], more: Partial<TrackerSettings> = {}) {
-  const [system, standIn] =
+export async function trackerOn(t: Teardown, kind: TrackerSettings["kind"], more: Partial<TrackerSettings> = {}) {
+  const [system, fakeSystem] =
     kind === "github"
       ? [githubIssues, onGitHub()]
       : kind === "gitlab"
         ? [gitlabIssues, onGitLab()]
         : [jira, onJira(kind)];
-  const api = await serveStandIn(t, standIn);
+  const api = await serveFake(t, fakeSystem);
   const closeAll = () => {
     for (const one of api.tickets) one.isClosed = true;
   };

@@ -6,7 +6,7 @@ import { seedQueryCluster } from "../../demo/cluster/seed/query-cluster.ts";
 import { seedRollouts } from "../../demo/cluster/seed/rollouts.ts";
 import { seedStorefront } from "../../demo/cluster/seed/storefront.ts";
 import { appRights } from "../../demo/gitops/seed.ts";
-import { plantApps, startControllers } from "../../demo/gitops/start.ts";
+import { seedApps, startControllers } from "../../demo/gitops/start.ts";
 import { dataProgram } from "../../demo/quality/programs.ts";
 import { seedQuality } from "../../demo/quality/seed.ts";
 import { DEMO_ACCOUNT, runbookSections } from "../../demo/runbooks.ts";
@@ -14,13 +14,13 @@ import { startPortal } from "../../demo/secrets/start.ts";
 import { accessSection, clusterGroup } from "../../demo/sign-in/section.ts";
 import { seedSpark } from "../../demo/spark/seed.ts";
 import { startDemoSystems, systemSections } from "../../demo/systems.ts";
-import { type AgentTown, sharedAgentTown } from "./agents.ts";
-import { pace } from "./procedures.ts";
+import { type AgentTestEnv, sharedAgentTestEnv } from "./agents.ts";
+import { noRateLimit } from "./runbooks.ts";
 
 type Settings = Record<string, unknown>;
 
 /** To be awaited while the file is read. `change` gets the configuration as a value. */
-export async function sharedWholeDemo(change: (config: Settings) => Settings): Promise<AgentTown> {
+export async function sharedWholeDemo(change: (config: Settings) => Settings): Promise<AgentTestEnv> {
   const systems = await startDemoSystems(() => undefined);
   const sections = `${accessSection}${runbookSections}${systemSections("production")}`.replaceAll(
     /\$\{(\w+_PORT)\}/g,
@@ -30,10 +30,10 @@ export async function sharedWholeDemo(change: (config: Settings) => Settings): P
   after(async () => {
     for (const stop of stops) await stop();
   });
-  const town = await sharedAgentTown({
+  const town = await sharedAgentTestEnv({
     program: dataProgram,
     config: (text) => stringify(change(parse(`${text}${sections}`)), { aliasDuplicateObjects: false }),
-    bot: { openBroker: systems.openBroker, pace },
+    bot: { openBroker: systems.openBroker, pace: noRateLimit },
     async seed({ cluster, directory }) {
       const { objects } = cluster;
       seedRollouts(objects);
@@ -43,7 +43,7 @@ export async function sharedWholeDemo(change: (config: Settings) => Settings): P
       seedQueryCluster(objects);
       stops.push(startPortal(objects, DEMO_ACCOUNT));
       // A round that fails, as after a test has held the thread, is made again.
-      stops.push((await startControllers(plantApps(cluster, directory), 500, () => undefined)).stop);
+      stops.push((await startControllers(seedApps(cluster, directory), 500, () => undefined)).stop);
       for (const object of [...helmSample(), ...appRights(clusterGroup("engineers"), ["get", "list"])])
         objects.put(object);
     },

@@ -8,14 +8,14 @@ import type { ObjectAccess } from "../objects.ts";
 import type { PodLogs } from "../pods/log-store.ts";
 import type { Registry } from "../registry.ts";
 
-export interface Pace {
+export interface PodTiming {
   /** From the making of a pod to its being ready, in milliseconds. */
   readonly podReadyMs: number;
   /** The first wait before a crashed container starts again; doubled each time up to thirty times itself. */
   readonly crashBackOffMs: number;
 }
 
-export type Trouble = "crash" | "unready" | "missing" | "oom";
+export type ImageProblem = "crash" | "unready" | "missing" | "oom";
 
 /** What a pod that runs to its end prints, and its exit code; undefined for a pod of another program. */
 export type Program = (pod: KubeObject, objects: ObjectAccess) => Output | undefined;
@@ -28,8 +28,8 @@ export interface Output {
 export interface ControllerContext {
   readonly registry: Registry;
   readonly logs: PodLogs;
-  readonly pace: Pace;
-  readonly troubleOf: (image: string) => Trouble | undefined;
+  readonly pace: PodTiming;
+  readonly troubleOf: (image: string) => ImageProblem | undefined;
   readonly outputOf?: (pod: KubeObject) => Output | undefined;
   /** Reconciles the object again after the time, for deadlines and minReadySeconds. */
   readonly again: (resource: string, key: ObjectKey, delayMs: number) => void;
@@ -77,7 +77,7 @@ export function change(
   });
 }
 
-export interface Happening {
+export interface EventDetails {
   readonly type: "Normal" | "Warning";
   readonly reason: string;
   readonly message: string;
@@ -87,7 +87,7 @@ export interface Happening {
 }
 
 /** Records an event about an object; one with the same words is counted up instead. */
-export function record(context: ControllerContext, about: KubeObject, happening: Happening): void {
+export function record(context: ControllerContext, about: KubeObject, happening: EventDetails): void {
   const { registry } = context;
   const namespace = about.metadata.namespace ?? "default";
   if (registry.storage.get("/namespaces", { namespace: "", name: namespace })?.metadata.deletionTimestamp !== undefined)

@@ -1,6 +1,6 @@
 // Runs the controllers: each change queues the object and its owner, and the cluster's clock drains the queue.
 
-import { standInScheduler } from "../../spark/job.ts";
+import { fakeScheduler } from "../../spark/job.ts";
 import { finishDeletion } from "../garbage.ts";
 import { asObjects, asString, at } from "../json.ts";
 import { controllerOf, type KubeObject, keyOf, type ObjectKey } from "../object.ts";
@@ -17,7 +17,7 @@ import { establishDefinition } from "./definition.ts";
 import { reconcileDeployment } from "./deployment.ts";
 import { reconcileBudget } from "./disruption-budget.ts";
 import { reconcileJob } from "./job.ts";
-import { furnishNamespace } from "./namespace.ts";
+import { initializeNamespace } from "./namespace.ts";
 import { reconcileReplicaSet } from "./replica-set.ts";
 import { reconcileService } from "./service.ts";
 import { reconcileSpark, reconcileSparkSchedule, SPARK_APPS, SPARK_SCHEDULES } from "./spark.ts";
@@ -35,7 +35,7 @@ const CONTROLLERS: Readonly<Record<string, Reconcile>> = {
   [SPARK_SCHEDULES]: reconcileSparkSchedule,
   "batch/jobs": reconcileJob,
   "/services": reconcileService,
-  "/namespaces": furnishNamespace,
+  "/namespaces": initializeNamespace,
   "policy/poddisruptionbudgets": reconcileBudget,
   "autoscaling/horizontalpodautoscalers": reconcileAutoscaler,
   "apiextensions.k8s.io/customresourcedefinitions": establishDefinition,
@@ -159,7 +159,7 @@ export class ControllerLoop {
   }
 
   #pod(pod: KubeObject): void {
-    if (at(pod, "spec", "schedulerName") === standInScheduler) return;
+    if (at(pod, "spec", "schedulerName") === fakeScheduler) return;
     if (asString(at(pod, "spec", "nodeName")) !== "") this.#kubelet.notice(pod);
     else if (pod.metadata.deletionTimestamp === undefined) schedule(this.#context, pod);
   }

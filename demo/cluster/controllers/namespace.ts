@@ -4,7 +4,7 @@ import { type ControllerContext, kindOf, MANAGER } from "./context.ts";
 
 const ROOT_CERTIFICATE = "kube-root-ca.crt";
 
-export function furnishNamespace(context: ControllerContext, namespace: KubeObject): void {
+export function initializeNamespace(context: ControllerContext, namespace: KubeObject): void {
   if (namespace.metadata.deletionTimestamp !== undefined) return;
   const { registry } = context;
   const { name } = namespace.metadata;

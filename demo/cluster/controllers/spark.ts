@@ -1,6 +1,6 @@
 // Runs the fake Spark Operator in the sample cluster.
 import { hash } from "node:crypto";
-import { kept } from "../../../src/core/async/kept.ts";
+import { memoizeWeak } from "../../../src/core/async/memoize.ts";
 import type { JsonObject as Given } from "../../../src/core/json/json.ts";
 import { appLabel, driverOf } from "../../../src/kubernetes/spark/application.ts";
 import type { Step } from "../../spark/job.ts";
@@ -14,7 +14,7 @@ export const SPARK_APPS = "sparkoperator.k8s.io/sparkapplications";
 export const SPARK_SCHEDULES = "sparkoperator.k8s.io/scheduledsparkapplications";
 const manager = "spark-operator";
 
-const memoryOf = kept((_: ControllerContext) => ({ specs: new Map() as Specs, due: new Map<string, number>() }));
+const memoryOf = memoizeWeak((_: ControllerContext) => ({ specs: new Map() as Specs, due: new Map<string, number>() }));
 /** The cluster keeps what it is given and changes it; the stand-in only reads. */
 const copyOf = (object: Given): KubeObject => JSON.parse(JSON.stringify(object));
 const given = (object: KubeObject): Given => object as Given;

@@ -3,7 +3,7 @@ import { isObject, type Json } from "../json.ts";
 import type { Struct, Type } from "../schema/types.ts";
 
 /** `.spec.foo: field not declared in schema`, `.spec.replicas: expected numeric (int or float), got string` */
-export function declared(config: Json, type: Struct): readonly string[] {
+export function schemaErrors(config: Json, type: Struct): readonly string[] {
   return problems(config, type, "");
 }
 

@@ -12,7 +12,7 @@ import { isYes } from "../request.ts";
 import { decode } from "../schema/decode.ts";
 import { ApiError, badRequest, invalid, required, unprocessable, unsupportedMediaType, wrongValue } from "../status.ts";
 import { parseYaml } from "../yaml-body.ts";
-import { declared } from "./declared.ts";
+import { schemaErrors } from "./declared.ts";
 
 type Change = (current: JsonObject) => JsonObject;
 
@@ -142,7 +142,7 @@ function checkConfig(call: Call, config: JsonObject): void {
   if (asString(metadata.namespace, path.namespace) !== path.namespace)
     throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
   if (kind.schema === undefined) return;
-  const wrong = declared(config, kind.schema);
+  const wrong = schemaErrors(config, kind.schema);
   if (wrong.length > 0)
     throw plain(
       `failed to create typed patch object (${subject(call, config)}): ${wrong.length === 1 ? wrong[0] : `errors:\n${wrong.map((one) => `  ${one}`).join("\n")}`}`,

@@ -1,13 +1,13 @@
 // Serves access reviews and self-subject reviews, which are answered and never stored.
 import type { User } from "../authenticate.ts";
-import type { Asked, Authorizer } from "../authorize.ts";
+import type { ResourceAttributes, Authorizer } from "../authorize.ts";
 import { asList, asObject, asString, at, isObject, type Json, type JsonObject } from "../json.ts";
 import { apiTime } from "../object.ts";
 import { invalid, required, wrongValue } from "../status.ts";
 
 const texts = (value: Json | undefined): readonly string[] => asList(value).map((one) => asString(one));
 
-function askedOf(attributes: Json | undefined): Asked {
+function askedOf(attributes: Json | undefined): ResourceAttributes {
   const of = asObject(attributes);
   return {
     verb: asString(of.verb),

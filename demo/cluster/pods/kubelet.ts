@@ -1,9 +1,9 @@
 // The kubelet of every node: pulls, starts, probes, restarts and ends the containers of the pods bound to it.
-import { type ControllerContext, kindOf, now, nowMs, record, specOf, type Trouble } from "../controllers/context.ts";
+import { type ControllerContext, kindOf, now, nowMs, record, specOf, type ImageProblem } from "../controllers/context.ts";
 import { asNumber, asObject, asObjects, asString, at, type JsonObject } from "../json.ts";
 import { type KubeObject, keyOf, type ObjectKey } from "../object.ts";
-import { crashLines, finishedLines, oomLines, type Speaker, startLines, workLine } from "./log-lines.ts";
-import { type ContainerLife, type Ending, podStatus } from "./pod-status.ts";
+import { crashLines, finishedLines, oomLines, type LogSource, startLines, workLine } from "./log-lines.ts";
+import { type ContainerLifecycle, type Ending, podStatus } from "./pod-status.ts";
 
 const RESOURCE = "/pods";
 const WORK_LINE_EVERY_MS = 15_000;
@@ -11,7 +11,7 @@ const WORK_LINE_EVERY_MS = 15_000;
 interface Running {
   readonly key: ObjectKey;
   readonly uid: string;
-  life: ContainerLife;
+  life: ContainerLifecycle;
   startTime: string;
   isEnding: boolean;
 }
@@ -248,7 +248,7 @@ export class Kubelet {
     else registry.delete(kindOf(this.#context, RESOURCE), keyOf(pod), { gracePeriodSeconds: 0 });
   }
 
-  #say(known: Running, pod: KubeObject, words: (speaker: Speaker) => readonly string[]): void {
+  #say(known: Running, pod: KubeObject, words: (speaker: LogSource) => readonly string[]): void {
     for (const container of asObjects(specOf(pod).containers)) {
       const name = asString(container.name);
       const speaker = { name, tag: asString(container.image).split(":").at(-1) ?? "", pod: pod.metadata.name };
@@ -302,7 +302,7 @@ export class Kubelet {
 
   #image = (pod: KubeObject): string => asString(this.#decisive(pod).image);
   #container = (pod: KubeObject): string => asString(this.#decisive(pod).name);
-  #trouble = (pod: KubeObject): Trouble | undefined => this.#context.troubleOf(this.#image(pod));
+  #trouble = (pod: KubeObject): ImageProblem | undefined => this.#context.troubleOf(this.#image(pod));
 }
 
 /** `10s`, `1m20s`, `5m0s`, as Go prints durations. */

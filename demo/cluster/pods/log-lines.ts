@@ -1,6 +1,6 @@
 // Generates realistic container log lines for start-up, normal work and failure.
 
-export interface Speaker {
+export interface LogSource {
   /** The container's name. */
   readonly name: string;
   /** The part of the image after the colon. */
@@ -11,7 +11,7 @@ export interface Speaker {
 const json = (level: string, msg: string, fields: Readonly<Record<string, unknown>> = {}): string =>
   JSON.stringify({ level, msg, ...fields });
 
-export function startLines({ name, tag }: Speaker): readonly string[] {
+export function startLines({ name, tag }: LogSource): readonly string[] {
   return [
     json("info", `starting ${name}`, { version: tag }),
     json("info", "configuration loaded", { source: "/etc/config/app.yaml" }),
@@ -21,12 +21,12 @@ export function startLines({ name, tag }: Speaker): readonly string[] {
 }
 
 /** One line of ordinary work; `turn` numbers them. */
-export function workLine({ name }: Speaker, turn: number): string {
+export function workLine({ name }: LogSource, turn: number): string {
   const path = ["/healthz", "/api/v1/orders", "/api/v1/cart", "/metrics"][turn % 4] ?? "/healthz";
   return json("info", "request served", { service: name, method: "GET", path, status: 200, ms: 3 + ((turn * 7) % 23) });
 }
 
-export function crashLines({ name, tag }: Speaker): readonly string[] {
+export function crashLines({ name, tag }: LogSource): readonly string[] {
   return [
     json("info", `starting ${name}`, { version: tag }),
     json("info", "configuration loaded", { source: "/etc/config/app.yaml" }),
@@ -44,10 +44,10 @@ export function crashLines({ name, tag }: Speaker): readonly string[] {
   ];
 }
 
-export function oomLines({ name, tag }: Speaker): readonly string[] {
+export function oomLines({ name, tag }: LogSource): readonly string[] {
   return [json("info", `starting ${name}`, { version: tag }), json("info", "warming cache", { entries: 4_000_000 })];
 }
 
-export function finishedLines({ name }: Speaker): readonly string[] {
+export function finishedLines({ name }: LogSource): readonly string[] {
   return [json("info", `${name} done`, { rows: 18_204, ms: 41_337 })];
 }

@@ -15,7 +15,7 @@ export interface Ending {
   readonly finishedAt: string;
 }
 
-export interface ContainerLife {
+export interface ContainerLifecycle {
   readonly state: ContainerState;
   readonly last: Ending | undefined;
   readonly restarts: number;
@@ -34,7 +34,7 @@ function containerId(pod: KubeObject, container: string, restarts: number): stri
   return `containerd://${text}`;
 }
 
-function stateJson(life: ContainerLife, id: string): JsonObject {
+function stateJson(life: ContainerLifecycle, id: string): JsonObject {
   switch (life.state.kind) {
     case "waiting":
       return {
@@ -50,7 +50,7 @@ function stateJson(life: ContainerLife, id: string): JsonObject {
   }
 }
 
-function containerStatus(pod: KubeObject, container: JsonObject, life: ContainerLife): JsonObject {
+function containerStatus(pod: KubeObject, container: JsonObject, life: ContainerLifecycle): JsonObject {
   const name = asString(container.name);
   const id = containerId(pod, name, life.restarts);
   const isWaiting = life.state.kind === "waiting";
@@ -73,7 +73,7 @@ function containerStatus(pod: KubeObject, container: JsonObject, life: Container
 
 export interface PodFacts {
   readonly pod: KubeObject;
-  readonly life: ContainerLife;
+  readonly life: ContainerLifecycle;
   readonly phase: "Pending" | "Running" | "Succeeded" | "Failed";
   readonly hostIp: string;
   readonly podIp: string;

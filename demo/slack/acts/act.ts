@@ -1,6 +1,6 @@
 // Performs a user's action on the local Slack page as Slack would.
 
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import type { PageAct } from "../page-protocol.ts";
 import { asMember, join } from "./channel.ts";
 import { click } from "./click.ts";
@@ -11,7 +11,7 @@ import { openHome, shortcut } from "./shortcut.ts";
 import { closeView, submitView } from "./view.ts";
 
 /** Resolves when Slack would answer: for what the app must acknowledge, after at most three seconds. */
-export async function perform(inside: Inside, act: PageAct): Promise<ActOutcome> {
+export async function perform(inside: SlackContext, act: PageAct): Promise<ActOutcome> {
   switch (act.kind) {
     case "say":
       return /^\/[a-z]/.test(act.text.trim()) ? command(inside, act) : say(inside, act);

@@ -1,14 +1,14 @@
 // A person joins or leaves a channel, invites somebody, or edits the channel's canvas.
 import { memberJoined, memberLeft } from "../events.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import type { PageAct } from "../page-protocol.ts";
 import type { Channel } from "../records.ts";
-import { type ActOutcome, done, problem, seenChannel, seenUser } from "./outcome.ts";
+import { type ActOutcome, done, problem, lookUpChannel, lookUpUser } from "./outcome.ts";
 
 type Act<Kind> = Extract<PageAct, { kind: Kind }>;
 
-export function join(inside: Inside, act: Act<"join">): ActOutcome {
-  const user = seenUser(inside, act.as);
+export function join(inside: SlackContext, act: Act<"join">): ActOutcome {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
   const channel = inside.state.channels.get(act.channel);
   if (channel?.members.includes(act.as)) return done;
@@ -19,10 +19,10 @@ export function join(inside: Inside, act: Act<"join">): ActOutcome {
     : add(inside, channel, { user: act.as, inviter: "" });
 }
 
-export function asMember(inside: Inside, act: Act<"leave" | "invite" | "edit-canvas">): ActOutcome {
-  const user = seenUser(inside, act.as);
+export function asMember(inside: SlackContext, act: Act<"leave" | "invite" | "edit-canvas">): ActOutcome {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
-  const seen = seenChannel(inside, act.channel, user.value);
+  const seen = lookUpChannel(inside, act.channel, user.value);
   if (seen.kind === "no") return seen.outcome;
   const channel = seen.value;
   if (channel.kind === "im" || channel.kind === "mpim") return problem("This works only in a channel.");
@@ -32,7 +32,7 @@ export function asMember(inside: Inside, act: Act<"leave" | "invite" | "edit-can
       memberLeft(inside, channel, act.as);
       return done;
     case "invite": {
-      const invited = seenUser(inside, act.user);
+      const invited = lookUpUser(inside, act.user);
       return invited.kind === "no" ? invited.outcome : add(inside, channel, { user: act.user, inviter: act.as });
     }
     case "edit-canvas":
@@ -43,7 +43,7 @@ export function asMember(inside: Inside, act: Act<"leave" | "invite" | "edit-can
 }
 
 function add(
-  inside: Inside,
+  inside: SlackContext,
   channel: Channel,
   { user, inviter }: { readonly user: string; readonly inviter: string },
 ): ActOutcome {

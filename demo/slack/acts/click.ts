@@ -1,19 +1,19 @@
 // A person uses a button, menu or input in a message, modal or Home: `block_actions`. Source: docs.slack.dev/reference/interaction-payloads/block_actions-payload.
 import { elementsOf, type Found } from "../block-ids.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import type { ActionSource } from "../page-protocol.ts";
 import { objOf, objsOf, textOf } from "../read.ts";
 import type { Obj, User, ViewRecord } from "../records.ts";
 import { messageJson, viewJson } from "../wire.ts";
 import {
   type ActOutcome,
-  common,
+  commonPayloadFields,
   done,
   errorName,
   problem,
   responseUrl,
-  seenMessage,
-  seenUser,
+  lookUpMessage,
+  lookUpUser,
   shownName,
 } from "./outcome.ts";
 import { type Choice, chosen, stateValues } from "./values.ts";
@@ -36,7 +36,7 @@ export type Place =
     }
   | { readonly kind: "no"; readonly outcome: ActOutcome };
 
-export function placeOf(inside: Inside, user: User, from: ActionSource): Place {
+export function placeOf(inside: SlackContext, user: User, from: ActionSource): Place {
   switch (from.kind) {
     case "message":
       return messagePlace(inside, user, from.channel, from.ts);
@@ -54,8 +54,8 @@ export function placeOf(inside: Inside, user: User, from: ActionSource): Place {
   }
 }
 
-function messagePlace(inside: Inside, user: User, channelId: string, ts: string): Place {
-  const seen = seenMessage(inside, channelId, ts, user);
+function messagePlace(inside: SlackContext, user: User, channelId: string, ts: string): Place {
+  const seen = lookUpMessage(inside, channelId, ts, user);
   if (seen.kind === "no") return seen;
   const message = seen.value;
   const channel = inside.state.channels.get(channelId);
@@ -85,8 +85,8 @@ export function findElement(blocks: readonly Obj[], blockId: string, actionId: s
   );
 }
 
-export async function click(inside: Inside, act: Click): Promise<ActOutcome> {
-  const user = seenUser(inside, act.as);
+export async function click(inside: SlackContext, act: Click): Promise<ActOutcome> {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
   const place = placeOf(inside, user.value, act.from);
   if (place.kind === "no") return place.outcome;
@@ -114,7 +114,7 @@ export async function click(inside: Inside, act: Click): Promise<ActOutcome> {
   };
   const payload = {
     type: "block_actions",
-    ...common(inside, user.value),
+    ...commonPayloadFields(inside, user.value),
     ...place.fields(values),
     trigger_id: inside.tickets.newTrigger({
       user: act.as,

@@ -1,11 +1,11 @@
 // A person types a slash command; the app's acknowledgement may carry the answer. Source: docs.slack.dev/interactivity/implementing-slash-commands.
 import { composed } from "../compose.ts";
 import { readContent } from "../content.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { post } from "../messages.ts";
 import type { Obj } from "../records.ts";
 import { APP_ID, BOT_ID, BOT_USER, TEAM } from "../seed.ts";
-import { type ActOutcome, done, errorName, problem, responseUrl, seenChannel, seenUser, shownName } from "./outcome.ts";
+import { type ActOutcome, done, errorName, problem, responseUrl, lookUpChannel, lookUpUser, shownName } from "./outcome.ts";
 
 export interface CommandAct {
   readonly as: string;
@@ -16,10 +16,10 @@ export interface CommandAct {
   readonly threadTs?: string;
 }
 
-export async function command(inside: Inside, act: CommandAct): Promise<ActOutcome> {
-  const user = seenUser(inside, act.as);
+export async function command(inside: SlackContext, act: CommandAct): Promise<ActOutcome> {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
-  const channel = seenChannel(inside, act.channel, user.value);
+  const channel = lookUpChannel(inside, act.channel, user.value);
   if (channel.kind === "no") return channel.outcome;
   const typed = act.text.trim();
   const word = typed.split(/\s/, 1)[0] ?? "";
@@ -55,7 +55,7 @@ export async function command(inside: Inside, act: CommandAct): Promise<ActOutco
   return Object.keys(answer.body).length === 0 ? done : showAnswer(inside, act, answer.body);
 }
 
-function showAnswer(inside: Inside, act: CommandAct, body: Obj): ActOutcome {
+function showAnswer(inside: SlackContext, act: CommandAct, body: Obj): ActOutcome {
   const content = readContent(body);
   if (content.kind === "bad") {
     inside.log.breach(content.error, `answer to ${act.text}: ${content.messages.join("; ")}`);

@@ -1,6 +1,6 @@
 // The outcome of a user action, shared payload fields, and Slack's error texts for a failed app response.
-import type { Inside } from "../inside.ts";
-import type { Answer } from "../line.ts";
+import type { SlackContext } from "../context.ts";
+import type { Answer } from "../transport.ts";
 import type { PageActResult } from "../page-protocol.ts";
 import type { Channel, Message, Obj, User } from "../records.ts";
 import { APP_ID, TEAM } from "../seed.ts";
@@ -20,13 +20,13 @@ export function errorName(answer: Exclude<Answer, { kind: "acked" }>): string {
   return answer.status >= 500 ? "http_service_error" : "http_client_error";
 }
 
-export const VIEW_TROUBLE = "We had some trouble connecting. Try again?";
+export const VIEW_ERROR_TEXT = "We had some trouble connecting. Try again?";
 
 /**
  * What every interactivity payload carries. `team` is where it was done; `user.team_id` is the person's home, on Enterprise Grid
  * another workspace or the organisation. Source: docs.slack.dev/reference/interaction-payloads/block_actions-payload.
  */
-export function common({ enterprise }: Inside, user: User): Obj {
+export function commonPayloadFields({ enterprise }: SlackContext, user: User): Obj {
   const organisation = enterprise && { enterprise_id: enterprise.id, enterprise_name: enterprise.name };
   return {
     user: { id: user.id, username: user.name, name: user.name, team_id: user.teamId },
@@ -44,16 +44,16 @@ export function shownName(channel: Channel): string {
   return channel.kind === "private" ? "privategroup" : channel.name;
 }
 
-export function responseUrl(inside: Inside, user: string, channel: string, original?: Message): string {
+export function responseUrl(inside: SlackContext, user: string, channel: string, original?: Message): string {
   const target = { user, channel, threadTs: original?.threadTs, original };
   return `${inside.url()}/actions/${TEAM.id}/${inside.tickets.newResponse(target)}`;
 }
 
-export type Seen<T> =
+export type Lookup<T> =
   | { readonly kind: "seen"; readonly value: T }
   | { readonly kind: "no"; readonly outcome: ActOutcome };
 
-export function seenUser(inside: Inside, id: string): Seen<User> {
+export function lookUpUser(inside: SlackContext, id: string): Lookup<User> {
   const user = inside.state.users.get(id);
   if (user === undefined) return { kind: "no", outcome: problem(`There is no person ${id} here.`) };
   if (user.deleted) return { kind: "no", outcome: problem(`${user.realName}'s account is deactivated.`) };
@@ -61,7 +61,7 @@ export function seenUser(inside: Inside, id: string): Seen<User> {
 }
 
 /** The conversation, if this person is in it and may write there. */
-export function seenChannel(inside: Inside, id: string, user: User): Seen<Channel> {
+export function lookUpChannel(inside: SlackContext, id: string, user: User): Lookup<Channel> {
   const channel = inside.state.channels.get(id);
   if (channel === undefined) return { kind: "no", outcome: problem(`There is no conversation ${id} here.`) };
   if (!channel.members.includes(user.id)) {
@@ -72,7 +72,7 @@ export function seenChannel(inside: Inside, id: string, user: User): Seen<Channe
 }
 
 /** A message this person sees: of a conversation they are in, or shown to them alone. */
-export function seenMessage(inside: Inside, channelId: string, ts: string, user: User): Seen<Message> {
+export function lookUpMessage(inside: SlackContext, channelId: string, ts: string, user: User): Lookup<Message> {
   const message = inside.state.message(channelId, ts);
   const channel = inside.state.channels.get(channelId);
   const visible =

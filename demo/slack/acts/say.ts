@@ -1,8 +1,8 @@
 // Handles a user posting, editing, deleting or reacting to a message, with its files.
 import { composed, richTextOf } from "../compose.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { edit as editMessage, post, react as reactTo, remove as removeMessage } from "../messages.ts";
-import { type ActOutcome, done, problem, seenChannel, seenMessage, seenUser } from "./outcome.ts";
+import { type ActOutcome, done, problem, lookUpChannel, lookUpMessage, lookUpUser } from "./outcome.ts";
 
 export interface Say {
   readonly as: string;
@@ -13,10 +13,10 @@ export interface Say {
 }
 
 /** Posts what was typed; `ts` of the outcome is the new message's. Slash commands are not for here: see command.ts. */
-export function say(inside: Inside, act: Say): ActOutcome {
-  const user = seenUser(inside, act.as);
+export function say(inside: SlackContext, act: Say): ActOutcome {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
-  const channel = seenChannel(inside, act.channel, user.value);
+  const channel = lookUpChannel(inside, act.channel, user.value);
   if (channel.kind === "no") return channel.outcome;
   const files = act.fileIds ?? [];
   const unknown = files.find((id) => !mayShare(inside, id, act.as));
@@ -39,7 +39,7 @@ export function say(inside: Inside, act: Say): ActOutcome {
 }
 
 /** One's own file, and somebody else's where one reads it. */
-function mayShare(inside: Inside, id: string, userId: string): boolean {
+function mayShare(inside: SlackContext, id: string, userId: string): boolean {
   const file = inside.state.files.get(id);
   if (file === undefined) return false;
   return (
@@ -54,10 +54,10 @@ export interface OnMessage {
   readonly ts: string;
 }
 
-export function edit(inside: Inside, act: OnMessage & { readonly text: string }): ActOutcome {
-  const user = seenUser(inside, act.as);
+export function edit(inside: SlackContext, act: OnMessage & { readonly text: string }): ActOutcome {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
-  const message = seenMessage(inside, act.channel, act.ts, user.value);
+  const message = lookUpMessage(inside, act.channel, act.ts, user.value);
   if (message.kind === "no") return message.outcome;
   if (message.value.user !== act.as) return problem("Only the author can edit a message.");
   const text = composed(inside, act.text, "message");
@@ -66,20 +66,20 @@ export function edit(inside: Inside, act: OnMessage & { readonly text: string })
   return done;
 }
 
-export function remove(inside: Inside, act: OnMessage): ActOutcome {
-  const user = seenUser(inside, act.as);
+export function remove(inside: SlackContext, act: OnMessage): ActOutcome {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
-  const message = seenMessage(inside, act.channel, act.ts, user.value);
+  const message = lookUpMessage(inside, act.channel, act.ts, user.value);
   if (message.kind === "no") return message.outcome;
   if (message.value.user !== act.as) return problem("Only the author can delete a message.");
   removeMessage(inside, message.value);
   return done;
 }
 
-export function react(inside: Inside, act: OnMessage & { readonly name: string }): ActOutcome {
-  const user = seenUser(inside, act.as);
+export function react(inside: SlackContext, act: OnMessage & { readonly name: string }): ActOutcome {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
-  const message = seenMessage(inside, act.channel, act.ts, user.value);
+  const message = lookUpMessage(inside, act.channel, act.ts, user.value);
   if (message.kind === "no") return message.outcome;
   if (inside.state.channels.get(act.channel)?.archived) return problem("This channel is archived.");
   return reactTo(inside, message.value, act.as, act.name) ? done : problem("You have reacted so already.");

@@ -1,7 +1,7 @@
 // A person uses a shortcut, opens the app's Home, or searches in an external select.
 
 import { homeOpened } from "../events.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import type { ActionSource } from "../page-protocol.ts";
 import { objsOf } from "../read.ts";
 import type { Obj } from "../records.ts";
@@ -10,13 +10,13 @@ import { messageJson } from "../wire.ts";
 import { findElement, placeOf } from "./click.ts";
 import {
   type ActOutcome,
-  common,
+  commonPayloadFields,
   done,
   errorName,
   problem,
   responseUrl,
-  seenMessage,
-  seenUser,
+  lookUpMessage,
+  lookUpUser,
   shownName,
 } from "./outcome.ts";
 
@@ -26,15 +26,15 @@ export interface ShortcutAct {
   readonly message?: { readonly channel: string; readonly ts: string };
 }
 
-export async function shortcut(inside: Inside, act: ShortcutAct): Promise<ActOutcome> {
-  const user = seenUser(inside, act.as);
+export async function shortcut(inside: SlackContext, act: ShortcutAct): Promise<ActOutcome> {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
   const type = act.message === undefined ? "global" : "message";
   const setting = inside.app().shortcuts.find((each) => each.callbackId === act.callbackId && each.type === type);
   if (setting === undefined) return problem(`The app has no ${type} shortcut ${act.callbackId}.`);
   let about: Obj = { type: "shortcut" };
   if (act.message !== undefined) {
-    const seen = seenMessage(inside, act.message.channel, act.message.ts, user.value);
+    const seen = lookUpMessage(inside, act.message.channel, act.message.ts, user.value);
     if (seen.kind === "no") return seen.outcome;
     const channel = inside.state.channels.get(act.message.channel);
     about = {
@@ -46,7 +46,7 @@ export async function shortcut(inside: Inside, act: ShortcutAct): Promise<ActOut
     };
   }
   const payload = {
-    ...common(inside, user.value),
+    ...commonPayloadFields(inside, user.value),
     ...about,
     callback_id: act.callbackId,
     action_ts: inside.state.newTs(),
@@ -57,8 +57,8 @@ export async function shortcut(inside: Inside, act: ShortcutAct): Promise<ActOut
 }
 
 /** Tells the app that its Home was opened; what the app publishes comes as a view. */
-export function openHome(inside: Inside, act: { readonly as: string }): ActOutcome {
-  const user = seenUser(inside, act.as);
+export function openHome(inside: SlackContext, act: { readonly as: string }): ActOutcome {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
   const direct = directChannel(inside, act.as);
   if (direct.kind === "no") return problem("You cannot open this app.");
@@ -76,10 +76,10 @@ export interface Suggest {
 
 /** The options the app offers for what was typed into an external select (`block_suggestion`). */
 export async function suggest(
-  inside: Inside,
+  inside: SlackContext,
   act: Suggest,
 ): Promise<ActOutcome & { readonly options?: readonly Obj[] }> {
-  const user = seenUser(inside, act.as);
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
   const place = placeOf(inside, user.value, act.from);
   if (place.kind === "no") return place.outcome;
@@ -88,7 +88,7 @@ export async function suggest(
   const { response_url: _, ...where } = place.fields(place.given);
   const payload = {
     type: "block_suggestion",
-    ...common(inside, user.value),
+    ...commonPayloadFields(inside, user.value),
     ...where,
     action_id: act.actionId,
     block_id: found.block.block_id,

@@ -1,11 +1,11 @@
 // A person submits or closes a modal. Source: docs.slack.dev/surfaces/modals, view-interactions-payload.
 import { elementsOf } from "../block-ids.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { isObj, objOf, objsOf, textOf } from "../read.ts";
 import type { Obj, ViewRecord } from "../records.ts";
-import { judgeView } from "../web-api/views.ts";
+import { validateView } from "../web-api/views.ts";
 import { viewJson } from "../wire.ts";
-import { type ActOutcome, common, done, problem, seenUser, VIEW_TROUBLE } from "./outcome.ts";
+import { type ActOutcome, commonPayloadFields, done, problem, lookUpUser, VIEW_ERROR_TEXT } from "./outcome.ts";
 import { isFilled, stateValues } from "./values.ts";
 
 export interface SubmitView {
@@ -35,8 +35,8 @@ function unfilled(record: ViewRecord, values: Obj): Readonly<Record<string, stri
   return errors;
 }
 
-export async function submitView(inside: Inside, act: SubmitView): Promise<ActOutcome> {
-  const user = seenUser(inside, act.as);
+export async function submitView(inside: SlackContext, act: SubmitView): Promise<ActOutcome> {
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
   const record = inside.modals.find(act.viewId);
   if (record === undefined || record.user !== act.as) return problem("That window is closed.");
@@ -46,17 +46,17 @@ export async function submitView(inside: Inside, act: SubmitView): Promise<ActOu
   if (Object.keys(errors).length > 0) return { ok: false, errors };
   const payload = {
     type: "view_submission",
-    ...common(inside, user.value),
+    ...commonPayloadFields(inside, user.value),
     trigger_id: inside.tickets.newTrigger({ user: act.as, viewId: record.id }),
     view: viewJson({ ...record, values }),
     response_urls: [],
   };
   const answer = await inside.courier.ask({ kind: "interactive", payload, acceptsResponse: true });
-  return answer.kind === "acked" ? obey(inside, record, answer.body) : problem(VIEW_TROUBLE);
+  return answer.kind === "acked" ? obey(inside, record, answer.body) : problem(VIEW_ERROR_TEXT);
 }
 
 /** Does what the acknowledgement's `response_action` says; nothing said closes the view. */
-function obey(inside: Inside, record: ViewRecord, body: Obj): ActOutcome {
+function obey(inside: SlackContext, record: ViewRecord, body: Obj): ActOutcome {
   switch (body.response_action) {
     case undefined:
       inside.modals.close(record.id);
@@ -74,12 +74,12 @@ function obey(inside: Inside, record: ViewRecord, body: Obj): ActOutcome {
   }
 }
 
-function trouble(inside: Inside, detail: string): ActOutcome {
+function trouble(inside: SlackContext, detail: string): ActOutcome {
   inside.log.breach("bad_ack", `view_submission: ${detail}`);
-  return problem(VIEW_TROUBLE);
+  return problem(VIEW_ERROR_TEXT);
 }
 
-function showErrors(inside: Inside, record: ViewRecord, value: unknown): ActOutcome {
+function showErrors(inside: SlackContext, record: ViewRecord, value: unknown): ActOutcome {
   if (!isObj(value) || Object.keys(value).length === 0) return trouble(inside, "errors is empty");
   const inputs = objsOf(record.view.blocks).filter((block) => block.type === "input");
   const errors: Record<string, string> = {};
@@ -91,8 +91,8 @@ function showErrors(inside: Inside, record: ViewRecord, value: unknown): ActOutc
   return { ok: false, errors };
 }
 
-function showView(inside: Inside, record: ViewRecord, body: Obj): ActOutcome {
-  const judged = judgeView(body.view, "modal");
+function showView(inside: SlackContext, record: ViewRecord, body: Obj): ActOutcome {
+  const judged = validateView(body.view, "modal");
   if (judged.kind === "no") return trouble(inside, JSON.stringify(judged.reply));
   const { modals } = inside;
   const placed =
@@ -102,10 +102,10 @@ function showView(inside: Inside, record: ViewRecord, body: Obj): ActOutcome {
 
 /** Closing one view goes back to the one below it. The app is told when the view asked for it. */
 export async function closeView(
-  inside: Inside,
+  inside: SlackContext,
   act: { readonly as: string; readonly viewId: string },
 ): Promise<ActOutcome> {
-  const user = seenUser(inside, act.as);
+  const user = lookUpUser(inside, act.as);
   if (user.kind === "no") return user.outcome;
   const record = inside.modals.find(act.viewId);
   if (record === undefined || record.user !== act.as) return problem("That window is closed.");
@@ -114,10 +114,10 @@ export async function closeView(
   if (record.view.notify_on_close !== true) return done;
   const payload = {
     type: "view_closed",
-    ...common(inside, user.value),
+    ...commonPayloadFields(inside, user.value),
     view: viewJson(record),
     is_cleared: record.view.clear_on_close === true,
   };
   const answer = await inside.courier.ask({ kind: "interactive", payload, acceptsResponse: false });
-  return answer.kind === "acked" ? done : problem(VIEW_TROUBLE);
+  return answer.kind === "acked" ? done : problem(VIEW_ERROR_TEXT);
 }

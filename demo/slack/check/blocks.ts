@@ -5,7 +5,7 @@ import { isObj, listOf } from "../read.ts";
 import type { Obj } from "../records.ts";
 import { checkElement, checkImage } from "./elements.ts";
 import { checkBlockFields } from "./fields.ts";
-import { checkList, checkString, checkText, complain, type Report } from "./report.ts";
+import { checkList, checkString, checkText, addError, type Report } from "./report.ts";
 import { checkRichText } from "./rich-text.ts";
 
 export type Surface = "message" | "modal" | "home";
@@ -32,7 +32,7 @@ export function checkBlocks(blocks: unknown, surface: Surface, at: string): read
   });
   for (const { block_id } of list) {
     if (block_id === undefined) continue;
-    if (blockIds.has(block_id)) complain(report, at, `block_id already exists: ${String(block_id)}`);
+    if (blockIds.has(block_id)) addError(report, at, `block_id already exists: ${String(block_id)}`);
     blockIds.add(block_id);
   }
   return report.errors;
@@ -41,7 +41,7 @@ export function checkBlocks(blocks: unknown, surface: Surface, at: string): read
 function checkBlock(report: Report, at: string, block: Obj, surface: Surface): void {
   const type = block.type;
   if (typeof type !== "string" || !kinds[surface].includes(type)) {
-    complain(report, `${at}/type`, `unsupported type: ${String(type)}`);
+    addError(report, `${at}/type`, `unsupported type: ${String(type)}`);
     return;
   }
   checkBlockFields(report, at, block);
@@ -54,7 +54,7 @@ type BlockRule = (report: Report, at: string, block: Obj) => void;
 const checkByType: Readonly<Record<string, BlockRule>> = {
   section: (report, at, block) => {
     if (block.text === undefined && block.fields === undefined)
-      complain(report, at, "missing required field: text or fields");
+      addError(report, at, "missing required field: text or fields");
     checkText(report, `${at}/text`, block.text, { max: 3000, kind: "any", required: false });
     checkList(report, `${at}/fields`, block.fields, { min: block.fields === undefined ? 0 : 1, max: 10 }).forEach(
       (field, index) => {
@@ -95,31 +95,31 @@ const checkByType: Readonly<Record<string, BlockRule>> = {
     checkText(report, `${at}/label`, block.label, { max: 2000, kind: "plain_text", required: true });
     checkText(report, `${at}/hint`, block.hint, { max: 2000, kind: "plain_text", required: false });
     if (!isObj(block.element)) {
-      complain(report, `${at}/element`, "missing required field: element");
+      addError(report, `${at}/element`, "missing required field: element");
       return;
     }
     checkElement(report, `${at}/element`, block.element, "input");
   },
   markdown: (report, at, block) => {
     if (typeof block.text !== "string") {
-      complain(report, `${at}/text`, "missing required field: text");
+      addError(report, `${at}/text`, "missing required field: text");
       return;
     }
     checkString(report, `${at}/text`, block.text, 12_000);
   },
   table: (report, at, block) => {
     if (!Array.isArray(block.rows)) {
-      complain(report, `${at}/rows`, "must provide an array");
+      addError(report, `${at}/rows`, "must provide an array");
       return;
     }
     if (block.rows.length < 1 || block.rows.length > 100)
-      complain(report, `${at}/rows`, "no more than 100 items allowed");
+      addError(report, `${at}/rows`, "no more than 100 items allowed");
     block.rows.forEach((row, index) => {
       if (!Array.isArray(row)) {
-        complain(report, `${at}/rows/${index}`, "must provide an array");
+        addError(report, `${at}/rows/${index}`, "must provide an array");
         return;
       }
-      if (row.length > 20) complain(report, `${at}/rows/${index}`, "no more than 20 items allowed");
+      if (row.length > 20) addError(report, `${at}/rows/${index}`, "no more than 20 items allowed");
     });
     checkList(report, `${at}/column_settings`, block.column_settings, { min: 0, max: 20 });
   },
@@ -127,11 +127,11 @@ const checkByType: Readonly<Record<string, BlockRule>> = {
   video: (report, at, block) => {
     checkText(report, `${at}/title`, block.title, { max: 200, kind: "plain_text", required: true });
     for (const field of ["video_url", "thumbnail_url", "alt_text"]) {
-      if (typeof block[field] !== "string") complain(report, `${at}/${field}`, `missing required field: ${field}`);
+      if (typeof block[field] !== "string") addError(report, `${at}/${field}`, `missing required field: ${field}`);
     }
   },
   file: (report, at, block) => {
-    if (block.source !== "remote") complain(report, `${at}/source`, "must be one of: remote");
+    if (block.source !== "remote") addError(report, `${at}/source`, "must be one of: remote");
   },
 };
 
@@ -139,7 +139,7 @@ function checkUniqueActionIds(report: Report, at: string, elements: readonly Obj
   const seen = new Set<unknown>();
   for (const { action_id } of elements) {
     if (action_id === undefined) continue;
-    if (seen.has(action_id)) complain(report, at, `\`action_id\` already exists: ${String(action_id)}`);
+    if (seen.has(action_id)) addError(report, at, `\`action_id\` already exists: ${String(action_id)}`);
     seen.add(action_id);
   }
 }

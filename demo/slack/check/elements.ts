@@ -3,7 +3,7 @@
 import type { Obj } from "../records.ts";
 import { checkElementFields } from "./fields.ts";
 import { checkConfirm, checkOptions, checkOptionsOrGroups } from "./options.ts";
-import { checkList, checkString, checkText, complain, type Report } from "./report.ts";
+import { checkList, checkString, checkText, addError, type Report } from "./report.ts";
 
 export type Place = "accessory" | "actions" | "input" | "context_actions";
 
@@ -33,7 +33,7 @@ const allowed: Readonly<Record<Place, readonly string[]>> = {
 export function checkElement(report: Report, at: string, element: Obj, place: Place): void {
   const type = element.type;
   if (typeof type !== "string" || !allowed[place].includes(type)) {
-    complain(report, `${at}/type`, `unsupported type: ${String(type)}`);
+    addError(report, `${at}/type`, `unsupported type: ${String(type)}`);
     return;
   }
   checkElementFields(report, at, element);
@@ -65,7 +65,7 @@ function checkOwnFields(report: Report, at: string, element: Obj, type: string):
     return;
   }
   if (type === "number_input" && typeof element.is_decimal_allowed !== "boolean") {
-    complain(report, `${at}/is_decimal_allowed`, "missing required field: is_decimal_allowed");
+    addError(report, `${at}/is_decimal_allowed`, "missing required field: is_decimal_allowed");
     return;
   }
   if (type === "plain_text_input") {
@@ -87,16 +87,16 @@ function checkButton(report: Report, at: string, element: Obj): void {
   checkString(report, `${at}/url`, element.url, 3000);
   checkString(report, `${at}/accessibility_label`, element.accessibility_label, 75);
   if (element.style !== undefined && element.style !== "primary" && element.style !== "danger") {
-    complain(report, `${at}/style`, "must be one of: primary, danger");
+    addError(report, `${at}/style`, "must be one of: primary, danger");
   }
 }
 
 export function checkImage(report: Report, at: string, element: Obj): void {
   if (element.image_url === undefined && element.slack_file === undefined) {
-    complain(report, at, "missing required field: image_url");
+    addError(report, at, "missing required field: image_url");
   }
   checkString(report, `${at}/image_url`, element.image_url, 3000);
-  if (typeof element.alt_text !== "string") complain(report, `${at}/alt_text`, "missing required field: alt_text");
+  if (typeof element.alt_text !== "string") addError(report, `${at}/alt_text`, "missing required field: alt_text");
   checkString(report, `${at}/alt_text`, element.alt_text, 2000);
 }
 
@@ -120,9 +120,9 @@ interface Range {
 function checkRange(report: Report, at: string, value: unknown, range: Range): void {
   if (value === undefined) return;
   if (typeof value !== "number" || !Number.isInteger(value)) {
-    complain(report, at, "must be an integer");
+    addError(report, at, "must be an integer");
     return;
   }
-  if (value < range.min) complain(report, at, `must be greater than or equal to ${range.min}`);
-  if (value > range.max) complain(report, at, `must be less than or equal to ${range.max}`);
+  if (value < range.min) addError(report, at, `must be greater than or equal to ${range.min}`);
+  if (value > range.max) addError(report, at, `must be less than or equal to ${range.max}`);
 }

@@ -1,7 +1,7 @@
 // Lists the fields that Slack accepts on blocks, elements and views. Source: @slack/types 3.2.
 // Any other field is an `invalid additional property`.
 import type { Obj } from "../records.ts";
-import { complain, type Report } from "./report.ts";
+import { addError, type Report } from "./report.ts";
 
 const words = (text: string): readonly string[] => text.split(" ");
 
@@ -72,7 +72,7 @@ const views: Readonly<Record<"modal" | "home", readonly string[]>> = {
 function checkFields(report: Report, at: string, value: Obj, known: readonly string[]): void {
   for (const field of Object.keys(value)) {
     if (!known.includes(field) && value[field] !== undefined) {
-      complain(report, at, `invalid additional property: ${field}`);
+      addError(report, at, `invalid additional property: ${field}`);
     }
   }
 }

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { cookie, cookieOf, isFromHere } from "../../sign-in/cookies.ts";
 import { html, redirect, sendPage } from "../../sign-in/html.ts";
 import { readBody } from "../http.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import type { User } from "../records.ts";
 import { TEAM } from "../seed.ts";
 
@@ -13,7 +13,7 @@ const COOKIE = "local-slack-user";
 
 /** GET shows who one can be; POST, from the page itself, goes back to the app with a code. */
 export async function serveAuthorize(
-  inside: Inside,
+  inside: SlackContext,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -30,7 +30,7 @@ export async function serveAuthorize(
 }
 
 /** What Slack says on a page of its own, because the way back is not to be trusted. */
-function requestProblem(inside: Inside, asked: URLSearchParams): string | undefined {
+function requestProblem(inside: SlackContext, asked: URLSearchParams): string | undefined {
   const { clientId, redirectUrls } = inside.app();
   if (asked.get("client_id") !== clientId) return "Invalid client_id parameter";
   const redirectUri = asked.get("redirect_uri") ?? "";
@@ -66,7 +66,7 @@ const scopesOf = (asked: URLSearchParams): readonly string[] =>
   (asked.get("scope") ?? "").split(/[ ,]/).filter(Boolean);
 
 /** Full members that the page offers: guests cannot sign in with Slack. */
-function people(inside: Inside): readonly User[] {
+function people(inside: SlackContext): readonly User[] {
   return [...inside.state.users.values()].filter((user) => user.onPage && !user.deleted && !user.isRestricted);
 }
 
@@ -75,7 +75,7 @@ interface Exchange {
   readonly response: ServerResponse;
 }
 
-async function signIn(inside: Inside, asked: URLSearchParams, { request, response }: Exchange): Promise<void> {
+async function signIn(inside: SlackContext, asked: URLSearchParams, { request, response }: Exchange): Promise<void> {
   if (!isFromHere(request, inside.url())) return sendError(response, "This page's buttons work only on this page");
   const form = new URLSearchParams((await readBody(request)).toString());
   if (form.get("answer") === "no") return redirect(response, backTo(asked, { error: "access_denied" }));
@@ -85,7 +85,7 @@ async function signIn(inside: Inside, asked: URLSearchParams, { request, respons
   redirect(response, backTo(asked, { code: codeFor(inside, asked, user) }));
 }
 
-function codeFor(inside: Inside, asked: URLSearchParams, user: User): string {
+function codeFor(inside: SlackContext, asked: URLSearchParams, user: User): string {
   return inside.signIn.codes.issue({
     user: user.id,
     clientId: asked.get("client_id") ?? "",
@@ -109,7 +109,7 @@ interface Choice {
   readonly response: ServerResponse;
 }
 
-function sendChoice(inside: Inside, asked: URLSearchParams, { me, response }: Choice): void {
+function sendChoice(inside: SlackContext, asked: URLSearchParams, { me, response }: Choice): void {
   const others = people(inside).filter((user) => user !== me);
   const button = (user: User) =>
     html`<button name="user" value="${user.id}">${user.realName}<small>${user.title}</small></button>`;

@@ -1,10 +1,10 @@
 // A channel's own canvas. Source: docs.slack.dev/reference/methods/conversations.canvases.create, canvases.edit, canvases.getContent.
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { isObj, objsOf, parseJson, textOf } from "../read.ts";
 import type { Channel, Obj } from "../records.ts";
 import { BOT_USER } from "../seed.ts";
 import { ownChannel } from "./marks.ts";
-import { type Method, type Methods, no, noBecause, ok } from "./method.ts";
+import { type Method, type Methods, no, errorWithMessages, ok } from "./method.ts";
 
 const parsed = (value: unknown): unknown => (typeof value === "string" ? parseJson(value) : value);
 
@@ -15,38 +15,38 @@ function markdownOf(value: unknown): string | undefined {
     : undefined;
 }
 
-function holder(inside: Inside, args: Obj): Channel | undefined {
+function holder(inside: SlackContext, args: Obj): Channel | undefined {
   const id = textOf(args.canvas_id);
   return [...inside.state.channels.values()].find(
     ({ canvas, members }) => canvas?.id === id && members.includes(BOT_USER),
   );
 }
 
-function create(inside: Inside, args: Obj): Obj {
+function create(inside: SlackContext, args: Obj): Obj {
   const on = ownChannel(inside, args.channel_id);
   if (on.kind === "no") return on.reply;
   if (on.channel.canvas !== undefined) return no("channel_canvas_already_exists");
   const markdown = args.document_content === undefined ? "" : markdownOf(args.document_content);
-  if (markdown === undefined) return noBecause("invalid_arguments", ["document_content must be markdown"]);
+  if (markdown === undefined) return errorWithMessages("invalid_arguments", ["document_content must be markdown"]);
   const canvas = { id: inside.state.newId("F"), markdown };
   inside.state.putChannel({ ...on.channel, canvas });
   return ok({ canvas_id: canvas.id });
 }
 
-function edit(inside: Inside, args: Obj): Obj {
+function edit(inside: SlackContext, args: Obj): Obj {
   const channel = holder(inside, args);
   if (channel?.canvas === undefined) return no("canvas_not_found");
   if (channel.archived) return no("restricted_action");
   const [change, ...more] = objsOf(parsed(args.changes));
   const markdown = markdownOf(change?.document_content);
-  if (more.length > 0) return noBecause("invalid_arguments", ["no more than 1 items allowed"]);
+  if (more.length > 0) return errorWithMessages("invalid_arguments", ["no more than 1 items allowed"]);
   if (change?.operation !== "replace" || change.section_id !== undefined || markdown === undefined)
-    return noBecause("invalid_arguments", ["the local Slack only replaces a whole canvas with markdown"]);
+    return errorWithMessages("invalid_arguments", ["the local Slack only replaces a whole canvas with markdown"]);
   inside.state.putChannel({ ...channel, canvas: { ...channel.canvas, markdown } });
   return ok();
 }
 
-function getContent(inside: Inside, args: Obj): Obj {
+function getContent(inside: SlackContext, args: Obj): Obj {
   const canvas = holder(inside, args)?.canvas;
   return canvas === undefined ? no("canvas_not_found") : ok({ content: canvas.markdown });
 }

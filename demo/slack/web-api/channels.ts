@@ -1,12 +1,12 @@
 // conversations.*, the changing half: open, create, join, invite, topic, purpose, archive. Source: docs.slack.dev/reference/methods/conversations.create and siblings.
 import { memberJoined } from "../events.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { listOf, textOf } from "../read.ts";
 import type { Channel, Obj } from "../records.ts";
 import { BOT_USER, channel as newChannel } from "../seed.ts";
 import { channelJson } from "../wire.ts";
 import { directChannel } from "./direct.ts";
-import { lacking, type Methods, no, ok, seekFor, seekOwn, truthy, writeScopes } from "./method.ts";
+import { checkScope, type Methods, no, ok, findChannelFor, findJoinedChannel, truthy, writeScopes } from "./method.ts";
 
 /** Source: the limit of conversations.setTopic and setPurpose. */
 const MAX_TOPIC = 250;
@@ -23,11 +23,11 @@ function usersArg(args: Obj): readonly string[] {
         .filter((each) => each !== "");
 }
 
-function open(inside: Inside, args: Obj): Obj {
+function open(inside: SlackContext, args: Obj): Obj {
   const wanted = usersArg(args);
   const short = (channel: Channel) => (truthy(args.return_im) ? channelJson(channel) : { id: channel.id });
   if (textOf(args.channel) !== "") {
-    const sought = seekFor(inside, args, "read");
+    const sought = findChannelFor(inside, args, "read");
     return sought.kind === "no"
       ? sought.reply
       : ok({ no_op: true, already_open: true, channel: short(sought.channel) });
@@ -35,7 +35,7 @@ function open(inside: Inside, args: Obj): Obj {
   const [first, ...more] = wanted;
   if (first === undefined) return no("users_list_not_supplied");
   if (more.length > 0) return openGroup(inside, wanted);
-  const refusal = lacking(inside, "im:write");
+  const refusal = checkScope(inside, "im:write");
   if (refusal !== undefined) return refusal;
   const before = inside.state.channels.size;
   const direct = directChannel(inside, first);
@@ -44,8 +44,8 @@ function open(inside: Inside, args: Obj): Obj {
   return ok({ ...known, channel: short(direct.channel) });
 }
 
-function openGroup(inside: Inside, users: readonly string[]): Obj {
-  const refusal = lacking(inside, "mpim:write");
+function openGroup(inside: SlackContext, users: readonly string[]): Obj {
+  const refusal = checkScope(inside, "mpim:write");
   if (refusal !== undefined) return refusal;
   if (users.some((user) => !inside.state.users.has(user))) return no("user_not_found");
   if (users.length > 8) return no("too_many_users");
@@ -59,7 +59,7 @@ function openGroup(inside: Inside, users: readonly string[]): Obj {
   return ok({ channel: { id: channel.id } });
 }
 
-function created(inside: Inside, name: string, kind: Channel["kind"], members: readonly string[]): Channel {
+function created(inside: SlackContext, name: string, kind: Channel["kind"], members: readonly string[]): Channel {
   const channel = newChannel({
     id: inside.state.newId("C"),
     name,
@@ -72,20 +72,20 @@ function created(inside: Inside, name: string, kind: Channel["kind"], members: r
   return channel;
 }
 
-function create(inside: Inside, args: Obj): Obj {
+function create(inside: SlackContext, args: Obj): Obj {
   const name = textOf(args.name);
   if (name === "") return no("invalid_name_required");
   if (name.length > MAX_NAME) return no("invalid_name_maxlength");
   if (!/^[a-z0-9_-]+$/.test(name)) return no("invalid_name_specials");
   const kind = truthy(args.is_private) ? "private" : "public";
-  const refusal = lacking(inside, kind === "private" ? "groups:write" : "channels:manage");
+  const refusal = checkScope(inside, kind === "private" ? "groups:write" : "channels:manage");
   if (refusal !== undefined) return refusal;
   if ([...inside.state.channels.values()].some((channel) => channel.name === name)) return no("name_taken");
   return ok({ channel: channelJson(created(inside, name, kind, [BOT_USER])) });
 }
 
-function join(inside: Inside, args: Obj): Obj {
-  const sought = seekFor(inside, args, "read");
+function join(inside: SlackContext, args: Obj): Obj {
+  const sought = findChannelFor(inside, args, "read");
   if (sought.kind === "no") return sought.reply;
   const { channel } = sought;
   if (channel.kind !== "public") return no("method_not_supported_for_channel_type");
@@ -100,15 +100,15 @@ function join(inside: Inside, args: Obj): Obj {
   return ok({ channel: channelJson(withMembers(inside, channel, [BOT_USER])) });
 }
 
-function withMembers(inside: Inside, channel: Channel, users: readonly string[]): Channel {
+function withMembers(inside: SlackContext, channel: Channel, users: readonly string[]): Channel {
   const next = { ...channel, members: [...channel.members, ...users] };
   inside.state.putChannel(next);
   for (const user of users) memberJoined(inside, next, user, BOT_USER);
   return next;
 }
 
-function invite(inside: Inside, args: Obj): Obj {
-  const sought = seekOwn(inside, args, "write");
+function invite(inside: SlackContext, args: Obj): Obj {
+  const sought = findJoinedChannel(inside, args, "write");
   if (sought.kind === "no") return sought.reply;
   const users = usersArg(args);
   if (users.length === 0) return no("no_user");
@@ -126,7 +126,7 @@ function invite(inside: Inside, args: Obj): Obj {
   });
 }
 
-function whyNotInvited(inside: Inside, channel: Channel, id: string): string | undefined {
+function whyNotInvited(inside: SlackContext, channel: Channel, id: string): string | undefined {
   const user = inside.state.users.get(id);
   if (id === BOT_USER) return "cant_invite_self";
   if (user === undefined || user.deleted) return "user_not_found";
@@ -136,8 +136,8 @@ function whyNotInvited(inside: Inside, channel: Channel, id: string): string | u
 }
 
 function setNote(field: "topic" | "purpose") {
-  return (inside: Inside, args: Obj): Obj => {
-    const sought = seekOwn(inside, args, "write");
+  return (inside: SlackContext, args: Obj): Obj => {
+    const sought = findJoinedChannel(inside, args, "write");
     if (sought.kind === "no") return sought.reply;
     const value = textOf(args[field]);
     if (value.length > MAX_TOPIC) return no("too_long");
@@ -147,8 +147,8 @@ function setNote(field: "topic" | "purpose") {
   };
 }
 
-function archive(inside: Inside, args: Obj): Obj {
-  const sought = seekFor(inside, args, "write");
+function archive(inside: SlackContext, args: Obj): Obj {
+  const sought = findChannelFor(inside, args, "write");
   if (sought.kind === "no") return sought.reply;
   const { channel } = sought;
   if (channel.archived) return no("already_archived");

@@ -1,6 +1,6 @@
 // chat.*: posting, ephemeral posting, editing, deleting, permalinks. Source: docs.slack.dev/reference/methods/chat.postMessage and siblings.
 import { readContent } from "../content.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { edit, post, remove } from "../messages.ts";
 import { objOf, textOf } from "../read.ts";
 import type { Channel, Message, Obj } from "../records.ts";
@@ -8,27 +8,27 @@ import { BOT_ID, BOT_USER } from "../seed.ts";
 import { withShortcodes } from "../shortcodes.ts";
 import { messageJson } from "../wire.ts";
 import { directChannel } from "./direct.ts";
-import { lacking, type Methods, no, noBecause, ok, type Sought, seek, truthy } from "./method.ts";
+import { checkScope, type Methods, no, errorWithMessages, ok, type ChannelLookup, findChannel, truthy } from "./method.ts";
 
 /** chat.update's own limit on `text`. */
 const MAX_UPDATE_TEXT = 4000;
 
 /** chat.postMessage also takes `#name`, and a person's id for a direct message. */
-function seekToPost(inside: Inside, args: Obj): Sought {
+function seekToPost(inside: SlackContext, args: Obj): ChannelLookup {
   const wanted = textOf(args.channel);
   if (/^[UW]/.test(wanted) && inside.state.users.has(wanted)) return directChannel(inside, wanted);
   const named = [...inside.state.channels.values()].find((channel) => channel.name === wanted.replace(/^#/, ""));
-  return seek(inside, { channel: named !== undefined && wanted !== "" ? named.id : wanted });
+  return findChannel(inside, { channel: named !== undefined && wanted !== "" ? named.id : wanted });
 }
 
-function mayPost(inside: Inside, channel: Channel): Obj | undefined {
+function mayPost(inside: SlackContext, channel: Channel): Obj | undefined {
   if (channel.archived) return no("is_archived");
   if (channel.members.includes(BOT_USER)) return undefined;
-  const canAnyway = channel.kind === "public" && lacking(inside, "chat:write.public") === undefined;
+  const canAnyway = channel.kind === "public" && checkScope(inside, "chat:write.public") === undefined;
   return canAnyway ? undefined : no("not_in_channel");
 }
 
-function threadOf(inside: Inside, channel: Channel, args: Obj): { readonly threadTs?: string } | Obj {
+function threadOf(inside: SlackContext, channel: Channel, args: Obj): { readonly threadTs?: string } | Obj {
   const ts = textOf(args.thread_ts);
   if (ts === "") return {};
   const parent = inside.state.message(channel.id, ts);
@@ -36,14 +36,14 @@ function threadOf(inside: Inside, channel: Channel, args: Obj): { readonly threa
   return { threadTs: parent.threadTs ?? parent.ts };
 }
 
-function postMessage(inside: Inside, args: Obj): Obj {
+function postMessage(inside: SlackContext, args: Obj): Obj {
   const sought = seekToPost(inside, args);
   if (sought.kind === "no") return sought.reply;
   const { channel } = sought;
   const refusal = mayPost(inside, channel);
   if (refusal !== undefined) return refusal;
   const content = readContent(args);
-  if (content.kind === "bad") return noBecause(content.error, content.messages);
+  if (content.kind === "bad") return errorWithMessages(content.error, content.messages);
   const thread = threadOf(inside, channel, args);
   if ("error" in thread) return thread;
   const message = post(inside, {
@@ -60,7 +60,7 @@ function postMessage(inside: Inside, args: Obj): Obj {
   return ok({ channel: channel.id, ts: message.ts, message: messageJson(inside, message, "metadata"), ...warnings });
 }
 
-function postEphemeral(inside: Inside, args: Obj): Obj {
+function postEphemeral(inside: SlackContext, args: Obj): Obj {
   const sought = seekToPost(inside, args);
   if (sought.kind === "no") return sought.reply;
   const { channel } = sought;
@@ -69,7 +69,7 @@ function postEphemeral(inside: Inside, args: Obj): Obj {
   const user = textOf(args.user);
   if (!channel.members.includes(user)) return no("user_not_in_channel");
   const content = readContent(args);
-  if (content.kind === "bad") return noBecause(content.error, content.messages);
+  if (content.kind === "bad") return errorWithMessages(content.error, content.messages);
   const thread = threadOf(inside, channel, args);
   if ("error" in thread) return thread;
   const { text, blocks } = content;
@@ -80,8 +80,8 @@ function postEphemeral(inside: Inside, args: Obj): Obj {
 type Own = { readonly kind: "own"; readonly message: Message } | { readonly kind: "no"; readonly reply: Obj };
 
 /** The app's own stored message; an ephemeral one does not exist for the Web API. */
-function ownMessage(inside: Inside, args: Obj, refusal: { readonly notOwn: string; readonly archived: string }): Own {
-  const sought = seek(inside, args);
+function ownMessage(inside: SlackContext, args: Obj, refusal: { readonly notOwn: string; readonly archived: string }): Own {
+  const sought = findChannel(inside, args);
   if (sought.kind === "no") return sought;
   const message = inside.state.message(sought.channel.id, textOf(args.ts));
   if (message === undefined || message.ephemeralTo !== undefined) return { kind: "no", reply: no("message_not_found") };
@@ -90,12 +90,12 @@ function ownMessage(inside: Inside, args: Obj, refusal: { readonly notOwn: strin
   return { kind: "own", message };
 }
 
-function update(inside: Inside, args: Obj): Obj {
+function update(inside: SlackContext, args: Obj): Obj {
   const own = ownMessage(inside, args, { notOwn: "cant_update_message", archived: "is_inactive" });
   if (own.kind === "no") return own.reply;
   if (textOf(args.text).length > MAX_UPDATE_TEXT) return no("msg_too_long");
   const content = readContent(args);
-  if (content.kind === "bad") return noBecause(content.error, content.messages);
+  if (content.kind === "bad") return errorWithMessages(content.error, content.messages);
   const { text, metadata } = content;
   // What is not given stays; an empty list removes. Source: docs.slack.dev/reference/methods/chat.update.
   const blocks = args.blocks === undefined ? own.message.blocks : content.blocks;
@@ -115,15 +115,15 @@ function update(inside: Inside, args: Obj): Obj {
   });
 }
 
-function deleteMessage(inside: Inside, args: Obj): Obj {
+function deleteMessage(inside: SlackContext, args: Obj): Obj {
   const own = ownMessage(inside, args, { notOwn: "cant_delete_message", archived: "is_archived" });
   if (own.kind === "no") return own.reply;
   remove(inside, own.message);
   return ok({ channel: own.message.channel, ts: own.message.ts });
 }
 
-function getPermalink(inside: Inside, args: Obj): Obj {
-  const sought = seek(inside, args);
+function getPermalink(inside: SlackContext, args: Obj): Obj {
+  const sought = findChannel(inside, args);
   if (sought.kind === "no") return sought.reply;
   const message = inside.state.message(sought.channel.id, textOf(args.message_ts));
   if (message === undefined || message.ephemeralTo !== undefined) return no("message_not_found");

@@ -1,10 +1,10 @@
 // conversations.*, the reading half: lists, facts, members, histories. Source: docs.slack.dev/reference/methods/conversations.list and siblings.
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { textOf } from "../read.ts";
 import type { Channel, ChannelKind, Message, Obj } from "../records.ts";
 import { BOT_USER } from "../seed.ts";
 import { channelJson, messageJson } from "../wire.ts";
-import { anyScope, lacking, type Methods, no, numberOf, ok, pageOf, seekFor, truthy } from "./method.ts";
+import { anyScope, checkScope, type Methods, no, numberOf, ok, pageOf, findChannelFor, truthy } from "./method.ts";
 
 const kindNames: Readonly<Record<string, ChannelKind>> = {
   public_channel: "public",
@@ -19,12 +19,12 @@ type Kinds =
   | { readonly kind: "no"; readonly reply: Obj };
 
 /** The kinds of conversation asked for; each needs its own scope. */
-function kindsOf(inside: Inside, args: Obj): Kinds {
+function kindsOf(inside: SlackContext, args: Obj): Kinds {
   const kinds: ChannelKind[] = [];
   for (const name of (textOf(args.types) || "public_channel").split(",")) {
     const kind = kindNames[name.trim()];
     if (kind === undefined) return { kind: "no", reply: no("invalid_types") };
-    const refusal = lacking(inside, readScopes[kind]);
+    const refusal = checkScope(inside, readScopes[kind]);
     if (refusal !== undefined) return { kind: "no", reply: refusal };
     kinds.push(kind);
   }
@@ -38,7 +38,7 @@ const MOST_LISTED = 999;
  * Conversations of these kinds that the app can see and `keep` lets through, by pages. Archived ones are left out of a page that is
  * already cut, as Slack does it: it may hold fewer than were asked for, or none, and others follow.
  */
-export function listChannels(inside: Inside, args: Obj, keep: (channel: Channel) => boolean): Obj {
+export function listChannels(inside: SlackContext, args: Obj, keep: (channel: Channel) => boolean): Obj {
   const asked = kindsOf(inside, args);
   if (asked.kind === "no") return asked.reply;
   if (numberOf(args.limit, 100) > MOST_LISTED) return no("invalid_limit");
@@ -54,15 +54,15 @@ export function listChannels(inside: Inside, args: Obj, keep: (channel: Channel)
   return ok({ channels: shown.map(channelJson), response_metadata: { next_cursor: page.nextCursor } });
 }
 
-function info(inside: Inside, args: Obj): Obj {
-  const sought = seekFor(inside, args, "read");
+function info(inside: SlackContext, args: Obj): Obj {
+  const sought = findChannelFor(inside, args, "read");
   if (sought.kind === "no") return sought.reply;
   const { num_members, ...channel } = channelJson(sought.channel);
   return ok({ channel: truthy(args.include_num_members) ? { ...channel, num_members } : channel });
 }
 
-function members(inside: Inside, args: Obj): Obj {
-  const sought = seekFor(inside, args, "read");
+function members(inside: SlackContext, args: Obj): Obj {
+  const sought = findChannelFor(inside, args, "read");
   if (sought.kind === "no") return sought.reply;
   const page = pageOf(sought.channel.members, args, { usual: 100, most: 1000 });
   if (page === undefined) return no("invalid_cursor");
@@ -80,7 +80,7 @@ function within(args: Obj): (message: Message) => boolean {
   };
 }
 
-function answerMessages(inside: Inside, channel: Channel, found: readonly Message[], args: Obj): Obj {
+function answerMessages(inside: SlackContext, channel: Channel, found: readonly Message[], args: Obj): Obj {
   const page = pageOf(found, args, { usual: 100, most: 999 });
   if (page === undefined) return no("invalid_cursor");
   const include = truthy(args.include_all_metadata) ? "metadata" : undefined;
@@ -92,8 +92,8 @@ function answerMessages(inside: Inside, channel: Channel, found: readonly Messag
   });
 }
 
-function history(inside: Inside, args: Obj): Obj {
-  const sought = seekFor(inside, args, "history");
+function history(inside: SlackContext, args: Obj): Obj {
+  const sought = findChannelFor(inside, args, "history");
   if (sought.kind === "no") return sought.reply;
   const { channel } = sought;
   if (!channel.members.includes(BOT_USER)) return no("not_in_channel");
@@ -101,8 +101,8 @@ function history(inside: Inside, args: Obj): Obj {
   return answerMessages(inside, channel, top.filter(within(args)).toReversed(), args);
 }
 
-function replies(inside: Inside, args: Obj): Obj {
-  const sought = seekFor(inside, args, "history");
+function replies(inside: SlackContext, args: Obj): Obj {
+  const sought = findChannelFor(inside, args, "history");
   if (sought.kind === "no") return sought.reply;
   const { channel } = sought;
   if (!channel.members.includes(BOT_USER)) return no("not_in_channel");

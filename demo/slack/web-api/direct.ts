@@ -1,10 +1,10 @@
 // Direct messages between the app and one person, opened on first use.
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { BOT_USER, channel as newChannel } from "../seed.ts";
-import { no, type Sought } from "./method.ts";
+import { no, type ChannelLookup } from "./method.ts";
 
 /** Opens the direct message with this person, or finds it open. */
-export function directChannel(inside: Inside, userId: string): Sought {
+export function directChannel(inside: SlackContext, userId: string): ChannelLookup {
   const { state } = inside;
   const user = state.users.get(userId);
   if (user === undefined) return { kind: "no", reply: no("user_not_found") };

@@ -1,20 +1,20 @@
 // files.*: the three steps of an upload, facts, deletion. Source: docs.slack.dev/messaging/working-with-files.
 import { jsonArg, readContent } from "../content.ts";
 import { appSees } from "../files.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { post } from "../messages.ts";
 import { objsOf, textOf } from "../read.ts";
 import type { Obj, StoredFile } from "../records.ts";
 import { BOT_ID, BOT_USER } from "../seed.ts";
 import { fileJson } from "../wire.ts";
-import { type Methods, no, noBecause, numberOf, ok, seek } from "./method.ts";
+import { type Methods, no, errorWithMessages, numberOf, ok, findChannel } from "./method.ts";
 
 const MAX_FILES_PER_SHARE = 10;
 
-function getUploadUrl(inside: Inside, args: Obj): Obj {
+function getUploadUrl(inside: SlackContext, args: Obj): Obj {
   const name = textOf(args.filename);
   const length = numberOf(args.length, 0);
-  if (name === "") return noBecause("invalid_arguments", ["missing required field: filename"]);
+  if (name === "") return errorWithMessages("invalid_arguments", ["missing required field: filename"]);
   if (length <= 0)
     return no("missing_argument", { response_metadata: { messages: ["[ERROR] length must be above 0"] } });
   const id = inside.state.newId("F");
@@ -31,11 +31,11 @@ type Shares =
   | { readonly kind: "shares"; readonly shares: readonly Share[] }
   | { readonly kind: "no"; readonly reply: Obj };
 
-function sharesOf(inside: Inside, args: Obj): Shares {
+function sharesOf(inside: SlackContext, args: Obj): Shares {
   const ids = [textOf(args.channel_id), ...textOf(args.channels).split(",")].filter((id) => id !== "");
   const shares: Share[] = [];
   for (const id of ids) {
-    const sought = seek(inside, { channel: id });
+    const sought = findChannel(inside, { channel: id });
     if (sought.kind === "no") return sought;
     if (!sought.channel.members.includes(BOT_USER)) return { kind: "no", reply: no("not_in_channel") };
     if (sought.channel.archived) return { kind: "no", reply: no("is_archived") };
@@ -47,11 +47,11 @@ function sharesOf(inside: Inside, args: Obj): Shares {
   return { kind: "shares", shares };
 }
 
-function completeUpload(inside: Inside, args: Obj): Obj {
+function completeUpload(inside: SlackContext, args: Obj): Obj {
   const wanted = objsOf(jsonArg(args.files));
-  if (wanted.length === 0) return noBecause("invalid_arguments", ["missing required field: files"]);
+  if (wanted.length === 0) return errorWithMessages("invalid_arguments", ["missing required field: files"]);
   if (wanted.length > MAX_FILES_PER_SHARE)
-    return noBecause("invalid_arguments", [`no more than ${MAX_FILES_PER_SHARE} items allowed`]);
+    return errorWithMessages("invalid_arguments", [`no more than ${MAX_FILES_PER_SHARE} items allowed`]);
   const files: StoredFile[] = [];
   for (const { id, title } of wanted) {
     const file = inside.state.files.get(textOf(id));
@@ -62,7 +62,7 @@ function completeUpload(inside: Inside, args: Obj): Obj {
   if (asked.kind === "no") return asked.reply;
   const comment = textOf(args.initial_comment);
   const content = args.blocks === undefined ? undefined : readContent({ text: comment, blocks: args.blocks });
-  if (content?.kind === "bad") return noBecause(content.error, content.messages);
+  if (content?.kind === "bad") return errorWithMessages(content.error, content.messages);
   for (const file of files) inside.state.putFile(file);
   for (const share of asked.shares) {
     const blocks = content?.blocks ?? [];
@@ -73,13 +73,13 @@ function completeUpload(inside: Inside, args: Obj): Obj {
   return ok({ files: now.map((file) => fileJson(inside, file)) });
 }
 
-function info(inside: Inside, args: Obj): Obj {
+function info(inside: SlackContext, args: Obj): Obj {
   const file = inside.state.files.get(textOf(args.file));
   if (file === undefined || !appSees(inside, file)) return no("file_not_found");
   return ok({ file: fileJson(inside, file), comments: [], response_metadata: { next_cursor: "" } });
 }
 
-function deleteFile(inside: Inside, args: Obj): Obj {
+function deleteFile(inside: SlackContext, args: Obj): Obj {
   const file = inside.state.files.get(textOf(args.file));
   if (file === undefined || !appSees(inside, file)) return no("file_not_found");
   if (file.user !== BOT_USER) return no("cant_delete_file");

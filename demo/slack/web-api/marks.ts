@@ -1,30 +1,30 @@
 // Implements pins.*, bookmarks.* and reactions.*. Source: docs.slack.dev/reference/methods.
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { react } from "../messages.ts";
 import { textOf } from "../read.ts";
 import type { Bookmark, Channel, Message, Obj } from "../records.ts";
 import { APP_ID, BOT_USER, TEAM } from "../seed.ts";
 import { messageJson } from "../wire.ts";
-import { type Methods, no, noBecause, ok, seek } from "./method.ts";
+import { type Methods, no, errorWithMessages, ok, findChannel } from "./method.ts";
 
 const MAX_PINS = 100;
 const MAX_BOOKMARKS = 100;
 
 type On = { readonly kind: "on"; readonly channel: Channel } | { readonly kind: "no"; readonly reply: Obj };
 
-export function ownChannel(inside: Inside, id: unknown): On {
-  const sought = seek(inside, { channel: id });
+export function ownChannel(inside: SlackContext, id: unknown): On {
+  const sought = findChannel(inside, { channel: id });
   if (sought.kind === "no") return sought;
   if (!sought.channel.members.includes(BOT_USER)) return { kind: "no", reply: no("not_in_channel") };
   return sought.channel.archived ? { kind: "no", reply: no("is_archived") } : { kind: "on", channel: sought.channel };
 }
 
-function stored(inside: Inside, channel: Channel, ts: unknown): Message | undefined {
+function stored(inside: SlackContext, channel: Channel, ts: unknown): Message | undefined {
   const message = inside.state.message(channel.id, textOf(ts));
   return message?.ephemeralTo === undefined ? message : undefined;
 }
 
-function addPin(inside: Inside, args: Obj): Obj {
+function addPin(inside: SlackContext, args: Obj): Obj {
   const on = ownChannel(inside, args.channel);
   if (on.kind === "no") return on.reply;
   const message = stored(inside, on.channel, args.timestamp);
@@ -36,7 +36,7 @@ function addPin(inside: Inside, args: Obj): Obj {
   return ok();
 }
 
-function removePin(inside: Inside, args: Obj): Obj {
+function removePin(inside: SlackContext, args: Obj): Obj {
   const on = ownChannel(inside, args.channel);
   if (on.kind === "no") return on.reply;
   const pins = on.channel.pins.filter((pin) => pin.ts !== args.timestamp);
@@ -45,7 +45,7 @@ function removePin(inside: Inside, args: Obj): Obj {
   return ok();
 }
 
-function listPins(inside: Inside, args: Obj): Obj {
+function listPins(inside: SlackContext, args: Obj): Obj {
   const on = ownChannel(inside, args.channel);
   if (on.kind === "no") return on.reply;
   const items = on.channel.pins.flatMap((pin) => {
@@ -77,11 +77,11 @@ function bookmarkJson(channel: Channel, bookmark: Bookmark): Obj {
   };
 }
 
-function addBookmark(inside: Inside, args: Obj): Obj {
+function addBookmark(inside: SlackContext, args: Obj): Obj {
   const on = ownChannel(inside, args.channel_id);
   if (on.kind === "no") return on.reply;
   const [title, link] = [textOf(args.title), textOf(args.link)];
-  if (title === "") return noBecause("invalid_arguments", ["missing required field: title"]);
+  if (title === "") return errorWithMessages("invalid_arguments", ["missing required field: title"]);
   if (args.type !== "link") return no("invalid_bookmark_type");
   if (!/^(https?|mailto):/.test(link)) return no("invalid_link");
   if (on.channel.bookmarks.length >= MAX_BOOKMARKS) return no("too_many_bookmarks");
@@ -91,7 +91,7 @@ function addBookmark(inside: Inside, args: Obj): Obj {
   return ok({ bookmark: bookmarkJson(on.channel, bookmark) });
 }
 
-function editBookmark(inside: Inside, args: Obj): Obj {
+function editBookmark(inside: SlackContext, args: Obj): Obj {
   const on = ownChannel(inside, args.channel_id);
   if (on.kind === "no") return on.reply;
   const old = on.channel.bookmarks.find((each) => each.id === args.bookmark_id);
@@ -103,13 +103,13 @@ function editBookmark(inside: Inside, args: Obj): Obj {
   return ok({ bookmark: bookmarkJson(on.channel, bookmark) });
 }
 
-function listBookmarks(inside: Inside, args: Obj): Obj {
+function listBookmarks(inside: SlackContext, args: Obj): Obj {
   const on = ownChannel(inside, args.channel_id);
   if (on.kind === "no") return on.reply;
   return ok({ bookmarks: on.channel.bookmarks.map((bookmark) => bookmarkJson(on.channel, bookmark)) });
 }
 
-function addReaction(inside: Inside, args: Obj): Obj {
+function addReaction(inside: SlackContext, args: Obj): Obj {
   const on = ownChannel(inside, args.channel);
   if (on.kind === "no") return on.reply;
   const message = stored(inside, on.channel, args.timestamp);
@@ -119,7 +119,7 @@ function addReaction(inside: Inside, args: Obj): Obj {
   return react(inside, message, BOT_USER, name) ? ok() : no("already_reacted");
 }
 
-function getReactions(inside: Inside, args: Obj): Obj {
+function getReactions(inside: SlackContext, args: Obj): Obj {
   const on = ownChannel(inside, args.channel);
   if (on.kind === "no") return on.reply;
   const message = stored(inside, on.channel, args.timestamp);

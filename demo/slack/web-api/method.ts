@@ -1,5 +1,5 @@
 // Defines a Web API method (rate tier, scopes, handler) and the helpers that handlers share.
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import type { Tier } from "../rates.ts";
 import { textOf } from "../read.ts";
 import type { Channel, Obj } from "../records.ts";
@@ -10,7 +10,7 @@ export interface Method {
   readonly token: "bot" | "app" | "none";
   /** Any one of these lets the call in; finer checks by kind of channel happen in `run`. */
   readonly scopes: readonly string[];
-  readonly run: (inside: Inside, args: Obj) => Obj;
+  readonly run: (inside: SlackContext, args: Obj) => Obj;
 }
 
 export type Methods = Readonly<Record<string, Method>>;
@@ -21,14 +21,14 @@ export const ok = (fields: Obj = {}): Obj => ({ ok: true, ...fields });
 export const no = (error: string, fields: Obj = {}): Obj => ({ ok: false, error, ...fields });
 
 /** Errors with explanations, as for `invalid_blocks` and `invalid_arguments`. */
-export function noBecause(error: string, messages: readonly string[]): Obj {
+export function errorWithMessages(error: string, messages: readonly string[]): Obj {
   if (messages.length === 0) return no(error);
   const errors = error === "invalid_blocks" ? { errors: messages } : {};
   return no(error, { ...errors, response_metadata: { messages: messages.map((message) => `[ERROR] ${message}`) } });
 }
 
 /** Undefined when the app has the scope. */
-export function lacking(inside: Inside, scope: string): Obj | undefined {
+export function checkScope(inside: SlackContext, scope: string): Obj | undefined {
   const { scopes } = inside.app();
   if (scopes.has(scope)) return undefined;
   return no("missing_scope", { needed: scope, provided: [...scopes].join(",") });
@@ -47,14 +47,14 @@ export const anyScope = (verb: "read" | "history"): readonly string[] =>
 
 export const writeScopes: readonly string[] = ["channels:manage", "groups:write", "im:write", "mpim:write"];
 
-export type Sought =
+export type ChannelLookup =
   | { readonly kind: "found"; readonly channel: Channel }
   | { readonly kind: "no"; readonly reply: Obj };
 
-const notFound: Sought = { kind: "no", reply: no("channel_not_found") };
+const notFound: ChannelLookup = { kind: "no", reply: no("channel_not_found") };
 
 /** The conversation if the app can see it at all: private ones only as a member. */
-export function seek(inside: Inside, args: Obj): Sought {
+export function findChannel(inside: SlackContext, args: Obj): ChannelLookup {
   const channel = inside.state.channels.get(textOf(args.channel));
   if (channel === undefined) return notFound;
   if (channel.kind !== "public" && !channel.members.includes(BOT_USER)) return notFound;
@@ -62,16 +62,16 @@ export function seek(inside: Inside, args: Obj): Sought {
 }
 
 /** As `seek`, with the scope that this kind of conversation needs. */
-export function seekFor(inside: Inside, args: Obj, verb: "read" | "history" | "write"): Sought {
-  const sought = seek(inside, args);
+export function findChannelFor(inside: SlackContext, args: Obj, verb: "read" | "history" | "write"): ChannelLookup {
+  const sought = findChannel(inside, args);
   if (sought.kind === "no") return sought;
-  const refusal = lacking(inside, channelScope(sought.channel, verb));
+  const refusal = checkScope(inside, channelScope(sought.channel, verb));
   return refusal === undefined ? sought : { kind: "no", reply: refusal };
 }
 
-/** As `seekFor`, and the app must be in it and it must not be archived. */
-export function seekOwn(inside: Inside, args: Obj, verb: "read" | "history" | "write"): Sought {
-  const sought = seekFor(inside, args, verb);
+/** As `findChannelFor`, and the app must be in it and it must not be archived. */
+export function findJoinedChannel(inside: SlackContext, args: Obj, verb: "read" | "history" | "write"): ChannelLookup {
+  const sought = findChannelFor(inside, args, verb);
   if (sought.kind === "no") return sought;
   if (!sought.channel.members.includes(BOT_USER)) return { kind: "no", reply: no("not_in_channel") };
   if (sought.channel.archived) return { kind: "no", reply: no("is_archived") };

@@ -1,6 +1,6 @@
 // openid.connect.*: the app's half of "Sign in with Slack". Source: docs.slack.dev/reference/methods/openid.connect.token.
 import { halfHash } from "../../sign-in/jwt.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { textOf } from "../read.ts";
 import type { Obj } from "../records.ts";
 import { TEAM } from "../seed.ts";
@@ -14,7 +14,7 @@ export const openid: Methods = {
   "openid.connect.token": { tier: 4, token: "none", scopes: [], run: exchange },
 };
 
-function exchange(inside: Inside, args: Obj): Obj {
+function exchange(inside: SlackContext, args: Obj): Obj {
   const app = inside.app();
   if (textOf(args.client_id) !== app.clientId) return no("invalid_client_id");
   if (textOf(args.client_secret) !== app.clientSecret) return no("bad_client_secret");
@@ -33,7 +33,7 @@ function exchange(inside: Inside, args: Obj): Obj {
   return ok({ access_token: accessToken, token_type: "Bearer", id_token: idToken });
 }
 
-function claimsOf(inside: Inside, grant: Grant, accessToken: string): Obj {
+function claimsOf(inside: SlackContext, grant: Grant, accessToken: string): Obj {
   const seconds = Math.floor(inside.clock.now() / 1000);
   const user = inside.state.users.get(grant.user);
   const profile = grant.scopes.includes("profile") ? { name: user?.realName ?? "", locale: "en-US" } : {};

@@ -1,9 +1,9 @@
 // Serves the Web API: checks token, scope and rate limit, applies injected faults, runs the method and logs it.
 
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { spoil, strike } from "../fault-effects.ts";
+import { applyFaultAfter, applyFaultBefore } from "../fault-effects.ts";
 import { readBody, sendJson } from "../http.ts";
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { isObj, parseJson, textOf } from "../read.ts";
 import type { Obj } from "../records.ts";
 import { canvases } from "./canvases.ts";
@@ -46,17 +46,17 @@ interface Reply {
 }
 
 /** Answers `POST /api/METHOD` (and GET, as Slack does). */
-export async function serveMethod(inside: Inside, request: IncomingMessage, response: ServerResponse): Promise<void> {
+export async function serveMethod(inside: SlackContext, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const call = await readCall(request);
   const exchange = { request, response };
   const fault = inside.faults.take(call.name);
-  const blow = strike(fault, exchange);
+  const blow = applyFaultBefore(fault, exchange);
   const { name: method, token, args } = call;
   if (blow.kind === "struck") return inside.log.call({ method, token, args, status: blow.status, reply: blow.body });
   const reply = call.broken === undefined ? answer(inside, call) : refused(call.broken);
   inside.log.call({ method, token, args, status: reply.status, reply: reply.body });
   if (reply.body.ok === false) inside.log.breach(textOf(reply.body.error), describe(call, reply));
-  if (spoil(fault, exchange, JSON.stringify(reply.body))) return;
+  if (applyFaultAfter(fault, exchange, JSON.stringify(reply.body))) return;
   sendJson(response, reply.status, reply.body, reply.headers);
 }
 
@@ -68,7 +68,7 @@ function limited(seconds: number): Reply {
   return { status: 429, body: no("ratelimited"), headers: { "retry-after": String(seconds) } };
 }
 
-function answer(inside: Inside, call: Call): Reply {
+function answer(inside: SlackContext, call: Call): Reply {
   const method = methods[call.name];
   const scopes = [...inside.app().scopes].join(",");
   const headers = { "x-oauth-scopes": scopes, "x-accepted-oauth-scopes": method?.scopes.join(",") ?? "" };
@@ -80,7 +80,7 @@ function answer(inside: Inside, call: Call): Reply {
   return seconds === undefined ? say(method.run(inside, call.args)) : limited(seconds);
 }
 
-function refuse(inside: Inside, method: Method, call: Call): Obj | undefined {
+function refuse(inside: SlackContext, method: Method, call: Call): Obj | undefined {
   if (method.token === "none") return undefined;
   const app = inside.app();
   if (call.token === "") return no("not_authed");

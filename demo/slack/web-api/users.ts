@@ -1,16 +1,16 @@
 // users.*: people and their conversations. Source: docs.slack.dev/reference/methods/users.info and siblings.
-import type { Inside } from "../inside.ts";
+import type { SlackContext } from "../context.ts";
 import { isObj, textOf } from "../read.ts";
 import type { Obj, User } from "../records.ts";
 import { BOT_USER } from "../seed.ts";
 import { userJson } from "../wire.ts";
 import { listChannels } from "./conversations.ts";
-import { anyScope, lacking, type Methods, no, ok, pageOf } from "./method.ts";
+import { anyScope, checkScope, type Methods, no, ok, pageOf } from "./method.ts";
 
 /** The email address needs a scope of its own. */
-function shown(inside: Inside, user: User): Obj {
+function shown(inside: SlackContext, user: User): Obj {
   const json = userJson(user, inside.enterprise);
-  if (lacking(inside, "users:read.email") === undefined || !isObj(json.profile)) return json;
+  if (checkScope(inside, "users:read.email") === undefined || !isObj(json.profile)) return json;
   const { email: _, ...profile } = json.profile;
   return { ...json, profile };
 }

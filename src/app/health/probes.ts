@@ -1,16 +1,16 @@
 // Defines the health check of each component of the bot, and what an outage means for users.
 import { textAt } from "../../core/json/json.ts";
-import { partList, type Refusing } from "../../core/parts.ts";
+import { componentCatalog, type ChangeBlockers } from "../../core/components.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { PartKind } from "../../core/ports/health.ts";
+import type { ComponentKind } from "../../core/ports/health.ts";
 import type { QueueState } from "../../core/ports/jobs.ts";
 import type { Store } from "../../core/ports/store.ts";
-import { storeAway } from "../../core/store-away.ts";
-import { isUnheard, type Traffic } from "./traffic.ts";
-import type { Probe, Seen } from "./watch.ts";
+import { storeUnavailableRefusal } from "../../core/store-unavailable.ts";
+import { isEventOverdue, type Traffic } from "./traffic.ts";
+import type { Probe, ProbeResult } from "./watch.ts";
 
 /** The sources of the health checks. Each is read again at every check. */
-export interface Watched {
+export interface ProbeSources {
   readonly store: Pick<Store, "settings" | "outbox"> & Pick<Store, "transact">;
   /** Whether the store rejected the most recent transaction. */
   readonly lastCommitFailed: () => boolean;
@@ -23,7 +23,7 @@ export interface Watched {
   /** Null if this replica can't tell: in Socket Mode, or where another replica may have received Slack's requests. */
   readonly traffic: () => Traffic | null;
   /** Why changes are refused at the moment. These are the same refusals that users get. */
-  readonly refusing: Refusing;
+  readonly refusing: ChangeBlockers;
   /** Why the last checkpoint could not be made or stored, or null. */
   readonly unkept: () => string | null;
   /** What is wrong with outside systems, or null. */
@@ -42,11 +42,11 @@ const messagesLateMs = 120_000;
 /** A broken watch reopens within seconds. */
 const staleMs = 30_000;
 
-export function probesOf(watched: Watched, clusters: readonly string[]): readonly Probe[] {
+export function probesOf(watched: ProbeSources, clusters: readonly string[]): readonly Probe[] {
   const { clock, refusing } = watched;
   const startedAt = clock.now();
-  const looks: Readonly<Record<Exclude<PartKind, "cluster">, Probe["look"]>> = {
-    store: async () => (await storeSays(watched)) ?? refusing.store()?.message ?? null,
+  const looks: Readonly<Record<Exclude<ComponentKind, "cluster">, Probe["look"]>> = {
+    store: async () => (await checkStore(watched)) ?? refusing.store()?.message ?? null,
     record: () => refusing.record()?.message ?? null,
     checkpoints: () => {
       const refusal = refusing.checkpoints();
@@ -56,13 +56,13 @@ export function probesOf(watched: Watched, clusters: readonly string[]): readonl
     },
     clock: () => refusing.clock()?.message ?? null,
     restart: () => refusing.restart()?.message ?? null,
-    halt: async () => haltSays(await watched.store.settings.get("halted"), "unhalt"),
-    "halt-agents": async () => haltSays(await watched.store.settings.get("agents-halted"), "unhalt agents"),
+    halt: async () => formatHalt(await watched.store.settings.get("halted"), "unhalt"),
+    "halt-agents": async () => formatHalt(await watched.store.settings.get("agents-halted"), "unhalt agents"),
     slack: () => (watched.isConnected() ? null : "Commands and votes don't arrive. The bot keeps trying to connect."),
     token: watched.tokenRefusal,
     inbound: () => {
       const traffic = watched.traffic();
-      if (traffic === null || !isUnheard(traffic, clock.now())) return null;
+      if (traffic === null || !isEventOverdue(traffic, clock.now())) return null;
       return "Commands and votes don't arrive: Slack sends the bot no requests.";
     },
     jobs: async () => {
@@ -76,44 +76,44 @@ export function probesOf(watched: Watched, clusters: readonly string[]): readonl
       return "Cards and answers are late. They are sent in order when Slack accepts them.";
     },
     systems: watched.systems,
-    queue: () => queueSays(watched.queue(), clock.now()),
+    queue: () => checkQueue(watched.queue(), clock.now()),
   };
   return [
     ...(Object.keys(looks) as (keyof typeof looks)[]).map(
-      (kind): Probe => ({ kind, name: "", title: partList[kind].title, look: looks[kind] }),
+      (kind): Probe => ({ kind, name: "", title: componentCatalog[kind].title, look: looks[kind] }),
     ),
     ...clusters.map(
       (name): Probe => ({
-        ...{ kind: "cluster", name, title: `${partList.cluster.title} ${name}` },
-        look: () => clusterSays(watched.clusters().get(name) ?? null, { now: clock.now(), startedAt }),
+        ...{ kind: "cluster", name, title: `${componentCatalog.cluster.title} ${name}` },
+        look: () => checkCluster(watched.clusters().get(name) ?? null, { now: clock.now(), startedAt }),
       }),
     ),
   ];
 }
 
 /** Tests a read. If the last transaction failed, it also tests a harmless write. */
-async function storeSays({ store, lastCommitFailed, clock }: Watched): Promise<string | null> {
+async function checkStore({ store, lastCommitFailed, clock }: ProbeSources): Promise<string | null> {
   try {
     await store.settings.get("halted");
     if (lastCommitFailed()) await store.transact((tx) => tx.seen.mark("health", clock.now()));
     return null;
   } catch (error) {
-    return storeAway(error).message;
+    return storeUnavailableRefusal(error).message;
   }
 }
 
-function haltSays(halted: Awaited<ReturnType<Store["settings"]["get"]>>, unhalt: string): string | null {
+function formatHalt(halted: Awaited<ReturnType<Store["settings"]["get"]>>, unhalt: string): string | null {
   if (halted === null) return null;
   return `${textAt(halted, "by") || "Somebody"} halted them: ${textAt(halted, "reason")}. To continue: \`/ops ${unhalt} because REASON\``;
 }
 
 /** Without the queue, jobs are still found in the store; between replicas it only takes a little longer. */
-function queueSays(queue: QueueState, now: number): string | null {
+function checkQueue(queue: QueueState, now: number): string | null {
   if (queue.kind !== "away" || now - queue.since <= queueLateMs) return null;
   return `${queue.what} is down (${queue.says}). Jobs start some seconds later; none is lost.`;
 }
 
-function clusterSays(asOf: number | null, { now, startedAt }: { now: number; startedAt: number }): Seen {
+function checkCluster(asOf: number | null, { now, startedAt }: { now: number; startedAt: number }): ProbeResult {
   if (asOf === null && now - startedAt <= staleMs)
     return { loading: "The bot has just started and is still loading it. Try again in a few seconds." };
   if (asOf === null) return "It has not answered since the bot started. Changes there are refused.";

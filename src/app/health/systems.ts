@@ -3,7 +3,7 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { Refusal } from "../../core/refusal.ts";
 
 /** One server of a system. */
-export interface Examined {
+export interface CheckedServer {
   /** Its name in messages to the admin. */
   readonly called: string;
   /** Returns null if the server is healthy. */
@@ -14,7 +14,7 @@ export interface Examined {
 const everyMs = 60_000;
 
 /** `systems` is called for each round, because an accepted configuration may have changed them. */
-export function systemsLook(systems: () => readonly Examined[], clock: Clock): () => string | null {
+export function systemsProbe(systems: () => readonly CheckedServer[], clock: Clock): () => string | null {
   let wrong: readonly string[] = [];
   let asked: { readonly at: number; isDone: boolean } | null = null;
   const ask = async (): Promise<void> => {

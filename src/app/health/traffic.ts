@@ -14,18 +14,18 @@ const comesWithinMs = 120_000;
 /** The event for a post may arrive before the response to that post. */
 const soonerMs = 10_000;
 
-export const silent = (now: number): Traffic => ({ postedAt: null, heardAt: now, unheardSince: null });
+export const initialTraffic = (now: number): Traffic => ({ postedAt: null, heardAt: now, unheardSince: null });
 
-export function posted({ heardAt, unheardSince }: Traffic, now: number): Traffic {
+export function afterPost({ heardAt, unheardSince }: Traffic, now: number): Traffic {
   const isAnswered = now >= heardAt && now - heardAt <= soonerMs;
   return { heardAt, postedAt: now, unheardSince: unheardSince ?? (isAnswered ? null : now) };
 }
 
-export function heard({ postedAt }: Traffic, now: number): Traffic {
+export function afterInbound({ postedAt }: Traffic, now: number): Traffic {
   return { postedAt, heardAt: now, unheardSince: null };
 }
 
 /** Whether an expected event from Slack is overdue. */
-export function isUnheard({ unheardSince }: Traffic, now: number): boolean {
+export function isEventOverdue({ unheardSince }: Traffic, now: number): boolean {
   return unheardSince !== null && now - unheardSince > comesWithinMs;
 }

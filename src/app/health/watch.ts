@@ -1,32 +1,32 @@
 // Runs the health checks every few seconds, keeps the results, and notifies the admins of changes.
-import { partList } from "../../core/parts.ts";
+import { componentCatalog } from "../../core/components.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { Health, PartKind } from "../../core/ports/health.ts";
+import type { Health, ComponentKind } from "../../core/ports/health.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import { storeAway } from "../../core/store-away.ts";
-import { linesOf } from "./lines.ts";
-import { type Known, type Look, type News, step } from "./step.ts";
+import { storeUnavailableRefusal } from "../../core/store-unavailable.ts";
+import { healthLogLines } from "./log-lines.ts";
+import { type ComponentState, type CheckResult, type HealthEvent, updateHealth } from "./transitions.ts";
 
 export interface Probe {
-  readonly kind: PartKind;
+  readonly kind: ComponentKind;
   readonly name: string;
   readonly title: string;
   /** Runs the check. A thrown error is logged, and the component counts as down. */
-  readonly look: () => Promise<Seen> | Seen;
+  readonly look: () => Promise<ProbeResult> | ProbeResult;
 }
 
 /**
  * Null if the component is healthy; otherwise the problem and its impact, as text for people.
  * `early` is a warning while changes are still allowed. `loading` means that the bot has only just started to read it.
  */
-export type Seen = string | { readonly early: string } | { readonly loading: string } | null;
+export type ProbeResult = string | { readonly early: string } | { readonly loading: string } | null;
 
 export interface HealthWatch extends Health {
   /** Runs one round of checks immediately. Rounds never overlap. */
   look(): Promise<void>;
   /** Runs a round that starts after this call, since a running round may have missed a recent change. */
-  lookAnew(): Promise<void>;
+  checkAgain(): Promise<void>;
   /** Stops the checks. Safe to call twice. */
   stop(): Promise<void>;
 }
@@ -34,7 +34,7 @@ export interface HealthWatch extends Health {
 export interface WatchOptions {
   readonly probes: readonly Probe[];
   /** Sends all new events at once. If it throws, the error is logged and the events are sent with the next round. */
-  readonly tell: (news: readonly News[]) => Promise<void>;
+  readonly tell: (news: readonly HealthEvent[]) => Promise<void>;
   readonly clock: Clock;
   readonly log: Log;
 }
@@ -43,30 +43,30 @@ const everyMs = 5_000;
 /** Used until all components have been healthy once, because somebody is waiting for readiness. */
 const everyMsAtStart = 1_000;
 /** A component whose check takes longer counts as down. */
-const lookWithinMs = 4_000;
+const checkTimeoutMs = 4_000;
 /** More than twice the number of components. Older unsent events are out of date. */
-const maxUntold = 200;
+const maxUnsent = 200;
 
 /** Checks at once, then every few seconds until stopped. */
 export function watchHealth(options: WatchOptions): HealthWatch {
   const { clock, log } = options;
   const stopping = new AbortController();
-  let known: ReadonlyMap<string, Known> = new Map();
-  let untold: readonly News[] = [];
+  let known: ReadonlyMap<string, ComponentState> = new Map();
+  let unsent: readonly HealthEvent[] = [];
   let looking: Promise<void> | null = null;
   let wasWell = false;
 
   async function round(): Promise<void> {
-    const looks = await lookAtAll(options, stopping.signal);
-    const stepped = step(known, looks, clock.now());
-    for (const { level, message, fields } of linesOf(known, stepped)) log[level](message, fields);
+    const looks = await runProbes(options, stopping.signal);
+    const stepped = updateHealth(known, looks, clock.now());
+    for (const { level, message, fields } of healthLogLines(known, stepped)) log[level](message, fields);
     known = stepped.known;
-    untold = [...untold, ...stepped.news].slice(-maxUntold);
-    if (untold.length === 0 || stopping.signal.aborted) return;
-    const telling = untold;
+    unsent = [...unsent, ...stepped.news].slice(-maxUnsent);
+    if (unsent.length === 0 || stopping.signal.aborted) return;
+    const telling = unsent;
     try {
       await options.tell(telling);
-      untold = untold.filter((one) => !telling.includes(one));
+      unsent = unsent.filter((one) => !telling.includes(one));
     } catch (error) {
       log.warn("could not notify the admins of a component's state", {
         error: error instanceof Error ? error : undefined,
@@ -93,7 +93,7 @@ export function watchHealth(options: WatchOptions): HealthWatch {
   return {
     parts: () => [...known.values()],
     look,
-    async lookAnew() {
+    async checkAgain() {
       await looking;
       await look();
     },
@@ -105,30 +105,30 @@ export function watchHealth(options: WatchOptions): HealthWatch {
 }
 
 /** All checks start together, so they share one deadline. */
-async function lookAtAll({ probes, clock, log }: WatchOptions, stopping: AbortSignal): Promise<readonly Look[]> {
+async function runProbes({ probes, clock, log }: WatchOptions, stopping: AbortSignal): Promise<readonly CheckResult[]> {
   const deadline = new AbortController();
   const late = clock
-    .wait(lookWithinMs, AbortSignal.any([deadline.signal, stopping]))
+    .wait(checkTimeoutMs, AbortSignal.any([deadline.signal, stopping]))
     .then(() => "The check got no answer.");
   // Without a given reason, `abort` would create an Error each time.
-  return Promise.all(probes.map((probe) => lookAt(probe, late, log))).finally(() => deadline.abort("over"));
+  return Promise.all(probes.map((probe) => runProbe(probe, late, log))).finally(() => deadline.abort("over"));
 }
 
-async function lookAt(probe: Probe, late: Promise<string>, log: WatchOptions["log"]): Promise<Look> {
+async function runProbe(probe: Probe, late: Promise<string>, log: WatchOptions["log"]): Promise<CheckResult> {
   try {
-    return lookOf(probe, await Promise.race([probe.look(), late]));
+    return toCheckResult(probe, await Promise.race([probe.look(), late]));
   } catch (error) {
     log.debug("health check of a component failed", {
       part: probe.kind,
       error: error instanceof Error ? error : undefined,
     });
     const isStores = error instanceof StoreUnavailable;
-    return lookOf(probe, isStores ? storeAway(error).message : "The check failed: see the bot's log.");
+    return toCheckResult(probe, isStores ? storeUnavailableRefusal(error).message : "The check failed: see the bot's log.");
   }
 }
 
-function lookOf({ kind, name, title }: Probe, seen: Seen): Look {
-  const { stops } = partList[kind];
+function toCheckResult({ kind, name, title }: Probe, seen: ProbeResult): CheckResult {
+  const { stops } = componentCatalog[kind];
   const part = { kind, name, title };
   if (seen === null) return { ...part, says: null, stops: false };
   if (typeof seen === "string") return { ...part, says: seen, stops };

@@ -1,7 +1,7 @@
 // Updates the gauges at each Prometheus scrape from the store and the connections, with a timeout per source.
-import { partList } from "../../core/parts.ts";
+import { componentCatalog } from "../../core/components.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { type Health, partName } from "../../core/ports/health.ts";
+import { type Health, componentName } from "../../core/ports/health.ts";
 import type { Store } from "../../core/ports/store.ts";
 import { openStates } from "../../core/records/request.ts";
 import type { FamilyName } from "./families.ts";
@@ -87,9 +87,9 @@ function connections(metrics: Metrics, sources: Sources, age: Age): void {
     // A halt is a decision, not a component that is down.
     if (part.kind !== "halt" && part.kind !== "halt-agents")
       for (const name of ["countersign_component_down", "countersign_part_away"] as const)
-        metrics.set(name, part.says === null ? 0 : 1, { part: partName(part) });
-    if (partList[part.kind].stops)
-      metrics.set("countersign_changes_stopped", part.stops ? 1 : 0, { cause: partName(part) });
+        metrics.set(name, part.says === null ? 0 : 1, { part: componentName(part) });
+    if (componentCatalog[part.kind].stops)
+      metrics.set("countersign_changes_stopped", part.stops ? 1 : 0, { cause: componentName(part) });
   }
   const { postedAt, heardAt } = sources.traffic();
   metrics.set("countersign_slack_payload_age_seconds", age(heardAt));

@@ -3,7 +3,7 @@ import { Worker } from "node:worker_threads";
 import type { WebResponse } from "../../core/http/route.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { startHeartbeat } from "./heartbeat.ts";
-import type { FromListener, ListenerOrders, ToListener } from "./messages.ts";
+import type { FromListener, ListenerOptions, ToListener } from "./messages.ts";
 
 /** By path; the query is what stood after the `?`. What throws is answered with 500 and logged. */
 export type Answers = Readonly<Record<string, (query: URLSearchParams) => Promise<WebResponse> | WebResponse>>;
@@ -33,7 +33,7 @@ export async function listenForOperations(of: ListenFor): Promise<OperationsList
   const { host, port, answers, log, compileCache, hungAfterMs = 10_000, answerWithinMs = 3_000 } = of;
   const heartbeat = startHeartbeat();
   const paths = Object.keys(answers);
-  const orders: ListenerOrders = { host, port, beat: heartbeat.memory, hungAfterMs, answerWithinMs, paths };
+  const orders: ListenerOptions = { host, port, beat: heartbeat.memory, hungAfterMs, answerWithinMs, paths };
   const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js";
   const worker = new Worker(new URL(file, import.meta.url), {
     workerData: orders,

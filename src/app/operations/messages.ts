@@ -1,7 +1,7 @@
 // The messages between the main loop and the health listener's thread.
 import type { WebResponse } from "../../core/http/route.ts";
 
-export interface ListenerOrders {
+export interface ListenerOptions {
   readonly host: string;
   readonly port: number;
   readonly beat: SharedArrayBuffer;

@@ -1,13 +1,13 @@
 // Builds the `/readyz` response: which components are down and since when, as JSON.
 
 import type { WebResponse } from "../../core/http/route.ts";
-import { partList, runbookOf } from "../../core/parts.ts";
-import { type PartHealth, partName } from "../../core/ports/health.ts";
+import { componentCatalog, componentRunbookLink } from "../../core/components.ts";
+import { type ComponentHealth, componentName } from "../../core/ports/health.ts";
 
-export interface Standing {
+export interface ReadinessState {
   /** Why the process is not serving (it is starting or stopping), or null. */
   readonly notServing: { readonly says: string; readonly since: number } | null;
-  readonly parts: readonly PartHealth[];
+  readonly parts: readonly ComponentHealth[];
 }
 
 /**
@@ -16,18 +16,18 @@ export interface Standing {
  * changes. `exclude=messages` also covers a rejected Slack token, since people must still be told about it.
  * The process's own state can't be excluded. `changesStopped` always lists every reason why changes are refused.
  */
-export function readiness({ notServing, parts }: Standing, query: URLSearchParams): WebResponse {
+export function readiness({ notServing, parts }: ReadinessState, query: URLSearchParams): WebResponse {
   const excluded = new Set(query.getAll("exclude"));
-  const isLeftOut = (part: PartHealth): boolean =>
+  const isLeftOut = (part: ComponentHealth): boolean =>
     excluded.has(part.kind) ||
-    excluded.has(partName(part)) ||
+    excluded.has(componentName(part)) ||
     (isOfRecord(part) && excluded.has("record")) ||
     (part.kind === "token" && excluded.has("messages"));
   const notReady = [
     ...(notServing === null ? [] : [{ part: "process", ...notServing }]),
     ...parts
-      .filter((part) => part.says !== null && partList[part.kind].unready && !isLeftOut(part))
-      .map((part) => ({ part: partName(part), says: part.says ?? "", since: part.since })),
+      .filter((part) => part.says !== null && componentCatalog[part.kind].unready && !isLeftOut(part))
+      .map((part) => ({ part: componentName(part), says: part.says ?? "", since: part.since })),
   ].map(({ part, says, since }) => ({ part, since: iso(since), says }));
   return {
     status: notReady.length === 0 ? 200 : 503,
@@ -44,15 +44,15 @@ export interface Stopped {
 }
 
 /** Each cause for which changes are refused now. */
-export function stoppedBy(parts: readonly PartHealth[]): readonly Stopped[] {
+export function stoppedBy(parts: readonly ComponentHealth[]): readonly Stopped[] {
   return parts
     .filter((part) => part.stops)
     .map((part) => ({
-      ...{ cause: partName(part), since: iso(part.since), says: part.says ?? "" },
-      runbook: runbookOf(part.kind),
+      ...{ cause: componentName(part), since: iso(part.since), says: part.says ?? "" },
+      runbook: componentRunbookLink(part.kind),
     }));
 }
 
-const isOfRecord = ({ kind }: PartHealth): boolean => kind === "checkpoints" || kind === "clock" || kind === "restart";
+const isOfRecord = ({ kind }: ComponentHealth): boolean => kind === "checkpoints" || kind === "clock" || kind === "restart";
 
 const iso = (at: number): string => new Date(at).toISOString();

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { parentPort } from "node:worker_threads";
 import type { WebResponse } from "../../core/http/route.ts";
 import { beatAgeMs } from "./heartbeat.ts";
-import { type FromListener, healthPath, type ListenerOrders, type ToListener } from "./messages.ts";
+import { type FromListener, healthPath, type ListenerOptions, type ToListener } from "./messages.ts";
 
 // An import would read each of its exports, and with them load Node's whole HTTP client: half of this thread's start.
 const { createServer } = process.getBuiltinModule("node:http");
@@ -35,14 +35,14 @@ const plain = (status: number, body: string): WebResponse => ({
   body,
 });
 
-function health(orders: ListenerOrders): WebResponse {
-  const ageMs = beatAgeMs(orders.beat);
-  if (ageMs <= orders.hungAfterMs) return plain(200, "ok\n");
+function health(options: ListenerOptions): WebResponse {
+  const ageMs = beatAgeMs(options.beat);
+  if (ageMs <= options.hungAfterMs) return plain(200, "ok\n");
   return plain(503, `the main loop has been blocked for ${Math.round(ageMs / 1_000)} s\n`);
 }
 
-function silent(orders: ListenerOrders): WebResponse {
-  const since = new Date(Date.now() - beatAgeMs(orders.beat)).toISOString();
+function silent(options: ListenerOptions): WebResponse {
+  const since = new Date(Date.now() - beatAgeMs(options.beat)).toISOString();
   const notReady = [{ part: "main loop", since, says: "The bot's main loop is blocked." }];
   return { status: 503, headers: { "content-type": "application/json" }, body: `${JSON.stringify({ notReady })}\n` };
 }
@@ -55,7 +55,7 @@ function take(id: number): ServerResponse | null {
   return one.response;
 }
 
-function handOn(orders: ListenerOrders, path: string, query: string, response: ServerResponse): void {
+function forward(options: ListenerOptions, path: string, query: string, response: ServerResponse): void {
   if (waiting.size >= maxWaiting) {
     send(response, plain(503, "too many requests at once\n"));
     return;
@@ -64,35 +64,35 @@ function handOn(orders: ListenerOrders, path: string, query: string, response: S
   const id = lastId;
   const timer = setTimeout(() => {
     const late = take(id);
-    if (late !== null) send(late, silent(orders));
-  }, orders.answerWithinMs);
+    if (late !== null) send(late, silent(options));
+  }, options.answerWithinMs);
   waiting.set(id, { response, timer });
   say({ kind: "ask", id, path, query });
 }
 
-function answer(orders: ListenerOrders, request: IncomingMessage, response: ServerResponse): void {
+function answer(options: ListenerOptions, request: IncomingMessage, response: ServerResponse): void {
   request.resume();
   const [path = "", query = ""] = (request.url ?? "").split("?", 2);
   if (request.method !== "GET") send(response, plain(405, "only GET is allowed\n"));
-  else if (path === healthPath) send(response, health(orders));
-  else if (orders.paths.includes(path)) handOn(orders, path, query, response);
+  else if (path === healthPath) send(response, health(options));
+  else if (options.paths.includes(path)) forward(options, path, query, response);
   else send(response, plain(404, "not found\n"));
 }
 
-export function serve(orders: ListenerOrders): Server {
-  const server = createServer((request, response) => answer(orders, request, response));
+export function serve(options: ListenerOptions): Server {
+  const server = createServer((request, response) => answer(options, request, response));
   server.headersTimeout = 5_000;
   server.requestTimeout = 10_000;
   server.maxConnections = 128;
   server.once("error", (error) => say({ kind: "not-listening", why: error.message }));
-  server.listen(orders.port, orders.host, () => {
+  server.listen(options.port, options.host, () => {
     say({ kind: "listening", port: (server.address() as AddressInfo).port });
   });
   return server;
 }
 
 /** Sends the main loop's answer to a forwarded request. */
-export function hear({ id, response }: ToListener): void {
+export function onMainLoopAnswer({ id, response }: ToListener): void {
   const asked = take(id);
   if (asked !== null) send(asked, response);
 }

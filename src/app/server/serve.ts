@@ -1,7 +1,7 @@
 // The web server for Socket Mode. In HTTP mode the same routes are served beside Slack's own path.
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import type { Answering } from "../../core/http/route.ts";
+import type { HttpHandler } from "../../core/http/route.ts";
 
 export interface WebServer {
   readonly port: number;
@@ -12,7 +12,7 @@ export interface WebServer {
 export async function serveWeb(of: {
   readonly host: string;
   readonly port: number;
-  readonly answer: Answering;
+  readonly answer: HttpHandler;
 }): Promise<WebServer> {
   const server = createServer((request, response) => {
     if (of.answer(request, response)) return;

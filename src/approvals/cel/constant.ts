@@ -2,7 +2,7 @@
 import { type Expr, evaluateAlone, namesOf } from "./expression.ts";
 
 /** Returns null if the result depends on the question, or is not easy to determine. */
-export function alwaysGives(expr: Expr): boolean | null {
+export function constantResult(expr: Expr): boolean | null {
   if (namesOf(expr).size === 0) {
     const alone = evaluateAlone(expr);
     return typeof alone === "boolean" ? alone : null;
@@ -10,7 +10,7 @@ export function alwaysGives(expr: Expr): boolean | null {
   if (expr.exprKind.case !== "callExpr") return null;
   const { function: name, args } = expr.exprKind.value;
   if (name !== "_&&_" && name !== "_||_") return null;
-  const parts = args.map(alwaysGives);
+  const parts = args.map(constantResult);
   const decides = name === "_||_";
   if (parts.includes(decides)) return decides;
   return parts.every((part) => part === !decides) ? !decides : null;

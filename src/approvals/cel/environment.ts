@@ -1,18 +1,18 @@
 // Builds the variables of CEL conditions from a question. Unknown values are left out, so reading them fails.
 
 import type { CelInput } from "@bufbuild/cel";
-import type { Asker, Place, Question } from "../../core/policy/policy.ts";
+import type { PolicyRequester, Place, Question } from "../../core/policy/policy.ts";
 import { weekdays } from "../../core/time/weekdays.ts";
 import { localTime } from "../freezes/freeze.ts";
 import { planNumbers } from "../policy/plan-numbers.ts";
 import type { Values } from "./expression.ts";
 
-const made = new WeakMap<Question, Values>();
+const cache = new WeakMap<Question, Values>();
 
 /** All variables but `place` and `now`. Cached for the question's lifetime, because many rules see one question. */
 export function valuesOf(question: Question): Values {
-  const kept = made.get(question);
-  if (kept !== undefined) return kept;
+  const cached = cache.get(question);
+  if (cached !== undefined) return cached;
   const { who, places } = question;
   const values: Values = {
     verb: question.verb,
@@ -26,13 +26,13 @@ export function valuesOf(question: Question): Values {
     plan: planValue(places),
     reason: question.reason ?? "",
   };
-  made.set(question, values);
+  cache.set(question, values);
   return values;
 }
 
 /** `left`: fields to leave out, because the value that the expression looks for in them is unknown. */
 export function whoValue(
-  who: Asker,
+  who: PolicyRequester,
   left: { readonly groups?: boolean; readonly onCall?: boolean; readonly subject?: boolean } = {},
 ): Record<string, CelInput> {
   return {

@@ -23,43 +23,43 @@ export type ReadExpression =
   | { readonly kind: "bad"; readonly says: string };
 
 /** An expression too long to read at a glance should be several rules. The limits also bound parsing time. */
-export const longestExpression = 500;
-const mostNodes = 300;
-const deepest = 40;
-const mostLoops = 2;
+export const maxExpressionLength = 500;
+const maxNodes = 300;
+const maxDepth = 40;
+const maxLoops = 2;
 /** Maximum nesting of parentheses, brackets and braces. The parser recurses once for each. */
-const deepestNesting = 32;
+const maxNesting = 32;
 
-const known = new Map<string, ReadExpression>();
+const cache = new Map<string, ReadExpression>();
 
 /** Cached, because a policy evaluates the same expressions for every decision. */
 export function readExpression(text: string): ReadExpression {
-  const kept = known.get(text);
-  if (kept !== undefined) return kept;
-  if (known.size >= 1_000) known.clear();
-  const read = readAnew(text);
-  known.set(text, read);
+  const cached = cache.get(text);
+  if (cached !== undefined) return cached;
+  if (cache.size >= 1_000) cache.clear();
+  const read = parseExpression(text);
+  cache.set(text, read);
   return read;
 }
 
-function readAnew(text: string): ReadExpression {
-  if (text.length > longestExpression)
-    return bad(`it has ${text.length} characters; write at most ${longestExpression}, or several rules`);
-  if (nesting(text) > deepestNesting) return bad(`its parentheses are more than ${deepestNesting} deep`);
+function parseExpression(text: string): ReadExpression {
+  if (text.length > maxExpressionLength)
+    return bad(`it has ${text.length} characters; write at most ${maxExpressionLength}, or several rules`);
+  if (nesting(text) > maxNesting) return bad(`its parentheses are more than ${maxNesting} deep`);
   try {
     const root = parse(text).expr;
     if (root === undefined) return bad("it is empty");
     const size = measure(root);
-    if (size.nodes > mostNodes) return bad(`it has more than ${mostNodes} parts; write several rules`);
-    if (size.depth > deepest) return bad(`it is more than ${deepest} levels deep; write several rules`);
-    if (size.loops > mostLoops) return bad(`more than ${mostLoops} of exists, all, filter and map are in one another`);
+    if (size.nodes > maxNodes) return bad(`it has more than ${maxNodes} parts; write several rules`);
+    if (size.depth > maxDepth) return bad(`it is more than ${maxDepth} levels deep; write several rules`);
+    if (size.loops > maxLoops) return bad(`more than ${maxLoops} of exists, all, filter and map are in one another`);
     const planned = plan(environment, withKnownFields(root));
     return {
       kind: "expression",
       expression: { root, ...size, evaluate: (values) => outcomeOf(() => planned(values as Record<string, CelInput>)) },
     };
   } catch (error) {
-    return bad(saysOf(error));
+    return bad(messageOf(error));
   }
 }
 
@@ -114,13 +114,13 @@ function outcomeOf(evaluate: () => unknown): Outcome {
   try {
     const value = evaluate();
     if (typeof value === "boolean") return value;
-    return { failed: isCelError(value) ? saysOf(value) : "it gives neither true nor false" };
+    return { failed: isCelError(value) ? messageOf(value) : "it gives neither true nor false" };
   } catch (error) {
-    return { failed: saysOf(error) };
+    return { failed: messageOf(error) };
   }
 }
 
-function saysOf(error: unknown): string {
+function messageOf(error: unknown): string {
   const says = error instanceof Error ? error.message : String(error);
   return (says.split("\n")[0] ?? "").replace(/^<input>:\d+:/, "column ").slice(0, 200);
 }
@@ -143,7 +143,7 @@ interface Size {
 }
 
 function measure(expr: Expr): Size {
-  const parts = partsOf(expr).map(measure);
+  const parts = subexpressionsOf(expr).map(measure);
   const name = expr.exprKind.case === "identExpr" ? [expr.exprKind.value.name] : [];
   const isSearch = expr.exprKind.case === "callExpr" && expr.exprKind.value.function === "matches";
   const isLoop = expr.exprKind.case === "comprehensionExpr";
@@ -157,7 +157,7 @@ function measure(expr: Expr): Size {
 }
 
 /** The direct subexpressions. */
-export function partsOf({ exprKind }: Expr): readonly Expr[] {
+export function subexpressionsOf({ exprKind }: Expr): readonly Expr[] {
   switch (exprKind.case) {
     case "selectExpr":
       return given(exprKind.value.operand);

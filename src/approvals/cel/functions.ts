@@ -1,7 +1,7 @@
 // Type signatures of the CEL operators and functions that conditions may use, a subset of the standard.
 import type { Expr } from "./expression.ts";
-import { type Checking, checkPattern, constantTexts, valueType } from "./type-context.ts";
-import { bool, type CelType, fitTogether, int, listOf, open, text, typeWords } from "./types.ts";
+import { type TypeCheckContext, checkPattern, constantTexts, valueType } from "./type-context.ts";
+import { bool, type CelType, areComparable, int, listOf, open, text, formatCelType } from "./types.ts";
 
 type Call = Extract<Expr["exprKind"], { case: "callExpr" }>["value"];
 type Kind = CelType["kind"];
@@ -9,7 +9,7 @@ type Kind = CelType["kind"];
 interface Taken {
   readonly types: readonly CelType[];
   readonly exprs: readonly Expr[];
-  readonly checking: Checking;
+  readonly checking: TypeCheckContext;
 }
 
 /** Functions with fixed argument kinds. Each list is one overload; a method's target is its first argument. */
@@ -52,7 +52,7 @@ const names = [...Object.keys(simple), ...Object.keys(others)].filter((name) => 
 
 export function callType(
   { function: name, target, args }: Call,
-  checking: Checking,
+  checking: TypeCheckContext,
   typeOf: (expr: Expr) => CelType,
 ): CelType {
   const exprs = target === undefined ? args : [target, ...args];
@@ -66,7 +66,7 @@ export function callType(
     (kinds) => kinds.length === types.length && kinds.every((kind, index) => isKind(types[index] ?? open, kind)),
   );
   if (fits) return known.gives;
-  const given = types.map(typeWords).join(" and ");
+  const given = types.map(formatCelType).join(" and ");
   checking.problem(`${shown(name)} cannot take ${given || "nothing"}`);
   return known.gives;
 }
@@ -81,7 +81,7 @@ function shown(name: string): string {
 }
 
 function compared({ types: [a = open, b = open], exprs, checking }: Taken): CelType {
-  if (!fitTogether(a, b)) checking.problem(`it compares ${typeWords(a)} with ${typeWords(b)}, which are never equal`);
+  if (!areComparable(a, b)) checking.problem(`it compares ${formatCelType(a)} with ${formatCelType(b)}, which are never equal`);
   askFor(a, exprs[1], checking);
   askFor(b, exprs[0], checking);
   return bool;
@@ -89,15 +89,15 @@ function compared({ types: [a = open, b = open], exprs, checking }: Taken): CelT
 
 function contained({ types: [item = open, list = open], exprs, checking }: Taken): CelType {
   if (list.kind === "list") {
-    if (!fitTogether(item, list.of)) checking.problem(`it looks for ${typeWords(item)} in a list that never holds one`);
+    if (!areComparable(item, list.of)) checking.problem(`it looks for ${formatCelType(item)} in a list that never holds one`);
     askFor(item, exprs[1], checking);
     askFor(list.of, exprs[0], checking);
   } else if (!isKind(list, "map") || !isKind(item, "text"))
-    checking.problem(`“in” cannot look for ${typeWords(item)} in ${typeWords(list)}`);
+    checking.problem(`“in” cannot look for ${formatCelType(item)} in ${formatCelType(list)}`);
   return bool;
 }
 
-function askFor(type: CelType, constants: Expr | undefined, { ask }: Checking): void {
+function askFor(type: CelType, constants: Expr | undefined, { ask }: TypeCheckContext): void {
   if (type.kind !== "text" || type.domain === undefined || constants === undefined) return;
   const { domain, isTyped = false } = type;
   for (const word of constantTexts(constants)) ask({ domain, word, isTyped });
@@ -110,19 +110,19 @@ function picked({ types: [from = open, by = open], exprs: [map, key], checking }
     const [word] = key === undefined ? [] : constantTexts(key);
     return word === undefined || map === undefined ? text : valueType(map, word, checking);
   }
-  return checking.problem(`“[]” cannot pick by ${typeWords(by)} from ${typeWords(from)}`);
+  return checking.problem(`“[]” cannot pick by ${formatCelType(by)} from ${formatCelType(from)}`);
 }
 
 function added({ types: [a = open, b = open], checking }: Taken): CelType {
-  if (a.kind === "list" && b.kind === "list" && fitTogether(a, b)) return listOf(a.of.kind === "open" ? b.of : a.of);
+  if (a.kind === "list" && b.kind === "list" && areComparable(a, b)) return listOf(a.of.kind === "open" ? b.of : a.of);
   if (isKind(a, "int") && isKind(b, "int")) return a.kind === "open" ? b : int;
   if (isKind(a, "text") && isKind(b, "text")) return text;
   if (a.kind === "open" || b.kind === "open") return open;
-  return checking.problem(`“+” cannot take ${typeWords(a)} and ${typeWords(b)}`);
+  return checking.problem(`“+” cannot take ${formatCelType(a)} and ${formatCelType(b)}`);
 }
 
 function chosen({ types: [asked = open, a = open, b = open], checking }: Taken): CelType {
-  if (!isKind(asked, "bool")) checking.problem(`“?” asks ${typeWords(asked)}, but true or false is needed`);
-  if (!fitTogether(a, b)) checking.problem(`“?” gives either ${typeWords(a)} or ${typeWords(b)}`);
+  if (!isKind(asked, "bool")) checking.problem(`“?” asks ${formatCelType(asked)}, but true or false is needed`);
+  if (!areComparable(a, b)) checking.problem(`“?” gives either ${formatCelType(a)} or ${formatCelType(b)}`);
   return a.kind === "open" || (a.kind === "list" && a.of.kind === "open") ? b : a;
 }

@@ -1,10 +1,10 @@
 // Finds the groups, schedules and subjects that a CEL expression tests, so that unknown is not read as false.
-import { type Expr, partsOf, readExpression } from "./expression.ts";
+import { type Expr, subexpressionsOf, readExpression } from "./expression.ts";
 import { constantTexts } from "./type-context.ts";
 
 /** The CEL variables for people: the requester, and the person who gains access. */
-export const people = ["who", "beneficiary"] as const;
-export type PersonName = (typeof people)[number];
+export const personVariables = ["who", "beneficiary"] as const;
+export type PersonName = (typeof personVariables)[number];
 
 /** Returns null if it may test any group: it iterates over the list, counts it, or cannot be parsed. */
 export function groupsAskedIn(text: string, whose: PersonName = "who"): readonly string[] | null {
@@ -17,7 +17,7 @@ export function schedulesAskedIn(text: string, whose: PersonName = "who"): reado
 }
 
 /** Whether it uses the subject's value: anything but a comparison with the empty string. */
-export function looksAtSubject(text: string, whose: PersonName = "who"): boolean {
+export function readsSubject(text: string, whose: PersonName = "who"): boolean {
   const read = readExpression(text);
   return read.kind === "bad" || looksAt(whose, read.expression.root);
 }
@@ -43,7 +43,7 @@ function askedIn(asked: ListField, expr: Expr): readonly string[] | null {
   // `who` as a whole can be handed on, so only a field of it that is not this list is harmless.
   if (isNamed(expr, whose)) return null;
   if (isField(expr, whose)) return isField(expr, whose, field) ? null : [];
-  const parts = partsOf(expr).map((part) => askedIn(asked, part));
+  const parts = subexpressionsOf(expr).map((part) => askedIn(asked, part));
   return parts.includes(null) ? null : parts.flatMap((part) => part ?? []);
 }
 
@@ -57,7 +57,7 @@ function looksAt(whose: PersonName, expr: Expr): boolean {
   }
   if (isNamed(expr, whose)) return true;
   if (isField(expr, whose)) return isField(expr, whose, "subject");
-  return partsOf(expr).some((part) => looksAt(whose, part));
+  return subexpressionsOf(expr).some((part) => looksAt(whose, part));
 }
 
 function isConstant({ exprKind }: Expr): boolean {

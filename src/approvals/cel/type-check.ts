@@ -1,19 +1,19 @@
 // Checks the names, fields, types and literals of a CEL expression when the policy is loaded.
 import type { Expr } from "./expression.ts";
 import { callType } from "./functions.ts";
-import { type AskedWord, type Checking, type TypeProblem, valueType } from "./type-context.ts";
-import { bool, type CelType, declared, fitTogether, int, listOf, open, text, typeWords } from "./types.ts";
+import { type ComparedLiteral, type TypeCheckContext, type TypeProblem, valueType } from "./type-context.ts";
+import { bool, type CelType, declared, areComparable, int, listOf, open, text, formatCelType } from "./types.ts";
 
 export interface TypeChecked {
   readonly problems: readonly TypeProblem[];
-  readonly asked: readonly AskedWord[];
+  readonly asked: readonly ComparedLiteral[];
 }
 
 /** The CEL library checks no types. This rejects at load what would otherwise fail during a request. */
 export function typeCheck(root: Expr): TypeChecked {
   const problems: TypeProblem[] = [];
-  const asked: AskedWord[] = [];
-  const checking: Checking = {
+  const asked: ComparedLiteral[] = [];
+  const checking: TypeCheckContext = {
     scope: declared,
     problem(says, came, known) {
       problems.push({ says, ...(came === undefined ? {} : { came }), ...(known === undefined ? {} : { known }) });
@@ -23,11 +23,11 @@ export function typeCheck(root: Expr): TypeChecked {
   };
   const type = typeOf(root, checking);
   if (type.kind !== "bool" && type.kind !== "open")
-    checking.problem(`it gives ${typeWords(type)}, but true or false is needed`);
+    checking.problem(`it gives ${formatCelType(type)}, but true or false is needed`);
   return { problems, asked };
 }
 
-export function typeOf(expr: Expr, checking: Checking): CelType {
+export function typeOf(expr: Expr, checking: TypeCheckContext): CelType {
   const { exprKind } = expr;
   switch (exprKind.case) {
     case "constExpr":
@@ -47,14 +47,14 @@ export function typeOf(expr: Expr, checking: Checking): CelType {
   }
 }
 
-function constantType(kind: string | undefined, { problem }: Checking): CelType {
+function constantType(kind: string | undefined, { problem }: TypeCheckContext): CelType {
   if (kind === "boolValue") return bool;
   if (kind === "int64Value") return int;
   if (kind === "stringValue") return text;
   return problem("it holds a value that is no text, no whole number and not true or false");
 }
 
-function nameType(name: string, { scope, problem }: Checking): CelType {
+function nameType(name: string, { scope, problem }: TypeCheckContext): CelType {
   const type = Object.hasOwn(scope, name) ? scope[name] : undefined;
   const shown = Object.keys(scope).filter((one) => !one.startsWith("@"));
   return type ?? problem(`it names “${name}”, which does not exist`, name, shown);
@@ -62,37 +62,37 @@ function nameType(name: string, { scope, problem }: Checking): CelType {
 
 type Select = Extract<Expr["exprKind"], { case: "selectExpr" }>["value"];
 
-function fieldType({ operand, field, testOnly }: Select, checking: Checking): CelType {
+function fieldType({ operand, field, testOnly }: Select, checking: TypeCheckContext): CelType {
   const type = operand === undefined ? open : typeOf(operand, checking);
   if (type.kind === "open") return testOnly ? bool : open;
   if (type.kind === "map") {
     const value = operand === undefined ? text : valueType(operand, field, checking);
     return testOnly ? bool : value;
   }
-  if (type.kind !== "object") return checking.problem(`it asks ${typeWords(type)} for its field “${field}”`);
+  if (type.kind !== "object") return checking.problem(`it asks ${formatCelType(type)} for its field “${field}”`);
   const found = type.fields[field];
   if (found === undefined)
     return checking.problem(`it asks for a field “${field}” that is not there`, field, Object.keys(type.fields));
   return testOnly ? bool : found;
 }
 
-function listType(elements: readonly Expr[], checking: Checking): CelType {
+function listType(elements: readonly Expr[], checking: TypeCheckContext): CelType {
   const [first, ...others] = elements.map((element) => typeOf(element, checking));
   if (first === undefined) return listOf(open);
-  const odd = others.find((other) => !fitTogether(first, other));
-  if (odd !== undefined) checking.problem(`its list holds both ${typeWords(first)} and ${typeWords(odd)}`);
+  const odd = others.find((other) => !areComparable(first, other));
+  if (odd !== undefined) checking.problem(`its list holds both ${formatCelType(first)} and ${formatCelType(odd)}`);
   return listOf(first);
 }
 
 type Loop = Extract<Expr["exprKind"], { case: "comprehensionExpr" }>["value"];
 
 /** What `exists`, `all`, `exists_one`, `filter` and `map` are expanded to by the parser. */
-function loopType({ iterRange, iterVar, accuVar, accuInit, loopStep, result }: Loop, checking: Checking): CelType {
+function loopType({ iterRange, iterVar, accuVar, accuInit, loopStep, result }: Loop, checking: TypeCheckContext): CelType {
   if (iterRange === undefined || accuInit === undefined || loopStep === undefined || result === undefined)
     return checking.problem("its loop is not whole");
   const range = typeOf(iterRange, checking);
   if (range.kind !== "list" && range.kind !== "map" && range.kind !== "open")
-    return checking.problem(`it goes through ${typeWords(range)} as if it were a list`);
+    return checking.problem(`it goes through ${formatCelType(range)} as if it were a list`);
   const element = range.kind === "list" ? range.of : range.kind === "map" ? text : open;
   const inner = (accumulated: CelType) => ({
     ...checking,

@@ -10,20 +10,20 @@ export interface TypeProblem {
 }
 
 /** A literal that an expression compares with a value from a known list. */
-export interface AskedWord {
+export interface ComparedLiteral {
   readonly domain: Domain;
   readonly word: string;
   readonly isTyped: boolean;
 }
 
-export interface Checking {
+export interface TypeCheckContext {
   readonly scope: Readonly<Record<string, CelType>>;
   readonly problem: (says: string, came?: string, known?: readonly string[]) => CelType;
-  readonly ask: (asked: AskedWord) => void;
+  readonly ask: (asked: ComparedLiteral) => void;
 }
 
 /** The type of a map's value. Only `args` has known keys, and some of them have known values. */
-export function valueType({ exprKind }: Expr, key: string, { ask }: Checking): CelType {
+export function valueType({ exprKind }: Expr, key: string, { ask }: TypeCheckContext): CelType {
   if (exprKind.case !== "identExpr" || exprKind.value.name !== "args") return text;
   ask({ domain: "argument", word: key, isTyped: true });
   const domain = argumentDomains[key];
@@ -38,7 +38,7 @@ export function constantTexts({ exprKind }: Expr): readonly string[] {
 }
 
 /** A pattern must be a literal, so that it is compiled at load and not during a request. */
-export function checkPattern(pattern: Expr | undefined, { problem }: Checking): void {
+export function checkPattern(pattern: Expr | undefined, { problem }: TypeCheckContext): void {
   const [text] = pattern?.exprKind.case === "constExpr" ? constantTexts(pattern) : [];
   if (text === undefined) problem("the pattern of matches must be written out as a text");
   else {

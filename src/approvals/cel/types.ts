@@ -89,7 +89,7 @@ export const declared: Readonly<Record<string, CelType>> = Object.assign(
   },
 );
 
-export function typeWords(type: CelType): string {
+export function formatCelType(type: CelType): string {
   switch (type.kind) {
     case "bool":
       return "true or false";
@@ -111,8 +111,8 @@ export function typeWords(type: CelType): string {
 }
 
 /** Whether values of the two can be compared with each other. */
-export function fitTogether(a: CelType, b: CelType): boolean {
+export function areComparable(a: CelType, b: CelType): boolean {
   if (a.kind === "open" || b.kind === "open") return true;
-  if (a.kind === "list" && b.kind === "list") return fitTogether(a.of, b.of);
+  if (a.kind === "list" && b.kind === "list") return areComparable(a.of, b.of);
   return a.kind === b.kind;
 }

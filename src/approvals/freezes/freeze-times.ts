@@ -1,9 +1,9 @@
 // Computes when a freeze window next begins and ends. For display only, never for deciding.
 import type { Freeze } from "../../core/policy/policy.ts";
 import { type TimeWindow, windowsOf } from "./calendar-windows.ts";
-import { isInForce, turnOf } from "./freeze.ts";
+import { isInForce, hoursStatusAt } from "./freeze.ts";
 
-export interface Times {
+export interface FreezeWindowTimes {
   readonly inForce: boolean;
   /** null while it is in force, and when it never begins again. */
   readonly begins: number | null;
@@ -11,11 +11,11 @@ export interface Times {
 }
 
 /** How many upcoming windows of a calendar are shown. */
-const told = 4;
+const maxWindowsShown = 4;
 
 /** The next windows of a calendar freeze, including the current one. Empty for other kinds of freeze. */
-export function windowsToCome(window: Freeze["window"], now: number): readonly TimeWindow[] {
-  return window.kind === "calendars" ? windowsOf(window.calendars, now).slice(0, told) : [];
+export function upcomingWindows(window: Freeze["window"], now: number): readonly TimeWindow[] {
+  return window.kind === "calendars" ? windowsOf(window.calendars, now).slice(0, maxWindowsShown) : [];
 }
 
 /** The time zone to show its times in; null if it has none, or its calendars have several. */
@@ -26,7 +26,7 @@ export function zoneOf(window: Freeze["window"]): string | null {
   return zones.size === 1 ? ([...zones][0] ?? null) : null;
 }
 
-export function timesOf(window: Freeze["window"], now: number): Times {
+export function freezeTimesOf(window: Freeze["window"], now: number): FreezeWindowTimes {
   const inForce = isInForce(window, now);
   if (window.kind === "between") {
     if (now >= window.until) return { inForce, begins: null, ends: null };
@@ -36,7 +36,7 @@ export function timesOf(window: Freeze["window"], now: number): Times {
     const [next] = windowsOf(window.calendars, now);
     return { inForce, begins: inForce ? null : (next?.from ?? null), ends: next?.until ?? null };
   }
-  const next = turnOf(window, now);
+  const next = hoursStatusAt(window, now);
   if (inForce) return { inForce, begins: null, ends: next.at };
-  return { inForce, begins: next.at, ends: next.at === null ? null : turnOf(window, next.at).at };
+  return { inForce, begins: next.at, ends: next.at === null ? null : hoursStatusAt(window, next.at).at };
 }

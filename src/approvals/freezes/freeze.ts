@@ -21,7 +21,7 @@ export function isInForce(window: Freeze["window"], now: number): boolean {
 }
 
 /** Whether a moment is within weekly hours, and when that changes next; null: never. */
-export interface Turn {
+export interface HoursStatus {
   readonly isWithin: boolean;
   readonly at: number | null;
 }
@@ -29,7 +29,7 @@ export interface Turn {
 /** Hours that a change of the clocks skips come again a week later. */
 const daysAhead = 15;
 
-export function turnOf(hours: WeeklyWindow, now: number): Turn {
+export function hoursStatusAt(hours: WeeklyWindow, now: number): HoursStatus {
   const next = spansOf(hours, { from: now, days: daysAhead }).find(({ until }) => until > now);
   if (next === undefined) return { isWithin: false, at: null };
   if (next.from > now) return { isWithin: false, at: next.from };
@@ -41,7 +41,7 @@ export function isWithin(hours: WeeklyWindow, now: number): boolean {
   return spansOf(hours, { from: now, days: 0 }).some(({ from, until }) => from <= now && now < until);
 }
 
-export interface Open {
+export interface TimeRange {
   readonly from: number;
   readonly until: number;
 }
@@ -51,10 +51,10 @@ export interface Open {
  * from the first to the last moment at which the clocks show a time within it, so a night in which the clocks go back
  * has no gap. Hours that end before they begin go past midnight.
  */
-export function spansOf(hours: WeeklyWindow, of: { readonly from: number; readonly days: number }): readonly Open[] {
+export function spansOf(hours: WeeklyWindow, of: { readonly from: number; readonly days: number }): readonly TimeRange[] {
   const { zone, fromMinute, untilMinute } = hours;
   const { date } = localTime(of.from, zone);
-  const spans: Open[] = [];
+  const spans: TimeRange[] = [];
   for (let day = -1; day <= of.days + 1; day += 1) {
     const midnight = Date.parse(`${date}T00:00:00Z`) + day * dayMs;
     if (!hours.days.includes(new Date(midnight).getUTCDay() || 7)) continue;

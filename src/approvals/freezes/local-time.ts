@@ -12,7 +12,7 @@ export interface Span {
 }
 
 /** Each moment of a span at which weekly hours begin or end. */
-export function beginnings(hours: WeeklyWindow, span: Span): readonly number[] {
+export function hoursBoundaries(hours: WeeklyWindow, span: Span): readonly number[] {
   return spansOf(hours, span).flatMap(({ from, until }) => [from, until]);
 }
 

@@ -1,29 +1,29 @@
 // Lifecycle step for break-glass: approves exactly the plan that was shown, without its missing votes.
 
 import { refOf } from "../../core/person.ts";
-import type { BrokenGlass } from "../../core/records/break-glass.ts";
-import { type Request, standingGlass } from "../../core/records/request.ts";
+import type { BreakGlassUse } from "../../core/records/break-glass.ts";
+import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { neverAnAgent } from "../policy/break-glass.ts";
-import { countingVotes, stillNeeded } from "../quorum/who-counts.ts";
-import { audit } from "./audit-drafts.ts";
-import type { LifeContext, LifeEvent, Stepped } from "./events.ts";
+import { noBreakGlassForAgents } from "../policy/break-glass.ts";
+import { countingVotes, stillNeeded } from "../quorum/counting-votes.ts";
+import { audit } from "./audit-events.ts";
+import type { LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import { executeJob, expireJob, freeStartWithinMs } from "./jobs.ts";
 import { startAt } from "./planned-start.ts";
-import { againWords, detailsOf } from "./words.ts";
+import { requestAgainHint, requestDetailsHint } from "./messages.ts";
 
-type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
+type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** The caller checks the person's permission. This refuses what no permission allows: a changed or denied plan. */
-export function breakGlass(request: Request, event: Of<"break-glass">, context: LifeContext): Stepped | Refusal {
-  const refusal = notBreakable(request, event, context);
+export function breakGlass(request: Request, event: Of<"break-glass">, context: LifecycleContext): Stepped | Refusal {
+  const refusal = checkBreakable(request, event, context);
   if (refusal !== null) return refusal;
   const { now, standings } = context;
   const { by, reason, throughFreezes } = event;
   const startWithinMs = Math.min(event.startWithinMs, request.requirement?.startWithinMs ?? freeStartWithinMs);
   const startsAt = startAt(request.plan, now);
   const startBy = startsAt + startWithinMs;
-  const glass: BrokenGlass = {
+  const glass: BreakGlassUse = {
     ...{ by: refOf(by), at: now, reason, throughFreezes, voidedAt: null },
     ...{ version: request.version, digest: request.plan.digest },
     skipped: stillNeeded(request, standings),
@@ -38,15 +38,15 @@ export function breakGlass(request: Request, event: Of<"break-glass">, context: 
   return { request: next, effects: [used, executeJob(next, startsAt), expireJob(next, startBy), { kind: "card" }] };
 }
 
-function notBreakable(request: Request, event: Of<"break-glass">, { now, standings }: LifeContext): Refusal | null {
-  if (request.requester.agent !== undefined) return neverAnAgent();
+function checkBreakable(request: Request, event: Of<"break-glass">, { now, standings }: LifecycleContext): Refusal | null {
+  if (request.requester.agent !== undefined) return noBreakGlassForAgents();
   if (request.state === "executing" || request.state === "verifying")
-    return refuse("execution-started", `${request.id} is already running.`, detailsOf(request));
+    return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
   if (request.state === "approved")
-    return standingGlass(request) === null
-      ? refuse("already-so", `${request.id} has its approvals and starts by itself.`, detailsOf(request))
-      : refuse("already-so", `Break-glass is already used on ${request.id}.`, detailsOf(request));
-  if (now >= request.expiresAt) return refuse("expired", `${request.id} has expired.`, againWords(request));
+    return activeBreakGlassUse(request) === null
+      ? refuse("already-so", `${request.id} has its approvals and starts by itself.`, requestDetailsHint(request))
+      : refuse("already-so", `Break-glass is already used on ${request.id}.`, requestDetailsHint(request));
+  if (now >= request.expiresAt) return refuse("expired", `${request.id} has expired.`, requestAgainHint(request));
   if (event.version !== request.version || event.digest !== request.plan.digest)
     return refuse(
       "stale-card",

@@ -30,7 +30,7 @@ export interface Holder {
   readonly fence: number;
 }
 
-export type LifeEvent =
+export type LifecycleEvent =
   /** Its runbook run was stopped, or its time ran out. */
   | { readonly kind: "called-off"; readonly says: string }
   /** The complete card is posted where people vote. */
@@ -46,7 +46,7 @@ export type LifeEvent =
   /** The groups whose approval it waits for are gone from the policy. */
   | { readonly kind: "groups-lost"; readonly says: string }
   /** It is time to notify these people, who can approve now. */
-  | ({ readonly kind: "ring"; readonly version: number } & Ringing)
+  | ({ readonly kind: "ring"; readonly version: number } & Escalation)
   /** Somebody says that they started, or stopped, reviewing the request. */
   | { readonly kind: "look"; readonly by: Person }
   | { readonly kind: "look-away"; readonly by: Person }
@@ -117,9 +117,9 @@ export type LifeEvent =
   | { readonly kind: "recovered"; readonly runner: string; readonly leaseMs: number };
 
 /** The people whom an escalation level notifies. */
-export interface Ringing {
+export interface Escalation {
   /** `turn`: a new stage has opened, and these people can approve it. */
-  readonly ring: Ring | "turn";
+  readonly ring: EscalationLevel | "turn";
   /** Mentioned, so their phones ring. */
   readonly mentioned: readonly PersonRef[];
   /** Named without a mention: they were pinged a moment ago, and their digest shows the request. */
@@ -129,7 +129,7 @@ export interface Ringing {
 }
 
 /** A person's eligibility now, not at the time of their vote. */
-export interface Standing {
+export interface Eligibility {
   /** Still a full member of the workspace. */
   readonly active: boolean;
   readonly groups: readonly GroupName[];
@@ -146,7 +146,7 @@ export interface Standing {
   readonly lent?: readonly Loan[];
 }
 
-export function standingOf(person: Person): Standing {
+export function eligibilityOf(person: Person): Eligibility {
   const { groups, weakGroups = [], lapsedGroups, assurance, link, alsoKnownAs, lent } = person;
   return {
     // A configured service account can read, but never vote.
@@ -161,10 +161,10 @@ export function standingOf(person: Person): Standing {
   };
 }
 
-export interface LifeContext {
+export interface LifecycleContext {
   readonly now: number;
   /** The eligibility of all past voters and the current one. A voter missing here does not count (fail closed). */
-  readonly standings: ReadonlyMap<HumanId, Standing>;
+  readonly standings: ReadonlyMap<HumanId, Eligibility>;
   /** The kill switch. */
   readonly halted: boolean;
   /** Which halt is in force, if `halted`. Absent: the halt of all changes. */
@@ -177,13 +177,13 @@ export type Effect =
   | { readonly kind: "schedule"; readonly job: JobKind; readonly id: string; readonly dueAt: number }
   /** The card is rendered again from the stored request. */
   | { readonly kind: "card" }
-  | ({ readonly kind: "ask" } & Ringing)
+  | ({ readonly kind: "ask" } & Escalation)
   | { readonly kind: "tell"; readonly whom: readonly PersonRef[]; readonly says: string }
   | { readonly kind: "free-locks" };
 
-export const rings = [1, 2, 3] as const;
+export const escalationLevels = [1, 2, 3] as const;
 
-export type Ring = (typeof rings)[number];
+export type EscalationLevel = (typeof escalationLevels)[number];
 
 export interface Stepped {
   /** Its revision is one more than before; store it by compare-and-set on the revision before. */

@@ -1,35 +1,35 @@
 // Lifecycle steps that execute a request: claim it once, record writes under a fence, and store the outcome.
 
-import type { Powers } from "../../core/records/incident-powers.ts";
-import { changesOnlySettings, procedureIn } from "../../core/records/plan.ts";
+import type { IncidentPowers } from "../../core/records/incident-powers.ts";
+import { changesOnlySettings, runbookChangeIn } from "../../core/records/plan.ts";
 import {
   type Execution,
   type Request,
   type StepRecord,
-  standingGlass,
-  standingVotes,
-  withoutGlass,
+  activeBreakGlassUse,
+  activeVotes,
+  voidBreakGlassUse,
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { isDenied, quorumOf, stillNeeded, whyNot } from "../quorum/who-counts.ts";
-import { audit } from "./audit-drafts.ts";
-import { voidedEffects, voidVotes } from "./course.ts";
-import type { Effect, Holder, LifeContext, LifeEvent, Stepped } from "./events.ts";
+import { isDenied, quorumOf, stillNeeded, whyVoteIsInvalid } from "../quorum/counting-votes.ts";
+import { audit } from "./audit-events.ts";
+import { voidedEffects, voidVotes } from "./progress.ts";
+import type { Effect, Holder, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import { expireJob, recoverJob } from "./jobs.ts";
-import { powersAfter, underBoth } from "./powers.ts";
-import { counted } from "./votes.ts";
-import { detailsOf, haltedNow } from "./words.ts";
+import { powersAfter, underBothPolicies } from "./incident-powers.ts";
+import { tallyVotes } from "./votes.ts";
+import { requestDetailsHint, haltedRefusal } from "./messages.ts";
 
-type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
+type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** The one way from approved to executing; everything is checked once more, as of now. */
-export function claim(request: Request, event: Of<"claim">, context: LifeContext): Stepped | Refusal {
-  const refusal = notClaimable(request, event, context);
+export function claim(request: Request, event: Of<"claim">, context: LifecycleContext): Stepped | Refusal {
+  const refusal = checkClaimable(request, event, context);
   if (refusal !== null) return refusal;
-  const held = underBoth(request, event.decision);
+  const held = underBothPolicies(request, event.decision);
   const powers = powersAfter(request, event.decision);
-  if (isDenied(held, context.standings)) return counted(held, [], context);
-  if (!quorumOf(held, context.standings).met && !isOpened(held, event))
+  if (isDenied(held, context.standings)) return tallyVotes(held, [], context);
+  if (!quorumOf(held, context.standings).met && !isOpenedByBreakGlass(held, event))
     return backToPending(held, { missing: stillNeeded(held, context.standings), event, powers }, context);
   const { now } = context;
   const execution: Execution = {
@@ -50,21 +50,21 @@ export function claim(request: Request, event: Of<"claim">, context: LifeContext
   return { request: next, effects };
 }
 
-function notClaimable(
+function checkClaimable(
   request: Request,
   event: Of<"claim">,
-  { now, halted, halt = "halted" }: LifeContext,
+  { now, halted, halt = "halted" }: LifecycleContext,
 ): Refusal | null {
   if (request.state === "executing" || request.state === "verifying")
-    return refuse("execution-started", `${request.id} is already running.`, detailsOf(request));
+    return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
   if (request.state !== "approved")
-    return refuse("not-eligible", `${request.id} is not approved yet: it needs ${request.says}.`, detailsOf(request));
+    return refuse("not-eligible", `${request.id} is not approved yet: it needs ${request.says}.`, requestDetailsHint(request));
   const { notBefore } = request.plan;
   if (notBefore !== undefined && now < notBefore)
-    return refuse("too-early", `${request.id} is planned for later and starts by itself.`, detailsOf(request));
+    return refuse("too-early", `${request.id} is planned for later and starts by itself.`, requestDetailsHint(request));
   if (request.startBy === null || now >= request.startBy)
-    return refuse("expired", `${request.id} did not start in time, so its approvals expired.`, detailsOf(request));
-  if (halted && !changesOnlySettings(request.plan)) return haltedNow(halt);
+    return refuse("expired", `${request.id} did not start in time, so its approvals expired.`, requestDetailsHint(request));
+  if (halted && !changesOnlySettings(request.plan)) return haltedRefusal(halt);
   if (event.digest !== request.plan.digest)
     return refuse(
       "plan-drifted",
@@ -78,13 +78,13 @@ function notClaimable(
 }
 
 /** Only break-glass makes up for missing approvals, and only while its user still has that right. */
-function isOpened(request: Request, event: Of<"claim">): boolean {
-  return standingGlass(request) !== null && event.glass === null;
+function isOpenedByBreakGlass(request: Request, event: Of<"claim">): boolean {
+  return activeBreakGlassUse(request) !== null && event.glass === null;
 }
 
 interface Lacking {
   /** Set if its incident has stopped relaxing it as before. */
-  readonly powers: Powers | null;
+  readonly powers: IncidentPowers | null;
   readonly missing: string;
   readonly event: Of<"claim">;
 }
@@ -92,16 +92,16 @@ interface Lacking {
 function backToPending(
   request: Request,
   { missing, event, powers }: Lacking,
-  { now, standings }: LifeContext,
+  { now, standings }: LifecycleContext,
 ): Stepped {
-  const lost = standingVotes(request).filter((vote) => whyNot(request, vote, standings) !== null);
-  const why = lost.map((vote) => `${vote.voter.name} ${whyNot(request, vote, standings)}`).join("; ");
+  const lost = activeVotes(request).filter((vote) => whyVoteIsInvalid(request, vote, standings) !== null);
+  const why = lost.map((vote) => `${vote.voter.name} ${whyVoteIsInvalid(request, vote, standings)}`).join("; ");
   const glass =
-    standingGlass(request) === null
+    activeBreakGlassUse(request) === null
       ? ""
       : `break-glass no longer applies: ${event.glass?.message ?? "it was not checked"}`;
   const next: Request = {
-    ...withoutGlass(request, now),
+    ...voidBreakGlassUse(request, now),
     state: request.postedAt === null ? "planned" : "pending",
     votes: voidVotes(request, lost, now),
     quorumAt: null,
@@ -129,14 +129,14 @@ function backToPending(
 /** Why it has not started yet, for its card; the same reason again is refused as `already-so`. */
 export function waits(request: Request, { says }: Of<"waits">): Stepped | Refusal {
   if (request.state !== "approved" || request.says === says)
-    return refuse("already-so", `${request.id} is ${request.state}: ${request.says}.`, detailsOf(request));
+    return refuse("already-so", `${request.id} is ${request.state}: ${request.says}.`, requestDetailsHint(request));
   return { request: { ...request, says, onHold: true }, effects: [{ kind: "card" }] };
 }
 
 /** From approved to failed without a claim: the final check found that it can't be done, and nothing was written. */
-export function abandoned(request: Request, event: Of<"abandoned">, { now }: LifeContext): Stepped | Refusal {
+export function abandoned(request: Request, event: Of<"abandoned">, { now }: LifecycleContext): Stepped | Refusal {
   if (request.state !== "approved")
-    return refuse("not-eligible", `${request.id} is ${request.state}, so it goes on.`, detailsOf(request));
+    return refuse("not-eligible", `${request.id} is ${request.state}, so it goes on.`, requestDetailsHint(request));
   const next: Request = { ...request, state: "failed", endedAt: now, startBy: null, says: event.says };
   const effects: Effect[] = [
     audit("execution.ended", next, { outcome: "refused", details: { state: "failed", written: 0, says: event.says } }),
@@ -150,12 +150,12 @@ export function abandoned(request: Request, event: Of<"abandoned">, { now }: Lif
 export function alreadyDone(
   request: Request,
   { by, digest }: Of<"already-done">,
-  { now }: LifeContext,
+  { now }: LifecycleContext,
 ): Stepped | Refusal {
   if (request.execution !== null)
-    return refuse("execution-started", `${request.id} is already running.`, detailsOf(request));
+    return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
   if (digest !== request.plan.digest)
-    return refuse("busy", `The plan of ${request.id} changed just now.`, detailsOf(request));
+    return refuse("busy", `The plan of ${request.id} changed just now.`, requestDetailsHint(request));
   const says = `already done${by === null ? "" : ` by ${by}`}, so this request changed nothing`;
   const next: Request = { ...request, state: "done", alreadyDone: { by }, endedAt: now, startBy: null, says };
   const details = { state: "done", written: 0, alreadyDoneBy: by, says };
@@ -165,7 +165,7 @@ export function alreadyDone(
   };
 }
 
-export function heartbeat(request: Request, event: Of<"heartbeat">, { now }: LifeContext): Stepped | Refusal {
+export function heartbeat(request: Request, event: Of<"heartbeat">, { now }: LifecycleContext): Stepped | Refusal {
   const execution = heldBy(request, event, now);
   if (execution.kind === "refusal") return execution;
   const leaseUntil = now + event.leaseMs;
@@ -179,21 +179,21 @@ export function heartbeat(request: Request, event: Of<"heartbeat">, { now }: Lif
 export function stepRecorded(
   request: Request,
   event: Of<"step-recorded">,
-  { now, halted, halt = "halted" }: LifeContext,
+  { now, halted, halt = "halted" }: LifecycleContext,
 ): Stepped | Refusal {
   const { step } = event;
   const isIntent = step.state === "intended";
   const held = heldBy(request, event, isIntent ? now : null);
   if (held.kind === "refusal") return held;
   if (request.state !== "executing")
-    return refuse("execution-started", `All changes of ${request.id} are written already.`, detailsOf(request));
-  if (isIntent && halted && !changesOnlySettings(request.plan)) return haltedNow(halt);
+    return refuse("execution-started", `All changes of ${request.id} are written already.`, requestDetailsHint(request));
+  if (isIntent && halted && !changesOnlySettings(request.plan)) return haltedRefusal(halt);
   const known = held.execution.steps.find((other) => other.index === step.index);
   if (known?.state === step.state || (isIntent && known !== undefined && known.state !== "unknown"))
     return refuse(
       "already-so",
       `Change ${step.index + 1} of ${request.id} is already ${known?.state}.`,
-      detailsOf(request),
+      requestDetailsHint(request),
     );
   const steps = [...held.execution.steps.filter((other) => other.index !== step.index), step].sort(
     (a, b) => a.index - b.index,
@@ -212,32 +212,32 @@ function stepAudit(request: Request, step: StepRecord): Effect {
 }
 
 /** Every change of the plan was written or found done. */
-export function writtenAll(request: Request, event: Of<"written-all">, _context: LifeContext): Stepped | Refusal {
+export function writtenAll(request: Request, event: Of<"written-all">, _context: LifecycleContext): Stepped | Refusal {
   const held = heldBy(request, event, null);
   if (held.kind === "refusal") return held;
   if (request.state !== "executing")
-    return refuse("already-so", `All changes of ${request.id} are written already.`, detailsOf(request));
+    return refuse("already-so", `All changes of ${request.id} are written already.`, requestDetailsHint(request));
   const written = held.execution.steps.filter((step) => step.state === "written" || step.state === "found-done").length;
   if (written < request.plan.changes.length)
     return refuse(
       "bad-argument",
       `Only ${written} of ${request.plan.changes.length} changes of ${request.id} are written.`,
-      detailsOf(request),
+      requestDetailsHint(request),
     );
-  const says = procedureIn(request.plan) === undefined ? "written; reading the result back" : "";
+  const says = runbookChangeIn(request.plan) === undefined ? "written; reading the result back" : "";
   const next: Request = { ...request, state: "verifying", says };
   return { request: next, effects: [{ kind: "free-locks" }, { kind: "card" }] };
 }
 
 /** “Done” requires that the result was read back, so it never follows directly from executing. */
-export function ended(request: Request, event: Of<"ended">, { now }: LifeContext): Stepped | Refusal {
+export function ended(request: Request, event: Of<"ended">, { now }: LifecycleContext): Stepped | Refusal {
   const held = heldBy(request, event, null);
   if (held.kind === "refusal") return held;
   if (request.state === "executing" && (event.outcome === "done" || event.outcome === "unconfirmed"))
     return refuse(
       "bad-argument",
       `${request.id} can't be ${event.outcome}: its changes are still being written.`,
-      detailsOf(request),
+      requestDetailsHint(request),
     );
   const next: Request = { ...request, state: event.outcome, endedAt: now, says: event.says };
   const steps = request.execution?.steps ?? [];
@@ -255,16 +255,16 @@ export function ended(request: Request, event: Of<"ended">, { now }: LifeContext
 }
 
 /** Ends the lease of a holder that is known to be dead, and schedules recovery at once. */
-export function orphaned(request: Request, event: Of<"orphaned">, { now }: LifeContext): Stepped | Refusal {
+export function orphaned(request: Request, event: Of<"orphaned">, { now }: LifecycleContext): Stepped | Refusal {
   const { execution } = request;
   if (execution === null || execution.runner === event.runner || now >= execution.leaseUntil)
-    return refuse("already-so", `No stopped replica was running ${request.id}.`, detailsOf(request));
+    return refuse("already-so", `No stopped replica was running ${request.id}.`, requestDetailsHint(request));
   const next: Request = { ...request, execution: { ...execution, leaseUntil: now } };
   return { request: next, effects: [recoverJob(next, execution.fence, now)] };
 }
 
 /** The holder ends its own lease, once it sends and records nothing more for this request. */
-export function handedOver(request: Request, event: Of<"handed-over">, { now }: LifeContext): Stepped | Refusal {
+export function handedOver(request: Request, event: Of<"handed-over">, { now }: LifecycleContext): Stepped | Refusal {
   const held = heldBy(request, event, now);
   if (held.kind === "refusal") return held;
   const next: Request = { ...request, execution: { ...held.execution, leaseUntil: now } };
@@ -272,13 +272,13 @@ export function handedOver(request: Request, event: Of<"handed-over">, { now }: 
 }
 
 /** Only after the lease expired. The fence goes up, so the previous holder can record nothing more. */
-export function recovered(request: Request, event: Of<"recovered">, { now }: LifeContext): Stepped | Refusal {
+export function recovered(request: Request, event: Of<"recovered">, { now }: LifecycleContext): Stepped | Refusal {
   const { execution } = request;
   if (execution === null || now < execution.leaseUntil)
     return refuse(
       "execution-started",
       execution === null ? `${request.id} is not running.` : `${execution.runner} is still running ${request.id}.`,
-      detailsOf(request),
+      requestDetailsHint(request),
     );
   const next: Request = {
     ...request,
@@ -306,10 +306,10 @@ function heldBy(request: Request, { runner, fence }: Holder, now: number | null)
     return refuse(
       "execution-started",
       `Another replica has taken over ${request.id} from ${runner} (fence ${fence}).`,
-      detailsOf(request),
+      requestDetailsHint(request),
     );
   if (now !== null && now >= execution.leaseUntil)
-    return refuse("expired", `The lease of ${runner} on ${request.id} expired.`, detailsOf(request));
+    return refuse("expired", `The lease of ${runner} on ${request.id} expired.`, requestDetailsHint(request));
   return { kind: "held", execution };
 }
 

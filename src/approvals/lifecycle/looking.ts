@@ -1,29 +1,29 @@
 // Lifecycle steps for the card's "I'm looking" mark, which tells other approvers to wait. It grants no rights.
 import { type Person, refOf } from "../../core/person.ts";
-import { isOver, type Looking, type Request, standingVotes } from "../../core/records/request.ts";
+import { isOver, type Looking, type Request, activeVotes } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { mayVote } from "../quorum/may-vote.ts";
-import { audit } from "./audit-drafts.ts";
-import type { Effect, LifeContext, LifeEvent, Stepped } from "./events.ts";
-import { detailsOf } from "./words.ts";
+import { checkVote } from "../quorum/may-vote.ts";
+import { audit } from "./audit-events.ts";
+import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import { requestDetailsHint } from "./messages.ts";
 
 /** The mark expires if the person has not voted within this time. */
 export const lookingMs = 15 * 60_000;
 
-type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
+type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 export function isLooking(request: Request, now: number): boolean {
   return (request.looking ?? []).some((one) => now < one.until);
 }
 
 /** Allowed only for a person whose approval could count now. */
-export function look(request: Request, { by }: Of<"look">, context: LifeContext): Stepped | Refusal {
+export function startLooking(request: Request, { by }: Of<"look">, context: LifecycleContext): Stepped | Refusal {
   const { now } = context;
   if (request.state !== "pending")
-    return refuse("request-over", `${request.id} no longer needs approvals.`, detailsOf(request));
-  const refusal = mayVote(request, { human: by.human, choice: "approve" }, context);
+    return refuse("request-over", `${request.id} no longer needs approvals.`, requestDetailsHint(request));
+  const refusal = checkVote(request, { human: by.human, choice: "approve" }, context);
   if (refusal !== null) return refusal;
-  if (standingVotes(request).some((vote) => vote.human === by.human))
+  if (activeVotes(request).some((vote) => vote.human === by.human))
     return refuse(
       "already-voted",
       `You have already voted on ${request.id}.`,
@@ -49,17 +49,17 @@ export function look(request: Request, { by }: Of<"look">, context: LifeContext)
   };
 }
 
-export function lookAway(request: Request, { by }: Of<"look-away">): Stepped | Refusal {
+export function stopLooking(request: Request, { by }: Of<"look-away">): Stepped | Refusal {
   const own = (request.looking ?? []).find((one) => one.by.human === by.human);
   if (own === undefined)
-    return refuse("already-so", `The card of ${request.id} does not say that you are looking.`, detailsOf(request));
+    return refuse("already-so", `The card of ${request.id} does not say that you are looking.`, requestDetailsHint(request));
   return { request: without(request, [own]), effects: [ended(request, own, "said so", by), { kind: "card" }] };
 }
 
 /** Removes the marks that have expired. */
-export function lookOver(request: Request, { now }: LifeContext): Stepped | Refusal {
+export function expireLooking(request: Request, { now }: LifecycleContext): Stepped | Refusal {
   const over = (request.looking ?? []).filter((one) => now >= one.until);
-  if (over.length === 0) return refuse("already-so", `Nobody stopped looking at ${request.id}.`, detailsOf(request));
+  if (over.length === 0) return refuse("already-so", `Nobody stopped looking at ${request.id}.`, requestDetailsHint(request));
   return {
     request: without(request, over),
     effects: [...over.map((one) => ended(request, one, "time is over")), { kind: "card" }],
@@ -67,12 +67,12 @@ export function lookOver(request: Request, { now }: LifeContext): Stepped | Refu
 }
 
 /** Runs after every step. Removes the marks of people who voted, and all marks if the request ended or changed. */
-export function settled(before: Request, stepped: Stepped): Stepped {
+export function pruneLooking(before: Request, stepped: Stepped): Stepped {
   const { request } = stepped;
   const looking = request.looking ?? [];
   if (looking.length === 0) return stepped;
   const isGone = isOver(request) || request.version !== before.version || request.state !== "pending";
-  const voted = new Set(standingVotes(request).map((vote) => vote.human));
+  const voted = new Set(activeVotes(request).map((vote) => vote.human));
   const done = looking.filter((one) => isGone || voted.has(one.by.human));
   if (done.length === 0) return stepped;
   const why = (one: Looking): string => (voted.has(one.by.human) ? "voted" : "the request goes on");

@@ -1,31 +1,31 @@
 // Creates a new request, after checking its reason and that its approvals can ever be given.
 
 import { changeView } from "../../changes/view.ts";
-import { accountCannot } from "../../core/account.ts";
+import { accountReadOnlyRefusal } from "../../core/account.ts";
 import type { Nonce, RequestId } from "../../core/ids.ts";
 import type { Digest } from "../../core/json/digest.ts";
 import type { Thread } from "../../core/messages/thread.ts";
 import { type Person, type PersonRef, refOf } from "../../core/person.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
-import type { Powers } from "../../core/records/incident-powers.ts";
+import type { IncidentPowers } from "../../core/records/incident-powers.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
-import type { Request, Under } from "../../core/records/request.ts";
+import type { Request, ParentRun } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReason } from "../policy/reason.ts";
 import { checkTickets, ticketsIn } from "../policy/ticket.ts";
-import { votesIn, waysToCast } from "../quorum/casting.ts";
+import { votesIn, voteModesOf } from "../quorum/vote-conditions.ts";
 import { demandsOf } from "../quorum/demands.ts";
-import { hoursWords, nextOpening } from "../quorum/hours.ts";
-import { missingWords, neededWords, needWords } from "../quorum/needed.ts";
-import { isOwn } from "../quorum/own.ts";
+import { formatApproverHours, nextOpening } from "../quorum/hours.ts";
+import { formatMissingApprovals, formatRemainingNeed, formatNeed } from "../quorum/format-need.ts";
+import { isOwn } from "../quorum/own-request.ts";
 import { couldEverMeet, solve, type Voter, withAnybody } from "../quorum/quorum.ts";
 import { recordedQuestion } from "../simulate/recorded-question.ts";
-import { audit, relaxedIn } from "./audit-drafts.ts";
+import { audit, relaxedIn } from "./audit-events.ts";
 import type { Effect, Stepped } from "./events.ts";
 import { executeJob, expireJob } from "./jobs.ts";
 import { expiresAt, startAt, startBefore } from "./planned-start.ts";
 
-export interface Opening {
+export interface OpenRequestInput {
   readonly id: RequestId;
   readonly nonce: Nonce;
   readonly digestKey: string;
@@ -46,16 +46,16 @@ export interface Opening {
   readonly askedIn: Thread;
   readonly card: Thread;
   readonly deliveryKey?: string;
-  readonly under?: Under | undefined;
+  readonly under?: ParentRun | undefined;
   readonly incident?: string | undefined;
-  readonly powers?: Powers | undefined;
+  readonly powers?: IncidentPowers | undefined;
   readonly endsWith?: string | undefined;
 }
 
 /** Refuses without a reason that the policy asks for, and when nobody could ever give the approvals. */
-export function openRequest(opening: Opening): Stepped | Refusal {
+export function openRequest(opening: OpenRequestInput): Stepped | Refusal {
   const { requirement, now, requester } = opening;
-  if (requester.runsAs !== undefined && opening.under === undefined) return accountCannot(requester.name);
+  if (requester.runsAs !== undefined && opening.under === undefined) return accountReadOnlyRefusal(requester.name);
   const reason = opening.reason?.trim() === "" ? null : opening.reason;
   if (requirement !== null) {
     const wrong =
@@ -74,7 +74,7 @@ export function openRequest(opening: Opening): Stepped | Refusal {
     expiresAt: expiresAt(opening, now),
     quorumAt: free ? now : null,
     startBy: free ? startBefore(opening, now) : null,
-    says: free ? "needs no approval" : neededWords(requirement.need, []),
+    says: free ? "needs no approval" : formatRemainingNeed(requirement.need, []),
   };
   return { request, effects: effectsOf(request, opening) };
 }
@@ -84,7 +84,7 @@ function ticketsOf(requirement: Requirement | null, reason: string | null): Pick
   return tickets.length === 0 ? {} : { tickets };
 }
 
-function record(opening: Opening): Omit<Request, "state" | "reason" | "expiresAt" | "quorumAt" | "startBy" | "says"> {
+function record(opening: OpenRequestInput): Omit<Request, "state" | "reason" | "expiresAt" | "quorumAt" | "startBy" | "says"> {
   const { id, nonce, digestKey, invocation, plan, authors, policyDigest, rules, requirement, askedIn, card } = opening;
   return {
     ...{ id, nonce, digestKey, invocation, plan, authors, policyDigest, rules, requirement, askedIn, card },
@@ -118,24 +118,24 @@ function impossible(requirement: Requirement, now: number): Refusal | null {
   if (nextOpening(hours, now) !== null) return null;
   return refuse(
     "unreachable-quorum",
-    `Nobody can approve this: its rules allow approvals ${hoursWords(hours)}, and these hours never overlap.`,
+    `Nobody can approve this: its rules allow approvals ${formatApproverHours(hours)}, and these hours never overlap.`,
     hint,
   );
 }
 
-function unreachable(opening: Opening, requirement: Requirement): Refusal | null {
+function unreachable(opening: OpenRequestInput, requirement: Requirement): Refusal | null {
   const { access } = opening.plan;
   const gains = access === undefined ? {} : { beneficiary: access.beneficiary };
   const request = { requester: refOf(opening.requester), authors: opening.authors, ...gains };
   const known = opening.people.filter((person) => !isOwn(request, person.human));
   // Everybody could cast their vote in any of the ways that the rules ask for.
-  const ways = waysToCast(requirement);
+  const ways = voteModesOf(requirement);
   const eligible = withAnybody(requirement.need, known).map((voter) => ({
     ...voter,
     groups: ways.flatMap(({ as }) => as(voter.groups)),
   }));
   if (couldEverMeet(requirement.need, eligible)) return null;
-  const missing = missingWords(solve(requirement.need, eligible).missing);
+  const missing = formatMissingApprovals(solve(requirement.need, eligible).missing);
   return refuse(
     "unreachable-quorum",
     `This can't get its approvals: besides you, too few people are left for ${missing}.`,
@@ -152,7 +152,7 @@ function commandOf(request: Request): string {
   ].join(" ");
 }
 
-function effectsOf(request: Request, { requester: by, question }: Opening): readonly Effect[] {
+function effectsOf(request: Request, { requester: by, question }: OpenRequestInput): readonly Effect[] {
   const details = {
     command: commandOf(request),
     title: request.plan.title,
@@ -160,7 +160,7 @@ function effectsOf(request: Request, { requester: by, question }: Opening): read
     rules: request.rules,
     policy: request.policyDigest,
     reason: request.reason,
-    needs: request.requirement === null ? "" : needWords(request.requirement.need),
+    needs: request.requirement === null ? "" : formatNeed(request.requirement.need),
     demands: request.requirement === null ? [] : demandsOf(request.requirement),
     question: recordedQuestion(question),
     risks: [...new Set(request.plan.risks.map((risk) => risk.kind))].sort(),

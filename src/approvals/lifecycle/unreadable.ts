@@ -2,10 +2,10 @@
 
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import type { LifeEvent } from "./events.ts";
+import type { LifecycleEvent } from "./events.ts";
 
 /** These events would let a person approve, or the bot do, something that nobody can read. */
-const needsReading: ReadonlySet<LifeEvent["kind"]> = new Set(["claim", "replanned", "break-glass", "ring"]);
+const needsReading: ReadonlySet<LifecycleEvent["kind"]> = new Set(["claim", "replanned", "break-glass", "ring"]);
 
 export function unreadable({ id }: Pick<Request, "id">): Refusal {
   return refuse(
@@ -16,7 +16,7 @@ export function unreadable({ id }: Pick<Request, "id">): Refusal {
 }
 
 /** Returns a refusal or null. Such a request can still be denied or cancelled, and can expire. */
-export function whyUnreadable(request: Request, event: LifeEvent): Refusal | null {
+export function checkReadable(request: Request, event: LifecycleEvent): Refusal | null {
   if (request.isUnreadable !== true) return null;
   const isApproval = event.kind === "vote" && event.choice === "approve";
   return isApproval || needsReading.has(event.kind) ? unreadable(request) : null;

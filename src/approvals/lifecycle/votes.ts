@@ -2,42 +2,42 @@
 
 import type { JsonObject } from "../../core/json/json.ts";
 import { isHuman, refOf } from "../../core/person.ts";
-import { type Request, standingGlass, standingVotes, type Vote, withoutGlass } from "../../core/records/request.ts";
+import { type Request, activeBreakGlassUse, activeVotes, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReason } from "../policy/reason.ts";
-import { mayVote } from "../quorum/may-vote.ts";
+import { checkVote } from "../quorum/may-vote.ts";
 import { countOpen } from "../quorum/quorum.ts";
-import { freshEnough } from "../quorum/step-up.ts";
-import { approversOf, countingVotes, isDenied, quorumOf, stillNeeded } from "../quorum/who-counts.ts";
-import { audit, relaxedIn } from "./audit-drafts.ts";
-import type { Effect, LifeContext, LifeEvent, Stepped, VoteCast } from "./events.ts";
+import { checkFreshSignIn } from "../quorum/step-up.ts";
+import { approversOf, countingVotes, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
+import { audit, relaxedIn } from "./audit-events.ts";
+import type { Effect, LifecycleContext, LifecycleEvent, Stepped, VoteCast } from "./events.ts";
 import { executeJob, expireJob } from "./jobs.ts";
 import { startAt, startBefore } from "./planned-start.ts";
-import { nextStageJob } from "./rings.ts";
-import { againWords, detailsOf } from "./words.ts";
+import { nextStageJob } from "./escalation.ts";
+import { requestAgainHint, requestDetailsHint } from "./messages.ts";
 
-type Of<K extends LifeEvent["kind"]> = Extract<LifeEvent, { kind: K }>;
+type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** A later vote of the same human takes the earlier one's place; the same vote again is refused. */
-export function vote(request: Request, cast: VoteCast, context: LifeContext): Stepped | Refusal {
+export function vote(request: Request, cast: VoteCast, context: LifecycleContext): Stepped | Refusal {
   const refusal =
-    notVotable(request, context.now) ?? notThisRequest(request, cast) ?? notThisVoter(request, cast, context);
+    checkVotable(request, context.now) ?? checkVoteBinding(request, cast) ?? checkVoter(request, cast, context);
   if (refusal !== null) return refusal;
   const { by } = cast;
   const added = voteOf(request, cast, context);
-  const earlier = standingVotes(request).filter((known) => isHuman(by, known.human));
+  const earlier = activeVotes(request).filter((known) => isHuman(by, known.human));
   const votes = [...request.votes.map((known) => (earlier.includes(known) ? withdrawn(known, context) : known)), added];
   const effects: Effect[] = earlier.map((known) =>
     audit("vote.withdrawn", request, { by, details: { choice: known.choice } }),
   );
   effects.push(audit("vote.cast", request, { by, details: castDetails(added) }));
-  const stepped = counted({ ...request, votes }, effects, context);
+  const stepped = tallyVotes({ ...request, votes }, effects, context);
   const isNextStage = stagesOpen(stepped.request, context) > stagesOpen(request, context);
   if (!isNextStage || stepped.request.state !== "pending") return stepped;
   return { ...stepped, effects: [...stepped.effects, nextStageJob(stepped.request, context.now)] };
 }
 
-function voteOf(request: Request, { by, choice, reason, stepUp }: VoteCast, { now, standings }: LifeContext): Vote {
+function voteOf(request: Request, { by, choice, reason, stepUp }: VoteCast, { now, standings }: LifecycleContext): Vote {
   return {
     ...{ human: by.human, voter: refOf(by), choice, reason: (reason ?? "").trim() === "" ? null : reason, at: now },
     ...{ version: request.version, digest: request.plan.digest, withdrawnAt: null, voidedAt: null },
@@ -51,25 +51,25 @@ function castDetails({ choice, reason, assurance = "none", stepUp }: Vote): Json
   return { choice, reason, assurance, ...shown };
 }
 
-function stagesOpen(request: Request, { standings }: LifeContext): number {
+function stagesOpen(request: Request, { standings }: LifecycleContext): number {
   if (request.requirement === null) return 0;
   return countOpen(request.requirement.need, approversOf(request, standings));
 }
 
 /** A vote can be withdrawn until execution starts. */
-export function withdraw(request: Request, { by }: Of<"withdraw">, context: LifeContext): Stepped | Refusal {
-  const refusal = notVotable(request, context.now);
+export function withdraw(request: Request, { by }: Of<"withdraw">, context: LifecycleContext): Stepped | Refusal {
+  const refusal = checkVotable(request, context.now);
   if (refusal !== null) return refusal;
-  const own = standingVotes(request).find((known) => isHuman(by, known.human));
+  const own = activeVotes(request).find((known) => isHuman(by, known.human));
   if (own === undefined)
-    return refuse("no-vote", `You have not voted on version ${request.version} of ${request.id}.`, detailsOf(request));
+    return refuse("no-vote", `You have not voted on version ${request.version} of ${request.id}.`, requestDetailsHint(request));
   const votes = request.votes.map((known) => (known === own ? withdrawn(known, context) : known));
   const taken = audit("vote.withdrawn", request, { by, details: { choice: own.choice } });
-  return counted({ ...request, votes }, [taken], context);
+  return tallyVotes({ ...request, votes }, [taken], context);
 }
 
 /** Counts the votes and moves the request to denied, approved or pending. */
-export function counted(request: Request, before: readonly Effect[], context: LifeContext): Stepped {
+export function tallyVotes(request: Request, before: readonly Effect[], context: LifecycleContext): Stepped {
   const { now, standings } = context;
   if (isDenied(request, standings)) {
     const denials = countingVotes(request, "deny", standings);
@@ -82,11 +82,11 @@ export function counted(request: Request, before: readonly Effect[], context: Li
   }
   if (!quorumOf(request, standings).met) {
     // Under break-glass it needs no approval, but any valid denial revokes that.
-    const opened = request.state === "approved" && standingGlass(request) !== null;
+    const opened = request.state === "approved" && activeBreakGlassUse(request) !== null;
     if (opened && countingVotes(request, "deny", standings).length === 0)
       return { request, effects: [...before, { kind: "card" }] };
     const waiting: Request = {
-      ...withoutGlass(request, now),
+      ...voidBreakGlassUse(request, now),
       state: "pending",
       quorumAt: null,
       startBy: null,
@@ -99,7 +99,7 @@ export function counted(request: Request, before: readonly Effect[], context: Li
 }
 
 /** The time in which it must start begins when the approvals are complete, or at the planned start if that is later. */
-function approved(request: Request, before: readonly Effect[], { now, standings }: LifeContext): Stepped {
+function approved(request: Request, before: readonly Effect[], { now, standings }: LifecycleContext): Stepped {
   const [startsAt, startBy] = [startAt(request.plan, now), startBefore(request, now)];
   const says = startsAt > now ? "approved; waiting for its planned start" : "approved; waiting to start";
   const done: Request = { ...request, state: "approved", quorumAt: now, startBy, onHold: false, says };
@@ -113,7 +113,7 @@ function approved(request: Request, before: readonly Effect[], { now, standings 
   };
 }
 
-function notVotable(request: Request, now: number): Refusal | null {
+function checkVotable(request: Request, now: number): Refusal | null {
   switch (request.state) {
     case "planned":
       return refuse(
@@ -124,19 +124,19 @@ function notVotable(request: Request, now: number): Refusal | null {
     case "pending":
     case "approved": {
       const end = request.state === "pending" ? request.expiresAt : (request.startBy ?? request.expiresAt);
-      return now < end ? null : refuse("expired", `${request.id} has expired.`, againWords(request));
+      return now < end ? null : refuse("expired", `${request.id} has expired.`, requestAgainHint(request));
     }
     default:
       return refuse(
         "execution-started",
         `${request.id} is already running, so votes no longer count.`,
-        detailsOf(request),
+        requestDetailsHint(request),
       );
   }
 }
 
 /** Bound to request, version, digest and nonce. */
-function notThisRequest(request: Request, cast: VoteCast): Refusal | null {
+function checkVoteBinding(request: Request, cast: VoteCast): Refusal | null {
   if (cast.request !== request.id || (cast.version === request.version && cast.nonce !== request.nonce))
     return refuse(
       "forged-vote",
@@ -151,11 +151,11 @@ function notThisRequest(request: Request, cast: VoteCast): Refusal | null {
   );
 }
 
-function notThisVoter(request: Request, cast: VoteCast, context: LifeContext): Refusal | null {
+function checkVoter(request: Request, cast: VoteCast, context: LifecycleContext): Refusal | null {
   const { by, choice } = cast;
-  const refusal = mayVote(request, { human: by.human, choice }, context);
+  const refusal = checkVote(request, { human: by.human, choice }, context);
   if (refusal !== null) return refusal;
-  if (standingVotes(request).some((known) => isHuman(by, known.human) && known.choice === choice))
+  if (activeVotes(request).some((known) => isHuman(by, known.human) && known.choice === choice))
     return refuse(
       "already-voted",
       `You have already ${choice === "approve" ? "approved" : "denied"} ${request.id}.`,
@@ -164,10 +164,10 @@ function notThisVoter(request: Request, cast: VoteCast, context: LifeContext): R
   if (choice === "deny") return checkReason({ kind: "required" }, cast.reason, "deny");
   return (
     checkReason(request.requirement?.reasonToApprove ?? { kind: "optional" }, cast.reason, "approve") ??
-    freshEnough(request, voteOf(request, cast, context), context.standings)
+    checkFreshSignIn(request, voteOf(request, cast, context), context.standings)
   );
 }
 
-function withdrawn(known: Vote, { now }: LifeContext): Vote {
+function withdrawn(known: Vote, { now }: LifecycleContext): Vote {
   return { ...known, withdrawnAt: now };
 }

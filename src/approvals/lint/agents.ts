@@ -4,7 +4,7 @@ import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import { asGroupName, type GroupName } from "../../core/ids.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Rule } from "../../core/policy/policy.ts";
-import { fits } from "../policy/glob.ts";
+import { matchesWildcard } from "../policy/glob.ts";
 import { needProblems } from "./need.ts";
 
 type Path = PolicyProblem["path"];
@@ -15,11 +15,11 @@ export function agentProblems(facts: PolicyFacts): readonly PolicyProblem[] {
     ...approverProblems(facts.policy),
     ...rules.flatMap((rule, index) => {
       const path = ["policy", "rules", index, "when", "agent"];
-      return wordProblems(rule.match, path, facts) ?? warning(path, whyIdle(rule, rules));
+      return clientIdProblems(rule.match, path, facts) ?? warning(path, whyIdle(rule, rules));
     }),
     ...freezes.flatMap(({ match }, index) => {
       const path = ["policy", "freezes", index, "when", "agent"];
-      return wordProblems(match, path, facts) ?? warning(path, match.agent === false ? notOnlyPeople : null);
+      return clientIdProblems(match, path, facts) ?? warning(path, match.agent === false ? notOnlyPeople : null);
     }),
   ];
 }
@@ -40,7 +40,7 @@ function warning(path: Path, says: string | null): readonly PolicyProblem[] {
 }
 
 /** Returns null if the client ids are fine. */
-function wordProblems({ agent }: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] | null {
+function clientIdProblems({ agent }: Match, path: Path, facts: PolicyFacts): readonly PolicyProblem[] | null {
   if (agent === undefined || agent === false) return null;
   const ids = agent === true ? [] : agent;
   // YAML reads `yes` as a text. As a client id it would match nobody, and a denial would deny nothing.
@@ -50,7 +50,7 @@ function wordProblems({ agent }: Match, path: Path, facts: PolicyFacts): readonl
   if (facts.policy.agents === undefined)
     return warning(path, "This never matches: without the section “agents”, no agent is let in");
   const { clients = [] } = facts;
-  const id = clients.length === 0 ? undefined : ids.find((one) => !clients.some((known) => fits(one, known)));
+  const id = clients.length === 0 ? undefined : ids.find((one) => !clients.some((known) => matchesWildcard(one, known)));
   if (id === undefined) return null;
   return [{ path, says: `There is no client id “${id}” in agents.clients`, came: id, known: clients, isWarning: true }];
 }

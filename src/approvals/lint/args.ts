@@ -2,9 +2,9 @@
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { argumentDomains } from "../cel/types.ts";
-import { fits, fitsAny } from "../policy/glob.ts";
-import { spelled } from "../policy/spelled.ts";
-import { domainWords, knownWords } from "./known-words.ts";
+import { matchesWildcard, matchesAnyWildcard } from "../policy/glob.ts";
+import { normalizeArgument } from "../policy/normalize-argument.ts";
+import { domainNames, knownValues } from "./known-values.ts";
 
 type Path = readonly (string | number)[];
 
@@ -15,7 +15,7 @@ export function argNameProblems(
   { params }: PolicyFacts,
 ): readonly PolicyProblem[] {
   if (params === undefined) return [];
-  const concerned = Object.entries(params).filter(([verb]) => verbs.length === 0 || fitsAny(verbs, verb));
+  const concerned = Object.entries(params).filter(([verb]) => verbs.length === 0 || matchesAnyWildcard(verbs, verb));
   const known = [...new Set(concerned.flatMap(([, names]) => names))].sort();
   return Object.keys(args).flatMap((name) =>
     known.includes(name) ? [] : [{ path: [...path, name], says: `There is no argument “${name}”`, came: name, known }],
@@ -41,11 +41,11 @@ export function valueProblem(
   facts: PolicyFacts,
 ): Pick<PolicyProblem, "says" | "known"> | null {
   const domain = argumentDomains[name];
-  const known = domain === undefined ? null : knownWords(domain, facts);
+  const known = domain === undefined ? null : knownValues(domain, facts);
   if (domain !== undefined && known !== null)
-    return known.some((one) => fits(spelled(name, value), one))
+    return known.some((one) => matchesWildcard(normalizeArgument(name, value), one))
       ? null
-      : { says: `There is no ${domainWords[domain]} “${value}”`, known };
+      : { says: `There is no ${domainNames[domain]} “${value}”`, known };
   const form = forms[name];
   if (form === undefined || value.includes("*") || form.is.test(value)) return null;
   return { says: `“${value}” is no ${form.what}; write it like ${form.example}` };

@@ -7,14 +7,14 @@ import { agentProblems } from "./agents.ts";
 import { breakGlassProblems } from "./break-glass.ts";
 import { ciProblems } from "./ci.ts";
 import { gateProblems } from "./gate.ts";
-import { givenProblems } from "./given.ts";
+import { beneficiaryProblems } from "./beneficiary.ts";
 import { incidentProblems } from "./incident.ts";
 import { limitProblems } from "./limits.ts";
 import { matchProblems } from "./match.ts";
 import { needProblems } from "./need.ts";
 import { pairProblems } from "./pairs.ts";
-import { assuranceProblems, slackGroupProblems, tellProblems, tierProblems } from "./people.ts";
-import { neverReached } from "./reach.ts";
+import { assuranceProblems, slackGroupProblems, notifyGroupProblems, tierProblems } from "./people.ts";
+import { unreachableRuleProblems } from "./unreachable.ts";
 import { reasonProblems, ticketProblems } from "./reason.ts";
 import { calendarProblems, windowProblems } from "./time.ts";
 import { waitingProblems } from "./waiting.ts";
@@ -27,15 +27,15 @@ export function checkPolicy(facts: PolicyFacts): readonly PolicyProblem[] {
   return [
     ...policy.rules.flatMap((rule, index) => ruleProblems(rule, index, facts)),
     ...policy.freezes.flatMap((freeze, index) => freezeProblems(freeze, index, facts)),
-    ...twice(policy.rules, "rules"),
-    ...twice(policy.freezes, "freezes"),
-    ...twice(policy.calendars ?? [], "calendars"),
+    ...duplicateNameProblems(policy.rules, "rules"),
+    ...duplicateNameProblems(policy.freezes, "freezes"),
+    ...duplicateNameProblems(policy.calendars ?? [], "calendars"),
     ...(policy.calendars ?? []).flatMap((calendar, index) =>
       calendarProblems(calendar, ["policy", "calendars", index], facts.now),
     ),
     ...replacementProblems(policy.rules),
-    ...neverReached(policy.rules),
-    ...(facts.saysWhoCounts === true ? [] : pairProblems(policy.rules)),
+    ...unreachableRuleProblems(policy.rules),
+    ...(facts.setsOnePersonMeets === true ? [] : pairProblems(policy.rules)),
     ...breakGlassProblems(facts),
     ...agentProblems(facts),
   ];
@@ -62,7 +62,7 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
     ...reasonProblems(requirement.reasonToAsk, [...inside, "reasonToAsk"]),
     ...reasonProblems(requirement.reasonToApprove, [...inside, "reasonToApprove"]),
     ...tierProblems(requirement, inside, { groups: facts.policy.groups, askers: rule.match.groups }),
-    ...tellProblems(requirement, inside, facts.policy.groups),
+    ...notifyGroupProblems(requirement, inside, facts.policy.groups),
     ...(requirement.tickets ?? []).flatMap((ticket) => ticketProblems(ticket, [...inside, "ticket"])),
   ];
 }
@@ -78,10 +78,10 @@ function freezeProblems(freeze: Freeze, index: number, facts: PolicyFacts): read
 
 /** Finds who would escape a deny rule or a freeze. */
 function denialProblems(match: Match, path: readonly (string | number)[]): readonly PolicyProblem[] {
-  return [...assuranceProblems(match, path), ...givenProblems(match, [...path, "if"])];
+  return [...assuranceProblems(match, path), ...beneficiaryProblems(match, [...path, "if"])];
 }
 
-function twice(
+function duplicateNameProblems(
   items: readonly { readonly name: string }[],
   list: "rules" | "freezes" | "calendars",
 ): readonly PolicyProblem[] {

@@ -1,12 +1,12 @@
 // Checks that a rule's `if` expression parses, names only things that exist, and can be true.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
-import { alwaysGives } from "../cel/constant.ts";
+import { constantResult } from "../cel/constant.ts";
 import { readExpression } from "../cel/expression.ts";
 import { typeCheck } from "../cel/type-check.ts";
-import type { AskedWord } from "../cel/type-context.ts";
+import type { ComparedLiteral } from "../cel/type-context.ts";
 import { kindProblems } from "./kinds.ts";
-import { domainWords, knownWords } from "./known-words.ts";
+import { domainNames, knownValues } from "./known-values.ts";
 
 type Path = readonly (string | number)[];
 
@@ -21,18 +21,18 @@ export function ifProblems(match: Match, path: Path, facts: PolicyFacts): readon
     return distinct(
       problems.map(({ says, ...more }) => ({ path, says: `This CEL expression cannot be used: ${says}`, ...more })),
     );
-  if (alwaysGives(read.expression.root) === false)
+  if (constantResult(read.expression.root) === false)
     return [{ path, says: "This CEL expression is never true, so the rule is never reached", came: expression }];
-  return distinct(asked.flatMap((one) => wordProblems(one, path, facts)));
+  return distinct(asked.flatMap((one) => literalProblems(one, path, facts)));
 }
 
 /** Unknown kinds and argument values are only warnings, so that existing policies with them still load. */
-function wordProblems({ domain, word, isTyped }: AskedWord, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
+function literalProblems({ domain, word, isTyped }: ComparedLiteral, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
   if (domain === "kind")
     return word === "" ? [] : kindProblems(word, path).map((problem) => ({ ...problem, isWarning: true as const }));
-  const known = knownWords(domain, facts);
+  const known = knownValues(domain, facts);
   if (known === null || known.includes(word)) return [];
-  const says = `There is no ${domainWords[domain]} “${word}” to compare with`;
+  const says = `There is no ${domainNames[domain]} “${word}” to compare with`;
   return [{ path, says, came: word, known, ...(isTyped ? { isWarning: true as const } : {}) }];
 }
 

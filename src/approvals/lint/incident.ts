@@ -3,7 +3,7 @@
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
 import { severities } from "../../core/records/incident.ts";
-import { fits } from "../policy/glob.ts";
+import { matchesWildcard } from "../policy/glob.ts";
 import { relaxes } from "../policy/match-incident.ts";
 
 export function incidentProblems(rule: Rule, index: number, facts: PolicyFacts): readonly PolicyProblem[] {
@@ -38,7 +38,7 @@ export function isForChanges(
   { verbs: all, changing = all }: PolicyFacts,
 ): boolean {
   if (verbKinds.length > 0) return verbKinds.every((kind) => kind === "change");
-  return verbs.length > 0 && all.every((verb) => changing.includes(verb) || !verbs.some((one) => fits(one, verb)));
+  return verbs.length > 0 && all.every((verb) => changing.includes(verb) || !verbs.some((one) => matchesWildcard(one, verb)));
 }
 
 /** An exception from a rule that restricts is fine: it gives nothing that depends on an incident. */

@@ -1,6 +1,6 @@
 // Checks the spelling of Kubernetes kinds in a policy rule, because another spelling silently matches nothing.
 import type { PolicyProblem } from "../../core/config/config.ts";
-import { kindsInstead } from "./known-kinds.ts";
+import { suggestedKinds } from "./known-kinds.ts";
 
 type Path = readonly (string | number)[];
 
@@ -29,7 +29,7 @@ export function kindProblems(kind: string, path: Path): readonly PolicyProblem[]
 
 /** Warns of a kind that does not exist in the built-in Kubernetes API group that it names. */
 export function unknownKind(kind: string, path: Path): readonly PolicyProblem[] {
-  const known = kindsInstead(kind);
+  const known = suggestedKinds(kind);
   return known === null ? [] : [{ path, says: `There is no kind “${kind}”`, came: kind, known, isWarning: true }];
 }
 

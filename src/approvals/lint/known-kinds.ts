@@ -19,7 +19,7 @@ const kinds: Readonly<Record<string, readonly string[]>> = Object.assign(Object.
 });
 
 /** The kinds to suggest instead; null if the kind may exist (known, a wildcard, or in an extensible group). */
-export function kindsInstead(kind: string): readonly string[] | null {
+export function suggestedKinds(kind: string): readonly string[] | null {
   const [word = "", ...rest] = kind.split(".");
   const group = rest.join(".");
   const known = kinds[group];

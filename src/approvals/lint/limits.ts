@@ -11,9 +11,9 @@ export function limitProblems(rule: Rule, path: readonly (string | number)[]): r
     ];
   if (given.length === 0)
     return [{ path: [...path, "limits"], says: "No limit is written; write one, or leave it out" }];
-  return given.flatMap(([name, most]) => {
-    if (Number.isInteger(most) && most >= 1) return [];
-    const says = `A limit of ${most} ${name} lets nothing through; write at least 1, or a rule that denies`;
-    return [{ path: [...path, "limits", name], says, came: String(most) }];
+  return given.flatMap(([name, max]) => {
+    if (Number.isInteger(max) && max >= 1) return [];
+    const says = `A limit of ${max} ${name} lets nothing through; write at least 1, or a rule that denies`;
+    return [{ path: [...path, "limits", name], says, came: String(max) }];
   });
 }

@@ -4,11 +4,11 @@ import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import { subjectIn } from "../../core/person.ts";
 import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { Domain } from "../cel/types.ts";
-import { fits } from "../policy/glob.ts";
+import { matchesWildcard } from "../policy/glob.ts";
 import { argNameProblems, argValueProblems } from "./args.ts";
 import { ifProblems } from "./if.ts";
 import { kindProblems } from "./kinds.ts";
-import { domainWords, knownWords } from "./known-words.ts";
+import { domainNames, knownValues } from "./known-values.ts";
 import { timeProblems } from "./time.ts";
 
 type Path = readonly (string | number)[];
@@ -52,12 +52,12 @@ interface Among {
 }
 
 function unknown(domain: Domain, given: readonly string[], { path, stars, facts }: Among): readonly PolicyProblem[] {
-  const known = knownWords(domain, facts);
+  const known = knownValues(domain, facts);
   if (known === null) return [];
   return given.flatMap((name, index) => {
-    const exists = stars === "stars" ? known.some((candidate) => fits(name, candidate)) : known.includes(name);
+    const exists = stars === "stars" ? known.some((candidate) => matchesWildcard(name, candidate)) : known.includes(name);
     if (exists) return [];
-    return [{ path: [...path, index], says: `There is no ${domainWords[domain]} “${name}”`, came: name, known }];
+    return [{ path: [...path, index], says: `There is no ${domainNames[domain]} “${name}”`, came: name, known }];
   });
 }
 

@@ -12,13 +12,13 @@ type Path = readonly (string | number)[];
 /** Each alternative of a need is solved separately. A rule with more than this is unreadable. */
 const maxAlternatives = 64;
 
-export interface Asked {
+export interface NeedContext {
   readonly groups: readonly GroupConfig[];
   /** The groups whose members may request under the rule. Empty means everybody. */
   readonly askers: readonly GroupName[];
 }
 
-export function needProblems(requirement: Requirement, path: Path, asked: Asked): readonly PolicyProblem[] {
+export function needProblems(requirement: Requirement, path: Path, asked: NeedContext): readonly PolicyProblem[] {
   const { groups } = asked;
   const problems = [
     ...countProblems(requirement.need, path),
@@ -26,7 +26,7 @@ export function needProblems(requirement: Requirement, path: Path, asked: Asked)
     ...unknownGroups(groupsOf(requirement.need), path, groups),
     ...unknownGroups(requirement.vetoGroups, [...path, "veto"], groups),
     ...unknownGroups(requirement.escalateTo ?? [], [...path, "escalateTo"], groups),
-    ...ringProblems(requirement, path),
+    ...reminderProblems(requirement, path),
   ];
   if (!Number.isInteger(requirement.denyThreshold) || requirement.denyThreshold < 1)
     problems.push({ path: [...path, "denials"], says: "The number of denials that end a request must be at least 1" });
@@ -35,7 +35,7 @@ export function needProblems(requirement: Requirement, path: Path, asked: Asked)
   return problems.length > 0 ? problems : reachProblems(requirement.need, path, asked);
 }
 
-function ringProblems({ rings, expiresInMs }: Requirement, path: Path): readonly PolicyProblem[] {
+function reminderProblems({ rings, expiresInMs }: Requirement, path: Path): readonly PolicyProblem[] {
   if (rings === undefined) return [];
   const [remind, escalate] = rings;
   if (remind < escalate && escalate < expiresInMs) return [];
@@ -95,7 +95,7 @@ function unknownGroups(
  * Tries the need with everybody in the file voting. A Slack or IdP group may hold anybody, so it counts as having
  * enough members. Then tries again without each possible requester, whose own vote does not count.
  */
-export function reachProblems(need: Need, path: Path, { groups, askers }: Asked): readonly PolicyProblem[] {
+export function reachProblems(need: Need, path: Path, { groups, askers }: NeedContext): readonly PolicyProblem[] {
   const people = peopleOf(groups, need);
   if (!couldEverMeet(need, people))
     return [{ path, says: `Nobody could ever give these approvals: ${tooFew(groupsOf(need), groups)}` }];
@@ -126,7 +126,7 @@ function peopleOf(groups: readonly GroupConfig[], need: Need): readonly Voter[] 
     if (group !== null) known.add(group);
     people.set(who, known);
   };
-  const most = mostPeople(need) + 1;
+  const most = maxPeople(need) + 1;
   for (const group of groups) {
     // A member of a group is also a member of every group that contains it.
     const joinAll = (who: string) => {
@@ -140,8 +140,8 @@ function peopleOf(groups: readonly GroupConfig[], need: Need): readonly Voter[] 
   return [...people].map(([who, joined]) => ({ human: asHumanId(who), groups: [...joined] }));
 }
 
-function mostPeople(need: Need): number {
-  return need.kind === "votes" ? need.count : need.of.reduce((sum, part) => sum + mostPeople(part), 0);
+function maxPeople(need: Need): number {
+  return need.kind === "votes" ? need.count : need.of.reduce((sum, part) => sum + maxPeople(part), 0);
 }
 
 function asksAnybody(need: Need): boolean {

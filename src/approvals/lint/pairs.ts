@@ -3,7 +3,7 @@ import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Need, Rule } from "../../core/policy/policy.ts";
-import { covers } from "../policy/glob.ts";
+import { wildcardCovers } from "../policy/glob.ts";
 
 /** A warning for each pair that may match one change, whose groups overlap and are not the same. */
 export function pairProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
@@ -41,6 +41,6 @@ function mayMeet(a: Match, b: Match): boolean {
   return lists.every((key) => {
     const [ours, theirs]: readonly (readonly string[])[] = [a[key], b[key]];
     if (ours === undefined || theirs === undefined || ours.length === 0 || theirs.length === 0) return true;
-    return ours.some((one) => theirs.some((other) => covers(one, other) || covers(other, one)));
+    return ours.some((one) => theirs.some((other) => wildcardCovers(one, other) || wildcardCovers(other, one)));
   });
 }

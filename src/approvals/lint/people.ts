@@ -6,9 +6,9 @@ import { assurances } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { GroupConfig, Requirement, Rule } from "../../core/policy/policy.ts";
 import { requiresSignIn } from "../policy/match-who.ts";
-import { isTopTier } from "../quorum/assured.ts";
+import { requiresLinkedAccount } from "../quorum/assurance.ts";
 import { groupsOf } from "../quorum/quorum.ts";
-import { type Asked, reachProblems } from "./need.ts";
+import { type NeedContext, reachProblems } from "./need.ts";
 
 type Path = readonly (string | number)[];
 
@@ -25,7 +25,7 @@ export function assuranceProblems(match: Match, path: Path): readonly PolicyProb
 }
 
 /** From `linked` on, or with a step-up, Slack's user groups do not count: its admins edit them. */
-export function tierProblems(requirement: Requirement, path: Path, asked: Asked): readonly PolicyProblem[] {
+export function tierProblems(requirement: Requirement, path: Path, asked: NeedContext): readonly PolicyProblem[] {
   const { groups, askers } = asked;
   const { assurance = "none", stepUp, need } = requirement;
   if (stepUp === undefined && assurances.indexOf(assurance) < assurances.indexOf("linked")) return [];
@@ -51,7 +51,7 @@ export function slackGroupProblems(
     members.length + idpGroups.length + inner.length === 0;
   const unusable = inSlack(match.groups).filter(isOnlySlack);
   const approving =
-    effect.kind === "approvals" && !isTopTier(effect.requirement) ? inSlack(groupsOf(effect.requirement.need)) : [];
+    effect.kind === "approvals" && !requiresLinkedAccount(effect.requirement) ? inSlack(groupsOf(effect.requirement.need)) : [];
   const names = (some: readonly GroupConfig[]) => some.map(({ name }) => name).join(", ");
   const warning = (key: string, says: string) => [{ path: [...path, key], says, isWarning: true } as const];
   return [
@@ -70,7 +70,7 @@ export function slackGroupProblems(
   ];
 }
 
-export function tellProblems(
+export function notifyGroupProblems(
   requirement: Requirement,
   path: Path,
   groups: readonly GroupConfig[],

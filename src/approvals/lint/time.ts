@@ -4,7 +4,7 @@ import type { Match } from "../../core/policy/match.ts";
 import type { Calendar, Freeze, WeeklyWindow } from "../../core/policy/policy.ts";
 import { isZone } from "../../core/time/zone.ts";
 import { isWithin } from "../freezes/freeze.ts";
-import { beginnings } from "../freezes/local-time.ts";
+import { hoursBoundaries } from "../freezes/local-time.ts";
 
 type Path = readonly (string | number)[];
 
@@ -70,7 +70,7 @@ function neverComes(hours: readonly WeeklyWindow[], outside: readonly WeeklyWind
   if (hours.length === 0 || outside.length === 0) return false;
   if (new Set([...hours, ...outside].map((each) => each.zone)).size > 1) return false;
   const week = { from: someMonday, days: 8 };
-  const moments = [...hours, ...outside].flatMap((each) => beginnings(each, week));
+  const moments = [...hours, ...outside].flatMap((each) => hoursBoundaries(each, week));
   return !moments.some(
     (now) => hours.some((each) => isWithin(each, now)) && !outside.some((each) => isWithin(each, now)),
   );

@@ -1,7 +1,7 @@
 // Rejects policy rules that require approvals for reads and immediate verbs, which cannot wait for them.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
-import { fits } from "../policy/glob.ts";
+import { matchesWildcard } from "../policy/glob.ts";
 
 /**
  * Such a rule would refuse the reads that it names, so loading says what to write instead. A rule that names neither
@@ -12,7 +12,7 @@ export function waitingProblems(rule: Rule, index: number, facts: PolicyFacts): 
   const path = ["policy", "rules", index, "when"];
   const { verbs, verbKinds } = rule.match;
   const { changing = facts.verbs } = facts;
-  const fitsSome = (verb: string, names: readonly string[]): boolean => names.some((name) => fits(verb, name));
+  const fitsSome = (verb: string, names: readonly string[]): boolean => names.some((name) => matchesWildcard(verb, name));
   return [
     ...verbKinds.flatMap((kind, at) =>
       kind === "change" ? [] : [{ path: [...path, "actions", at], says: says(rule, `“${kind}”`), came: kind }],

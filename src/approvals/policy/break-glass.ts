@@ -5,7 +5,7 @@ import { assurances, type Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
-import { objectChanges, type Plan, procedureIn, settingChanges } from "../../core/records/plan.ts";
+import { objectChanges, type Plan, runbookChangeIn, settingChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { statementIn } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -13,7 +13,7 @@ import { durationText } from "../../core/verbs/params.ts";
 import { matchQuestion } from "./match.ts";
 import { checkReason } from "./reason.ts";
 
-export interface Breaking {
+export interface BreakGlassAttempt {
   readonly request: Request;
   readonly by: Person;
   /** The question that the policy decides the plan by. */
@@ -21,24 +21,24 @@ export interface Breaking {
 }
 
 /** Returns null if the person may. Deny rules and freezes are not checked here: they apply whatever this returns. */
-export function mayBreak(rule: BreakGlass | undefined, { request, by, question }: Breaking): Refusal | null {
-  if (rule === undefined) return notSetUp();
-  if (request.requester.agent !== undefined) return neverAnAgent();
+export function checkBreakGlass(rule: BreakGlass | undefined, { request, by, question }: BreakGlassAttempt): Refusal | null {
+  if (rule === undefined) return breakGlassNotSetUp();
+  if (request.requester.agent !== undefined) return noBreakGlassForAgents();
   // Its steps would count as approved for hours or months, and the review would see only the start.
-  if (procedureIn(request.plan) !== undefined || request.under !== undefined)
+  if (runbookChangeIn(request.plan) !== undefined || request.under !== undefined)
     return forbidden(
       "Break-glass can't start a runbook, a schedule or one of their steps.",
       "Type the urgent command itself, and use break-glass on that.",
     );
-  if (request.plan.drill !== undefined) return neverADrill();
-  if (statementIn(request.plan) !== undefined) return neverAStatement();
+  if (request.plan.drill !== undefined) return noBreakGlassForDrills();
+  if (statementIn(request.plan) !== undefined) return noBreakGlassForStatements();
   const isPolicy = settingChanges(request.plan.changes).some(({ setting }) => setting === "policy");
-  return mayUse(rule, by) ?? (isPolicy ? neverThePolicy() : reachesPlan(rule, request.plan, question));
+  return checkBreakGlassUser(rule, by) ?? (isPolicy ? noBreakGlassForPolicy() : checkBreakGlassPlan(rule, request.plan, question));
 }
 
 /** Like `checkBreakGlassScope`, but also covers the route that a typed `rollback` took. */
-export function reachesPlan(rule: BreakGlass, plan: Plan, question: Question): Refusal | null {
-  return reaches(rule, asTypedRollback(rule, plan, question), plan.title);
+export function checkBreakGlassPlan(rule: BreakGlass, plan: Plan, question: Question): Refusal | null {
+  return checkBreakGlassScope(rule, asTypedRollback(rule, plan, question), plan.title);
 }
 
 /**
@@ -46,7 +46,7 @@ export function reachesPlan(rule: BreakGlass, plan: Plan, question: Question): R
  * in the rule's clusters and namespaces. The app's own object lives elsewhere and is left out.
  */
 function asTypedRollback({ match }: BreakGlass, plan: Plan, question: Question): Question {
-  if (plan.typedAs === undefined || reachesAll(match, question)) return question;
+  if (plan.typedAs === undefined || matchesAllPlaces(match, question)) return question;
   const apps = objectChanges(plan.changes).flatMap(({ object, deploys }) => (deploys ? [placeOf(object)] : []));
   const changed = question.places.filter((place) => !apps.some((app) => isSameObject(app, place)));
   const { clusters, environments, namespaces } = match;
@@ -55,7 +55,7 @@ function asTypedRollback({ match }: BreakGlass, plan: Plan, question: Question):
   // Other workloads of the same owner go back too, so the rule must reach their rollback as well.
   const others = changed.filter((one) => isWorkload(one) && !places.some((typed) => isSameObject(typed, one)));
   const asRollback = { ...question, verb, args, places: [...places, ...others] };
-  return reachesAll(scope, { ...question, places: changed }) ? asRollback : question;
+  return matchesAllPlaces(scope, { ...question, places: changed }) ? asRollback : question;
 }
 
 type Named = Pick<Place, "kind" | "namespace" | "name">;
@@ -81,35 +81,35 @@ const anything: Match = {
   args: {},
 };
 
-function reachesAll(match: Match, question: Question): boolean {
+function matchesAllPlaces(match: Match, question: Question): boolean {
   return matchQuestion("breakglass", match, "permits", question).places.size === Math.max(question.places.length, 1);
 }
 
-export function notSetUp(): Refusal {
+export function breakGlassNotSetUp(): Refusal {
   return forbidden("Break-glass is not set up here.", "An admin can add the section “breakglass” to the policy.");
 }
 
-export function neverAnAgent(): Refusal {
+export function noBreakGlassForAgents(): Refusal {
   return forbidden(
     "Break-glass can't start what an agent proposed.",
     "Type the command yourself, and use break-glass on your own request.",
   );
 }
 
-export function neverADrill(): Refusal {
+export function noBreakGlassForDrills(): Refusal {
   return forbidden("A drill is no emergency, so break-glass can't start it.", "Wait for its approvals.");
 }
 
-export function neverAStatement(): Refusal {
+export function noBreakGlassForStatements(): Refusal {
   return forbidden("A statement says that people approved, so break-glass can't sign one.", "Wait for its approvals.");
 }
 
-export function neverThePolicy(): Refusal {
+export function noBreakGlassForPolicy(): Refusal {
   return forbidden("Break-glass can't change the policy.", "Wait for its approvals.");
 }
 
 /** Returns null if the person may use break-glass at all. `lapsedGroups`: groups whose membership has expired. */
-export function mayUse(
+export function checkBreakGlassUser(
   rule: BreakGlass,
   by: Pick<Person, "assurance" | "groups" | "weakGroups" | "lapsedGroups">,
 ): Refusal | null {
@@ -134,16 +134,16 @@ export function mayUse(
 }
 
 /** Returns null if the break-glass rule covers every object of the plan. */
-export function reaches(rule: BreakGlass, question: Question, title: string): Refusal | null {
+export function checkBreakGlassScope(rule: BreakGlass, question: Question, title: string): Refusal | null {
   const risk = question.risks.find((kind) => rule.exceptRisks.includes(kind));
   if (risk !== undefined)
     return forbidden(`Break-glass can't be used for changes with the risk ${risk}.`, "Wait for its approvals.");
-  if (reachesAll(rule.match, question)) return null;
+  if (matchesAllPlaces(rule.match, question)) return null;
   return forbidden(`The policy does not allow break-glass for this: ${title}.`, "Wait for its approvals.");
 }
 
 /** Limits unapproved access to the policy's maximum duration. Without a maximum, break-glass gives no access. */
-export function tooLong({ maxForMs }: Pick<BreakGlass, "maxForMs">, what: string, lengthMs: number): Refusal | null {
+export function checkBreakGlassDuration({ maxForMs }: Pick<BreakGlass, "maxForMs">, what: string, lengthMs: number): Refusal | null {
   if (maxForMs === null) return forbidden(`${what}, and break-glass can't give access.`, "Wait for its approvals.");
   if (lengthMs <= maxForMs) return null;
   const most = durationText(maxForMs);
@@ -154,7 +154,7 @@ export function tooLong({ maxForMs }: Pick<BreakGlass, "maxForMs">, what: string
 }
 
 /** Checks the form of the reason. Break-glass always needs one. */
-export function checkGlassReason(rule: BreakGlass, reason: string): Refusal | null {
+export function checkBreakGlassReason(rule: BreakGlass, reason: string): Refusal | null {
   const asked = rule.reason.kind === "optional" ? ({ kind: "required" } as const) : rule.reason;
   return checkReason(asked, reason, "use break-glass for");
 }

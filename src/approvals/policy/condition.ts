@@ -13,15 +13,15 @@ export function holdsAs(stance: Stance, holds: Holds): boolean {
 }
 
 /** Combines conditions with AND: "no" wins over "open", and "open" wins over "unlinked". */
-export function together(conditions: readonly Condition[]): Holds {
+export function combineConditions(conditions: readonly Condition[]): Holds {
   const any = (holds: Holds): boolean => conditions.some((condition) => condition.holds === holds);
   return (["no", "open", "unlinked"] as const).find(any) ?? "yes";
 }
 
 /** Returns the set of conditions that matches more certainly; the first on a tie. */
-export function surest(first: readonly Condition[], second: readonly Condition[]): readonly Condition[] {
+export function moreCertainMatch(first: readonly Condition[], second: readonly Condition[]): readonly Condition[] {
   const order = ["no", "unlinked", "open", "yes"];
-  return order.indexOf(together(second)) > order.indexOf(together(first)) ? second : first;
+  return order.indexOf(combineConditions(second)) > order.indexOf(combineConditions(first)) ? second : first;
 }
 
 export function yesOrNo(holds: boolean): Holds {
@@ -29,7 +29,7 @@ export function yesOrNo(holds: boolean): Holds {
 }
 
 /** "verb: scale; the rule asks for rollback or restart" */
-export function asks(what: string, given: string, wanted: readonly string[], holds: Holds): Condition {
+export function makeCondition(what: string, given: string, wanted: readonly string[], holds: Holds): Condition {
   return { says: `${what}: ${given}; the rule asks for ${wanted.join(" or ")}`, holds };
 }
 

@@ -1,6 +1,6 @@
 // Formats a policy decision's tree of reasons as lines of text, for `why`.
 import type { Because, Decision } from "../../core/policy/policy.ts";
-import { neededAtFirst } from "../quorum/needed.ts";
+import { formatInitialNeed } from "../quorum/format-need.ts";
 
 export interface ExplainOptions {
   /** Whether rules that do not match are shown with the condition that failed. */
@@ -30,13 +30,13 @@ export function headline(decision: Decision): string {
     case "deny":
       return decision.rule === "" ? `Refused: ${decision.reason}` : `Refused by ${decision.rule}: ${decision.reason}`;
     case "approvals":
-      return `Needs ${neededAtFirst(decision.requirement.need)}: ${rulesWords(decision.rules)}.`;
+      return `Needs ${formatInitialNeed(decision.requirement.need)}: ${formatRuleNames(decision.rules)}.`;
     default:
       return decision satisfies never;
   }
 }
 
-export function rulesWords(rules: readonly string[]): string {
+export function formatRuleNames(rules: readonly string[]): string {
   return `${rules.length === 1 ? "rule" : "rules"} ${rules.join(", ")}`;
 }
 

@@ -4,7 +4,7 @@ import type { Because, Decision, Policy, Question } from "../../core/policy/poli
 import { agentsRule } from "../../core/records/agent.ts";
 import { traitsOf } from "../../core/verbs/verb-traits.ts";
 import { withoutAgent } from "./match-agent.ts";
-import { stepsAsked, withStep } from "./steps.ts";
+import { stepQuestionsOf, withStep } from "./steps.ts";
 import { meetingEach } from "./strictest.ts";
 
 /** Decides by the rules alone, without the question's steps. */
@@ -20,7 +20,7 @@ export function decideForAgent(policy: Policy, asked: Question, decide: Decide):
   const question = outsideIncident(asked);
   const both = (one: Question, step?: { readonly at?: number }) =>
     neverForAgents(policy, one) ?? meetingBoth(decide(one, step), decide(withoutAgent(one), step));
-  const whole = stepsAsked(question).reduce(
+  const whole = stepQuestionsOf(question).reduce(
     (sum, step) => withWholeStep(sum, approvedAtLeast(policy, step, both(step, step)), step.step),
     both(question),
   );

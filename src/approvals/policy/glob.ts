@@ -1,2 +1,2 @@
 // Re-exports the wildcard (`*`) matching that policies use for names.
-export { covers, fits, fitsAny } from "../../core/text/glob.ts";
+export { wildcardCovers, matchesWildcard, matchesAnyWildcard } from "../../core/text/glob.ts";

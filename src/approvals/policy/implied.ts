@@ -5,14 +5,14 @@ import type { Match } from "../../core/policy/match.ts";
 import type { Implied, Place, Policy, Question } from "../../core/policy/policy.ts";
 import { traitsOf, type VerbTraits } from "../../core/verbs/verb-traits.ts";
 import { readExpression } from "../cel/expression.ts";
-import { fitsAny } from "./glob.ts";
-import { stepsAsked } from "./steps.ts";
+import { matchesAnyWildcard } from "./glob.ts";
+import { stepQuestionsOf } from "./steps.ts";
 
 type Verbs = Pick<Policy, "verbs">;
 
 /** The question, its steps, and all that they imply. */
-export function partsOf(policy: Verbs, question: Question): readonly Question[] {
-  return [question, ...stepsAsked(question)].flatMap((one) => [withIntent(policy, one), ...impliedBy(policy, one)]);
+export function expandQuestion(policy: Verbs, question: Question): readonly Question[] {
+  return [question, ...stepQuestionsOf(question)].flatMap((one) => [withIntent(policy, one), ...impliedBy(policy, one)]);
 }
 
 /** A verb that is also decided as its intent has a step for that, with the rules that relax it. */
@@ -38,7 +38,7 @@ export function impliedBy(policy: Verbs, question: Question): readonly Question[
  */
 export function concerns(match: Match, { verb, impliedBy: origin }: Question): boolean {
   if (origin === undefined || origin === verb) return true;
-  if (match.verbs.length > 0) return fitsAny(match.verbs, verb);
+  if (match.verbs.length > 0) return matchesAnyWildcard(match.verbs, verb);
   if (Object.keys(match.args).length > 0) return true;
   const read = match.if === undefined ? null : readExpression(match.if.expression);
   return read !== null && read.kind !== "bad" && ["verb", "args"].some((name) => read.expression.names.has(name));

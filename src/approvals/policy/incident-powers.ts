@@ -1,8 +1,8 @@
 // Adds to a policy decision which incident relaxed or permitted it, or why none did.
 
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
-import type { Powers } from "../../core/records/incident-powers.ts";
-import { concerns, partsOf } from "./implied.ts";
+import type { IncidentPowers } from "../../core/records/incident-powers.ts";
+import { concerns, expandQuestion } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { powersUnder, relaxes } from "./match-incident.ts";
 
@@ -21,7 +21,7 @@ export function withPowers(policy: Policy, question: Question, decide: (question
   const used = tried.find(({ rule, isUsed }) => isUsed && decision.rules.includes(rule));
   if (used === undefined)
     return whyNot === null ? decision : { ...decision, powers: { incident, isUsed: false, says: whyNot } };
-  const powers: Powers = {
+  const powers: IncidentPowers = {
     ...{ incident, isUsed: true, says: `Relaxed by rule ${used.rule}: ${used.says}.` },
     ...(here?.setBy.kind === "person" ? { setBy: here.setBy.who.userId } : {}),
   };
@@ -32,7 +32,7 @@ export function withPowers(policy: Policy, question: Question, decide: (question
 function triedRules(policy: Policy, question: Question, elsewhere: Decision) {
   const { rules } = policy;
   const lacksRule = elsewhere.kind === "deny" && elsewhere.code === "no-rule";
-  const changes = partsOf(policy, question).filter(({ verbKind }) => verbKind === "change");
+  const changes = expandQuestion(policy, question).filter(({ verbKind }) => verbKind === "change");
   return rules
     .filter(
       (rule) =>

@@ -2,16 +2,16 @@
 import type { Because, Limits, Place, Rule } from "../../core/policy/policy.ts";
 import { planNumbers } from "./plan-numbers.ts";
 
-export interface Measured {
+export interface LimitCheck {
   readonly because: readonly Because[];
   /** "40 replicas; rule payments-scale allows at most 20."; null within all of them. */
   readonly exceeded: string | null;
 }
 
-const within: Measured = { because: [], exceeded: null };
+const within: LimitCheck = { because: [], exceeded: null };
 
 /** `places` are those that the rule matches. Before planning there are no numbers, so only the limit is shown. */
-export function measure(rule: Rule, places: readonly Place[]): Measured {
+export function checkLimits(rule: Rule, places: readonly Place[]): LimitCheck {
   if (rule.limits === undefined || places.length === 0) return within;
   const isPlanned = places.every((place) => place.name !== "" && place.operation !== undefined);
   const counted = planNumbers(places);
@@ -22,17 +22,17 @@ export function measure(rule: Rule, places: readonly Place[]): Measured {
     deletions: counted.deletions,
   };
   const given = Object.entries(rule.limits) as readonly (readonly [keyof Limits, number])[];
-  const over = given.find(([name, most]) => numbers[name] > most);
-  const because = given.map(([name, most]): Because => {
+  const over = given.find(([name, max]) => numbers[name] > max);
+  const because = given.map(([name, max]): Because => {
     const now = isPlanned ? `${numbers[name]}; ` : "";
-    return { rule: rule.name, says: `limit on ${name}: ${now}at most ${most}`, holds: numbers[name] <= most, of: [] };
+    return { rule: rule.name, says: `limit on ${name}: ${now}at most ${max}`, holds: numbers[name] <= max, of: [] };
   });
   if (over === undefined) return { because, exceeded: null };
-  const [name, most] = over;
-  const exceeded = `${numbers[name]} ${wordFor(name, numbers[name])}; rule ${rule.name} allows at most ${most}.`;
+  const [name, max] = over;
+  const exceeded = `${numbers[name]} ${pluralize(name, numbers[name])}; rule ${rule.name} allows at most ${max}.`;
   return { because, exceeded };
 }
 
-function wordFor(name: keyof Limits, count: number): string {
+function pluralize(name: keyof Limits, count: number): string {
   return count === 1 ? name.replace(/s$/, "") : name;
 }

@@ -2,14 +2,14 @@
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Question } from "../../core/policy/policy.ts";
-import { asks, type Condition, yesOrNo } from "./condition.ts";
-import { fitsAny } from "./glob.ts";
+import { makeCondition, type Condition, yesOrNo } from "./condition.ts";
+import { matchesAnyWildcard } from "./glob.ts";
 
 /** `client` is undefined if a person makes the request directly. */
 export function isOfAgent({ agent }: Pick<Match, "agent">, client: string | undefined): boolean {
   if (agent === undefined) return true;
   if (typeof agent === "boolean") return agent === (client !== undefined);
-  return client !== undefined && fitsAny(agent, client);
+  return client !== undefined && matchesAnyWildcard(agent, client);
 }
 
 /** Applies only to the requester. A beneficiary is always a person, even if an agent requests the access. */
@@ -17,7 +17,7 @@ export function agentConditions(match: Match, { who }: Question): readonly Condi
   const { agent } = match;
   if (agent === undefined) return [];
   const wanted = typeof agent === "boolean" ? [agent ? "any agent" : "none"] : agent;
-  return [asks("agent", who.agent ?? "none", wanted, yesOrNo(isOfAgent(match, who.agent)))];
+  return [makeCondition("agent", who.agent ?? "none", wanted, yesOrNo(isOfAgent(match, who.agent)))];
 }
 
 /** As if the agent's person asked it themselves. */

@@ -3,8 +3,8 @@
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
 import { type CiCondition, ciKey } from "../../core/records/ci.ts";
-import { asks, type Condition, yesOrNo } from "./condition.ts";
-import { partsOf } from "./implied.ts";
+import { makeCondition, type Condition, yesOrNo } from "./condition.ts";
+import { expandQuestion } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
 
@@ -21,7 +21,7 @@ export function ciConditions(match: Match, question: Question): readonly Conditi
   const key = ciKey(match.ci);
   const result = question.ci?.[key];
   return [
-    asks(
+    makeCondition(
       `ci ${key}`,
       result ?? "not known",
       [match.ci.is],
@@ -37,7 +37,7 @@ export function ciNeeded(policy: Policy, question: Question): readonly CiConditi
     if (match.ci === undefined) continue;
     const mayMatch = (part: Question) =>
       reachesChange(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
-    if (partsOf(policy, question).flatMap(bothWays).some(mayMatch)) needed.set(ciKey(match.ci), match.ci);
+    if (expandQuestion(policy, question).flatMap(bothWays).some(mayMatch)) needed.set(ciKey(match.ci), match.ci);
   }
   return [...needed.values()];
 }

@@ -3,8 +3,8 @@
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
 import type { GateCondition } from "../../core/records/quality.ts";
-import { asks, type Condition, yesOrNo } from "./condition.ts";
-import { partsOf } from "./implied.ts";
+import { makeCondition, type Condition, yesOrNo } from "./condition.ts";
+import { expandQuestion } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
 import { reachesChange } from "./match-ci.ts";
@@ -23,7 +23,7 @@ export function gateConditions(match: Match, question: Question): readonly Condi
   const { dataset, is } = match.quality;
   const result = question.gates?.[dataset];
   return [
-    asks(`quality ${dataset}`, result ?? "not known", [is], result === undefined ? "open" : yesOrNo(result === is)),
+    makeCondition(`quality ${dataset}`, result ?? "not known", [is], result === undefined ? "open" : yesOrNo(result === is)),
   ];
 }
 
@@ -34,7 +34,7 @@ export function gatesNeeded(policy: Policy, question: Question): readonly GateCo
     if (match.quality === undefined) continue;
     const mayMatch = (part: Question) =>
       counts(match, part) && matchQuestion(name, match, "denies", part).places.size > 0;
-    if (partsOf(policy, question).flatMap(bothWays).some(mayMatch))
+    if (expandQuestion(policy, question).flatMap(bothWays).some(mayMatch))
       needed.set(`${match.quality.dataset} ${match.quality.account}`, match.quality);
   }
   return [...needed.values()];
@@ -44,7 +44,7 @@ export function gatesNeeded(policy: Policy, question: Question): readonly GateCo
 export const isGate = ({ match }: Rule): boolean => match.quality?.is === "not-passed";
 
 /** The reason of such a rule, and the state of its gate. */
-export function gateWords({ match, effect }: Rule, { gates }: Question): string {
+export function formatGateReason({ match, effect }: Rule, { gates }: Question): string {
   const dataset = match.quality?.dataset ?? "";
   const state = gates?.[dataset] === undefined ? "could not be read" : "is closed";
   return `${effect.kind === "deny" ? effect.reason : ""} The gate of ${dataset} ${state}.`;

@@ -1,15 +1,15 @@
 // Evaluates a rule's CEL `if` for each place, within a work budget. A failed evaluation is undecided.
 
 import type { Match } from "../../core/policy/match.ts";
-import type { Asker, Question } from "../../core/policy/policy.ts";
+import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
 import { nowValue, placeValue, valuesOf, whoValue } from "../cel/environment.ts";
 import { type Expression, type Outcome, readExpression, type Values } from "../cel/expression.ts";
-import { groupsAskedIn, looksAtSubject, type PersonName, schedulesAskedIn } from "../cel/groups.ts";
+import { groupsAskedIn, readsSubject, type PersonName, schedulesAskedIn } from "../cel/groups.ts";
 import { type Condition, yesOrNo } from "./condition.ts";
 import { isSubjectUnknown } from "./match-who.ts";
 
 /** Maximum estimated steps for one rule on one question. A step takes about a microsecond. */
-const mostSteps = 200_000;
+const maxSteps = 200_000;
 /** A pattern over the longest reason takes ten milliseconds at the worst. */
 const searchSteps = 2_000;
 
@@ -24,12 +24,12 @@ export function ifConditions(match: Match, question: Question): PerPlace {
   const { expression } = read;
   const isPerPlace = expression.names.has("place");
   const steps = stepsOf(expression, question) * (isPerPlace ? Math.max(question.places.length, 1) : 1);
-  if (steps > mostSteps)
+  if (steps > maxSteps)
     return always({ failed: `it would look at too much, with ${question.places.length} objects` }, asked.expression);
   const given = (): Values => ({
     ...valuesOf(question),
-    ...unknowing("who", question.who, asked.expression),
-    ...unknowing("beneficiary", question.beneficiary ?? question.who, asked.expression),
+    ...withoutUnknownFields("who", question.who, asked.expression),
+    ...withoutUnknownFields("beneficiary", question.beneficiary ?? question.who, asked.expression),
     now: nowValue(question.now, asked.zone),
   });
   const values = tried(given);
@@ -43,11 +43,11 @@ export function ifConditions(match: Match, question: Question): PerPlace {
 }
 
 /** Removes a person's field entirely if the expression tests it for something that is unknown. */
-function unknowing(name: PersonName, who: Asker, text: string): Values {
+function withoutUnknownFields(name: PersonName, who: PolicyRequester, text: string): Values {
   const left = {
     groups: isAmong(who.unknownGroups, () => groupsAskedIn(text, name)),
     onCall: isAmong(who.unknownSchedules, () => schedulesAskedIn(text, name)),
-    subject: isSubjectUnknown(who) && looksAtSubject(text, name),
+    subject: isSubjectUnknown(who) && readsSubject(text, name),
   };
   return left.groups || left.onCall || left.subject ? { [name]: whoValue(who, left) } : {};
 }

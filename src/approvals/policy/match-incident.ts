@@ -3,8 +3,8 @@
 
 import type { Place, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
 import { isOngoing, serviceText, severities } from "../../core/records/incident.ts";
-import type { ChannelIncident, OpenIncident, SetBy } from "../../core/records/incident-powers.ts";
-import { isKnownEnough, sureGroups } from "../quorum/assured.ts";
+import type { ChannelIncident, OpenIncident, SeveritySetter } from "../../core/records/incident-powers.ts";
+import { meetsAssurance, verifiedGroups } from "../quorum/assurance.ts";
 import { canFill } from "../quorum/quorum.ts";
 import type { Condition } from "./condition.ts";
 import { covers } from "./steps.ts";
@@ -55,10 +55,10 @@ export function powersUnder(
   const here = incidents?.here;
   if (here === undefined) return { isUsed: false, says: "it was not requested in the incident's channel" };
   const { id, severity, setBy, isPrivate } = here;
-  const why = whyNotThis(here, places) ?? whyNotUnder(rule, here);
+  const why = checkIncidentScope(here, places) ?? checkIncidentRule(rule, here);
   const isUsed = why === null;
   if (isPrivate) return { isUsed, says: `${id} is private, and ${isUsed ? "meets" : "does not meet"} the rule` };
-  return { isUsed, says: why ?? `${setterWords(setBy)} set ${id} to ${severity}` };
+  return { isUsed, says: why ?? `${formatSetter(setBy)} set ${id} to ${severity}` };
 }
 
 const outliving: ReadonlySet<string> = new Set([
@@ -70,7 +70,7 @@ const outliving: ReadonlySet<string> = new Set([
   "access review start",
 ]);
 
-function whyNotThis({ id, state, isDrill, verb, scope }: ChannelIncident, places: readonly Place[]): string | null {
+function checkIncidentScope({ id, state, isDrill, verb, scope }: ChannelIncident, places: readonly Place[]): string | null {
   if (!isOngoing({ state })) return `${id} is ${state}`;
   if (isDrill) return `${id} is a drill`;
   if (outliving.has(verb)) return `“${verb}” can outlast ${id}`;
@@ -82,14 +82,14 @@ function whyNotThis({ id, state, isDrill, verb, scope }: ChannelIncident, places
     : `${id} covers only changes in ${serviceText({ ...scope, name: null })}`;
 }
 
-function whyNotUnder(
+function checkIncidentRule(
   { match: { incident: wanted = [] }, effect }: Rule,
   { id, severity, setBy }: ChannelIncident,
 ): string | null {
   if (effect.kind !== "approvals") return "the rule asks for no approval";
   if (!wanted.includes(severity)) return `${id} is ${severity}, not ${wanted.join(" or ")}`;
   if (setBy.kind === "proposed") return `no approver has confirmed ${severity} for the current service of ${id}`;
-  const set = `${setterWords(setBy)} set ${id} to ${severity}`;
+  const set = `${formatSetter(setBy)} set ${id} to ${severity}`;
   if (setBy.kind === "alert" && setBy.hasStopped === true) return `${set}, but has stopped firing`;
   if (setBy.kind === "alert" && setBy.doubt !== undefined) return `${set}, but ${setBy.doubt}`;
   if (setBy.kind === "alert") return setBy.isTrusted ? null : `${set}, but is no longer trusted for that`;
@@ -97,15 +97,15 @@ function whyNotUnder(
   return couldApprove(setBy, effect.requirement) ? null : `${set}, but can't approve under this rule`;
 }
 
-function couldApprove(setBy: SetBy, requirement: Requirement): boolean {
+function couldApprove(setBy: SeveritySetter, requirement: Requirement): boolean {
   if (setBy.kind !== "person") return false;
   const { groups, weakGroups = [], assurance } = setBy.who;
   return (
-    isKnownEnough(requirement, assurance) && canFill(requirement.need, sureGroups(requirement, { groups, weakGroups }))
+    meetsAssurance(requirement, assurance) && canFill(requirement.need, verifiedGroups(requirement, { groups, weakGroups }))
   );
 }
 
-function setterWords(setBy: SetBy): string {
+function formatSetter(setBy: SeveritySetter): string {
   if (setBy.kind === "proposed") return "nobody";
   return setBy.kind === "alert" ? `the alert ${setBy.name}` : setBy.name;
 }

@@ -5,8 +5,8 @@ import type { Match } from "../../core/policy/match.ts";
 import type { Place } from "../../core/policy/policy.ts";
 import { namesVerbsOf } from "../../core/policy/rule-verbs.ts";
 import { approvalService } from "../../core/records/statement.ts";
-import { asks, type Condition, yesOrNo } from "./condition.ts";
-import { fits, fitsAny } from "./glob.ts";
+import { makeCondition, type Condition, yesOrNo } from "./condition.ts";
+import { matchesWildcard, matchesAnyWildcard } from "./glob.ts";
 
 export function placeConditions(match: Match, place: Place): readonly Condition[] {
   const conditions: Condition[] = [];
@@ -15,8 +15,8 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
   const ask = (what: string, wanted: readonly string[], given: string) => {
     if (wanted.length === 0) return;
     const isOpen = given === "" && (isScope || place.system !== undefined);
-    const holds = isOpen && !wanted.includes("*") ? "open" : yesOrNo(fitsAny(wanted, given));
-    conditions.push(asks(what, isOpen ? "any" : given || "none", wanted, holds));
+    const holds = isOpen && !wanted.includes("*") ? "open" : yesOrNo(matchesAnyWildcard(wanted, given));
+    conditions.push(makeCondition(what, isOpen ? "any" : given || "none", wanted, holds));
   };
   conditions.push(...systemConditions(match, place));
   ask("cluster", match.clusters, place.cluster);
@@ -26,8 +26,8 @@ export function placeConditions(match: Match, place: Place): readonly Condition[
   ask("name", match.names, place.name);
   for (const [label, value] of Object.entries(match.labels)) {
     const given = labelOf(place, label);
-    const holds = areOpen ? "open" : yesOrNo(given !== undefined && fits(value, given));
-    conditions.push(asks(`label ${label}`, areOpen ? "any" : (given ?? "none"), [value], holds));
+    const holds = areOpen ? "open" : yesOrNo(given !== undefined && matchesWildcard(value, given));
+    conditions.push(makeCondition(`label ${label}`, areOpen ? "any" : (given ?? "none"), [value], holds));
   }
   for (const label of match.withoutLabels ?? []) {
     const given = labelOf(place, label);
@@ -43,15 +43,15 @@ function systemConditions(
   { system, kind, cluster, keptIn }: Place,
 ): readonly Condition[] {
   const given = kind === "membership" ? cluster : system;
-  if (wanted !== undefined && keptIn !== undefined && fitsAny(wanted, keptIn))
-    return [asks("system", keptIn, wanted, "open")];
+  if (wanted !== undefined && keptIn !== undefined && matchesAnyWildcard(wanted, keptIn))
+    return [makeCondition("system", keptIn, wanted, "open")];
   // A star in an older rule was not written with callers in mind.
-  if (system === approvalService && fitsAny(wanted ?? [], system) && !wanted?.includes(system))
+  if (system === approvalService && matchesAnyWildcard(wanted ?? [], system) && !wanted?.includes(system))
     return [{ says: `system: ${system}; the rule names it only by a star`, holds: "open" }];
-  if (kind !== "membership" && system !== undefined && fitsAny(wanted ?? [], system) && !namesVerbsOf(system, verbs))
+  if (kind !== "membership" && system !== undefined && matchesAnyWildcard(wanted ?? [], system) && !namesVerbsOf(system, verbs))
     return [{ says: `system: ${system}; the rule names none of its verbs`, holds: "open" }];
   if (wanted !== undefined)
-    return [asks("system", given ?? "none", wanted, yesOrNo(given !== undefined && fitsAny(wanted, given)))];
+    return [makeCondition("system", given ?? "none", wanted, yesOrNo(given !== undefined && matchesAnyWildcard(wanted, given)))];
   return system === undefined ? [] : [{ says: `system: ${system}; the rule names none`, holds: "open" }];
 }
 

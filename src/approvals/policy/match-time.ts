@@ -1,15 +1,15 @@
 // Evaluates a rule's time conditions: weekly hours and calendar days, each in its own time zone.
 import type { Match } from "../../core/policy/match.ts";
 import { isOnCalendar, isWithin } from "../freezes/freeze.ts";
-import { hoursWords } from "../quorum/hours.ts";
+import { formatApproverHours } from "../quorum/hours.ts";
 import { type Condition, type Holds, yesOrNo } from "./condition.ts";
 
 export function timeConditions(match: Match, now: number): readonly Condition[] {
   const { hours = [], outside = [], calendars = [], outsideCalendars = [] } = match;
   const conditions: Condition[] = [];
   const ask = (says: string, holds: () => boolean) => conditions.push({ says, holds: tried(holds) });
-  if (hours.length > 0) ask(`within ${hoursWords([hours])}`, () => hours.some((each) => isWithin(each, now)));
-  if (outside.length > 0) ask(`outside ${hoursWords([outside])}`, () => !outside.some((each) => isWithin(each, now)));
+  if (hours.length > 0) ask(`within ${formatApproverHours([hours])}`, () => hours.some((each) => isWithin(each, now)));
+  if (outside.length > 0) ask(`outside ${formatApproverHours([outside])}`, () => !outside.some((each) => isWithin(each, now)));
   const names = (list: typeof calendars) => list.map((calendar) => calendar.name).join(" or ");
   if (calendars.length > 0)
     ask(`on a day of ${names(calendars)}`, () => calendars.some((each) => isOnCalendar(each, now)));

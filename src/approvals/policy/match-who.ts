@@ -2,23 +2,23 @@
 import type { GroupName } from "../../core/ids.ts";
 import { assurances, subjectIn } from "../../core/person.ts";
 import type { Match, PersonMatch } from "../../core/policy/match.ts";
-import type { Asker, Question } from "../../core/policy/policy.ts";
-import { asks, type Condition, type Holds, surest, yesOrNo } from "./condition.ts";
-import { fitsAny } from "./glob.ts";
-import { spelled } from "./spelled.ts";
+import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
+import { makeCondition, type Condition, type Holds, moreCertainMatch, yesOrNo } from "./condition.ts";
+import { matchesAnyWildcard } from "./glob.ts";
+import { normalizeArgument } from "./normalize-argument.ts";
 
 /** A rule about the intent restricts the verb, and allows it nothing. */
 function isOfVerb(wanted: readonly string[], { verb, intent }: Question): Holds {
-  if (fitsAny(wanted, verb)) return "yes";
-  return intent !== undefined && fitsAny(wanted, intent) ? "open" : "no";
+  if (matchesAnyWildcard(wanted, verb)) return "yes";
+  return intent !== undefined && matchesAnyWildcard(wanted, intent) ? "open" : "no";
 }
 
 export function whatConditions(match: Match, question: Question): readonly Condition[] {
   const conditions: Condition[] = [];
   const ask = (what: string, given: string, wanted: readonly string[], holds: boolean) =>
-    conditions.push(asks(what, given, wanted, yesOrNo(holds)));
+    conditions.push(makeCondition(what, given, wanted, yesOrNo(holds)));
   if (match.verbs.length > 0)
-    conditions.push(asks("verb", question.verb, match.verbs, isOfVerb(match.verbs, question)));
+    conditions.push(makeCondition("verb", question.verb, match.verbs, isOfVerb(match.verbs, question)));
   if (match.verbKinds.length > 0)
     ask("action", question.verbKind, match.verbKinds, match.verbKinds.includes(question.verbKind));
   if (match.risks.length > 0) ask("risks", list(question.risks), match.risks, overlap(match.risks, question.risks));
@@ -33,8 +33,8 @@ export function whatConditions(match: Match, question: Question): readonly Condi
 }
 
 function isTyped(argument: string, values: readonly string[], given: string): boolean {
-  const alike = values.map((value) => spelled(argument, value));
-  return fitsAny(values, given) || alike.includes(spelled(argument, given));
+  const alike = values.map((value) => normalizeArgument(argument, value));
+  return matchesAnyWildcard(values, given) || alike.includes(normalizeArgument(argument, given));
 }
 
 /**
@@ -47,14 +47,14 @@ export function peopleConditions(match: Match, { who, beneficiary }: Question, d
   if (match.beneficiary !== undefined)
     return [...ofAsker, ...whoConditions(match.beneficiary, beneficiary ?? who, "who gains access")];
   if (!denies || beneficiary === undefined) return ofAsker;
-  return surest(ofAsker, whoConditions(match, beneficiary, "who gains access"));
+  return moreCertainMatch(ofAsker, whoConditions(match, beneficiary, "who gains access"));
 }
 
 /**
  * Slack's admins edit its user groups. So where a rule requires sign-in, they count as unknown: they allow nothing, but
  * still restrict.
  */
-export function withSureGroups(match: Match, question: Question): Question {
+export function withVerifiedGroups(match: Match, question: Question): Question {
   const { who, beneficiary } = question;
   const asker = sureAs(match, who);
   const gainer = sureAs(match.beneficiary ?? {}, beneficiary ?? who);
@@ -62,7 +62,7 @@ export function withSureGroups(match: Match, question: Question): Question {
   return { ...question, who: asker, beneficiary: gainer };
 }
 
-function sureAs(match: Pick<PersonMatch, "assurance">, who: Asker): Asker {
+function sureAs(match: Pick<PersonMatch, "assurance">, who: PolicyRequester): PolicyRequester {
   const { groups, weakGroups = [], unknownGroups = [] } = who;
   if (weakGroups.length === 0 || !requiresSignIn(match)) return who;
   const sure = groups.filter((group) => !weakGroups.includes(group));
@@ -73,7 +73,7 @@ export function requiresSignIn({ assurance = "none" }: Pick<PersonMatch, "assura
   return assurances.indexOf(assurance) >= assurances.indexOf("linked");
 }
 
-function whoConditions(match: PersonMatch, who: Asker, whom: string): readonly Condition[] {
+function whoConditions(match: PersonMatch, who: PolicyRequester, whom: string): readonly Condition[] {
   const conditions: Condition[] = [];
   const { groups, subjects = [], onCall = [], assurance } = match;
   const of = whom === "the asker" ? "" : `${whom}, `;
@@ -81,52 +81,52 @@ function whoConditions(match: PersonMatch, who: Asker, whom: string): readonly C
   if (subjects.length > 0) conditions.push(subjectCondition(subjects, who, whom));
   if (onCall.length > 0) {
     const given = who.onCall === undefined ? "not known" : list(who.onCall);
-    conditions.push(asks(`${of}on call for`, given, onCall, onShift(onCall, who)));
+    conditions.push(makeCondition(`${of}on call for`, given, onCall, isOnCall(onCall, who)));
   }
   if (assurance !== undefined && assurance !== "none")
     conditions.push({
-      says: `${of}known by: ${assuranceWords[who.assurance]}; the rule asks for ${assuranceWords[assurance]}`,
+      says: `${of}known by: ${assuranceNames[who.assurance]}; the rule asks for ${assuranceNames[assurance]}`,
       holds: assurances.indexOf(who.assurance) >= assurances.indexOf(assurance) ? "yes" : "unlinked",
     });
   return conditions;
 }
 
 /** Membership is unknown if the person has not signed in, or the sign-in has expired. */
-function groupCondition(groups: Match["groups"], who: Asker, whom: string): Condition {
+function groupCondition(groups: Match["groups"], who: PolicyRequester, whom: string): Condition {
   const unknown = unknownAmong(groups, who);
   const holds = overlap(groups, who.groups) ? "yes" : unknown.length > 0 ? "unlinked" : "no";
   const given = holds === "unlinked" ? `${list(who.groups)}; not known for ${list(unknown)}` : list(who.groups);
-  return asks(`groups of ${whom}`, given, groups, holds);
+  return makeCondition(`groups of ${whom}`, given, groups, holds);
 }
 
-export function unknownAmong(groups: readonly GroupName[], { unknownGroups = [] }: Asker): readonly GroupName[] {
+export function unknownAmong(groups: readonly GroupName[], { unknownGroups = [] }: PolicyRequester): readonly GroupName[] {
   return groups.filter((group) => unknownGroups.includes(group));
 }
 
 /** A person who has not signed in may be any of the subjects that are named by sign-in. */
-function subjectCondition(subjects: readonly string[], who: Asker, whom: string): Condition {
+function subjectCondition(subjects: readonly string[], who: PolicyRequester, whom: string): Condition {
   const given = [who.userId, who.subject ?? ""].filter((name) => name !== "");
   const isNamed = overlap(subjects, given);
   const mayBe = mayBeNamed(subjects, who);
-  return asks(whom, `${list(given)}${mayBe ? ", not signed in" : ""}`, subjects, mayBe ? "unlinked" : yesOrNo(isNamed));
+  return makeCondition(whom, `${list(given)}${mayBe ? ", not signed in" : ""}`, subjects, mayBe ? "unlinked" : yesOrNo(isNamed));
 }
 
-export function mayBeNamed(subjects: readonly string[], who: Asker): boolean {
+export function mayBeNamed(subjects: readonly string[], who: PolicyRequester): boolean {
   if (!isSubjectUnknown(who) || subjects.includes(who.userId)) return false;
   return subjects.some((one) => subjectIn(one) !== null);
 }
 
-export function isSubjectUnknown({ subject, assurance }: Asker): boolean {
+export function isSubjectUnknown({ subject, assurance }: PolicyRequester): boolean {
   return !subject && assurances.indexOf(assurance) < assurances.indexOf("linked");
 }
 
-function onShift(wanted: readonly string[], { onCall: now, unknownSchedules = [] }: Asker): Holds {
+function isOnCall(wanted: readonly string[], { onCall: now, unknownSchedules = [] }: PolicyRequester): Holds {
   if (now === undefined) return "open";
   if (overlap(wanted, now)) return "yes";
   return overlap(wanted, unknownSchedules) ? "open" : "no";
 }
 
-const assuranceWords = {
+const assuranceNames = {
   none: "the Slack account",
   directory: "the directory",
   linked: "a sign-in",

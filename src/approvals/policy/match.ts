@@ -2,12 +2,12 @@
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Because, Place, Question } from "../../core/policy/policy.ts";
-import { type Condition, type Holds, holdsAs, type Stance, together } from "./condition.ts";
+import { type Condition, type Holds, holdsAs, type Stance, combineConditions } from "./condition.ts";
 import { agentConditions } from "./match-agent.ts";
 import { ifConditions } from "./match-if.ts";
 import { placeConditions } from "./match-place.ts";
 import { timeConditions } from "./match-time.ts";
-import { peopleConditions, whatConditions, withSureGroups } from "./match-who.ts";
+import { peopleConditions, whatConditions, withVerifiedGroups } from "./match-who.ts";
 
 export interface Matched {
   /** Indexes of the places where the rule matches; `[0]` for a question without places that matches. */
@@ -28,7 +28,7 @@ export function matchQuestion(
   /** Conditions that depend on more of the rule than its `when`. */
   more: (place: Place) => readonly Condition[] = () => [],
 ): Matched {
-  const question = withSureGroups(match, given);
+  const question = withVerifiedGroups(match, given);
   const general = [
     ...whatConditions(match, question),
     ...peopleConditions(match, question, stance === "denies"),
@@ -38,7 +38,7 @@ export function matchQuestion(
   const places = question.places.length === 0 ? [nowhere] : question.places;
   const asked = ifConditions(match, question);
   const tried = places.map((place, index) => [...placeConditions(match, place), ...asked(index), ...more(place)]);
-  const outcomes = tried.map((conditions) => together([...general, ...conditions]));
+  const outcomes = tried.map((conditions) => combineConditions([...general, ...conditions]));
   const where = (fits: (holds: Holds) => boolean) =>
     new Set(outcomes.flatMap((holds, index) => (fits(holds) ? [index] : [])));
   const nodeOf = (condition: Condition) => because(name, stance, condition);

@@ -5,12 +5,12 @@ import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
 import { namesVerbsOf } from "../../core/policy/rule-verbs.ts";
 import { traitsOf } from "../../core/verbs/verb-traits.ts";
-import { fitsAny } from "./glob.ts";
+import { matchesAnyWildcard } from "./glob.ts";
 import { isOfAgent } from "./match-agent.ts";
-import { isAboutOneself, rulesFor, tellsOfRules } from "./policy.ts";
+import { isAboutOneself, rulesFor, onlyExplainsRules } from "./policy.ts";
 
 /** True if some rule could allow it, unless a rule denies the verb to the person everywhere and always. */
-export function mayEver(
+export function mayEverUse(
   policy: Policy,
   verb: string,
   verbKind: Question["verbKind"],
@@ -20,7 +20,7 @@ export function mayEver(
 ): boolean {
   if (isAboutOneself(verb)) return true;
   const { agent, ...self } = person;
-  if (agent !== undefined && !mayEver(policy, verb, verbKind, self, system)) return false;
+  if (agent !== undefined && !mayEverUse(policy, verb, verbKind, self, system)) return false;
   const concerned = rulesAbout(policy, verb, verbKind).filter(({ match }) => isOneOf(match, person));
   const isReplaced = (rule: Rule) => policy.rules.some((other) => other.replaces === rule.name);
   const { intent = verb, shows = [] } = traitsOf(policy.verbs, verb) ?? {};
@@ -30,7 +30,7 @@ export function mayEver(
       (rule) =>
         rule.effect.kind === "deny" && isOneOf(rule.match, person) && asksNothingElse(rule.match) && !isReplaced(rule),
     );
-  const canWait = verbKind === "change" || tellsOfRules(verb);
+  const canWait = verbKind === "change" || onlyExplainsRules(verb);
   const lets = ({ effect }: Rule) => effect.kind === "allow" || (effect.kind === "approvals" && canWait);
   return (
     !deniedEverywhere && concerned.some((rule) => lets(rule) && isSure(rule, person) && mayBeIn(rule, verb, system))
@@ -46,7 +46,7 @@ export function mayBeAskedFor(policy: Policy, verb: string, verbKind: Question["
 function rulesAbout(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
   return rulesFor(policy, verb).filter(
     ({ match }) =>
-      (match.verbs.length === 0 || fitsAny(match.verbs, verb)) &&
+      (match.verbs.length === 0 || matchesAnyWildcard(match.verbs, verb)) &&
       (match.verbKinds.length === 0 || match.verbKinds.includes(verbKind)),
   );
 }
@@ -59,7 +59,7 @@ const inSystems: ReadonlySet<string> = new Set([
 
 /** Whether the rule could be about where the verb works. */
 function mayBeIn({ match }: Rule, verb: string, system: string | undefined): boolean {
-  if (system !== undefined) return fitsAny(match.system ?? [], system) && namesVerbsOf(system, match.verbs);
+  if (system !== undefined) return matchesAnyWildcard(match.system ?? [], system) && namesVerbsOf(system, match.verbs);
   return match.system === undefined || inSystems.has(verb);
 }
 

@@ -2,25 +2,25 @@
 
 import { assurances } from "../../core/person.ts";
 import type { PersonMatch } from "../../core/policy/match.ts";
-import type { Asker, Decision, Place, Question, Rule } from "../../core/policy/policy.ts";
-import { openingWords } from "../../core/policy/rule-verbs.ts";
+import type { PolicyRequester, Decision, Place, Question, Rule } from "../../core/policy/policy.ts";
+import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
 import { describePlace, type Matched } from "./match.ts";
 import { mayBeNamed, requiresSignIn, unknownAmong } from "./match-who.ts";
 
 type Denial = Pick<Extract<Decision, { kind: "deny" }>, "kind" | "code" | "rule" | "reason">;
 
-export interface Tried {
+export interface MatchedRule {
   readonly rule: Rule;
   readonly matched: Matched;
 }
 
 /** If only a sign-in is missing, the refusal says whose, and names the rule that would allow it. */
-export function noRule(tried: readonly Tried[], question: Question, place: number): Denial {
-  const what = `“${question.verb}”${placeWords(question.places[place])}`;
+export function noRule(tried: readonly MatchedRule[], question: Question, place: number): Denial {
+  const what = `“${question.verb}”${formatPlace(question.places[place])}`;
   const waiting = tried.find(({ rule, matched }) => rule.effect.kind !== "deny" && matched.ifLinked.has(place));
   if (waiting === undefined) {
     const system = question.places[place]?.system;
-    const needed = `${openingWords(system ?? "", question.verb)}${question.verbKind === "change" ? ", actions: change" : ""}`;
+    const needed = `${formatAllowingConditions(system ?? "", question.verb)}${question.verbKind === "change" ? ", actions: change" : ""}`;
     const why = system === undefined ? notAllowed(question.who) : `only a rule with “${needed}” can allow it`;
     return { kind: "deny", code: "no-rule", rule: "", reason: `You may not use ${what}: ${why}.` };
   }
@@ -33,31 +33,31 @@ export function noRule(tried: readonly Tried[], question: Question, place: numbe
   }
   if (isKnown(match, who) && match.beneficiary !== undefined && beneficiary !== who) {
     const missing = unknownOf(match.beneficiary, beneficiary, other) || " The person who gets the access is not.";
-    const reason = `${what} is only for giving access to ${peopleWords(match.beneficiary)}.${missing} Ask them to type \`/ops login\`.`;
+    const reason = `${what} is only for giving access to ${formatPeople(match.beneficiary)}.${missing} Ask them to type \`/ops login\`.`;
     return { kind: "deny", code: "denied-by-policy", rule: name, reason };
   }
   const asked = isKnown(match, who) ? { ...match, ...match.beneficiary } : match;
   const unknown = unknownOf(asked, who, you);
   const code = unknown !== "" && who.subject ? "groups-too-old" : "not-linked";
   const only = unknown === "" ? "only " : "";
-  return { kind: "deny", code, rule: name, reason: `${what} is ${only}for ${peopleWords(asked, unknown)}.${unknown}` };
+  return { kind: "deny", code, rule: name, reason: `${what} is ${only}for ${formatPeople(asked, unknown)}.${unknown}` };
 }
 
 /** The rule's groups that a person is in by Slack's user groups alone, where no sign-in would change that. */
-function onlyInSlack(match: PersonMatch, who: Asker): readonly string[] {
+function onlyInSlack(match: PersonMatch, who: PolicyRequester): readonly string[] {
   const mine = match.groups.filter((group) => who.groups.includes(group));
   const isWeak = requiresSignIn(match) && mine.every((group) => who.weakGroups?.includes(group) === true);
   return isWeak && requiresSignIn(who) ? mine : [];
 }
 
-function notAllowed({ groups, agent }: Asker): string {
+function notAllowed({ groups, agent }: PolicyRequester): string {
   if (agent !== undefined) return "no policy rule allows it for this agent";
   if (groups.length === 0) return "no policy rule allows it for you";
   return `no policy rule allows it for your ${groups.length === 1 ? "group" : "groups"} (${groups.join(", ")})`;
 }
 
 /** Text to add to a denial that may not apply to these people; "" if it is known to apply. */
-export function unsureWords({ match }: Rule, { who, beneficiary }: Question): string {
+export function formatUncertainDenial({ match }: Rule, { who, beneficiary }: Question): string {
   const ofAsker = unknownOf(match, who, you);
   if (ofAsker !== "") return `${ofAsker} If it is not about you, type \`/ops login\`.`;
   if (beneficiary === undefined) return "";
@@ -65,18 +65,18 @@ export function unsureWords({ match }: Rule, { who, beneficiary }: Question): st
   return ofOther === "" ? "" : `${ofOther} If it is not about them, ask them to type \`/ops login\`.`;
 }
 
-interface Words {
+interface Pronouns {
   readonly areNot: string;
   readonly their: string;
   readonly are: string;
   readonly them: string;
 }
 
-const you: Words = { areNot: "You are", their: "your", are: "you are", them: "you" };
-const other: Words = { areNot: "The person who gets the access is", their: "their", are: "they are", them: "them" };
+const you: Pronouns = { areNot: "You are", their: "your", are: "you are", them: "you" };
+const other: Pronouns = { areNot: "The person who gets the access is", their: "their", are: "they are", them: "them" };
 
 /** Explains that the rule depends on groups or a sign-in that are unknown for this person; else "". */
-function unknownOf(match: PersonMatch, who: Asker, { areNot, their, are, them }: Words): string {
+function unknownOf(match: PersonMatch, who: PolicyRequester, { areNot, their, are, them }: Pronouns): string {
   const unknown = match.groups.some((group) => who.groups.includes(group)) ? [] : unknownAmong(match.groups, who);
   if (unknown.length > 0) {
     const why = who.subject ? `The groups of ${their} last sign-in expired` : `${areNot} not signed in`;
@@ -88,16 +88,16 @@ function unknownOf(match: PersonMatch, who: Asker, { areNot, their, are, them }:
 }
 
 /** Whether the rule can be decided for this person without a further sign-in. */
-function isKnown(match: PersonMatch, who: Asker): boolean {
+function isKnown(match: PersonMatch, who: PolicyRequester): boolean {
   const isSureEnough = assurances.indexOf(who.assurance) >= assurances.indexOf(match.assurance ?? "none");
   return isSureEnough && unknownOf(match, who, you) === "";
 }
 
-function peopleWords(match: PersonMatch, unknown = ""): string {
+function formatPeople(match: PersonMatch, unknown = ""): string {
   if (unknown === "") return `people who are signed in${match.assurance === "linked-step-up" ? " freshly" : ""}`;
   return match.groups.length > 0 ? `people in ${match.groups.join(" or ")}` : "the people whom the rule names";
 }
 
-function placeWords(place: Place | undefined): string {
+function formatPlace(place: Place | undefined): string {
   return place === undefined ? "" : ` on ${describePlace(place)}`;
 }

@@ -1,9 +1,9 @@
 // Finds when a command that hours, calendars or freezes refuse now will be allowed.
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
-import { type Edge, edgesOf, edgesOfWindow } from "../freezes/edges.ts";
+import { type Edge, edgesOf, edgesOfWindow } from "../freezes/time-edges.ts";
 import { localTime } from "../freezes/freeze.ts";
 import type { Span } from "../freezes/local-time.ts";
-import { clockWords } from "../quorum/hours.ts";
+import { formatTimeOfDay } from "../quorum/hours.ts";
 import { decidePolicy } from "./policy.ts";
 
 /** How far ahead to search: two weeks of hours, and every end of a holiday within them. */
@@ -26,12 +26,12 @@ export function opensAt(policy: Policy, question: Question): OpensAt | null {
 }
 
 /** "It is allowed from 08:00 (Europe/Berlin)." */
-export function opensWords({ at, zone, decision }: OpensAt, now: number): string {
+export function formatOpensAt({ at, zone, decision }: OpensAt, now: number): string {
   const then = localTime(at, zone);
   const isToday = then.date === localTime(now, zone).date;
   const day = isToday ? "" : `${weekdays[then.day - 1] ?? ""} ${then.date} `;
   const what = decision.kind === "allow" ? "It is allowed" : "It is allowed with approvals";
-  return `${what} from ${day}${clockWords(then.minute)} (${zone}).`;
+  return `${what} from ${day}${formatTimeOfDay(then.minute)} (${zone}).`;
 }
 
 /** Every beginning and end of a window, in order. */

@@ -6,17 +6,17 @@ import { isInWindow } from "../../core/records/freezes.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 import { isInForce } from "../freezes/freeze.ts";
 import { decideForAgent } from "./for-agents.ts";
-import { withGlass } from "./glass-decision.ts";
+import { withBreakGlass } from "./break-glass-decision.ts";
 import { concerns, impliedBy, withIntent } from "./implied.ts";
 import { withPowers } from "./incident-powers.ts";
-import { type Measured, measure } from "./limits.ts";
+import { type LimitCheck, checkLimits } from "./limits.ts";
 import { type Matched, matchQuestion } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
 import { ciConditions } from "./match-ci.ts";
-import { gateConditions, gateWords, isGate } from "./match-gate.ts";
+import { gateConditions, formatGateReason, isGate } from "./match-gate.ts";
 import { incidentConditions } from "./match-incident.ts";
-import { noRule, type Tried, unsureWords } from "./no-rule.ts";
-import { stepsAsked, withPart, withStep } from "./steps.ts";
+import { noRule, type MatchedRule, formatUncertainDenial } from "./no-rule.ts";
+import { stepQuestionsOf, withPart, withStep } from "./steps.ts";
 import { stricterDecision } from "./stricter-decision.ts";
 import { stricter } from "./strictest.ts";
 
@@ -57,7 +57,7 @@ export function decidePolicy(policy: Policy, question: Question): Decision {
 function decideWithSteps(policy: Policy, question: Question): Decision {
   if (question.steps === undefined) return decideOne(policy, question);
   const unfrozen = { ...policy, freezes: [] };
-  return stepsAsked(question).reduce(
+  return stepQuestionsOf(question).reduce(
     (whole, step) => {
       const decision = decideOne(step.at === undefined ? policy : unfrozen, step);
       const isSamePlan = step.step === step.verb && step.typed === question.typed && step.typed !== undefined;
@@ -81,7 +81,7 @@ function decideAsAsked(policy: Policy, question: Question): Decision {
   if (question.verb !== "breakglass") return decideWithImplied(policy, question);
   // The rules say who may use the verb; the section says for which requests.
   const decision = decideByRules(policy, { ...question, places: [], risks: [] });
-  return withGlass(policy.breakGlass, question, decision);
+  return withBreakGlass(policy.breakGlass, question, decision);
 }
 
 function decideWithImplied(policy: Policy, question: Question): Decision {
@@ -112,7 +112,7 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   const tried = all.filter(({ rule }) => concerns(rule.match, question));
   const replacing = [...all, ...(origin === undefined ? [] : replacementsOf(policy, origin, question))];
   const inForce = rulesInForce(tried, replacing, Math.max(question.places.length, 1));
-  const measured = new Map(tried.map(({ rule }) => [rule, measure(rule, placesOf(rule, inForce, question))]));
+  const measured = new Map(tried.map(({ rule }) => [rule, checkLimits(rule, placesOf(rule, inForce, question))]));
   const because = [
     ...policy.freezes.filter((candidate) => candidate === freeze).map(freezeNode),
     ...tried.map((each) => ruleNode(each, inForce, measured.get(each.rule))),
@@ -122,8 +122,8 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   for (const { rule } of tried.toSorted((a, b) => Number(isGate(a.rule)) - Number(isGate(b.rule)))) {
     if (rule.effect.kind === "deny" && inForce.some((rules) => rules.has(rule))) {
       if (isGate(rule))
-        return { kind: "deny", code: "gate-closed", rule: rule.name, reason: gateWords(rule, question), ...shared };
-      const reason = `${rule.effect.reason}${unsureWords(rule, question)}`;
+        return { kind: "deny", code: "gate-closed", rule: rule.name, reason: formatGateReason(rule, question), ...shared };
+      const reason = `${rule.effect.reason}${formatUncertainDenial(rule, question)}`;
       return { kind: "deny", code: "denied-by-policy", rule: rule.name, reason, ...shared };
     }
   }
@@ -135,31 +135,31 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
     return { kind: "deny", code: "frozen", rule: freeze.name, reason: freeze.reason, ...shared };
   const deciding = tried.filter(({ rule }) => inForce.some((rules) => rules.has(rule))).map(({ rule }) => rule);
   const requirement = requirementOf(deciding);
-  if (requirement === null && origin === undefined && alwaysCountersigned.has(question.verb))
+  if (requirement === null && origin === undefined && alwaysNeedApproval.has(question.verb))
     return { kind: "deny", code: "denied-by-policy", rule: "", reason: neverAlone(question.verb), ...shared };
   if (requirement === null) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
   const asking = deciding.filter((rule) => rule.effect.kind === "approvals").map((rule) => rule.name);
-  if (tellsOfRules(question.verb)) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
+  if (onlyExplainsRules(question.verb)) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
   if (question.verbKind !== "change") return { ...cannotWait(question, asking), ...shared };
   return { kind: "approvals", rules: asking, requirement, ...shared };
 }
 
 /** So a rule for `drain` can replace one about `delete`, and only by naming it. */
-function replacementsOf(policy: Policy, { verb, args }: Question, part: Question): readonly Tried[] {
+function replacementsOf(policy: Policy, { verb, args }: Question, part: Question): readonly MatchedRule[] {
   return rulesFor(policy, verb)
     .filter(({ replaces }) => replaces !== null)
     .map((rule) => ({ rule, matched: matchRule(rule, policy, { ...part, verb, args }) }));
 }
 
 /** The verb only shows what a rule would require, not what the rule protects. So a rule with approvals allows it. */
-export function tellsOfRules(verb: string): boolean {
+export function onlyExplainsRules(verb: string): boolean {
   return verb === "can-i";
 }
 
 /**
  * Verbs that always need an approval. A policy change could allow its author anything, and a schedule acts for months.
  */
-const alwaysCountersigned: ReadonlySet<string> = new Set([
+const alwaysNeedApproval: ReadonlySet<string> = new Set([
   "policy apply",
   "schedule",
   "window open",
@@ -210,8 +210,8 @@ function matchRule(rule: Rule, { rules }: Policy, question: Question): Matched {
  * replacements, which loading refuses, none counts.
  */
 function rulesInForce(
-  tried: readonly Tried[],
-  replacing: readonly Tried[],
+  tried: readonly MatchedRule[],
+  replacing: readonly MatchedRule[],
   places: number,
 ): readonly ReadonlySet<Rule>[] {
   return Array.from({ length: places }, (_, place) => {
@@ -228,7 +228,7 @@ function counts(rule: Rule, sure: readonly Rule[], seen: ReadonlySet<Rule>): boo
 }
 
 /** The first place that no rule certainly allows, or -1. A rule that only may match adds demands but allows nothing. */
-function uncoveredPlace(tried: readonly Tried[], inForce: readonly ReadonlySet<Rule>[]): number {
+function uncoveredPlace(tried: readonly MatchedRule[], inForce: readonly ReadonlySet<Rule>[]): number {
   return inForce.findIndex(
     (rules, place) =>
       !tried.some(({ rule, matched }) => rule.effect.kind !== "deny" && rules.has(rule) && matched.surely.has(place)),
@@ -248,16 +248,16 @@ function requirementOf(rules: readonly Rule[]): Requirement | null {
   return requirement;
 }
 
-function ruleNode({ rule, matched }: Tried, inForce: readonly ReadonlySet<Rule>[], measured?: Measured): Because {
+function ruleNode({ rule, matched }: MatchedRule, inForce: readonly ReadonlySet<Rule>[], measured?: LimitCheck): Because {
   const stands = inForce.some((rules) => rules.has(rule));
   const of = [...matched.because, ...(measured?.because ?? [])];
-  return { rule: rule.name, says: standWords(rule, matched, { stands, measured }), holds: stands, of };
+  return { rule: rule.name, says: formatRuleStatus(rule, matched, { stands, measured }), holds: stands, of };
 }
 
-function standWords(
+function formatRuleStatus(
   rule: Rule,
   matched: Matched,
-  { stands, measured }: { readonly stands: boolean; readonly measured: Measured | undefined },
+  { stands, measured }: { readonly stands: boolean; readonly measured: LimitCheck | undefined },
 ): string {
   if (matched.places.size === 0)
     return matched.ifLinked.size > 0 ? "matches only people who are signed in" : "does not match";
@@ -265,14 +265,14 @@ function standWords(
   if (measured !== undefined && measured.exceeded !== null) return `matches, but denies: ${measured.exceeded}`;
   if (rule.effect.kind === "approvals" && matched.surely.size === 0)
     return "may match: asks for approvals, lets nothing";
-  return effectWords[rule.effect.kind];
+  return effectLabels[rule.effect.kind];
 }
 
 function freezeNode(freeze: Freeze): Because {
   return { rule: freeze.name, says: `freezes changes now: ${freeze.reason}`, holds: true, of: [] };
 }
 
-const effectWords = {
+const effectLabels = {
   allow: "matches and allows",
   deny: "matches and denies",
   approvals: "matches and asks for approvals",

@@ -1,14 +1,14 @@
 // Builds every question to the policy: the bot's own, and those of `can-i`, `policy why` and test cases.
-import type { Asker, Question } from "../../core/policy/policy.ts";
+import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
 
-export interface Asked extends Omit<Question, "beneficiary" | "reason"> {
+export interface QuestionInput extends Omit<Question, "beneficiary" | "reason"> {
   /** Who gains access by it; null where it gives nobody any. */
-  readonly beneficiary: Asker | null;
+  readonly beneficiary: PolicyRequester | null;
   /** undefined where nobody was asked for one yet. */
   readonly reason?: string | null | undefined;
 }
 
-export function questionOf({ beneficiary, reason, ...asked }: Asked): Question {
+export function questionOf({ beneficiary, reason, ...asked }: QuestionInput): Question {
   return {
     ...asked,
     args: spelledOnce(asked.args),
@@ -23,7 +23,7 @@ function spelledOnce(args: Question["args"]): Question["args"] {
   return args.as === undefined ? args : { ...args, as: args.as.toLowerCase() };
 }
 
-function isSame(who: Asker, other: Asker): boolean {
+function isSame(who: PolicyRequester, other: PolicyRequester): boolean {
   if (who.userId !== "" && who.userId === other.userId) return true;
   return who.subject !== undefined && who.subject !== null && who.subject === other.subject;
 }

@@ -2,12 +2,12 @@
 
 import type { Because, Decision, Question, Requirement, StepQuestion } from "../../core/policy/policy.ts";
 import { agentsRule } from "../../core/records/agent.ts";
-import type { Under } from "../../core/records/request.ts";
-import { withCasting } from "../quorum/casting.ts";
-import { meetsToo } from "../quorum/each-need.ts";
+import type { ParentRun } from "../../core/records/request.ts";
+import { withVoteConditions } from "../quorum/vote-conditions.ts";
+import { impliesNeed } from "../quorum/each-need.ts";
 import { meetingEach } from "./strictest.ts";
 
-export function stepsAsked({
+export function stepQuestionsOf({
   steps = [],
   who,
   dryRun,
@@ -53,8 +53,8 @@ export function withPart(whole: Decision, step: Decision, prefix: string): Decis
 /** Whether the votes that met one requirement surely meet the other. */
 export function covers(met: Requirement | null, asked: Requirement): boolean {
   if (met === null) return false;
-  const [have, need] = [withCasting(met), withCasting(asked)];
-  return (need.kind === "each" ? need.of : [need]).every((part) => meetsToo(have, part));
+  const [have, need] = [withVoteConditions(met), withVoteConditions(asked)];
+  return (need.kind === "each" ? need.of : [need]).every((part) => impliesNeed(have, part));
 }
 
 /** Whether people have approved enough for this decision. The built-in rule for agents only asks that somebody has. */
@@ -64,7 +64,7 @@ export function isEnough(met: Requirement | null, decision: Exclude<Decision, { 
 }
 
 /** A step needs no votes of its own while those of its runbook are enough. */
-export function withVotesOf(under: Under, decision: Decision): Decision {
+export function withVotesOf(under: ParentRun, decision: Decision): Decision {
   if (decision.kind !== "approvals" || !isEnough(under.met, decision)) return decision;
   const { rules, because, policy } = decision;
   return { kind: "allow", rules, because, policy };

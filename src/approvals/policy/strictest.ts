@@ -1,12 +1,12 @@
 // Merges several approval requirements into one that satisfies each of them.
 
 import type { ReasonRule } from "../../core/policy/match.ts";
-import type { Casting, Defaulted, Need, Requirement } from "../../core/policy/policy.ts";
+import type { VoteConditions, Defaulted, Need, Requirement } from "../../core/policy/policy.ts";
 import { bothNeeds } from "../quorum/both-needs.ts";
-import { castingOf, isCastAlike, mapVotes, votesIn, withCasting } from "../quorum/casting.ts";
+import { voteConditionsOf, hasSameConditions, mapVotes, votesIn, withVoteConditions } from "../quorum/vote-conditions.ts";
 import { eachNeed } from "../quorum/each-need.ts";
-import { askingOf } from "./asking.ts";
-import { freshOf, isCastToo, sharedOf, stricterCasting, union } from "./stricter-casting.ts";
+import { mergeNotifications } from "./merge-notifications.ts";
+import { stepUpConditionsOf, impliesConditions, sharedConditionsOf, stricterVoteConditions, union } from "./stricter-vote-conditions.ts";
 
 /**
  * Merges the requirements of rules that apply together. Meeting the result meets each of them. Order and repetition do
@@ -15,8 +15,8 @@ import { freshOf, isCastToo, sharedOf, stricterCasting, union } from "./stricter
 export function stricter(a: Requirement, b: Requirement): Requirement {
   if (isShared(a, b)) return each(a, b);
   const [ours, theirs] =
-    isPlain(a, b) && isCastAlike(freshOf(a), freshOf(b)) ? [a.need, b.need] : [beside(a, b), beside(b, a)];
-  return withoutSameCasting({ ...strictest(a, b), need: bothNeeds(ours, theirs) });
+    isPlain(a, b) && hasSameConditions(stepUpConditionsOf(a), stepUpConditionsOf(b)) ? [a.need, b.need] : [beside(a, b), beside(b, a)];
+  return withoutRedundantConditions({ ...strictest(a, b), need: bothNeeds(ours, theirs) });
 }
 
 /**
@@ -24,14 +24,14 @@ export function stricter(a: Requirement, b: Requirement): Requirement {
  * policy ever required both at once.
  */
 export function meetingEach(before: Requirement, now: Requirement): Requirement {
-  return each(withAllSaid(before), withAllSaid(now));
+  return each(withAllExplicit(before), withAllExplicit(now));
 }
 
 /** Each requirement is counted separately, with the voters who count for it. */
 function each(a: Requirement, b: Requirement): Requirement {
-  const isAlike = isPlain(a, b) && isCastAlike(castingOf(a), castingOf(b));
-  const need = isAlike ? eachNeed(a.need, b.need) : eachNeed(withCasting(a), withCasting(b));
-  return withoutSameCasting({ ...strictest(a, b), need });
+  const isAlike = isPlain(a, b) && hasSameConditions(voteConditionsOf(a), voteConditionsOf(b));
+  const need = isAlike ? eachNeed(a.need, b.need) : eachNeed(withVoteConditions(a), withVoteConditions(b));
+  return withoutRedundantConditions({ ...strictest(a, b), need });
 }
 
 /** Whether no vote has conditions of its own. */
@@ -44,8 +44,8 @@ function isShared(a: Requirement, b: Requirement): boolean {
 }
 
 /** Drops per-vote conditions if the requirement as a whole demands the same of every vote. */
-function withoutSameCasting(requirement: Requirement): Requirement {
-  const isSame = ({ cast }: { readonly cast?: Casting }): boolean => cast !== undefined && isCastToo(cast, requirement);
+function withoutRedundantConditions(requirement: Requirement): Requirement {
+  const isSame = ({ cast }: { readonly cast?: VoteConditions }): boolean => cast !== undefined && impliesConditions(cast, requirement);
   if (!votesIn(requirement.need).every(isSame)) return requirement;
   return { ...requirement, need: mapVotes(requirement.need, ({ cast: _, ...votes }) => votes) };
 }
@@ -55,10 +55,10 @@ function withoutSameCasting(requirement: Requirement): Requirement {
  * other conditions apply to every vote.
  */
 function beside(rule: Requirement, other: Requirement): Need {
-  return withCasting(rule, (cast) => stricterCasting(cast, sharedOf(other)));
+  return withVoteConditions(rule, (cast) => stricterVoteConditions(cast, sharedConditionsOf(other)));
 }
 
-function withAllSaid({ said: _, ...requirement }: Requirement): Requirement {
+function withAllExplicit({ said: _, ...requirement }: Requirement): Requirement {
   return requirement;
 }
 
@@ -66,27 +66,27 @@ function withAllSaid({ said: _, ...requirement }: Requirement): Requirement {
 function strictest(a: Requirement, b: Requirement): Omit<Requirement, "need"> {
   return {
     ...(isShared(a, b) ? { onePersonMeets: "several-rules" } : {}),
-    ...saidOf(a, b),
-    denyThreshold: leastSaid("denyThreshold", a, b),
+    ...explicitFieldsOf(a, b),
+    denyThreshold: minExplicit("denyThreshold", a, b),
     vetoGroups: union(a.vetoGroups, b.vetoGroups),
-    expiresInMs: leastSaid("expiresInMs", a, b),
-    startWithinMs: leastSaid("startWithinMs", a, b),
+    expiresInMs: minExplicit("expiresInMs", a, b),
+    startWithinMs: minExplicit("startWithinMs", a, b),
     reasonToAsk: stricterReason(a.reasonToAsk, b.reasonToAsk),
     reasonToApprove: stricterReason(a.reasonToApprove, b.reasonToApprove),
     tell: union(a.tell, b.tell),
     ...unions(a, b),
-    ...askingOf(a, b),
-    ...stricterCasting(a, b),
+    ...mergeNotifications(a, b),
+    ...stricterVoteConditions(a, b),
   };
 }
 
 /** A rule that uses the default does not tighten a value that another rule sets. */
-function leastSaid(field: Defaulted, a: Requirement, b: Requirement): number {
+function minExplicit(field: Defaulted, a: Requirement, b: Requirement): number {
   const saying = [a, b].filter(({ said }) => said === undefined || said.includes(field));
   return Math.min(...(saying.length === 0 ? [a, b] : saying).map((one) => one[field]));
 }
 
-function saidOf(a: Requirement, b: Requirement): Pick<Requirement, "said"> {
+function explicitFieldsOf(a: Requirement, b: Requirement): Pick<Requirement, "said"> {
   return a.said === undefined || b.said === undefined ? {} : { said: [...new Set([...a.said, ...b.said])].sort() };
 }
 

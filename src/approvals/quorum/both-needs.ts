@@ -1,14 +1,14 @@
 // Merges two approval needs into one that is met only when both are met.
-import type { Casting, Need } from "../../core/policy/policy.ts";
-import { stricterCasting } from "../policy/stricter-casting.ts";
-import { castingKey, isCastAlike } from "./casting.ts";
+import type { VoteConditions, Need } from "../../core/policy/policy.ts";
+import { stricterVoteConditions } from "../policy/stricter-vote-conditions.ts";
+import { voteConditionsKey, hasSameConditions } from "./vote-conditions.ts";
 
 type Votes = Extract<Need, { kind: "votes" }>;
 
 /** Votes from the same groups, with the conditions on each vote, strictest first. */
 interface Counted {
   readonly votes: Votes;
-  readonly casts: readonly (Casting | undefined)[];
+  readonly casts: readonly (VoteConditions | undefined)[];
 }
 
 /** A need split into plain vote counts, keyed by their groups, and all other parts. */
@@ -23,7 +23,7 @@ interface Parts {
  * which order needs are joined, nor how often.
  */
 export function bothNeeds(a: Need, b: Need): Need {
-  if (keyOf(a) === keyOf(b)) return a;
+  if (needKey(a) === needKey(b)) return a;
   const [ours, theirs] = [partsOf(a), partsOf(b)];
   const counts = new Map(ours.counts);
   for (const [key, votes] of theirs.counts) counts.set(key, higher(counts.get(key) ?? votes, votes));
@@ -35,29 +35,29 @@ export function bothNeeds(a: Need, b: Need): Need {
 function higher({ votes: a, casts }: Counted, { votes: b, casts: others }: Counted): Counted {
   const votes = votesOf(a, Math.max(a.count, b.count), Math.max(distinctOf(a), distinctOf(b)));
   const [more, fewer] = casts.length >= others.length ? [casts, others] : [others, casts];
-  return { votes, casts: more.map((cast, index) => bothCasts(cast, fewer[index])) };
+  return { votes, casts: more.map((cast, index) => bothConditions(cast, fewer[index])) };
 }
 
 /** The first vote meets what either need demands of its first vote, the second of its second, and so on. */
-function bothCasts(a: Casting | undefined, b: Casting | undefined): Casting | undefined {
-  return a === undefined || b === undefined ? (a ?? b) : stricterCasting(a, b);
+function bothConditions(a: VoteConditions | undefined, b: VoteConditions | undefined): VoteConditions | undefined {
+  return a === undefined || b === undefined ? (a ?? b) : stricterVoteConditions(a, b);
 }
 
 /** Groups votes with equal conditions. Where distinct groups are required, each vote must meet all the conditions. */
 function votesAs({ votes, casts }: Counted): readonly Votes[] {
   if (casts.every((cast) => cast === undefined)) return [votes];
-  if (distinctOf(votes) > 1) return [castAs(votes, casts.reduce(bothCasts))];
+  if (distinctOf(votes) > 1) return [withConditions(votes, casts.reduce(bothConditions))];
   const runs: Votes[] = [];
   for (const cast of casts) {
     const last = runs.at(-1);
-    if (last !== undefined && isCastAlike(last.cast ?? {}, cast ?? {}))
+    if (last !== undefined && hasSameConditions(last.cast ?? {}, cast ?? {}))
       runs.splice(-1, 1, { ...last, count: last.count + 1 });
-    else runs.push(castAs(votesOf(votes, 1, 1), cast));
+    else runs.push(withConditions(votesOf(votes, 1, 1), cast));
   }
   return runs;
 }
 
-function castAs(votes: Votes, cast: Casting | undefined): Votes {
+function withConditions(votes: Votes, cast: VoteConditions | undefined): Votes {
   return cast === undefined ? votes : { ...votes, cast };
 }
 
@@ -116,9 +116,9 @@ function flat(need: Need): readonly Need[] {
 
 /** Parts that are not among the known ones already; one that is asked for twice must be known twice. */
 function notYetIn(parts: readonly Need[], known: readonly Need[]): readonly Need[] {
-  const left = known.map(keyOf);
+  const left = known.map(needKey);
   return parts.filter((part) => {
-    const index = left.indexOf(keyOf(part));
+    const index = left.indexOf(needKey(part));
     if (index < 0) return true;
     left.splice(index, 1);
     return false;
@@ -126,7 +126,7 @@ function notYetIn(parts: readonly Need[], known: readonly Need[]): readonly Need
 }
 
 function castKey({ cast }: Votes): readonly string[] {
-  return cast === undefined ? [] : [castingKey(cast)];
+  return cast === undefined ? [] : [voteConditionsKey(cast)];
 }
 
 function groupKey({ groups }: Votes): string {
@@ -134,9 +134,9 @@ function groupKey({ groups }: Votes): string {
 }
 
 /** A key that is equal for needs that differ only in an order that does not matter. */
-export function keyOf(need: Need): string {
+export function needKey(need: Need): string {
   if (need.kind === "votes")
     return JSON.stringify([need.count, groupKey(need), need.distinctGroups ?? 1, ...castKey(need)]);
-  const parts = need.of.map(keyOf);
+  const parts = need.of.map(needKey);
   return JSON.stringify([need.kind, need.kind === "stages" ? parts : parts.sort()]);
 }

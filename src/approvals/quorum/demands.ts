@@ -3,28 +3,28 @@
 import type { ReasonRule } from "../../core/policy/match.ts";
 import type { Requirement, StepUp } from "../../core/policy/policy.ts";
 import { durationText } from "../../core/verbs/params.ts";
-import { hoursWords } from "./hours.ts";
+import { formatApproverHours } from "./hours.ts";
 
 /** One string per demand, so two requirements can be compared demand by demand. */
 export function demandsOf(requirement: Requirement): readonly string[] {
   const { assurance = "none", stepUp, hours = [], tickets = [], vetoGroups } = requirement;
   return [
     ...(assurance === "none" ? [] : [`assurance ${assurance}`]),
-    ...(stepUp === undefined ? [] : [stepUpWords(stepUp)]),
-    ...hours.map((each) => `hours ${hoursWords([each])}`),
+    ...(stepUp === undefined ? [] : [formatStepUp(stepUp)]),
+    ...hours.map((each) => `hours ${formatApproverHours([each])}`),
     ...tickets.map(({ pattern }) => `a ticket ${pattern}`),
-    ...reasonWords(requirement.reasonToAsk, "a reason to ask"),
-    ...reasonWords(requirement.reasonToApprove, "a reason to approve"),
+    ...formatReasonRule(requirement.reasonToAsk, "a reason to ask"),
+    ...formatReasonRule(requirement.reasonToApprove, "a reason to approve"),
     ...vetoGroups.map((group) => `a veto of ${group}`),
   ];
 }
 
-function stepUpWords({ maxAgeMs, acr, amr }: StepUp): string {
+function formatStepUp({ maxAgeMs, acr, amr }: StepUp): string {
   const strength = [...(acr.length === 0 ? [] : [`acr ${acr.join(" or ")}`]), ...amr.map((one) => `amr ${one}`)];
   return [`a fresh sign-in of at most ${durationText(maxAgeMs)}`, ...strength].join(", ");
 }
 
-function reasonWords(rule: ReasonRule, what: string): readonly string[] {
+function formatReasonRule(rule: ReasonRule, what: string): readonly string[] {
   if (rule.kind === "optional") return [];
   return [rule.kind === "required" ? what : `${what} like ${rule.pattern}`];
 }

@@ -3,16 +3,16 @@ import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Need } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
-import type { Standing } from "../lifecycle/events.ts";
-import { waysToCast } from "./casting.ts";
+import type { Eligibility } from "../lifecycle/events.ts";
+import { voteModesOf } from "./vote-conditions.ts";
 import { easiestWay } from "./easiest-way.ts";
-import { neededWords } from "./needed.ts";
-import { isOwn } from "./own.ts";
+import { formatRemainingNeed } from "./format-need.ts";
+import { isOwn } from "./own-request.ts";
 import { canHelp, openPart, type Voter } from "./quorum.ts";
-import { bestPlacesOn, rightsOn } from "./rights.ts";
-import { approversOf, quorumOf } from "./who-counts.ts";
+import { bestSlotsOn, rightsOn } from "./voting-rights.ts";
+import { approversOf, quorumOf } from "./counting-votes.ts";
 
-export interface Candidate extends Standing {
+export interface Candidate extends Eligibility {
   readonly person: PersonRef;
 }
 
@@ -52,14 +52,14 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
       !isOwn(request, person.human, alsoKnownAs),
   );
   const asking = { ...request, requirement };
-  const placed = others.map((one) => ({ one, places: bestPlacesOn(asking, one.person.human, one) }));
-  const helps = helping(open, voters);
+  const placed = others.map((one) => ({ one, places: bestSlotsOn(asking, one.person.human, one) }));
+  const helps = cachedCanHelp(open, voters);
   const able = placed.filter(({ places }) => helps(places));
-  const ways = waysToCast(requirement);
+  const ways = voteModesOf(requirement);
   const among = (groups: readonly GroupName[]) => ({ groups: ways.flatMap(({ as }) => as(groups)) });
   const once = onePerHuman(able.map(({ one }) => one));
   const helpingWith = (way: Need) => {
-    const helpsThere = helping(openPart(way, voters), voters);
+    const helpsThere = cachedCanHelp(openPart(way, voters), voters);
     return onePerHuman(able.filter(({ places }) => helpsThere(places)).map(({ one }) => one));
   };
   const isForAnybody = (way: Need): boolean => canHelp(openPart(way, voters), voters, among([]));
@@ -80,7 +80,7 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
     [...refs.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   const eligible = byName(once);
   const lapsed = byName(onePerHuman(unsure.filter((one) => one.lapsedGroups !== undefined)));
-  const needed = neededWords(way, voters);
+  const needed = formatRemainingNeed(way, voters);
   const { isAnybody, unsure: later } = counts;
   const says = `${needed} (${whoCan(counts)})`;
   return { says, needed, isAnybody, unsure: later, eligible, easiest: byName(easiest), lapsed };
@@ -92,7 +92,7 @@ const nothingMore: Waiting = {
 };
 
 /** Caches the answer for each set of groups: there are many people and few groups. */
-function helping(need: Need, voters: readonly Voter[]): (places: Places) => boolean {
+function cachedCanHelp(need: Need, voters: readonly Voter[]): (places: Places) => boolean {
   const known = new Map<string, boolean>();
   return (places) => {
     const key = JSON.stringify(places);

@@ -1,6 +1,6 @@
 // Checks and formats the hours in which approvals are accepted. The hours of all matching rules must hold.
 import type { ApproverHours, WeeklyWindow } from "../../core/policy/policy.ts";
-import { isWithin, turnOf } from "../freezes/freeze.ts";
+import { isWithin, hoursStatusAt } from "../freezes/freeze.ts";
 
 const minuteMs = 60_000;
 const dayMinutes = 24 * 60;
@@ -26,12 +26,12 @@ export function nextOpening(hours: readonly ApproverHours[], now: number): numbe
 }
 
 /** "Mon–Fri 08:00–18:00 Europe/Berlin or Sat 10:00–12:00 Europe/Berlin" */
-export function hoursWords(hours: readonly ApproverHours[]): string {
-  return hours.map((windows) => windows.map(windowWords).join(" or ")).join(", and ");
+export function formatApproverHours(hours: readonly ApproverHours[]): string {
+  return hours.map((windows) => windows.map(formatWindow).join(" or ")).join(", and ");
 }
 
 /** "Mon 23 Nov 08:00 Europe/Berlin", in the zone of the hours that are waited for. */
-export function openingWords(hours: readonly ApproverHours[], now: number): string {
+export function formatNextOpening(hours: readonly ApproverHours[], now: number): string {
   const at = nextOpening(hours, now);
   if (at === null) return "never: the hours of the rules that count have no time in common";
   const zone = hours.find((windows) => !isOpenIn(windows, now))?.[0]?.zone ?? "UTC";
@@ -49,24 +49,24 @@ function isOpenIn(windows: ApproverHours, at: number): boolean {
 }
 
 function nextOf(windows: ApproverHours, now: number): number | null {
-  const openings = windows.flatMap((window) => turnOf(window, now).at ?? []);
+  const openings = windows.flatMap((window) => hoursStatusAt(window, now).at ?? []);
   return openings.length === 0 ? null : Math.min(...openings);
 }
 
 const dayNames = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
-function windowWords({ zone, days, fromMinute, untilMinute }: WeeklyWindow): string {
-  return `${daysWords([...new Set(days)].sort())} ${clockWords(fromMinute)}–${clockWords(untilMinute)} ${zone}`;
+function formatWindow({ zone, days, fromMinute, untilMinute }: WeeklyWindow): string {
+  return `${formatDays([...new Set(days)].sort())} ${formatTimeOfDay(fromMinute)}–${formatTimeOfDay(untilMinute)} ${zone}`;
 }
 
 /** Three or more consecutive days are shown as a range. */
-function daysWords(days: readonly number[]): string {
+function formatDays(days: readonly number[]): string {
   const [first = 1] = days;
   const last = days.at(-1) ?? first;
   if (days.length > 2 && last - first === days.length - 1) return `${dayNames[first - 1]}–${dayNames[last - 1]}`;
   return days.map((day) => dayNames[day - 1]).join(", ");
 }
 
-export function clockWords(minutes: number): string {
+export function formatTimeOfDay(minutes: number): string {
   return `${String(Math.floor(minutes / 60)).padStart(2, "0")}:${String(minutes % 60).padStart(2, "0")}`;
 }

@@ -3,15 +3,15 @@ import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request, Vote } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import type { LifeContext, Standing } from "../lifecycle/events.ts";
-import { isKnownEnough, leastAssurance } from "./assured.ts";
-import { type Way, waysToCast } from "./casting.ts";
-import { hoursWords, isOpenAt, openingWords } from "./hours.ts";
-import { missingWords } from "./needed.ts";
-import { whyOwn } from "./own.ts";
+import type { LifecycleContext, Eligibility } from "../lifecycle/events.ts";
+import { meetsAssurance, minAssurance } from "./assurance.ts";
+import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
+import { formatApproverHours, isOpenAt, formatNextOpening } from "./hours.ts";
+import { formatMissingApprovals } from "./format-need.ts";
+import { whyOwn } from "./own-request.ts";
 import { canFill, groupsOf, openPart, solve } from "./quorum.ts";
-import { approvingGroups, type Rights, rightsOn } from "./rights.ts";
-import { approversOf, mayStop } from "./who-counts.ts";
+import { approvingGroups, type Rights, rightsOn } from "./voting-rights.ts";
+import { approversOf, mayStop } from "./counting-votes.ts";
 
 export interface Ballot {
   readonly human: HumanId;
@@ -20,10 +20,10 @@ export interface Ballot {
   readonly deed?: string;
 }
 
-type Facts = Pick<LifeContext, "now" | "standings">;
+type Facts = Pick<LifecycleContext, "now" | "standings">;
 
 /** Returns null if the person may cast this vote. The fresh sign-in is checked last, by `checkFreshSignIn`. */
-export function mayVote(request: Request, ballot: Ballot, { now, standings }: Facts): Refusal | null {
+export function checkVote(request: Request, ballot: Ballot, { now, standings }: Facts): Refusal | null {
   const { requirement } = request;
   const { human, choice, deed = choice } = ballot;
   const standing = standings.get(human);
@@ -43,35 +43,35 @@ export function mayVote(request: Request, ballot: Ballot, { now, standings }: Fa
   const rights = rightsOn(request, human, standing);
   if (choice === "deny" && mayStop(requirement, rights.all)) return null;
   if (!canFill(requirement.need, rights.all))
-    return refuse("not-eligible", `${cannot}: ${groupsWords(rights.all)}, and it needs others.`, needed);
-  const ways = waysToCast(requirement).filter(({ asked }) => canFill(asked.need, rights.all));
+    return refuse("not-eligible", `${cannot}: ${formatOwnGroups(rights.all)}, and it needs others.`, needed);
+  const ways = voteModesOf(requirement).filter(({ asked }) => canFill(asked.need, rights.all));
   const refusals = ways.map((way) => {
     const asked = { request, requirement: way.asked, now };
-    const comer = { standing, rights: rightsOn({ ...request, requirement: way.asked }, human, standing) };
-    return notSureEnough(asked, comer) ?? notTheirTurn(asked, { ...comer, way, standings }) ?? notNow(asked);
+    const voter = { standing, rights: rightsOn({ ...request, requirement: way.asked }, human, standing) };
+    return checkAssurance(asked, voter) ?? checkStage(asked, { ...voter, way, standings }) ?? checkHours(asked);
   });
   return refusals.includes(null) ? null : (refusals[0] ?? null);
 }
 
-function groupsWords(groups: readonly GroupName[]): string {
+function formatOwnGroups(groups: readonly GroupName[]): string {
   if (groups.length === 0) return "you are in no group of the policy";
   return `your ${groups.length === 1 ? "group is" : "groups are"} ${groups.join(", ")}`;
 }
 
-interface Asked {
+interface VoteContext {
   readonly request: Request;
   readonly requirement: Requirement;
   readonly now: number;
 }
 
 /** Groups known only from Slack do not count where sign-in is required. Expired groups count for no approval. */
-function notSureEnough(
-  { request, requirement, now }: Asked,
-  { standing, rights }: { readonly standing: Standing; readonly rights: Rights },
+function checkAssurance(
+  { request, requirement, now }: VoteContext,
+  { standing, rights }: { readonly standing: Eligibility; readonly rights: Rights },
 ): Refusal | null {
   const notYet = `You can't approve ${request.id} yet`;
   const hint = "Sign in, then open the card again: `/ops login`";
-  if (!isKnownEnough(requirement, standing.assurance))
+  if (!meetsAssurance(requirement, standing.assurance))
     return refuse("not-linked", `${notYet}: you are not signed in with your company account.`, hint);
   if (canFill(requirement.need, approvingGroups(rights))) return null;
   const among = (groups: readonly GroupName[] = []) =>
@@ -80,7 +80,7 @@ function notSureEnough(
   if (lapsed !== "")
     return refuse(
       "groups-too-old",
-      `${notYet}: your membership in ${lapsed} expired. You signed in ${agoWords(now - (standing.heardAt ?? 0))} ago.`,
+      `${notYet}: your membership in ${lapsed} expired. You signed in ${formatElapsed(now - (standing.heardAt ?? 0))} ago.`,
       hint,
     );
   if (weak === "")
@@ -96,37 +96,37 @@ function notSureEnough(
   );
 }
 
-interface Comer {
+interface VoterContext {
   readonly rights: Rights;
-  readonly way: Way;
+  readonly way: VoteMode;
   readonly standings: Facts["standings"];
 }
 
-function notTheirTurn({ request, requirement }: Asked, { rights, way, standings }: Comer): Refusal | null {
+function checkStage({ request, requirement }: VoteContext, { rights, way, standings }: VoterContext): Refusal | null {
   const approvers = approversOf(request, standings);
   const open = openPart(request.requirement?.need ?? requirement.need, approvers);
   if (canFill(way.only(open), approvingGroups(rights))) return null;
   return refuse(
     "earlier-stage-first",
-    `You can't approve ${request.id} yet: it first needs ${missingWords(solve(open, approvers).missing)}.`,
+    `You can't approve ${request.id} yet: it first needs ${formatMissingApprovals(solve(open, approvers).missing)}.`,
     "The card's thread tells you when it is your turn. You can deny it now.",
   );
 }
 
-function notNow({ request, requirement: { hours = [] }, now }: Asked): Refusal | null {
+function checkHours({ request, requirement: { hours = [] }, now }: VoteContext): Refusal | null {
   if (isOpenAt(hours, now)) return null;
   return refuse(
     "outside-hours",
-    `You can't approve ${request.id} now. Approvals count ${hoursWords(hours)}; next from ${openingWords(hours, now)}.`,
+    `You can't approve ${request.id} now. Approvals count ${formatApproverHours(hours)}; next from ${formatNextOpening(hours, now)}.`,
     "Open the card again then. You can deny it at any time.",
   );
 }
 
 /** What an approval takes besides the group, for cards and forms; empty when it takes nothing more. */
-export function demandWords(requirement: Requirement): readonly string[] {
-  const ways = waysToCast(requirement);
-  const words = ways.flatMap(({ asked }) => castWords(asked, ways.length === 1 ? "Each approval" : whose(asked)));
-  return [...new Set([...words, ...hoursWordsOf(ways)])];
+export function formatApprovalDemands(requirement: Requirement): readonly string[] {
+  const ways = voteModesOf(requirement);
+  const words = ways.flatMap(({ asked }) => formatVoteConditions(asked, ways.length === 1 ? "Each approval" : whose(asked)));
+  return [...new Set([...words, ...formatHoursOfModes(ways)])];
 }
 
 /** "An approval for security" */
@@ -135,25 +135,25 @@ function whose({ need }: Requirement): string {
   return groups.length === 0 ? "An approval" : `An approval for ${groups.join(" or ")}`;
 }
 
-function castWords(asked: Requirement, each: string): readonly string[] {
+function formatVoteConditions(asked: Requirement, each: string): readonly string[] {
   const { stepUp } = asked;
-  const least = leastAssurance(asked);
+  const least = minAssurance(asked);
   const words: string[] = [];
-  if (stepUp !== undefined) words.push(`${each} needs a fresh sign-in, at most ${agoWords(stepUp.maxAgeMs)} old.`);
+  if (stepUp !== undefined) words.push(`${each} needs a fresh sign-in, at most ${formatElapsed(stepUp.maxAgeMs)} old.`);
   else if (least === "linked-step-up") words.push(`${each} needs a fresh sign-in.`);
   else if (least === "linked") words.push("Only people who are signed in can approve (`/ops login`).");
   if (least === "linked" || least === "linked-step-up") words.push("Slack's user groups do not count for it.");
   return words;
 }
 
-function hoursWordsOf(ways: readonly Way[]): readonly string[] {
+function formatHoursOfModes(ways: readonly VoteMode[]): readonly string[] {
   return ways.flatMap(({ asked: { hours = [] } }) =>
-    hours.length === 0 ? [] : [`Approvals count ${hoursWords(hours)}.`],
+    hours.length === 0 ? [] : [`Approvals count ${formatApproverHours(hours)}.`],
   );
 }
 
 /** "14 h", "5 min", "30 s" */
-export function agoWords(ms: number): string {
+export function formatElapsed(ms: number): string {
   if (ms >= 2 * 86_400_000) return `${Math.floor(ms / 86_400_000)} days`;
   if (ms >= 3_600_000) return `${Math.floor(ms / 3_600_000)} h`;
   return ms >= 60_000 ? `${Math.floor(ms / 60_000)} min` : `${Math.max(0, Math.floor(ms / 1_000))} s`;

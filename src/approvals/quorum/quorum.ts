@@ -1,8 +1,8 @@
 // Solves exactly whether a set of approvals is enough. One human fills one slot, whatever the order of votes.
 import { asHumanId, type GroupName, type HumanId } from "../../core/ids.ts";
 import type { Need } from "../../core/policy/policy.ts";
-import { placesFor } from "./casting.ts";
-import { waysToStand } from "./places.ts";
+import { slotGroupsFor } from "./vote-conditions.ts";
+import { voteAssignments } from "./vote-assignments.ts";
 
 export interface Voter {
   readonly human: HumanId;
@@ -34,7 +34,7 @@ export function solve(need: Need, voters: readonly Voter[]): Solved {
     const missing = need.of.flatMap((part) => solve(part, voters).missing);
     return { met: missing.length === 0, missing: withoutImplied(missing) };
   }
-  const ways = [...waysToStand(onePerHuman(voters))].map(onePerHuman);
+  const ways = [...voteAssignments(onePerHuman(voters))].map(onePerHuman);
   let nearest: readonly Missing[] | null = null;
   for (const leaves of alternatives(need)) {
     if (leaves.length === 0 || !leaves.every((leaf) => Number.isInteger(leaf.count) && leaf.count > 0)) continue;
@@ -78,7 +78,7 @@ export function withAnybody(need: Need, people: readonly Voter[]): readonly Vote
 /** Whether one more vote from these groups brings any alternative closer to being met. Voters may change slots. */
 export function canHelp(need: Need, voters: readonly Voter[], one: Pick<Voter, "groups" | "lent">): boolean {
   if (need.kind === "each") return need.of.some((part) => canHelp(part, voters, one));
-  const waysOf = (people: readonly Voter[]) => [...waysToStand(onePerHuman(people))].map(onePerHuman);
+  const waysOf = (people: readonly Voter[]) => [...voteAssignments(onePerHuman(people))].map(onePerHuman);
   const [before, after] = [waysOf(voters), waysOf([...voters, { ...one, human: asHumanId("one more") }])];
   return [...alternatives(need)].some((leaves) => total(fillBest(leaves, after)) < total(fillBest(leaves, before)));
 }
@@ -154,7 +154,7 @@ function* leavesOf(need: Extract<Need, { kind: "votes" }>): Generator<readonly L
   const { count, groups, distinctGroups = 1 } = need;
   const leaf = (many: number, of: readonly GroupName[]): Leaf => ({
     ...{ count: many, groups: of },
-    places: placesFor({ ...need, groups: of }),
+    places: slotGroupsFor({ ...need, groups: of }),
   });
   if (distinctGroups === 1) {
     yield [leaf(count, groups)];
@@ -201,12 +201,12 @@ function fill(leaves: readonly Leaf[], people: readonly Voter[]): readonly Missi
   const slotOf = new Map<number, number>();
   const missing = new Map<Leaf, number>();
   slots.forEach((leaf, slot) => {
-    if (!seat(slot, slots, people, slotOf, new Set())) missing.set(leaf, (missing.get(leaf) ?? 0) + 1);
+    if (!assignSlot(slot, slots, people, slotOf, new Set())) missing.set(leaf, (missing.get(leaf) ?? 0) + 1);
   });
   return [...missing].map(([leaf, count]) => ({ count, groups: leaf.groups }));
 }
 
-function seat(
+function assignSlot(
   slot: number,
   slots: readonly Leaf[],
   people: readonly Voter[],
@@ -219,7 +219,7 @@ function seat(
     if (tried.has(index) || !(places.length === 0 || places.some((place) => person.groups.includes(place)))) continue;
     tried.add(index);
     const held = slotOf.get(index);
-    if (held === undefined || seat(held, slots, people, slotOf, tried)) {
+    if (held === undefined || assignSlot(held, slots, people, slotOf, tried)) {
       slotOf.set(index, slot);
       return true;
     }

@@ -3,26 +3,26 @@ import type { HumanId } from "../../core/ids.ts";
 import type { Requirement, StepUp } from "../../core/policy/policy.ts";
 import type { Request, StepUpProof, Vote } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import type { Standing } from "../lifecycle/events.ts";
-import { stricterCasting } from "../policy/stricter-casting.ts";
-import { shows, wasKnownEnough } from "./assured.ts";
-import { type Way, waysToCast } from "./casting.ts";
-import { agoWords } from "./may-vote.ts";
+import type { Eligibility } from "../lifecycle/events.ts";
+import { stricterVoteConditions } from "../policy/stricter-vote-conditions.ts";
+import { meetsStepUp, voteMeetsAssurance } from "./assurance.ts";
+import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
+import { formatElapsed } from "./may-vote.ts";
 import { canFill, canHelp, openPart } from "./quorum.ts";
-import { oneId, placesOn, rightsOn } from "./rights.ts";
-import { approversOf } from "./who-counts.ts";
+import { canonicalHumanId, slotsOn, rightsOn } from "./voting-rights.ts";
+import { approversOf } from "./counting-votes.ts";
 
-type Standings = ReadonlyMap<HumanId, Standing>;
+type Eligibilities = ReadonlyMap<HumanId, Eligibility>;
 type Cast = Pick<Vote, "human" | "assurance" | "stepUp" | "at">;
 
 /** The last check of an approval. A denial needs no sign-in. */
-export function freshEnough(request: Request, vote: Cast & Pick<Vote, "choice">, standings: Standings): Refusal | null {
+export function checkFreshSignIn(request: Request, vote: Cast & Pick<Vote, "choice">, standings: Eligibilities): Refusal | null {
   if (vote.choice === "deny") return null;
   const { lacking: ways, counts } = waysOf(request, vote, standings);
   // Signing in again would prove no more. If the vote counts for other rules, it is accepted for those.
   const [lacking] = counts && ways.every(({ asked }) => isFreshFor(asked, vote)) ? [] : ways;
   if (lacking === undefined) return null;
-  const why = vote.stepUp === undefined ? "has none" : proofWords(lacking.asked, vote.stepUp, vote.at);
+  const why = vote.stepUp === undefined ? "has none" : formatProofProblem(lacking.asked, vote.stepUp, vote.at);
   return refuse(
     "step-up-required",
     `Each approval of ${request.id} needs its own fresh sign-in, and yours ${why}.`,
@@ -34,11 +34,11 @@ export function freshEnough(request: Request, vote: Cast & Pick<Vote, "choice">,
  * What this voter's sign-in must prove; null if no rule requires one. Asks for all demands of their rules at once, and
  * for the first of any that exclude each other. A sign-in that meets only some rules counts for those.
  */
-export function stepUpFor(request: Request, vote: Cast, standings: Standings): StepUp | null {
+export function stepUpFor(request: Request, vote: Cast, standings: Eligibilities): StepUp | null {
   const { lacking, counts } = waysOf(request, vote, standings);
   const asked = lacking.flatMap((way) => way.asked.stepUp ?? []);
   const all = asked.reduce<StepUp | null>((before, stepUp) => {
-    const both = before === null ? stepUp : stricterCasting({ stepUp: before }, { stepUp }).stepUp;
+    const both = before === null ? stepUp : stricterVoteConditions({ stepUp: before }, { stepUp }).stepUp;
     return both === undefined || (before !== null && both.impossible === true) ? before : both;
   }, null);
   if (all === null) return null;
@@ -48,37 +48,37 @@ export function stepUpFor(request: Request, vote: Cast, standings: Standings): S
 
 interface Ways {
   /** The vote modes that need this vote, but in which it lacks the required sign-in. */
-  readonly lacking: readonly Way[];
+  readonly lacking: readonly VoteMode[];
   /** Whether some mode needs the vote and accepts it. */
   readonly counts: boolean;
 }
 
-function waysOf(request: Request, vote: Cast, standings: Standings): Ways {
+function waysOf(request: Request, vote: Cast, standings: Eligibilities): Ways {
   const { requirement } = request;
   const standing = standings.get(vote.human);
   if (requirement === null || standing === undefined) return { lacking: [], counts: false };
   const { all } = rightsOn(request, vote.human, standing);
-  const ways = waysToCast(requirement).filter(({ asked }) => canFill(asked.need, all));
-  const lacking = ways.filter(({ asked }) => !wasKnownEnough(asked, vote));
+  const ways = voteModesOf(requirement).filter(({ asked }) => canFill(asked.need, all));
+  const lacking = ways.filter(({ asked }) => !voteMeetsAssurance(asked, vote));
   if (lacking.length === ways.length) return { lacking, counts: false };
-  const self = oneId(vote.human, standing.alsoKnownAs);
+  const self = canonicalHumanId(vote.human, standing.alsoKnownAs);
   const others = approversOf(request, standings).filter(({ human }) => human !== self);
   const open = openPart(requirement.need, others);
-  const helps = (way: Way): boolean =>
-    canHelp(open, others, placesOn({ ...request, requirement }, { human: vote.human, standing, ways: [way] }));
+  const helps = (way: VoteMode): boolean =>
+    canHelp(open, others, slotsOn({ ...request, requirement }, { human: vote.human, standing, ways: [way] }));
   return { lacking: lacking.filter(helps), counts: ways.some((way) => !lacking.includes(way) && helps(way)) };
 }
 
 /** Whether the sign-in is recent enough, whatever else it lacks. */
 function isFreshFor({ stepUp }: Requirement, { stepUp: proof, at }: Cast): boolean {
-  return stepUp !== undefined && shows({ maxAgeMs: stepUp.maxAgeMs, acr: [], amr: [] }, proof, at);
+  return stepUp !== undefined && meetsStepUp({ maxAgeMs: stepUp.maxAgeMs, acr: [], amr: [] }, proof, at);
 }
 
-function proofWords({ stepUp }: Requirement, proof: StepUpProof, at: number): string {
+function formatProofProblem({ stepUp }: Requirement, proof: StepUpProof, at: number): string {
   if (stepUp === undefined) return "is not linked to your company account";
   if (stepUp.impossible === true) return "can't be enough: its rules ask for sign-ins that exclude each other";
   const ageMs = at - proof.at;
-  if (ageMs > stepUp.maxAgeMs) return `is ${agoWords(ageMs)} old (at most ${agoWords(stepUp.maxAgeMs)})`;
+  if (ageMs > stepUp.maxAgeMs) return `is ${formatElapsed(ageMs)} old (at most ${formatElapsed(stepUp.maxAgeMs)})`;
   if (ageMs < 0) return "is from the future: the clocks of the bot and the sign-in differ";
   if (stepUp.acr.length > 0 && (proof.acr === null || !stepUp.acr.includes(proof.acr)))
     return `has acr ${proof.acr ?? "none"} instead of ${stepUp.acr.join(" or ")}`;

@@ -7,7 +7,7 @@ import { effectsOf, isCustom } from "./catalogue/index.ts";
 import { fact, nameOf, type RiskFamily, sameJson } from "./fact.ts";
 import { hostsOf } from "./hosts.ts";
 
-interface Said {
+interface EffectRisk {
   readonly kind: RiskKind;
   readonly level: RiskFact["level"];
   /** Follows the object's name. */
@@ -18,7 +18,7 @@ interface Said {
 const any = ["create", "update", "delete"] as const;
 const stays = ["create", "update"] as const;
 
-export const effectFacts: Readonly<Record<Exclude<Effect, "nothing">, Said>> = {
+export const effectFacts: Readonly<Record<Exclude<Effect, "nothing">, EffectRisk>> = {
   entrance: { kind: "network-exposure", level: "high", says: "lets traffic in from outside", on: stays },
   traffic: { kind: "network-exposure", level: "high", says: "decides who may reach whom", on: any },
   pods: { kind: "runs-code", level: "low", says: "runs code in pods", on: stays },

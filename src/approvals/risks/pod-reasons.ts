@@ -2,7 +2,7 @@
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import { containersOf, type PodSpec } from "./pod-specs.ts";
 
-export function nodeSpaces({ spec }: PodSpec): readonly string[] {
+export function hostNamespaces({ spec }: PodSpec): readonly string[] {
   return ["hostNetwork", "hostPID", "hostIPC"].filter((field) => at(spec, field) === true);
 }
 

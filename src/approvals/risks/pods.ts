@@ -3,8 +3,8 @@
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { fact, nameOf, type RiskFamily } from "./fact.ts";
-import { sinceBefore } from "./known.ts";
-import { accountReasons, nodeSpaces, taggedImages } from "./pod-reasons.ts";
+import { markPreexisting } from "./preexisting.ts";
+import { accountReasons, hostNamespaces, taggedImages } from "./pod-reasons.ts";
 import { changedPodSpecs, type PodSpec, podSpecsOf } from "./pod-specs.ts";
 import { baselineViolations, hostPaths } from "./pss-baseline.ts";
 import { restrictedViolations } from "./pss-restricted.ts";
@@ -18,7 +18,7 @@ export const podRisks: RiskFamily = (change) => {
 /** `before`: the pods that the object had. */
 export function risksOfPod(pod: PodSpec, change: PreviewedChange, before: readonly PodSpec[]): readonly RiskFact[] {
   const was = before.find((old) => old.path.join("/") === pod.path.join("/"));
-  return factsOf(pod, change, was).map((one) => sinceBefore(one, pod, was));
+  return factsOf(pod, change, was).map((one) => markPreexisting(one, pod, was));
 }
 
 function factsOf(pod: PodSpec, change: PreviewedChange, was: PodSpec | undefined): readonly RiskFact[] {
@@ -27,7 +27,7 @@ function factsOf(pod: PodSpec, change: PreviewedChange, was: PodSpec | undefined
   const paths = hostPaths(pod.spec);
   if (paths.length > 0)
     facts.push(fact("host-path", "high", `${name} mounts ${paths.join(", ")} of its node.`, change));
-  const spaces = nodeSpaces(pod);
+  const spaces = hostNamespaces(pod);
   if (spaces.length > 0)
     facts.push(fact("host-namespace", "high", `${name} shares its node's namespaces: ${spaces.join(", ")}.`, change));
   return [...facts, ...accountRisks(pod, change), ...imageRisks(pod, change)];

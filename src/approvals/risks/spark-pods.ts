@@ -7,7 +7,7 @@ import type { PodSpec } from "./pod-specs.ts";
 import { risksOfPod } from "./pods.ts";
 
 /** Adds the Spark risks to `reported`, and drops a reported fact that one of them states at least as strictly. */
-export function withSparkRisks(told: readonly RiskFact[], change: PreviewedChange): readonly RiskFact[] {
+export function withSparkRisks(reported: readonly RiskFact[], change: PreviewedChange): readonly RiskFact[] {
   const own = sparkRisks(change).map((one) => ({ ...one, catalogued: true }));
   const isReplaced = (old: RiskFact) =>
     old.catalogued === true &&
@@ -15,7 +15,7 @@ export function withSparkRisks(told: readonly RiskFact[], change: PreviewedChang
     own.some(
       (one) => one.kind === old.kind && one.level === old.level && (one.isKnown !== true || old.isKnown === true),
     );
-  return [...told.filter((old) => !isReplaced(old)), ...own];
+  return [...reported.filter((old) => !isReplaced(old)), ...own];
 }
 
 function sparkRisks(change: PreviewedChange): readonly RiskFact[] {

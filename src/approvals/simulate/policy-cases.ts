@@ -2,7 +2,7 @@
 import type { Decision, Policy, Question, Requirement } from "../../core/policy/policy.ts";
 import type { Expectation } from "../../core/policy/policy-case.ts";
 import { decidePolicy } from "../policy/policy.ts";
-import { needWords } from "../quorum/needed.ts";
+import { formatNeed } from "../quorum/format-need.ts";
 
 export interface CaseResult {
   readonly decision: Decision;
@@ -16,16 +16,16 @@ export function runCase(policy: Policy, question: Question, expect: Expectation)
 }
 
 function differences(decision: Decision, expect: Expectation): readonly string[] {
-  if (expect.kind === "allow") return decision.kind === "allow" ? [] : [came("allowed", decision)];
+  if (expect.kind === "allow") return decision.kind === "allow" ? [] : [formatMismatch("allowed", decision)];
   if (expect.kind === "deny") return denialDiffers(decision, expect.by);
-  if (decision.kind !== "approvals") return [came(`asked for ${expect.need ?? "approvals"}`, decision)];
+  if (decision.kind !== "approvals") return [formatMismatch(`asked for ${expect.need ?? "approvals"}`, decision)];
   return requirementDiffers(decision, expect);
 }
 
 function denialDiffers(decision: Decision, by: string | null): readonly string[] {
   const expected = `refused${by === null ? "" : ` by ${by}`}`;
-  if (decision.kind !== "deny") return [came(expected, decision)];
-  return by === null || by === decision.rule || by === decision.code ? [] : [came(expected, decision)];
+  if (decision.kind !== "deny") return [formatMismatch(expected, decision)];
+  return by === null || by === decision.rule || by === decision.code ? [] : [formatMismatch(expected, decision)];
 }
 
 type Approvals = Extract<Expectation, { kind: "approvals" }>;
@@ -36,7 +36,7 @@ function requirementDiffers(decision: Extract<Decision, { kind: "approvals" }>, 
     ...differs(
       "need",
       expect.need === undefined ? undefined : inOrder(expect.need),
-      inOrder(needWords(requirement.need)),
+      inOrder(formatNeed(requirement.need)),
     ),
     ...differs("rules", sorted(expect.rules), sorted(decision.rules)),
     ...differs("stepUp", expect.stepUp, requirement.stepUp !== undefined),
@@ -65,25 +65,25 @@ function sorted(names: readonly string[] | undefined): string | undefined {
   return names === undefined ? undefined : [...names].sort().join(", ");
 }
 
-function came(expected: string, decision: Decision): string {
-  return `expected to be ${expected}, came out ${outcomeWords(decision)}`;
+function formatMismatch(expected: string, decision: Decision): string {
+  return `expected to be ${expected}, came out ${formatDecisionOutcome(decision)}`;
 }
 
 /** "allowed", "refused by year-end: no releases", "asked for 1 of platform" */
-export function outcomeWords(decision: Decision): string {
+export function formatDecisionOutcome(decision: Decision): string {
   switch (decision.kind) {
     case "allow":
       return "allowed";
     case "deny":
       return `refused by ${decision.rule || decision.code}: ${decision.reason}`;
     case "approvals":
-      return `asked for ${needWords(decision.requirement.need)}${furtherWords(decision.requirement)}`;
+      return `asked for ${formatNeed(decision.requirement.need)}${formatFurtherDemands(decision.requirement)}`;
     default:
       return decision satisfies never;
   }
 }
 
-function furtherWords({ stepUp, assurance, tickets = [] }: Requirement): string {
+function formatFurtherDemands({ stepUp, assurance, tickets = [] }: Requirement): string {
   const more = [
     ...(stepUp === undefined ? [] : ["a fresh sign-in"]),
     ...(assurance === undefined ? [] : [`assurance ${assurance}`]),

@@ -3,13 +3,13 @@
 import type { GroupName } from "../../core/ids.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { groupsAbove } from "../../core/policy/groups.ts";
-import type { Asker, Decision, Policy, Question } from "../../core/policy/policy.ts";
+import type { PolicyRequester, Decision, Policy, Question } from "../../core/policy/policy.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { noIncidents } from "../../core/records/incident-powers.ts";
 import { headline } from "../policy/explain.ts";
 import { decidePolicy } from "../policy/policy.ts";
 import { demandsOf } from "../quorum/demands.ts";
-import { needWords } from "../quorum/needed.ts";
+import { formatNeed } from "../quorum/format-need.ts";
 import { questionFrom } from "./recorded-question.ts";
 
 export interface Replayed {
@@ -34,7 +34,7 @@ export interface Replay {
 }
 
 /** Pure. Takes the records one at a time, so that a log of any length is replayed in one pass. */
-export class Replaying {
+export class PolicyReplayer {
   readonly #policy: Policy;
   readonly #differing: Replayed[] = [];
   #asked = 0;
@@ -55,13 +55,13 @@ export class Replaying {
     this.#asked += 1;
     const decision = decidePolicy(this.#policy, underGroupsOf(this.#policy, question));
     const now = decided(decision, was);
-    if (wordsOf(now) === wordsOf(was)) return;
+    if (formatOutcome(now) === formatOutcome(was)) return;
     this.#differing.push({
       record: { seq: record.seq, at: record.at, request: record.request },
       command: textAt(record.details, "command"),
       by: record.actor?.name ?? question.who.userId,
-      was: wordsOf(was),
-      now: wordsOf(now),
+      was: formatOutcome(was),
+      now: formatOutcome(now),
       because: headline(decision),
       isWeaker: isWeaker(was, now),
     });
@@ -104,12 +104,12 @@ function decided(decision: Decision, was: Outcome): Outcome {
     return { says: decision.kind === "allow" ? "allowed" : "refused", demands: was.demands === null ? null : [] };
   const { requirement } = decision;
   return {
-    says: `needs ${needWords(requirement.need)}`,
+    says: `needs ${formatNeed(requirement.need)}`,
     demands: was.demands === null ? null : demandsOf(requirement),
   };
 }
 
-function wordsOf({ says, demands }: Outcome): string {
+function formatOutcome({ says, demands }: Outcome): string {
   return demands === null || demands.length === 0 ? says : `${says}, with ${demands.toSorted().join("; ")}`;
 }
 
@@ -145,7 +145,7 @@ function underGroupsOf(policy: Policy, question: Question): Question {
   return { ...asked, incidents: { ...incidents, here: { ...here, setBy } } };
 }
 
-function regrouped(policy: Policy, who: Asker): Asker {
+function regrouped(policy: Policy, who: PolicyRequester): PolicyRequester {
   const groups = policy.groups.flatMap((group): GroupName[] => {
     if (group.members.includes(who.userId)) return [group.name];
     const isListed = isOnlyListed(group);

@@ -2,9 +2,9 @@
 
 import { plainText } from "../../core/messages/plain-text.ts";
 import { type AuditCode, type AuditEvent, auditCodes } from "../../core/records/audit.ts";
-import { emptyChain, sealRecord } from "../chain.ts";
-import { Names } from "../told/say.ts";
-import { clauseOf, sentence } from "../told/sentence.ts";
+import { emptyChain, hashRecord } from "../chain.ts";
+import { Names } from "../sentences/phrases.ts";
+import { clauseOf, sentence } from "../sentences/sentence.ts";
 import { type DetailSchema, type EventKind, sampleTime } from "./event-kind.ts";
 import { eventKinds, notRecorded } from "./index.ts";
 
@@ -59,7 +59,7 @@ function typeOf(schema: DetailSchema): string {
 
 function form(title: string, example: AuditEvent | AuditCode): string {
   if (typeof example === "string") return `${title}: see \`${example}\`.\n`;
-  const { line, record } = sealRecord(example, emptyChain, sampleTime);
+  const { line, record } = hashRecord(example, emptyChain, sampleTime);
   const names = new Names();
   names.learn([record]);
   return `${title}: “${plainText(sentence(clauseOf(record, names)))}”\n\n\`\`\`json\n${JSON.stringify(JSON.parse(line), null, 2)}\n\`\`\`\n`;

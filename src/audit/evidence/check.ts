@@ -36,8 +36,8 @@ export async function checkBundle(
   const lines = text("records.jsonl").split("\n").slice(0, -1);
   const excerpt = excerptOf(lines);
   const wrong =
-    whyNotInLog(lines, packed.get("other-leaves.bin") ?? Buffer.of(), { ...terms, ...opened.checkpoint }) ??
-    whyIncomplete(excerpt, terms, size);
+    checkInLog(lines, packed.get("other-leaves.bin") ?? Buffer.of(), { ...terms, ...opened.checkpoint }) ??
+    checkComplete(excerpt, terms, size);
   if (wrong !== null) return bad(wrong);
   for (const [name, data] of derivedFiles(excerpt, terms))
     if (packed.get(name)?.equals(data) !== true) return bad(`${name} does not follow from the records`);
@@ -47,7 +47,7 @@ export async function checkBundle(
   };
 }
 
-function whyNotInLog(
+function checkInLog(
   lines: readonly string[],
   leaves: Buffer,
   { size, root, first, last }: Checkpoint & BundleTerms,
@@ -68,7 +68,7 @@ function whyNotInLog(
   return next === lines.length && tree.root().equals(root) ? null : differs;
 }
 
-function whyIncomplete(
+function checkComplete(
   { records, pruned }: LogExcerpt,
   { first, last, from, until }: BundleTerms,
   size: number,

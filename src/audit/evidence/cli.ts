@@ -3,7 +3,7 @@ import { createPrivateKey, createPublicKey } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import type { CliResult } from "../cli-inputs.ts";
-import { type AuditCliDefaults, type Flags, type Inputs, NotUsable } from "../cli-inputs.ts";
+import { type AuditCliDefaults, type Flags, type Inputs, AuditUsageError } from "../cli-inputs.ts";
 import type { Signer, Verifier } from "../note.ts";
 import { checkBundle } from "./check.ts";
 import { makeBundle } from "./make.ts";
@@ -12,11 +12,11 @@ import { evidenceControls } from "./tables.ts";
 export async function writeBundle(inputs: Inputs, flags: Flags, defaults: AuditCliDefaults): Promise<CliResult> {
   const { out, control = "all" } = flags;
   const [from, until] = [dayOf("--from", flags.from), dayOf("--until", flags.until) + 86_400_000];
-  if (until <= from) throw new NotUsable(`--until ${flags.until} is before --from ${flags.from}`);
+  if (until <= from) throw new AuditUsageError(`--until ${flags.until} is before --from ${flags.from}`);
   if (!evidenceControls.has(control))
-    throw new NotUsable(`there is no control "${control}": use ${[...evidenceControls.keys()].join(", ")}`);
-  if (out === undefined) throw new NotUsable("bundle needs --out FILE, such as evidence.zip");
-  if (existsSync(out)) throw new NotUsable(`${out} exists already: use another --out FILE`);
+    throw new AuditUsageError(`there is no control "${control}": use ${[...evidenceControls.keys()].join(", ")}`);
+  if (out === undefined) throw new AuditUsageError("bundle needs --out FILE, such as evidence.zip");
+  if (existsSync(out)) throw new AuditUsageError(`${out} exists already: use another --out FILE`);
   const signer = await signerOf(flags["signing-key"] ?? defaults.signingKey, await inputs.verifier());
   const made = await makeBundle({
     control,
@@ -38,7 +38,7 @@ export async function writeBundle(inputs: Inputs, flags: Flags, defaults: AuditC
 }
 
 export async function checkBundleFile(inputs: Inputs, [file]: readonly string[]): Promise<CliResult> {
-  if (file === undefined) throw new NotUsable("check-bundle needs the bundle's FILE");
+  if (file === undefined) throw new AuditUsageError("check-bundle needs the bundle's FILE");
   const { ok, says } = await checkBundle(await readFile(file), await inputs.verifier());
   return { output: says, exitCode: ok ? 0 : 1 };
 }
@@ -46,12 +46,12 @@ export async function checkBundleFile(inputs: Inputs, [file]: readonly string[])
 function dayOf(flag: string, text = ""): number {
   const ms = Date.parse(`${text}T00:00:00Z`);
   if (!Number.isNaN(ms) && new Date(ms).toISOString().slice(0, 10) === text) return ms;
-  throw new NotUsable(`bundle needs ${flag} with a day such as 2026-03-31${text === "" ? "" : `, not "${text}"`}`);
+  throw new AuditUsageError(`bundle needs ${flag} with a day such as 2026-03-31${text === "" ? "" : `, not "${text}"`}`);
 }
 
 async function signerOf(file: string | undefined, verifier: Verifier): Promise<Signer> {
   if (file === undefined)
-    throw new NotUsable("no private key: use --config FILE, or --signing-key with the bot's keys/audit.pem");
+    throw new AuditUsageError("no private key: use --config FILE, or --signing-key with the bot's keys/audit.pem");
   const pem = await readFile(file);
   try {
     const privateKey = createPrivateKey(pem);
@@ -59,5 +59,5 @@ async function signerOf(file: string | undefined, verifier: Verifier): Promise<S
   } catch {
     // A file that holds no key gets the same answer as a wrong key.
   }
-  throw new NotUsable(`${file} is not the private key of ${verifier.name}+${verifier.id}`);
+  throw new AuditUsageError(`${file} is not the private key of ${verifier.name}+${verifier.id}`);
 }

@@ -18,7 +18,7 @@ export interface BundleWanted extends EvidencePeriod {
   readonly signer: Signer;
 }
 
-const mostMiB = 200;
+const maxMiB = 200;
 const leafBytes = 32;
 const sizeOf = (note: string): number => Number(note.split("\n")[1]);
 
@@ -39,7 +39,7 @@ export async function makeBundle(wanted: BundleWanted): Promise<Buffer | string>
       lines.push(line);
       bytes += line.length;
     } else filled += (prunedLeaf(line) ?? leafHash(line)).copy(leaves, filled);
-    if (bytes > mostMiB * 2 ** 20) return `The period holds more than ${mostMiB} MiB of records. Choose a shorter one.`;
+    if (bytes > maxMiB * 2 ** 20) return `The period holds more than ${maxMiB} MiB of records. Choose a shorter one.`;
     seq += 1;
   }
   const terms = { control, from, until, first: found.first, last: found.last };

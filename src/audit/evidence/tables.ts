@@ -2,7 +2,7 @@
 // The verifier computes them again, so any change here needs a new bundle format.
 
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
-import { agentWords } from "../../core/records/agent.ts";
+import { formatAgentSuffix } from "../../core/records/agent.ts";
 import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
 
 type Rows = readonly (readonly string[])[];
@@ -66,7 +66,7 @@ export function evidenceTables(records: readonly AuditRecord[], period: Evidence
           iso(first.at),
           String(first.seq),
           id,
-          who(created?.actor?.userId) + agentWords(created?.actor ?? {}),
+          who(created?.actor?.userId) + formatAgentSuffix(created?.actor ?? {}),
           detail(created, "title"),
           approvers(id),
           state,

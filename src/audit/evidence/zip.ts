@@ -5,7 +5,7 @@ import { Uint8ArrayReader, Uint8ArrayWriter, ZipReader, ZipWriter } from "@zip.j
 export type BundleFiles = ReadonlyMap<string, Buffer>;
 
 /** The maximum unpacked size. The library stops at a file that is larger than it declares. */
-const mostBytes = 2 ** 30;
+const maxBytes = 2 ** 30;
 
 /** What macOS adds when it packs a folder. */
 const ofFinder = /^__MACOSX\/(.*\/)?\._[^/]*$|(^|\/)\.DS_Store$/;
@@ -26,7 +26,7 @@ export async function unzipped(zip: Buffer): Promise<BundleFiles | null> {
     const entries = (await reader.getEntries()).flatMap((one) =>
       one.directory || ofFinder.test(one.filename) ? [] : [one],
     );
-    if (entries.reduce((sum, one) => sum + one.uncompressedSize, 0) > mostBytes) return null;
+    if (entries.reduce((sum, one) => sum + one.uncompressedSize, 0) > maxBytes) return null;
     const folder = entries[0]?.filename.replace(/[^/]*$/, "") ?? "";
     const skipped = entries.every(({ filename }) => filename.startsWith(folder)) ? folder.length : 0;
     const files = new Map<string, Buffer>();

@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import type { OldIncident, OldRequest } from "../../core/ports/pruning.ts";
 import type { StoredLine } from "../../core/ports/store.ts";
-import { writeWhole } from "../write-whole.ts";
+import { writeFileAtomic } from "../write-atomic.ts";
 
 export interface Archived {
   readonly file: string;
@@ -10,7 +10,7 @@ export interface Archived {
   readonly sha256: string;
 }
 
-export interface ArchivedWords {
+export interface ArchivedFiles {
   /** The records' lines, as an export has them. */
   readonly records: Archived | null;
   /** The requests' documents, one a line, as they were stored. */
@@ -26,15 +26,15 @@ export class ArchiveUnwritable extends Error {
  * Idempotent: the same content gets the same file names. Does not create the directory, so an unmounted one is not
  * mistaken for an empty one. Throws `ArchiveUnwritable`.
  */
-export function archive(directory: string, words: Words): Promise<ArchivedWords> {
-  return writingTo(directory, () => write(directory, words));
+export function archive(directory: string, content: ArchiveContent): Promise<ArchivedFiles> {
+  return writingTo(directory, () => write(directory, content));
 }
 
 /** The same for incidents, each in a file of its own. */
 export async function archiveIncidents(directory: string, incidents: AsyncIterable<OldIncident>): Promise<void> {
   for await (const { id, body: text } of incidents) {
     const name = `${id}-${hash("sha256", text, "hex").slice(0, 12)}.incident.json`;
-    await writingTo(directory, () => writeWhole(directory, { name, text, mode: 0o600 }));
+    await writingTo(directory, () => writeFileAtomic(directory, { name, text, mode: 0o600 }));
   }
 }
 
@@ -47,18 +47,18 @@ async function writingTo<T>(directory: string, work: () => Promise<T>): Promise<
   }
 }
 
-interface Words {
+interface ArchiveContent {
   readonly lines: readonly StoredLine[];
   readonly requests: readonly OldRequest[];
 }
 
-async function write(directory: string, { lines, requests }: Words): Promise<ArchivedWords> {
+async function write(directory: string, { lines, requests }: ArchiveContent): Promise<ArchivedFiles> {
   const put = async (kind: string, from: string, lines: readonly string[]): Promise<Archived | null> => {
     if (lines.length === 0) return null;
     const text = lines.map((line) => `${line}\n`).join("");
     const digest = hash("sha256", text, "hex");
     const file = `${from}-${digest.slice(0, 12)}.${kind}.jsonl`;
-    await writeWhole(directory, { name: file, text, mode: 0o600 });
+    await writeFileAtomic(directory, { name: file, text, mode: 0o600 });
     return { file, sha256: `sha256:${digest}` };
   };
   const ends = [lines.at(0), lines.at(-1)].map((one) => String(one?.seq ?? 0).padStart(12, "0"));

@@ -7,7 +7,7 @@ import { settingChanges } from "../../core/records/plan.ts";
 import { awaitsFollowUp, type Request } from "../../core/records/request.ts";
 
 /** The things that are still in use, whose records must be kept. */
-export interface Alive {
+export interface InUse {
   /** Records of this time and later are kept. */
   readonly before: number;
   /** The digest of the policy in force. */
@@ -24,7 +24,7 @@ export interface Alive {
  * Whether an ended request may be deleted. It is kept while a setting that it made is in force, because it shows who
  * approved that, and why.
  */
-export function isDone(request: Request, alive: Omit<Alive, "requests">): boolean {
+export function mayPruneRequest(request: Request, alive: Omit<InUse, "requests">): boolean {
   if (request.endedAt === null || request.endedAt >= alive.before || awaitsFollowUp(request)) return false;
   return !settingChanges(request.plan.changes).some(
     ({ setting, item, after }) =>
@@ -38,13 +38,13 @@ export function isDone(request: Request, alive: Omit<Alive, "requests">): boolea
 const keptCodes: ReadonlySet<string> = new Set(["log.pruned", "checkpoint.refused"]);
 
 /** False for records that are kept forever. */
-export function mayEverGo({ code, details }: AuditRecord): boolean {
+export function isEverPrunable({ code, details }: AuditRecord): boolean {
   return !keptCodes.has(code) && !(code === "setting.changed" && textAt(details, "setting") === "audit-log");
 }
 
-export function mayGo(record: AuditRecord, alive: Alive): boolean {
+export function mayPruneRecord(record: AuditRecord, alive: InUse): boolean {
   const { code, at, request, details } = record;
-  if (at >= alive.before || !mayEverGo(record)) return false;
+  if (at >= alive.before || !isEverPrunable(record)) return false;
   if (request !== null && alive.requests.has(request)) return false;
   if (code === "policy.loaded" && textAt(details, "policy") === alive.policy) return false;
   if (code !== "setting.changed") return true;

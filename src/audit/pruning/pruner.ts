@@ -11,10 +11,10 @@ import type { Checkpointer } from "../checkpointer.ts";
 import type { Signer } from "../note.ts";
 import { leafHash } from "../tree.ts";
 import { ArchiveUnwritable, archive, archiveIncidents } from "./archive.ts";
-import { Reading, reachedIn, reachedJson, type Standing } from "./reached.ts";
+import { PruningScan, parsePruningProgress, pruningProgressJson, type ProgressContext } from "./progress.ts";
 import { isSignedBy, pruningDetails, readPruning } from "./record.ts";
 import { remove } from "./remove.ts";
-import { type Choosing, type Chosen, choose, countOthers, type Retention } from "./select.ts";
+import { type PruningContext, type PruningBatch, selectForPruning, countOthers, type Retention } from "./select.ts";
 import { spansOf } from "./spans.ts";
 
 export interface PrunerSettings {
@@ -31,7 +31,7 @@ export interface PrunerSettings {
   /** Names of the manual freezes that have not ended. */
   readonly freezes: () => Promise<ReadonlySet<string>>;
   /** Why changes are refused now, or null. */
-  readonly sealedBecause: () => Promise<Refusal | null>;
+  readonly checkChangesAllowed: () => Promise<Refusal | null>;
 }
 
 export interface Pruned {
@@ -45,7 +45,7 @@ export interface Pruned {
 }
 
 /** Why nothing is pruned now, as a sentence. */
-export interface Kept {
+export interface NotPruned {
   readonly kind: "kept";
   readonly why: string;
 }
@@ -59,21 +59,21 @@ export class Pruner {
   }
 
   /** Counts what would be pruned now; changes nothing. */
-  async wouldGo(): Promise<Pruned | Kept> {
+  async previewPruning(): Promise<Pruned | NotPruned> {
     const choosing = await this.#choosing();
     if ("kind" in choosing) return choosing;
     let counted = nothing;
-    for await (const chosen of choose(choosing)) counted = added(counted, chosen);
+    for await (const chosen of selectForPruning(choosing)) counted = added(counted, chosen);
     return { ...counted, under: [] };
   }
 
   /** Finishes prunings that were logged but not completed. */
-  async finish(signal: AbortSignal): Promise<Kept | null> {
+  async finish(signal: AbortSignal): Promise<NotPruned | null> {
     return this.#saying(async () => {
-      const { store, sealedBecause } = this.#settings;
+      const { store, checkChangesAllowed } = this.#settings;
       const unfinished = await store.prunings.unfinished();
-      const sealed = unfinished.length === 0 ? null : await sealedBecause();
-      if (sealed !== null) return { kind: "kept", why: sealed.message } satisfies Kept;
+      const sealed = unfinished.length === 0 ? null : await checkChangesAllowed();
+      if (sealed !== null) return { kind: "kept", why: sealed.message } satisfies NotPruned;
       for (const seq of unfinished) await this.#finish(seq, signal);
       return null;
     });
@@ -83,16 +83,16 @@ export class Pruner {
    * Finishes earlier prunings, then prunes what is old enough. Idempotent. An altered record or an unwritable archive
    * is logged in the audit log. Throws if the store or the checkpoint is unavailable, so that it is retried.
    */
-  async prune(signal: AbortSignal): Promise<Pruned | Kept> {
+  async prune(signal: AbortSignal): Promise<Pruned | NotPruned> {
     return (await this.finish(signal)) ?? (await this.#saying(() => this.#begin(signal)));
   }
 
-  async #begin(signal: AbortSignal): Promise<Pruned | Kept> {
+  async #begin(signal: AbortSignal): Promise<Pruned | NotPruned> {
     const choosing = await this.#choosing();
     if ("kind" in choosing) return choosing;
     let counted = nothing;
     const under: number[] = [];
-    for await (const chosen of choose(choosing)) {
+    for await (const chosen of selectForPruning(choosing)) {
       if (signal.aborted) break;
       const seq = await this.#record(chosen);
       counted = added(counted, chosen);
@@ -104,38 +104,38 @@ export class Pruner {
   }
 
   /** Saves the progress. Call it only after all selected content is deleted. */
-  async #remember({ retention, tree, now, reading }: Choosing): Promise<void> {
+  async #remember({ retention, tree, now, reading }: PruningContext): Promise<void> {
     if (retention.recordsMs === null) return;
     const { store } = this.#settings;
-    const reached = await reachedJson(reading.reached(), this.#standing(tree, now));
+    const reached = await pruningProgressJson(reading.reached(), this.#standing(tree, now));
     await store.transact((tx) => tx.settings.set("pruning-reached", reached));
   }
 
-  #standing(tree: Standing["tree"], now: number): Standing {
+  #standing(tree: ProgressContext["tree"], now: number): ProgressContext {
     const { name, id } = this.#settings.signer;
     return { tree, key: `${name}+${id}`, now };
   }
 
-  async #choosing(): Promise<Choosing | Kept> {
-    const { store, clock, retention, policyDigest, freezes, sealedBecause } = this.#settings;
+  async #choosing(): Promise<PruningContext | NotPruned> {
+    const { store, clock, retention, policyDigest, freezes, checkChangesAllowed } = this.#settings;
     const kept = retention();
     if (kept === null) return nothingToPrune;
     const proving = await this.#settings.checkpointer.proving();
     // After `proving`, which checks the log again.
-    const sealed = await sealedBecause();
+    const sealed = await checkChangesAllowed();
     if (sealed !== null) return { kind: "kept", why: sealed.message };
-    if (proving === null) return notVouched;
+    if (proving === null) return noCheckpointYet;
     const areAgentsHalted = (await store.settings.get("agents-halted")) !== null;
     const alive = { policy: policyDigest(), freezes: await freezes(), areAgentsHalted };
     const { tree, signed } = proving;
     const now = clock.now();
-    const reached = await reachedIn(await store.settings.get("pruning-reached"), this.#standing(tree, now));
-    const reading = new Reading(reached, now);
+    const reached = await parsePruningProgress(await store.settings.get("pruning-reached"), this.#standing(tree, now));
+    const reading = new PruningScan(reached, now);
     return { store, retention: kept, alive, now, tree, vouched: signed.size, reading };
   }
 
   /** Durable when it resolves. No content is deleted yet. */
-  async #record({ lines, requests, others }: Chosen): Promise<number> {
+  async #record({ lines, requests, others }: PruningBatch): Promise<number> {
     const { store, signer, append, retention, policyDigest } = this.#settings;
     const { archive: directory = null, requestsMs = 0, recordsMs = null } = retention() ?? {};
     const archived = directory === null ? null : await archive(directory, { lines, requests });
@@ -169,7 +169,7 @@ export class Pruner {
   }
 
   /** Writes a problem that a person must fix to the audit log, once. */
-  async #saying<T>(work: () => Promise<T>): Promise<T | Kept> {
+  async #saying<T>(work: () => Promise<T>): Promise<T | NotPruned> {
     const { store, append } = this.#settings;
     try {
       return await work();
@@ -187,9 +187,9 @@ export class Pruner {
    * resumes here.
    */
   async #finish(seq: number, signal: AbortSignal): Promise<void> {
-    const { store, checkpointer, signer, clock, log, sealedBecause } = this.#settings;
+    const { store, checkpointer, signer, clock, log, checkChangesAllowed } = this.#settings;
     const proving = await checkpointer.proving();
-    const sealed = await sealedBecause();
+    const sealed = await checkChangesAllowed();
     if (sealed !== null) throw new Error(`pruning ${seq} waits: ${sealed.message}`);
     if (proving === null || proving.signed.size <= seq) throw new Error(`pruning ${seq} waits for its checkpoint`);
     const [record] = await store.audit.list({ afterSeq: seq - 1, limit: 1 });
@@ -217,7 +217,7 @@ type Counted = Omit<Pruned, "under">;
 
 const nothing: Counted = { kind: "pruned", records: 0, requests: 0, others: 0 };
 
-function added({ kind, records, requests, others }: Counted, chosen: Chosen): Counted {
+function added({ kind, records, requests, others }: Counted, chosen: PruningBatch): Counted {
   return {
     kind,
     records: records + chosen.lines.length,
@@ -235,12 +235,12 @@ function notChosen(seq: number): never {
   throw new Error(`record ${seq} is named by a pruning that does not take it`);
 }
 
-const nothingToPrune: Kept = {
+const nothingToPrune: NotPruned = {
   kind: "kept",
   why: "Nothing was pruned: the current configuration sets no retention, so everything is kept.",
 };
 
-const notVouched: Kept = {
+const noCheckpointYet: NotPruned = {
   kind: "kept",
   why: "Nothing was pruned: the external checkpoint store has no checkpoint yet.",
 };

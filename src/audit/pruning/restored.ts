@@ -7,7 +7,7 @@ import type { Lines } from "../verify.ts";
 
 const fileForm = /^([0-9]{12,16})-([0-9]{12,16})-[0-9a-f]{12}\.records\.jsonl$/;
 /** Files whose lines are in memory at once. */
-const mostOpen = 8;
+const maxOpenFiles = 8;
 
 interface File {
   readonly name: string;
@@ -16,7 +16,7 @@ interface File {
 }
 
 /** Throws when the directory cannot be read. */
-export async function* restored(lines: Lines, directory: string): AsyncGenerator<string> {
+export async function* withRestoredRecords(lines: Lines, directory: string): AsyncGenerator<string> {
   const archive = new Archive(directory, await filesIn(directory));
   for await (const line of lines) {
     const seq = prunedSeq(line);
@@ -58,7 +58,7 @@ class Archive {
     const text = await readFile(join(this.#directory, name), "utf8");
     const lines = new Map(text.split("\n").flatMap((line) => becomes(line)));
     const [oldest] = this.#open.keys();
-    if (oldest !== undefined && this.#open.size >= mostOpen) this.#open.delete(oldest);
+    if (oldest !== undefined && this.#open.size >= maxOpenFiles) this.#open.delete(oldest);
     this.#open.set(name, lines);
     return lines;
   }

@@ -8,8 +8,8 @@ import type { Request } from "../../core/records/request.ts";
 import { Altered, type BlockTree } from "../block-tree.ts";
 import { prunedSeq } from "../entry.ts";
 import { leafHash } from "../tree.ts";
-import { type Alive, isDone, mayEverGo, mayGo } from "./choose.ts";
-import type { Reading } from "./reached.ts";
+import { type InUse, mayPruneRequest, isEverPrunable, mayPruneRecord } from "./choose.ts";
+import type { PruningScan } from "./progress.ts";
 
 /** How long content is kept; null means forever. */
 export interface Retention {
@@ -17,34 +17,34 @@ export interface Retention {
   readonly recordsMs: number | null;
 }
 
-export interface Choosing {
+export interface PruningContext {
   readonly store: Pick<Store, "audit" | "requests" | "leftovers">;
   readonly retention: Retention;
-  readonly alive: Omit<Alive, "before" | "requests">;
+  readonly alive: Omit<InUse, "before" | "requests">;
   readonly now: number;
   /** The verified log, and how many of its records an external checkpoint covers. */
   readonly tree: BlockTree;
   readonly vouched: number;
   /** Knows where earlier prunings ended, and afterwards where this one did. */
-  readonly reading: Reading;
+  readonly reading: PruningScan;
 }
 
 /** The content of one pruning: requests, or records, or other expired rows. */
-export interface Chosen {
+export interface PruningBatch {
   readonly requests: readonly OldRequest[];
   readonly lines: readonly StoredLine[];
   readonly others: (Leftovers & { readonly before: number }) | null;
 }
 
-const none: Chosen = { requests: [], lines: [], others: null };
+const none: PruningBatch = { requests: [], lines: [], others: null };
 
 /** Limits for one pruning. Its record must stay readable, and its content is in memory all at once. */
-const mostRequests = 500;
-const mostRecords = 5_000;
+const maxRequests = 500;
+const maxRecords = 5_000;
 const page = 500;
 
 /** Requests come first, because a stored request keeps its records. Throws `Altered`. */
-export async function* choose(of: Choosing): AsyncGenerator<Chosen> {
+export async function* selectForPruning(of: PruningContext): AsyncGenerator<PruningBatch> {
   const going = new Set<RequestId>();
   for await (const requests of oldRequests(of)) {
     for (const { id } of requests) going.add(id);
@@ -60,31 +60,31 @@ export function countOthers({ links, delegations, digests, unsent, sent, inciden
   return links + delegations + digests + unsent + sent + incidents;
 }
 
-async function* oldRequests({ store, retention, alive, now }: Choosing): AsyncGenerator<readonly OldRequest[]> {
+async function* oldRequests({ store, retention, alive, now }: PruningContext): AsyncGenerator<readonly OldRequest[]> {
   const before = now - retention.requestsMs;
   let after: OldRequest | null = null;
   for (;;) {
     const found: readonly OldRequest[] = await store.requests.over({
       createdBefore: before,
       after,
-      limit: mostRequests,
+      limit: maxRequests,
     });
-    const chosen = found.filter(({ body }) => isDone(JSON.parse(body) as Request, { ...alive, before }));
+    const chosen = found.filter(({ body }) => mayPruneRequest(JSON.parse(body) as Request, { ...alive, before }));
     if (chosen.length > 0) yield chosen;
     after = found.at(-1) ?? null;
-    if (after === null || found.length < mostRequests) return;
+    if (after === null || found.length < maxRequests) return;
   }
 }
 
-async function* oldRecords(of: Choosing, going: ReadonlySet<RequestId>): AsyncGenerator<readonly StoredLine[]> {
+async function* oldRecords(of: PruningContext, going: ReadonlySet<RequestId>): AsyncGenerator<readonly StoredLine[]> {
   const { retention, now, reading } = of;
   if (retention.recordsMs === null) return;
   const before = now - retention.recordsMs;
   let gathered: StoredLine[] = [];
   for (let after = reading.after(-1); ; ) {
-    const { chosen, last, isLast } = await look(of, after, { going, before });
+    const { chosen, last, isLast } = await readPage(of, after, { going, before });
     for (const one of chosen) gathered.push(one);
-    if (gathered.length > 0 && (isLast || gathered.length >= mostRecords)) {
+    if (gathered.length > 0 && (isLast || gathered.length >= maxRecords)) {
       yield gathered;
       gathered = [];
     }
@@ -107,14 +107,14 @@ interface Going {
 }
 
 /** Reads the page after a record, and notes it in the scan. */
-async function look(of: Choosing, after: number, { going, before }: Going): Promise<Page> {
+async function readPage(of: PruningContext, after: number, { going, before }: Going): Promise<Page> {
   const { store, vouched, reading } = of;
   const stored = await store.audit.lines({ afterSeq: after, limit: page });
   const whole = stored.filter(({ seq, line }) => seq < vouched && prunedSeq(line) === null).map(read);
   const chosen = await among(of, whole, { going, before });
   const last = stored.at(-1)?.seq ?? after;
   const gone = new Set(chosen.map(({ seq }) => seq));
-  reading.keeps(whole.flatMap(({ stored: { seq }, record }) => (gone.has(seq) || !mayEverGo(record) ? [] : [seq])));
+  reading.keeps(whole.flatMap(({ stored: { seq }, record }) => (gone.has(seq) || !isEverPrunable(record) ? [] : [seq])));
   const isYoung = whole.length > 0 && whole.every(({ record }) => record.at >= before) && reading.isPast(after);
   reading.ended(isYoung ? after + 1 : Math.min(vouched, last + 1));
   return { chosen, last, isLast: isYoung || stored.length < page || last >= vouched };
@@ -130,13 +130,13 @@ function read(stored: StoredLine): Read {
 }
 
 async function among(
-  { store, alive, tree }: Choosing,
+  { store, alive, tree }: PruningContext,
   whole: readonly Read[],
   { going, before }: Going,
 ): Promise<readonly StoredLine[]> {
   const named = whole.flatMap(({ record: { request } }) => (request === null || going.has(request) ? [] : [request]));
   const requests = await store.requests.standing([...new Set(named)]);
-  const chosen = whole.filter(({ record }) => mayGo(record, { ...alive, before, requests }));
+  const chosen = whole.filter(({ record }) => mayPruneRecord(record, { ...alive, before, requests }));
   for (const { stored } of chosen) await mustBeLeaf(tree, stored);
   return chosen.map(({ stored }) => stored);
 }

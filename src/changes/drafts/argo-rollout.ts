@@ -6,12 +6,12 @@ import { exactName, typedName } from "../../core/kube/kube.ts";
 import { type Goal, type Invocation, objectChanges } from "../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { AccessRule } from "../../core/verbs/action.ts";
-import type { Asking } from "../../core/verbs/context.ts";
-import { rolloutRevision, rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { rolloutRevision, rolloutState, formatRolloutState } from "../../kubernetes/argo-rollout.ts";
 import { argoRollout, type RolloutExpected } from "../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import type { Rollout } from "../../kubernetes/live/rollouts.ts";
-import { meaningFor } from "../../kubernetes/normalise.ts";
+import { normalizeForChange } from "../../kubernetes/normalise.ts";
 
 export const patchRollouts: AccessRule = { group: "argoproj.io", resource: "rollouts", verbs: ["patch"] };
 
@@ -26,15 +26,15 @@ export function goalOf({ ref }: Live, expected: RolloutExpected): Goal {
 }
 
 /** The equivalent workload verb on the same object, with the target written as rules on `args` see it. */
-export function olderVerb(verb: "resume" | "rollback", { ref }: Live, args: Invocation["args"] = {}): Invocation {
+export function equivalentVerb(verb: "resume" | "rollback", { ref }: Live, args: Invocation["args"] = {}): Invocation {
   const target = exactName(ref);
   return { verb, args: { target, ...args } };
 }
 
 export const seeState = ({ ref }: Live): string => `Its state: \`/ops rollouts ${typedName(ref)}\``;
 
-export function movedOn(live: Live): Refusal {
-  const says = `${typedName(live.ref)} has changed since you looked. ${standingWords(rolloutState(live.object))}`;
+export function refuseMovedOn(live: Live): Refusal {
+  const says = `${typedName(live.ref)} has changed since you looked. ${formatRolloutState(rolloutState(live.object))}`;
   return refuse("plan-drifted", says, seeState(live));
 }
 
@@ -42,7 +42,7 @@ export function movedOn(live: Live): Refusal {
  * Refuses if the Rollout moved on since the request. A new digest is not enough: a request that needs no approval would
  * be replanned and act on the next step.
  */
-export function whyNotAsApproved(live: Live, { approved = [] }: Asking, changed = live): Refusal | null {
+export function checkAsApproved(live: Live, { approved = [] }: CommandContext, changed = live): Refusal | null {
   const [change] = objectChanges(approved);
   if (change === undefined) return null;
   const release = (object: Json) =>
@@ -52,17 +52,17 @@ export function whyNotAsApproved(live: Live, { approved = [] }: Asking, changed 
       ...["template", "workloadRef", "strategy"].map((field) => mapAt(object, "spec", field)),
     ]);
   const isSame =
-    change.object.uid === changed.ref.uid && release(change.before) === release(meaningFor(change, changed.object));
-  return isSame ? null : movedOn(live);
+    change.object.uid === changed.ref.uid && release(change.before) === release(normalizeForChange(change, changed.object));
+  return isSame ? null : refuseMovedOn(live);
 }
 
-export function whyPaused({ object, ref }: Live): Refusal | null {
+export function checkNotPaused({ object, ref }: Live): Refusal | null {
   if (!rolloutState(object).isPausedByHand) return null;
   return refuse("paused", `Somebody paused ${typedName(ref)}.`, `First type \`/ops resume ${typedName(ref)}\``);
 }
 
 /** Refuses until the controller has seen the last change. An outdated status describes another step or template. */
-export function whyUnseen(live: Rollout): Refusal | null {
+export function checkStatusIsCurrent(live: Rollout): Refusal | null {
   const { object, workload } = live;
   const isTemplateSeen =
     workload === null ||

@@ -4,7 +4,7 @@ import { fieldManager, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { meaningFor, meaningOf } from "../../kubernetes/normalise.ts";
+import { normalizeForChange, normalizeObject } from "../../kubernetes/normalise.ts";
 
 export const strategicMerge = "application/strategic-merge-patch+json";
 export const mergePatch = "application/merge-patch+json";
@@ -28,7 +28,7 @@ export function patchOf(live: Live, body: JsonObject): ObjectChange {
       body,
       guard: "body-metadata",
     },
-    before: meaningOf(live.object),
+    before: normalizeObject(live.object),
   };
 }
 
@@ -36,7 +36,7 @@ export function patchOf(live: Live, body: JsonObject): ObjectChange {
 export function mergePatchWhile(live: Live, body: JsonObject, statusFields: readonly string[]): ObjectChange {
   const change = patchOf(live, body);
   const call = { ...change.call, contentType: mergePatch };
-  return { ...change, call, statusFields, before: meaningFor({ statusFields }, live.object) };
+  return { ...change, call, statusFields, before: normalizeForChange({ statusFields }, live.object) };
 }
 
 /** The same for the status subresource. The verb needs `get` and `patch` on it, and `patch` on the object for recovery. */
@@ -59,7 +59,7 @@ export function draft(parts: DraftParts): Draft {
 }
 
 /** Formats an object for a sentence: `checkout in shop on production`. */
-export function spoken(object: ObjectRef): string {
+export function formatObjectInProse(object: ObjectRef): string {
   const place = object.namespace === null ? "" : ` in ${object.namespace}`;
   return `${object.name}${place} on ${object.cluster}`;
 }

@@ -4,11 +4,11 @@
 import { listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { creationFrom, type Origin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
-import { draft, spoken } from "./change.ts";
+import { draft, formatObjectInProse } from "./change.ts";
 
-export function jobDraft(cronJob: Origin, asking: Asking): Draft {
+export function jobDraft(cronJob: Origin, asking: CommandContext): Draft {
   const { ref, object } = cronJob;
   const template = mapAt(object, "spec", "jobTemplate");
   const labels = mapAt(template, "metadata", "labels");
@@ -21,7 +21,7 @@ export function jobDraft(cronJob: Origin, asking: Asking): Draft {
   const deadline = numberAt(template, 0, "spec", "activeDeadlineSeconds");
   const running = listAt(object, "status", "active").map((one) => textAt(one, "name"));
   return draft({
-    title: `Run CronJob ${spoken(ref)} once, as Job ${change.object.name}`,
+    title: `Run CronJob ${formatObjectInProse(ref)} once, as Job ${change.object.name}`,
     changes: [change],
     goals: [{ kind: "complete", object: change.object }],
     undo: { kind: "none", because: `not possible. To stop the job: \`/ops delete ${fullName(change.object)}\`` },

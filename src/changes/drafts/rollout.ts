@@ -5,7 +5,7 @@ import type { Draft } from "../../core/records/plan.ts";
 
 /** The goals, and what the approvers must know when the change alone does not replace all pods. */
 export function rolloutOf(object: KubeObject, ref: ObjectRef): Pick<Draft, "goals" | "notes"> {
-  const why = heldBack(object);
+  const why = rolloutBlocker(object);
   if (why === null) return { goals: [{ kind: "rollout", object: ref }], notes: stuckNotes(object) };
   return {
     goals: [{ kind: "present", object: ref }],
@@ -14,7 +14,7 @@ export function rolloutOf(object: KubeObject, ref: ObjectRef): Pick<Draft, "goal
 }
 
 /** Why the workload's controller replaces no pod for now, or null. */
-export function heldBack(object: KubeObject): string | null {
+export function rolloutBlocker(object: KubeObject): string | null {
   if (at(object, "spec", "paused") === true) return "The rollout is paused: pods change after it is resumed.";
   if (textAt(object, "spec", "updateStrategy", "type") === "OnDelete")
     return "The update strategy is OnDelete: a pod changes only when it is deleted.";

@@ -37,7 +37,7 @@ export async function grantKinds(cluster: Cluster): Promise<GrantKinds | Refusal
   return { serviceAccount, secret, roleBinding, clusterRoleBinding };
 }
 
-export interface Granting {
+export interface GrantSpec {
   readonly id: RequestId;
   readonly cluster: ObjectRef["cluster"];
   readonly kinds: GrantKinds;
@@ -63,7 +63,7 @@ export function accountNames(id: RequestId, namespace: string): ClusterNames {
 }
 
 /** Returns the changes in order of creation. The binding comes last, so no access exists until all objects do. */
-export function grantChanges(granting: Granting): readonly ObjectChange[] {
+export function grantChanges(granting: GrantSpec): readonly ObjectChange[] {
   const binding = bindingOf(granting);
   if (granting.credential === "binding") return [binding];
   const { kinds, accountNamespace } = granting;
@@ -74,7 +74,7 @@ export function grantChanges(granting: Granting): readonly ObjectChange[] {
   ];
 }
 
-function bindingOf(granting: Granting): ObjectChange {
+function bindingOf(granting: GrantSpec): ObjectChange {
   const { kinds, namespace, role } = granting;
   return creation(granting, namespace === null ? kinds.clusterRoleBinding : kinds.roleBinding, namespace, {
     roleRef: { apiGroup: rbac, kind: role.bound.kind, name: role.bound.name },
@@ -82,14 +82,14 @@ function bindingOf(granting: Granting): ObjectChange {
   });
 }
 
-function subjectOf({ credential, id, accountNamespace, subject }: Granting): JsonObject {
+function subjectOf({ credential, id, accountNamespace, subject }: GrantSpec): JsonObject {
   return credential === "token"
     ? { kind: "ServiceAccount", name: grantName(id), namespace: accountNamespace }
     : { apiGroup: rbac, kind: "User", name: subject.user };
 }
 
 /** Uses POST, so an existing object of that name is never taken over. */
-function creation(granting: Granting, kind: Kind, namespace: string | null, content: JsonObject): ObjectChange {
+function creation(granting: GrantSpec, kind: Kind, namespace: string | null, content: JsonObject): ObjectChange {
   const { id, cluster, lengthMs, subject, reason } = granting;
   const name = grantName(id);
   const metadata = {

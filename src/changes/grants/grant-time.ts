@@ -1,7 +1,7 @@
 // Validates the duration, credential and start time of a grant.
 import type { Credential, RoleConfig } from "../../core/records/access.ts";
-import { leastGrantMs, leastTokenMs } from "../../core/records/access.ts";
-import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { minGrantMs, minTokenMs } from "../../core/records/access.ts";
+import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
 import { readMoment } from "../../core/time/moment.ts";
 import { durationText } from "../../core/verbs/params.ts";
 
@@ -13,7 +13,7 @@ interface Length {
 }
 
 /** Returns a refusal if the duration is too long or too short for the role and credential, or null. */
-export function wrongLength(role: RoleConfig, { credential, lengthMs, commandFor }: Length): Refusal | null {
+export function checkGrantLength(role: RoleConfig, { credential, lengthMs, commandFor }: Length): Refusal | null {
   const text = durationText(lengthMs);
   if (lengthMs > role.maxForMs)
     return refuse(
@@ -21,17 +21,17 @@ export function wrongLength(role: RoleConfig, { credential, lengthMs, commandFor
       `${text} is too long: ${role.name} is limited to ${durationText(role.maxForMs)}.`,
       `Type ${commandFor(role.maxForMs)}`,
     );
-  if (credential === "token" && lengthMs < leastTokenMs)
+  if (credential === "token" && lengthMs < minTokenMs)
     return refuse(
       "too-short",
-      `${text} is too short: the API server makes no token for less than ${durationText(leastTokenMs)}.`,
-      `Type ${commandFor(leastTokenMs)}. You can end the access early.`,
+      `${text} is too short: the API server makes no token for less than ${durationText(minTokenMs)}.`,
+      `Type ${commandFor(minTokenMs)}. You can end the access early.`,
     );
-  if (lengthMs >= leastGrantMs) return null;
+  if (lengthMs >= minGrantMs) return null;
   return refuse(
     "too-short",
-    `${text} is too short: access lasts at least ${durationText(leastGrantMs)}.`,
-    `Type ${commandFor(leastGrantMs)}. You can end the access early.`,
+    `${text} is too short: access lasts at least ${durationText(minGrantMs)}.`,
+    `Type ${commandFor(minGrantMs)}. You can end the access early.`,
   );
 }
 
@@ -41,7 +41,7 @@ export function credentialFor(role: RoleConfig, asked: string | undefined): Cred
   if (asked === undefined) return usual;
   const found = role.credentials.find((one) => one === asked);
   if (found !== undefined) return found;
-  return mendedBy(
+  return withFixes(
     role.credentials.map((as) => ({ as })),
     refuse(
       "bad-argument",
@@ -52,10 +52,10 @@ export function credentialFor(role: RoleConfig, asked: string | undefined): Cred
 }
 
 /** How far ahead a grant may start. Anything later belongs in a calendar, not in an approval. */
-const furthestMs = 14 * 86_400_000;
+const maxStartAheadMs = 14 * 86_400_000;
 
 /** Parses the start time. Returns null for an immediate start. */
-export function startOf(
+export function parseGrantStart(
   text: string | undefined,
   here: { readonly now: number; readonly zone: string },
 ): number | null | Refusal {
@@ -68,7 +68,7 @@ export function startOf(
       `“${text}” is in the past (${utc(moment)}).`,
       "Give a later time, or leave --from out to start at once.",
     );
-  if (moment - here.now <= furthestMs) return moment;
+  if (moment - here.now <= maxStartAheadMs) return moment;
   return refuse(
     "bad-argument",
     `“${text}” is ${utc(moment)}, more than 14 days ahead.`,

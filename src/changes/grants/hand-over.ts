@@ -13,7 +13,7 @@ export function alreadyHandedOver({ id }: Grant, at: number): Refusal {
   );
 }
 
-export function over(grant: Grant): Refusal {
+export function grantOverRefusal(grant: Grant): Refusal {
   const at = grant.endedAt === null ? "" : ` at ${utc(grant.endedAt)}`;
   return refuse("grant-over", `${grant.id} ended${at}: ${grant.says}`, seeGrants);
 }
@@ -33,14 +33,14 @@ export interface HandedOver {
 }
 
 /** Why this person can't fetch its kubeconfig now, or null. */
-export function whyNoHandOver(grant: Grant, to: Person, now: number): Refusal | null {
+export function checkHandOver(grant: Grant, to: Person, now: number): Refusal | null {
   if (!isHuman(to, grant.beneficiary.human))
     return refuse(
       "not-yours",
       `You can't get the kubeconfig of ${grant.id}: it belongs to ${grant.beneficiary.name}.`,
       "See your own access: `/ops grants`",
     );
-  if (grant.state === "ended") return over(grant);
+  if (grant.state === "ended") return grantOverRefusal(grant);
   if (grant.state !== "active")
     return refuse("grant-over", `${grant.id} is ${grant.state}: ${grant.says}.`, "See what is active: `/ops grants`");
   if (grant.credential !== "token")

@@ -3,10 +3,10 @@
 import { isEviction, kindTitle } from "../../core/kube/kube.ts";
 import type { Part } from "../../core/messages/message.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { signOf } from "../words.ts";
+import { operationLabelOf } from "../format.ts";
 
 /** Up to this many objects are listed one by one. */
-export const toldOneByOne = 20;
+export const maxListedObjects = 20;
 
 const namesShown = 5;
 
@@ -15,7 +15,7 @@ export function groupedParts(objects: readonly PreviewedChange[]): readonly Part
   const lines = (["delete", "update", "create"] as const).flatMap((operation) => {
     const alike = Map.groupBy(
       objects.filter((change) => change.operation === operation),
-      (change) => `${signOf(change)} ${kindTitle(change.object.kind)}`,
+      (change) => `${operationLabelOf(change)} ${kindTitle(change.object.kind)}`,
     );
     return [...alike].map(([done, all]) => `${done.replace(/^. \w+/, `$& ${all.length}`)}: ${names(all)}`);
   });
@@ -28,7 +28,7 @@ export function groupedParts(objects: readonly PreviewedChange[]): readonly Part
 
 function names(all: readonly PreviewedChange[]): string {
   // The approver of a drain decides about its pods, so more of them are named.
-  const most = all.some(({ call }) => isEviction(call)) ? toldOneByOne : namesShown;
+  const most = all.some(({ call }) => isEviction(call)) ? maxListedObjects : namesShown;
   const rest = all.length - most;
   const shown = all.slice(0, most).map(({ object }) => object.name);
   return rest > 0 ? `${shown.join(", ")} and ${rest} more` : shown.join(", ");

@@ -16,22 +16,22 @@ import type { PersonRef } from "../../core/person.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import { isOnlyAnswered } from "../../core/ports/effects.ts";
 import type { Credential } from "../../core/records/access.ts";
-import { agentWords } from "../../core/records/agent.ts";
-import { objectChanges, type Plan, type PlannedChange, procedureIn } from "../../core/records/plan.ts";
+import { formatAgentSuffix } from "../../core/records/agent.ts";
+import { objectChanges, type Plan, type PlannedChange, runbookChangeIn } from "../../core/records/plan.ts";
 import {
   isOver,
   type Request,
   type StepRecord,
-  standingVotes,
+  activeVotes,
   type Ticket,
   type Vote,
 } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
-import type { Told } from "../change-view.ts";
+import type { ChangeCardContent } from "../change-view.ts";
 import { changeView } from "../view.ts";
-import { moreInDiff } from "../words.ts";
-import { groupedParts, toldOneByOne } from "./grouped-changes.ts";
+import { moreInDiff } from "../format.ts";
+import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
 
 /** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */
 const fieldsShown = 12;
@@ -135,7 +135,7 @@ export function accessParts({ access }: Plan): readonly Part[] {
  */
 function changeParts(changes: readonly PlannedChange[]): readonly Part[] {
   const objects = objectChanges(changes);
-  const isMany = objects.length > toldOneByOne;
+  const isMany = objects.length > maxListedObjects;
   const told = changes.filter((change) => !isMany || change.kind !== "object").map((one) => changeView(one).card());
   return [
     ...(isMany ? groupedParts(objects) : []),
@@ -144,7 +144,7 @@ function changeParts(changes: readonly PlannedChange[]): readonly Part[] {
   ];
 }
 
-export function linesParts(told: readonly Extract<Told, { readonly kind: "lines" }>[]): readonly Part[] {
+export function linesParts(told: readonly Extract<ChangeCardContent, { readonly kind: "lines" }>[]): readonly Part[] {
   const lines: string[] = [];
   let hidden = 0;
   for (const one of told) {
@@ -176,8 +176,8 @@ export function diffAttachment(plan: Plan, name: string): readonly Attachment[] 
 }
 
 /** "@ana", or "@ana's agent (Claude Code)". */
-export function askerText(asker: PersonRef): Text {
-  return asker.agent === undefined ? [person(asker.userId)] : [person(asker.userId), agentWords(asker)];
+export function requesterText(asker: PersonRef): Text {
+  return asker.agent === undefined ? [person(asker.userId)] : [person(asker.userId), formatAgentSuffix(asker)];
 }
 
 export function requestFields(request: Request): Part {
@@ -186,7 +186,7 @@ export function requestFields(request: Request): Part {
   return {
     kind: "fields",
     fields: [
-      { label: "Requested by", value: askerText(request.requester) },
+      { label: "Requested by", value: requesterText(request.requester) },
       { label: agent === undefined ? "Reason" : "Reason, written by the agent", value: why },
       ...(agent === undefined ? [] : [{ label: "The agent's client", value: [code(visible(agent.client))] }]),
       ...(request.beneficiary === undefined ? [] : [{ label: "For", value: [person(request.beneficiary.userId)] }]),
@@ -218,7 +218,7 @@ export function ticketSpan({ id, url }: Ticket): Span {
 }
 
 /** Shows who used break-glass, and why. It goes before the votes, because it replaces the missing ones. */
-function glassParts({ brokenGlass: glass }: Request): readonly Part[] {
+function breakGlassParts({ brokenGlass: glass }: Request): readonly Part[] {
   if (glass === undefined) return [];
   const so =
     glass.voidedAt === null
@@ -228,7 +228,7 @@ function glassParts({ brokenGlass: glass }: Request): readonly Part[] {
 }
 
 export function voteParts(request: Request): readonly Part[] {
-  return [...glassParts(request), ...standingVotes(request).map(votePart)];
+  return [...breakGlassParts(request), ...activeVotes(request).map(votePart)];
 }
 
 function votePart(vote: Vote): Part {
@@ -252,7 +252,7 @@ export function lookingParts({ looking = [] }: Request): readonly Part[] {
   );
 }
 
-const stateWords = {
+const stateLabels = {
   planned: "is being posted",
   pending: "waits to be approved",
   approved: "is approved and starts now",
@@ -274,10 +274,10 @@ export function stateOf(request: Request): string {
   if (alreadyDone !== undefined) return `was already done${alreadyDone.by === null ? "" : ` by ${alreadyDone.by}`}`;
   if (request.state === "done" && request.plan.changes.some(isOnlyAnswered)) return "was answered, not read back";
   if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
-  if (request.state === "verifying" && procedureIn(request.plan) !== undefined) return stateWords.executing;
-  if (request.state !== "approved") return stateWords[request.state];
+  if (request.state === "verifying" && runbookChangeIn(request.plan) !== undefined) return stateLabels.executing;
+  if (request.state !== "approved") return stateLabels[request.state];
   if (request.onHold === true) return "is approved but on hold";
-  return isPlannedLater(request) ? "is approved" : stateWords.approved;
+  return isPlannedLater(request) ? "is approved" : stateLabels.approved;
 }
 
 /** The notification text of a request: "Restart checkout waits to be approved (r-4k7m2qx)". */
@@ -331,7 +331,7 @@ export function sentence(says: string): string {
 }
 
 /** Like `sentence`, with the commands in it formatted as code. */
-export const saidText = (says: string): Text => commands(sentence(says));
+export const sentenceText = (says: string): Text => commands(sentence(says));
 
 /** Shows the outcome for each object, including those not reached, when the state alone does not say enough. */
 export function stepParts(request: Request): readonly Part[] {
@@ -352,11 +352,11 @@ export function stepParts(request: Request): readonly Part[] {
     }
     const isGood = step.state === "written" || step.state === "found-done";
     const icon = isGood ? "ok" : step.state === "not-started" ? "info" : "warn";
-    return { kind: "text", icon, text: [code(step.object), ...commands(` ${stepWords[step.state]}. ${step.says}`)] };
+    return { kind: "text", icon, text: [code(step.object), ...commands(` ${stepLabels[step.state]}. ${step.says}`)] };
   });
 }
 
-const stepWords = {
+const stepLabels = {
   intended: "is being sent",
   written: "was written",
   changed: "was written, but the result differs from what was approved",

@@ -1,9 +1,9 @@
 // Supplies the token of `countersign mcp`, from the environment or a sign-in, and the one bot it may be sent to.
 import { openNativeClient } from "../../integrations/oidc/native-client.ts";
 import { ProviderFailure } from "../../integrations/oidc/native-errors.ts";
-import { WrongWords } from "../words.ts";
-import { originOf, Trouble } from "./bot.ts";
-import { alone, clientOf, keptOf, type Login, loginsFolder, onlyOrigin, readLogin, writeLogin } from "./logins.ts";
+import { UsageError } from "../args.ts";
+import { originOf, ActionableError } from "./bot-client.ts";
+import { withLoginLock, clientOf, storedTokensOf, type Login, loginsFolder, onlyOrigin, readLogin, writeLogin } from "./logins.ts";
 
 export interface Credential {
   readonly origin: string;
@@ -26,13 +26,13 @@ export function credentialsOf(typed: string | undefined, env: NodeJS.ProcessEnv)
   const origin = named ?? set ?? null;
   if (token === "") return signedIn(loginsFolder(env), origin);
   if (origin === null)
-    throw new WrongWords("COUNTERSIGN_TOKEN is set, but not the bot that it is for. Set COUNTERSIGN_URL.");
+    throw new UsageError("COUNTERSIGN_TOKEN is set, but not the bot that it is for. Set COUNTERSIGN_URL.");
   if (set && set !== origin)
-    throw new WrongWords(
+    throw new UsageError(
       `COUNTERSIGN_TOKEN is for ${set}, so it is not sent to ${origin}. Unset it, or name no address.`,
     );
   if (!/^[\x21-\x7e]+$/.test(token))
-    throw new WrongWords(
+    throw new UsageError(
       "COUNTERSIGN_TOKEN has a space or an unusual character. Set it to the token alone, without “Bearer”.",
     );
   const anew = `Put a new token into COUNTERSIGN_TOKEN, or unset it and type: countersign login ${origin}`;
@@ -44,7 +44,7 @@ function signedIn(folder: string, named: string | null): Credentials {
   let origin = named;
   let renewing: Promise<Login> | null = null;
   const renewed = (old: Login): Promise<Login> => {
-    renewing ??= alone(folder, old.origin, () => refreshed(folder, old)).finally(() => {
+    renewing ??= withLoginLock(folder, old.origin, () => refreshLogin(folder, old)).finally(() => {
       renewing = null;
     });
     return renewing;
@@ -64,35 +64,35 @@ function signedIn(folder: string, named: string | null): Credentials {
   };
 }
 
-const again = ({ command }: Login): string => `To sign in again, type: ${command}`;
+const signInAgainHint = ({ command }: Login): string => `To sign in again, type: ${command}`;
 const credentialOf = (login: Login): Credential => ({
   origin: login.origin,
   token: login.accessToken,
-  anew: again(login),
+  anew: signInAgainHint(login),
 });
 
 async function loginAt(folder: string, origin: string | null): Promise<Login> {
   const login = origin === null ? null : await readLogin(folder, origin);
   if (login !== null) return login;
-  throw new Trouble(
+  throw new ActionableError(
     `You are not signed in to Countersign. In a terminal, type: countersign login ${origin ?? "https://YOUR-BOT"}`,
   );
 }
 
 /** Under the lock. Another process may have refreshed while this one waited. */
-async function refreshed(folder: string, old: Login): Promise<Login> {
+async function refreshLogin(folder: string, old: Login): Promise<Login> {
   const login = await loginAt(folder, old.origin);
   if (login.accessToken !== old.accessToken || login.refreshToken === null) return login;
   try {
     const client = await openNativeClient(clientOf(login));
     const tokens = await client.refresh(login.refreshToken, login.refreshWith);
-    const next = { ...login, ...keptOf(tokens, Date.now()), refreshToken: tokens.refreshToken ?? login.refreshToken };
+    const next = { ...login, ...storedTokensOf(tokens, Date.now()), refreshToken: tokens.refreshToken ?? login.refreshToken };
     await writeLogin(folder, next);
     return next;
   } catch (error) {
     if (!(error instanceof ProviderFailure)) throw error;
-    const next = error.isRefused ? again(login) : "Try again in a minute.";
-    throw new Trouble(
+    const next = error.isRefused ? signInAgainHint(login) : "Try again in a minute.";
+    throw new ActionableError(
       `Your token for ${login.origin} has expired and could not be refreshed. ${error.message} ${next}`,
     );
   }

@@ -1,7 +1,7 @@
 // Posts one JSON-RPC message to the bot's `/mcp` and reads the answer, using MCP's Streamable HTTP transport.
 import { resourceOf } from "../../core/config/agent-oauth.ts";
 import { at, isJsonObject, type JsonObject, textAt } from "../../core/json/json.ts";
-import { type Answer, callBot, jsonIn } from "./bot.ts";
+import { type BotResponse, callBot, jsonIn } from "./bot-client.ts";
 import type { Credential } from "./credentials.ts";
 
 /** The values that a 2025 client sends once, in `initialize`. The bot keeps no session, so each call repeats them. */
@@ -42,7 +42,7 @@ function headerValue(text: string): string {
 /** `get_plan` waits for 30 seconds, and a proposal for its dry runs. A subscription lasts until it is cancelled. */
 const answerWithinMs = 120_000;
 
-export interface Sent {
+export interface McpCall {
   readonly message: JsonObject;
   readonly handshake: Handshake;
   /** Closes the connection, which is how a call is cancelled over HTTP. */
@@ -51,7 +51,7 @@ export interface Sent {
   readonly heard: (message: JsonObject) => void;
 }
 
-export function post({ origin, token }: Credential, { message, handshake, signal, heard }: Sent): Promise<Answer> {
+export function post({ origin, token }: Credential, { message, handshake, signal, heard }: McpCall): Promise<BotResponse> {
   const types = { "content-type": "application/json", accept: "application/json, text/event-stream" };
   const limit = message.method === "subscriptions/listen" ? [] : [AbortSignal.timeout(answerWithinMs)];
   const request = {

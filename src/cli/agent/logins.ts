@@ -5,11 +5,11 @@ import { isAbsolute, join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { setTimeout as wait } from "node:timers/promises";
 import { z } from "zod";
-import { writeWhole } from "../../audit/write-whole.ts";
+import { writeFileAtomic } from "../../audit/write-atomic.ts";
 import type { NativeClientSettings, Tokens } from "../../integrations/oidc/native-client.ts";
-import { jsonIn, Trouble } from "./bot.ts";
+import { jsonIn, ActionableError } from "./bot-client.ts";
 
-const stored = z.object({
+const loginSchema = z.object({
   origin: z.string(),
   issuer: z.string(),
   clientId: z.string(),
@@ -23,7 +23,7 @@ const stored = z.object({
   refreshAt: z.number().nullable(),
 });
 
-export type Login = Readonly<z.infer<typeof stored>>;
+export type Login = Readonly<z.infer<typeof loginSchema>>;
 
 /** Allows a provider over plain http only if the bot uses http too, which means that it runs on this machine. */
 export function clientOf(login: Pick<Login, "origin" | "issuer" | "clientId" | "resource">): NativeClientSettings {
@@ -32,7 +32,7 @@ export function clientOf(login: Pick<Login, "origin" | "issuer" | "clientId" | "
 }
 
 /** Schedules the refresh shortly before the token expires, so that it does not expire in transit. */
-export function keptOf({ accessToken, refreshToken, livesMs }: Tokens, now: number) {
+export function storedTokensOf({ accessToken, refreshToken, livesMs }: Tokens, now: number) {
   return {
     accessToken,
     refreshToken,
@@ -56,28 +56,28 @@ export async function onlyOrigin(folder: string, word: string): Promise<string |
   );
   if (origins.length <= 1) return origins[0] ?? null;
   const commands = origins.sort().map((origin) => `countersign ${word} ${origin}`);
-  throw new Trouble(`You are signed in at several bots. Name one: ${commands.join(", or ")}`);
+  throw new ActionableError(`You are signed in at several bots. Name one: ${commands.join(", or ")}`);
 }
 
 export async function readLogin(folder: string, origin: string): Promise<Login | null> {
   const file = loginFile(folder, origin);
   const text = await readFile(file, "utf8").catch(unlessMissing);
   if (text === null) return null;
-  const { data } = stored.safeParse(jsonIn(text));
+  const { data } = loginSchema.safeParse(jsonIn(text));
   // A file that was copied or renamed holds another bot's token.
   if (data?.origin === origin) return data;
-  throw new Trouble(`${file} holds no sign-in for ${origin}. Type: countersign login ${origin}`);
+  throw new ActionableError(`${file} holds no sign-in for ${origin}. Type: countersign login ${origin}`);
 }
 
 export const writeLogin = (folder: string, login: Login): Promise<void> =>
-  writeWhole(folder, { name: nameOf(login.origin), text: `${JSON.stringify(login, null, 2)}\n`, mode: 0o600 });
+  writeFileAtomic(folder, { name: nameOf(login.origin), text: `${JSON.stringify(login, null, 2)}\n`, mode: 0o600 });
 
 export const removeLogin = (folder: string, origin: string): Promise<void> =>
   rm(loginFile(folder, origin), { force: true });
 
 function unlessMissing(error: NodeJS.ErrnoException): null {
   if (error.code === "ENOENT") return null;
-  throw new Trouble(`${error.path} can't be read (${error.code}). Check its owner and mode.`);
+  throw new ActionableError(`${error.path} can't be read (${error.code}). Check its owner and mode.`);
 }
 
 /** Longer than the lock holder's calls can take. */
@@ -89,13 +89,13 @@ const lockWithinMs = 50_000;
  * SQLite is here for its file lock, which the system frees when a process dies; a lock file of our own would have to
  * guess that.
  */
-export async function alone<T>(folder: string, origin: string, work: () => Promise<T>): Promise<T> {
+export async function withLoginLock<T>(folder: string, origin: string, work: () => Promise<T>): Promise<T> {
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const lock = new DatabaseSync(join(folder, `.${nameOf(origin)}.lock`));
   try {
-    for (const since = performance.now(); !isTaken(lock); await wait(10 + Math.random() * 30)) {
+    for (const since = performance.now(); !tryLock(lock); await wait(10 + Math.random() * 30)) {
       if (performance.now() - since > lockWithinMs)
-        throw new Trouble(`Another countersign process is stuck on the sign-in for ${origin}. End it and try again.`);
+        throw new ActionableError(`Another countersign process is stuck on the sign-in for ${origin}. End it and try again.`);
     }
     return await work();
   } finally {
@@ -103,7 +103,7 @@ export async function alone<T>(folder: string, origin: string, work: () => Promi
   }
 }
 
-function isTaken(lock: DatabaseSync): boolean {
+function tryLock(lock: DatabaseSync): boolean {
   try {
     lock.exec("begin immediate");
     return true;

@@ -2,10 +2,10 @@
 // It keeps no state but the handshake.
 import { INTERNAL_ERROR, type JSONRPCMessage, type Transport } from "@modelcontextprotocol/server";
 import { at, isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
-import { Trouble } from "./bot.ts";
+import { ActionableError } from "./bot-client.ts";
 import type { Credential, Credentials } from "./credentials.ts";
-import { type Handshake, post, type Sent } from "./exchange.ts";
-import { troubleOf } from "./refused.ts";
+import { type Handshake, post, type McpCall } from "./exchange.ts";
+import { errorFromResponse } from "./http-errors.ts";
 
 /** Resolves when the client has gone. `tell` is for the person who reads the client's log. */
 export async function relay(client: Transport, credentials: Credentials, tell: (line: string) => void): Promise<void> {
@@ -23,7 +23,7 @@ export async function relay(client: Transport, credentials: Credentials, tell: (
       if (!signal.aborted) client.send(answer as JSONRPCMessage).catch(() => client.close());
     };
     await exchange({ message, handshake, signal, heard }, credentials).catch((error: unknown) => {
-      const says = error instanceof Trouble ? error.message : `countersign mcp failed: ${String(error)}`;
+      const says = error instanceof ActionableError ? error.message : `countersign mcp failed: ${String(error)}`;
       if (!signal.aborted) tell(says);
       if (isRequest(message)) heard({ jsonrpc: "2.0", id: message.id, error: { code: INTERNAL_ERROR, message: says } });
     });
@@ -57,7 +57,7 @@ const isRequest = (message: JsonObject): message is JsonObject & { readonly id: 
   message.method !== undefined && message.id !== undefined;
 
 /** Rejects unless a request was answered. It is sent again only after a 401, when the bot has done nothing with it. */
-async function exchange({ heard, ...sent }: Sent, credentials: Credentials): Promise<void> {
+async function exchange({ heard, ...sent }: McpCall, credentials: Credentials): Promise<void> {
   const { message } = sent;
   let isAnswered = false;
   const hear = (one: JsonObject): void => {
@@ -74,5 +74,5 @@ async function exchange({ heard, ...sent }: Sent, credentials: Credentials): Pro
   const second = tried?.status === 401 ? await credentials.after(first) : null;
   const answer = second === null ? tried : await send(second);
   if (answer === null || (isRequest(message) ? isAnswered : answer.status < 300)) return;
-  throw troubleOf(answer, second ?? first);
+  throw errorFromResponse(answer, second ?? first);
 }

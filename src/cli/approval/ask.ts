@@ -6,14 +6,14 @@ import { isRefusal } from "../../core/refusal.ts";
 import { parseOptions } from "../../core/text/cli-options.ts";
 import { systemClock as clock } from "../../core/time/system-clock.ts";
 import { readDuration } from "../../core/verbs/params.ts";
-import { wrongKey } from "../../features/approval-service/model/asked.ts";
+import { checkIdempotencyKey } from "../../features/approval-service/model/request-body.ts";
 import { checkStatement } from "../../features/approval-service/model/check.ts";
 import { keyPaths } from "../../features/approval-service/model/keys.ts";
 import type { CliRun } from "../commands.ts";
-import { refused } from "../output.ts";
-import { WrongWords } from "../words.ts";
+import { printRefusal } from "../output.ts";
+import { UsageError } from "../args.ts";
 import { type Answer, type Service, send } from "./client.ts";
-import { keysIn, mustHave, parametersIn, say, toldVerdict } from "./inputs.ts";
+import { keysIn, requireOptions, parametersIn, say, reportVerdict } from "./inputs.ts";
 
 const text = { type: "string" } as const;
 const texts = { type: "string", multiple: true } as const;
@@ -25,42 +25,42 @@ const options = {
 export const ask: CliRun = async (argv, env) => {
   const { values } = parseOptions({ args: [...argv], options });
   const { url = "", action, title, who, risk, digest, reason, author: authors, timeout = "30m" } = values;
-  mustHave({ ...values, reason: undefined }, ["url", "action", "title", "who", "risk"]);
+  requireOptions({ ...values, reason: undefined }, ["url", "action", "title", "who", "risk"]);
   const service = serviceAt(url, env);
   const key = values["idempotency-key"] ?? randomUUID();
-  const timeoutMs = wrongKey(key) ?? readDuration(timeout);
-  if (isRefusal(timeoutMs)) return refused(timeoutMs, false, 2);
+  const timeoutMs = checkIdempotencyKey(key) ?? readDuration(timeout);
+  if (isRefusal(timeoutMs)) return printRefusal(timeoutMs, false, 2);
   const parameters = await parametersIn(values.parameters);
-  if (isRefusal(parameters)) return refused(parameters, false, 1);
+  if (isRefusal(parameters)) return printRefusal(parameters, false, 1);
   const pinned = await keysIn(values.keys ?? []);
-  if (isRefusal(pinned)) return refused(pinned, false, 1);
+  if (isRefusal(pinned)) return printRefusal(pinned, false, 1);
   const body = JSON.stringify({ action, title, who, risk, parameters: parameters.value, digest, reason, authors });
   const parameters_digest = digestOf(parameters.value);
   const claims = { action, title, risk, parameters_digest, digest: digest ?? parameters_digest, idempotency_key: key };
-  return untilEnd(timeoutMs, async (signal) => {
-    const keys = pinned.length > 0 ? pinned : await published(service, signal);
+  return withTimeoutOrSignal(timeoutMs, async (signal) => {
+    const keys = pinned.length > 0 ? pinned : await fetchPublishedKeys(service, signal);
     if ("why" in keys) return failed(keys.why);
     const first = await send(service, { method: "POST", path: "/approvals", body, key }, signal);
-    const answer = await decided(service, first, signal);
+    const answer = await waitForDecision(service, first, signal);
     if ("why" in answer) return failed(answer.why);
     const jws = textAt(answer.body, "statement");
     const verdict = await checkStatement(jws, { keys, claims, now: clock.now() });
     if (answer.body.state !== "approved") say(`The bot says: ${textAt(answer.body, "says")}`);
     if (verdict.kind === "approved") process.stdout.write(`${jws}\n`);
-    return toldVerdict(verdict);
+    return reportVerdict(verdict);
   });
 };
 
 function serviceAt(url: string, env: NodeJS.ProcessEnv): Service {
   if (!/^https?:\/\//.test(url) || !URL.canParse(url))
-    throw new WrongWords("--url is not an address. Example: --url https://countersign.example.com");
+    throw new UsageError("--url is not an address. Example: --url https://countersign.example.com");
   const token = env.COUNTERSIGN_CALLER_TOKEN?.trim() ?? "";
-  if (!/^[\x21-\x7e]+$/.test(token)) throw new WrongWords("Set COUNTERSIGN_CALLER_TOKEN to the caller's token.");
+  if (!/^[\x21-\x7e]+$/.test(token)) throw new UsageError("Set COUNTERSIGN_CALLER_TOKEN to the caller's token.");
   return { url, token, clock, retries: (why) => say(`${why} Trying again.`) };
 }
 
 /** The signal aborts at the timeout, and when a person or a runner stops the program. */
-async function untilEnd(timeoutMs: number, work: (signal: AbortSignal) => Promise<number>): Promise<number> {
+async function withTimeoutOrSignal(timeoutMs: number, work: (signal: AbortSignal) => Promise<number>): Promise<number> {
   const end = new AbortController();
   const stop = (): void => end.abort();
   process.on("SIGINT", stop).on("SIGTERM", stop);
@@ -71,7 +71,7 @@ async function untilEnd(timeoutMs: number, work: (signal: AbortSignal) => Promis
   });
 }
 
-async function published(service: Service, signal: AbortSignal): Promise<readonly Json[] | { readonly why: string }> {
+async function fetchPublishedKeys(service: Service, signal: AbortSignal): Promise<readonly Json[] | { readonly why: string }> {
   const keys: Json[] = [];
   for (const path of Object.values(keyPaths)) {
     const answer = await send(service, { method: "GET", path }, signal);
@@ -82,7 +82,7 @@ async function published(service: Service, signal: AbortSignal): Promise<readonl
 }
 
 /** Waits for the decision. If the wait ends first, withdraws the request, so that nobody approves it in vain. */
-async function decided(service: Service, first: Answer, signal: AbortSignal): Promise<Answer> {
+async function waitForDecision(service: Service, first: Answer, signal: AbortSignal): Promise<Answer> {
   if ("why" in first) return first;
   const id = textAt(first.body, "id");
   const path = `/approvals/${encodeURIComponent(id)}`;

@@ -3,7 +3,7 @@
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { type Calling, call } from "../../integrations/https/get.ts";
+import { type CallOptions, call } from "../../integrations/https/get.ts";
 
 export interface Service {
   readonly url: string;
@@ -15,10 +15,10 @@ export interface Service {
 
 export type Answer = { readonly body: JsonObject } | { readonly why: string };
 
-type Sent = Pick<Calling, "method" | "body"> & { readonly path: string; readonly key?: string };
+type ServiceCall = Pick<CallOptions, "method" | "body"> & { readonly path: string; readonly key?: string };
 
 /** Retries until the service answers or the signal aborts. */
-export async function send(service: Service, sent: Sent, signal: AbortSignal): Promise<Answer> {
+export async function send(service: Service, sent: ServiceCall, signal: AbortSignal): Promise<Answer> {
   for (;;) {
     const { answer, againInMs } = await once(service, sent, signal);
     if ("body" in answer || againInMs === undefined || signal.aborted) return answer;
@@ -29,12 +29,12 @@ export async function send(service: Service, sent: Sent, signal: AbortSignal): P
 }
 
 /** Errors worth a retry. A redirect, an unknown name, a wrong certificate or a forbidden address is permanent. */
-const passing = /in time|\((?:ECONN\w+|EPIPE|ETIMEDOUT|EAI_AGAIN|E\w+UNREACH|UND_ERR_\w+)\)/;
+const transientErrors = /in time|\((?:ECONN\w+|EPIPE|ETIMEDOUT|EAI_AGAIN|E\w+UNREACH|UND_ERR_\w+)\)/;
 const pauseMs = 2_000;
 
 async function once(
   { url, token }: Service,
-  { path, key, ...sent }: Sent,
+  { path, key, ...sent }: ServiceCall,
   signal: AbortSignal,
 ): Promise<{ readonly answer: Answer; readonly againInMs?: number }> {
   const got = await call(new URL(`${url.replace(/\/+$/, "")}${path}`), {
@@ -48,7 +48,7 @@ async function once(
   if (got.kind !== "answer")
     return {
       answer: { why: `The bot can't be asked: ${got.why}.` },
-      ...(passing.test(got.why) && { againInMs: pauseMs }),
+      ...(transientErrors.test(got.why) && { againInMs: pauseMs }),
     };
   const body = mapAt(tryJson(got.text));
   if (got.status < 300 && Object.keys(body).length > 0) return { answer: { body } };

@@ -2,11 +2,11 @@
 import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
-import { askedLimits } from "../../features/approval-service/model/asked.ts";
+import { approvalBodyLimits } from "../../features/approval-service/model/request-body.ts";
 import type { Verdict } from "../../features/approval-service/model/check.ts";
 import { type Read, readStrictJson, wrong } from "../../features/approval-service/model/strict-json.ts";
 import { readInput } from "../input.ts";
-import { WrongWords } from "../words.ts";
+import { UsageError } from "../args.ts";
 
 export async function textIn(file: string): Promise<string | Refusal> {
   return readInput(file).catch((error: NodeJS.ErrnoException) =>
@@ -16,7 +16,7 @@ export async function textIn(file: string): Promise<string | Refusal> {
 
 async function jsonIn(file: string): Promise<Read | Refusal> {
   const text = await textIn(file);
-  return isRefusal(text) ? text : readStrictJson(text, file === "-" ? "The standard input" : file, askedLimits.depth);
+  return isRefusal(text) ? text : readStrictJson(text, file === "-" ? "The standard input" : file, approvalBodyLimits.depth);
 }
 
 export async function parametersIn(file: string | undefined): Promise<{ readonly value: JsonObject } | Refusal> {
@@ -39,17 +39,17 @@ export async function keysIn(files: readonly string[]): Promise<readonly Json[] 
 }
 
 /** An empty value is a variable that a script forgot to set: it must not switch a check off. */
-export function mustHave(values: Readonly<Record<string, unknown>>, names: readonly string[]): void {
+export function requireOptions(values: Readonly<Record<string, unknown>>, names: readonly string[]): void {
   const empty = Object.keys(values).find((name) => [values[name]].flat().includes(""));
-  if (empty !== undefined) throw new WrongWords(`--${empty} is empty.`);
+  if (empty !== undefined) throw new UsageError(`--${empty} is empty.`);
   const missing = names.filter((name) => values[name] === undefined);
-  if (missing.length > 0) throw new WrongWords(`It needs ${missing.map((name) => `--${name}`).join(", ")}.`);
+  if (missing.length > 0) throw new UsageError(`It needs ${missing.map((name) => `--${name}`).join(", ")}.`);
 }
 
 export const say = (line: string): void => void process.stderr.write(`${visible(line)}\n`);
 
 /** Prints the verdict and returns the exit status. */
-export function toldVerdict(verdict: Verdict): 0 | 1 | 3 {
+export function reportVerdict(verdict: Verdict): 0 | 1 | 3 {
   if (verdict.kind === "invalid") {
     say(`The statement is not valid. ${verdict.why}`);
     return 1;

@@ -6,9 +6,9 @@ import { parseOptions } from "../../core/text/cli-options.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { checkStatement } from "../../features/approval-service/model/check.ts";
 import type { CliRun } from "../commands.ts";
-import { refused } from "../output.ts";
-import { WrongWords } from "../words.ts";
-import { keysIn, mustHave, parametersIn, textIn, toldVerdict } from "./inputs.ts";
+import { printRefusal } from "../output.ts";
+import { UsageError } from "../args.ts";
+import { keysIn, requireOptions, parametersIn, textIn, reportVerdict } from "./inputs.ts";
 
 const text = { type: "string" } as const;
 const options = {
@@ -20,32 +20,32 @@ const options = {
 export const verify: CliRun = async (argv) => {
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true });
   const [file, ...more] = positionals;
-  if (file === undefined || more.length > 0) throw new WrongWords("verify needs one file with a statement.");
+  if (file === undefined || more.length > 0) throw new UsageError("verify needs one file with a statement.");
   // Every approval has a good signature, so a script must say which one it means.
   const isBound = values["any-action"] !== true;
-  mustHave(values, isBound ? ["keys", "caller", "action"] : ["keys"]);
+  requireOptions(values, isBound ? ["keys", "caller", "action"] : ["keys"]);
   if (isBound && (values.parameters ?? values.digest) === undefined)
-    throw new WrongWords("It needs --parameters or --digest.");
+    throw new UsageError("It needs --parameters or --digest.");
   const now = momentOf(values.at);
   const jws = await textIn(file);
-  if (isRefusal(jws)) return refused(jws, false, 1);
+  if (isRefusal(jws)) return printRefusal(jws, false, 1);
   const keys = await keysIn(values.keys ?? []);
-  if (isRefusal(keys)) return refused(keys, false, 1);
+  if (isRefusal(keys)) return printRefusal(keys, false, 1);
   const parameters = await parametersIn(values.parameters);
-  if (isRefusal(parameters)) return refused(parameters, false, 1);
+  if (isRefusal(parameters)) return printRefusal(parameters, false, 1);
   const claims = {
     ...{ iss: values.issuer, aud: values.caller, action: values.action, digest: values.digest },
     parameters_digest: values.parameters === undefined ? undefined : digestOf(parameters.value),
   };
   const verdict = await checkStatement(jws.trim(), { keys, claims, now, isChosen: values.at !== undefined });
   if (verdict.kind !== "invalid") process.stdout.write(`${JSON.stringify(verdict.claims, null, 2)}\n`);
-  return toldVerdict(verdict);
+  return reportVerdict(verdict);
 };
 
 function momentOf(typed: string | undefined): number {
   if (typed === undefined) return systemClock.now();
   const at = /T.*(?:Z|[+-]\d\d:\d\d)$/.test(typed) ? Date.parse(typed) : Number.NaN;
   if (Number.isNaN(at))
-    throw new WrongWords(`--at “${typed}” is not a time with a zone. Example: 2026-12-24T18:00:00Z`);
+    throw new UsageError(`--at “${typed}” is not a time with a zone. Example: 2026-12-24T18:00:00Z`);
   return at;
 }

@@ -1,7 +1,7 @@
 // Checks that the bot may impersonate its configured accounts in each cluster.
 
 import type { Config } from "../../core/config/config.ts";
-import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";
+import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { namesOf, writingAccounts } from "../../kubernetes/rbac-accounts.ts";
 import { type Check, type Finding, fail, ok } from "./finding.ts";
 import { mayActAs } from "./impersonation.ts";
@@ -11,10 +11,10 @@ const requestKey = "countersign.dev/request";
 export const checkAccounts: Check = async ({ clusters, config }) => {
   if (config.accounts.length === 0) return [];
   const reached = clusters.filter(({ trouble }) => trouble === null);
-  return Promise.all(reached.map((cluster) => lookAt(cluster, config)));
+  return Promise.all(reached.map((cluster) => checkCluster(cluster, config)));
 };
 
-async function lookAt(cluster: ExaminedCluster, config: Config): Promise<Finding> {
+async function checkCluster(cluster: InspectedCluster, config: Config): Promise<Finding> {
   const what = `accounts in ${cluster.name}`;
   const as = namesOf(config.accounts);
   const asked = [
@@ -34,7 +34,7 @@ async function lookAt(cluster: ExaminedCluster, config: Config): Promise<Finding
   );
 }
 
-async function mayNameRequest(cluster: ExaminedCluster): Promise<boolean> {
+async function mayNameRequest(cluster: InspectedCluster): Promise<boolean> {
   const extra = { group: "authentication.k8s.io", resource: "userextras", subresource: requestKey };
   return (await cluster.may({ verb: "impersonate", ...extra, namespace: null })) === true;
 }

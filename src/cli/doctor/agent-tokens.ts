@@ -1,19 +1,19 @@
 // Checks that the bot can verify the tokens that the identity provider gives to agents.
 // Only a real sign-in shows audience and subject.
 import { randomBytes } from "node:crypto";
-import { reachProvider } from "../../app/resource-server.ts";
+import { agentProviderClient } from "../../app/resource-server.ts";
 import { type AgentOAuth, agentScopes, resourceOf } from "../../core/config/agent-oauth.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { introspect } from "../../integrations/oidc/access/introspection.ts";
-import { type Reach, unanswered } from "../../integrations/oidc/access/reach.ts";
+import { type ProviderClient, unanswered } from "../../integrations/oidc/access/provider-client.ts";
 import { publishedKeys } from "../../integrations/oidc/access/signed.ts";
 import type { Endpoints } from "../../integrations/oidc/settings.ts";
-import { type Finding, fail, ok, type Patient, warn } from "./finding.ts";
+import { type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
 
 const what = "agents' tokens";
 const page = "See docs/integrations/agent-sign-in.md.";
 
-export async function checkAgentTokens({ config, secrets }: Pick<Patient, "config" | "secrets">): Promise<Finding[]> {
+export async function checkAgentTokens({ config, secrets }: Pick<CheckContext, "config" | "secrets">): Promise<Finding[]> {
   const { agents, identity } = config;
   if (agents === null || identity === null) return [];
   const { oauth } = agents;
@@ -21,16 +21,16 @@ export async function checkAgentTokens({ config, secrets }: Pick<Patient, "confi
   const secret = oauth.introspect ? secrets.named?.(clientSecretEnv) || null : null;
   if (oauth.introspect && secret === null)
     return [fail(what, `${clientSecretEnv} is not set.`, "Set it: agents.oauth.introspect needs the client's secret.")];
-  const reach = reachProvider({ identity, oauth, secret, clock: systemClock });
-  const wrong = await whyUnchecked(reach, oauth).catch((error: unknown) => unanswered(reach, error).why);
+  const reach = agentProviderClient({ identity, oauth, secret, clock: systemClock });
+  const wrong = await checkVerifiable(reach, oauth).catch((error: unknown) => unanswered(reach, error).why);
   if (wrong !== null) return [fail(what, wrong, `Until this is fixed, no agent is let in. ${page}`)];
   const how = oauth.introspect ? "by introspection at" : "with the keys of";
   const audience = oauth.audience ?? resourceOf(identity.baseUrl);
   const saw = `Checked ${how} ${reach.settings.issuer}, for the audience ${audience}. To try one: countersign login ${identity.baseUrl}`;
-  return [ok(what, saw), ...doubts(await reach.discover(), oauth)];
+  return [ok(what, saw), ...discoveryWarnings(await reach.discover(), oauth)];
 }
 
-async function whyUnchecked(reach: Reach, oauth: AgentOAuth): Promise<string | null> {
+async function checkVerifiable(reach: ProviderClient, oauth: AgentOAuth): Promise<string | null> {
   if (oauth.introspect) {
     const said = await introspect(reach, randomBytes(32).toString("base64url"));
     if (said.kind === "vouched") return `${reach.settings.title} calls a made-up token active.`;
@@ -42,7 +42,7 @@ async function whyUnchecked(reach: Reach, oauth: AgentOAuth): Promise<string | n
 }
 
 /** Warnings only: providers often leave features that they support out of their discovery document. */
-function doubts({ offers }: Endpoints, oauth: AgentOAuth): readonly Finding[] {
+function discoveryWarnings({ offers }: Endpoints, oauth: AgentOAuth): readonly Finding[] {
   if (offers === undefined) return [];
   const unlisted = agentScopes.map((scope) => oauth.scopes[scope]).filter((name) => !offers.scopes.includes(name));
   const all = [

@@ -2,14 +2,14 @@
 import type { Config } from "../../core/config/config.ts";
 import { at } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { type Check, type Finding, fail, ok, type Patient } from "./finding.ts";
+import { type Check, type Finding, fail, ok, type CheckContext } from "./finding.ts";
 
-export const checkChannels: Check = async (patient) => {
-  const written = new Set(writtenTo(patient.config));
-  const typedIn = patient.config.channels.defaults.map(({ channel }) => channel).filter((name) => !written.has(name));
+export const checkChannels: Check = async (context) => {
+  const written = new Set(writtenTo(context.config));
+  const typedIn = context.config.channels.defaults.map(({ channel }) => channel).filter((name) => !written.has(name));
   return Promise.all([
-    ...[...written].map((name) => checkChannel(patient, name)),
-    ...[...new Set(typedIn)].map((name) => checkTypedIn(patient, name)),
+    ...[...written].map((name) => checkChannel(context, name)),
+    ...[...new Set(typedIn)].map((name) => checkTypedIn(context, name)),
   ]);
 };
 
@@ -28,13 +28,13 @@ function writtenTo({ channels, policy, operations, reports, incidents }: Config)
 }
 
 /** A channel that only has a default scope for typed commands does not need the bot as a member. */
-async function checkTypedIn(patient: Patient, name: string): Promise<Finding> {
-  const finding = await checkChannel(patient, name);
-  const id = await patient.slack?.open?.directory([]).channelId(name);
+async function checkTypedIn(context: CheckContext, name: string): Promise<Finding> {
+  const finding = await checkChannel(context, name);
+  const id = await context.slack?.open?.directory([]).channelId(name);
   return finding.level === "fail" && typeof id === "string" ? { ...finding, level: "warn" } : finding;
 }
 
-async function checkChannel({ slack }: Patient, name: string): Promise<Finding> {
+async function checkChannel({ slack }: CheckContext, name: string): Promise<Finding> {
   const what = `channel ${name}`;
   if (slack === null || slack.open === null)
     return fail(what, "Skipped: Slack rejected the bot's token.", "Fix the bot token first.");

@@ -18,7 +18,7 @@ export const checkCheckpoints: Check = async ({ config }) => {
         "Set audit.checkpoints to a directory outside of it, best on another machine, so that nobody can change both.",
       ),
     ];
-  const there = nearestThere(outside);
+  const there = nearestExisting(outside);
   if (!isWritable(there))
     return [
       fail(
@@ -43,11 +43,11 @@ function sameDisk(data: string, there: string, outside: string): Finding {
 /** With links resolved as far as the path exists. */
 function real(path: string): string {
   const whole = resolve(path);
-  const there = nearestThere(whole);
+  const there = nearestExisting(whole);
   return resolve(realpathSync(there), relative(there, whole));
 }
 
-function nearestThere(path: string): string {
+function nearestExisting(path: string): string {
   let there = resolve(path);
   while (!existsSync(there)) there = dirname(there);
   return there;

@@ -1,7 +1,7 @@
 // Checks that an outside system's data can be told apart by cluster.
 import { defaultLabel, labelValues, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { nothing } from "../../integrations/system/log-search.ts";
+import { emptyLogQuery } from "../../integrations/system/log-search.ts";
 import type { OpenedInstance } from "../../integrations/system/open.ts";
 import type { ListedSystem } from "../../integrations/system/over-nats.ts";
 import { takesClusterLabel } from "../../integrations/system/section.ts";
@@ -18,7 +18,7 @@ export async function checkClusterLabel(system: ListedSystem, opened: OpenedInst
       `It may hold data of ${scope.clusters.join(", ")}, and has no clusterLabel to tell them apart.`,
       "Set clusterLabel to the label that names the cluster. If it serves one cluster, name that in clusters.",
     );
-  const lines = view.matcher === null ? null : await logs?.lines({ ...nothing, cluster: view.matcher }, 1);
+  const lines = view.matcher === null ? null : await logs?.lines({ ...emptyLogQuery, cluster: view.matcher }, 1);
   if (isRefusal(lines)) return fail(called, lines.message, lines.hint);
   const values = await system.labelValues?.(port, scope.label ?? defaultLabel);
   return values === undefined || isRefusal(values) ? null : checkValues(opened, values);

@@ -1,5 +1,5 @@
 // Checks the PostgreSQL database: its version, encryption, durability and clock.
-import { type ExaminedDatabase, examineDatabase } from "../../store/postgres/examine.ts";
+import { type DatabaseInfo, inspectDatabase } from "../../store/postgres/inspect.ts";
 import type { NamedDatabase } from "../database.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
@@ -8,16 +8,16 @@ const what = "database";
 export const checkDatabase: Check = async ({ database }) => {
   if (database === null) return [];
   const { where } = database.settings.address;
-  let seen: ExaminedDatabase;
+  let seen: DatabaseInfo;
   try {
-    seen = await examineDatabase(database);
+    seen = await inspectDatabase(database);
   } catch (error) {
     const says = error instanceof Error ? error.message : String(error);
     return [fail(what, says, "Fix this, then run countersign doctor again.")];
   }
   if (seen.refusal !== null) return [fail(what, seen.refusal, "Change this database, or use another one.")];
   const version = `${Math.floor(seen.version / 10_000)}.${seen.version % 10_000}`;
-  return [ok(what, `${where} is PostgreSQL ${version}.`), encryption(database), ...promises(seen), clock(seen)];
+  return [ok(what, `${where} is PostgreSQL ${version}.`), encryption(database), ...durability(seen), clock(seen)];
 };
 
 function encryption({ settings: { address } }: NamedDatabase): Finding {
@@ -40,7 +40,7 @@ function encryption({ settings: { address } }: NamedDatabase): Finding {
   return ok(title, "The connection is encrypted, and the server's certificate is checked.");
 }
 
-function promises({ fsync, synchronousStandbys }: ExaminedDatabase): readonly Finding[] {
+function durability({ fsync, synchronousStandbys }: DatabaseInfo): readonly Finding[] {
   const title = "database durability";
   if (!fsync)
     return [fail(title, "fsync is off: a crash of the database's machine loses committed data.", "Set fsync = on.")];
@@ -57,7 +57,7 @@ function promises({ fsync, synchronousStandbys }: ExaminedDatabase): readonly Fi
 
 const maxSkewMs = 5_000;
 
-function clock({ aheadMs }: ExaminedDatabase): Finding {
+function clock({ aheadMs }: DatabaseInfo): Finding {
   const title = "clock against the database";
   const seconds = Math.round(Math.abs(aheadMs) / 1_000);
   if (Math.abs(aheadMs) <= maxSkewMs) return ok(title, `The difference is under ${seconds + 1} s.`);

@@ -3,10 +3,10 @@
 import type { RunningBot } from "../../app/server/control-client.ts";
 import type { Config } from "../../core/config/config.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
-import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";
+import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import type { Api } from "../../integrations/slack/clients.ts";
 import type { Directory } from "../../integrations/slack/directory.ts";
-import type { Examined } from "../../integrations/slack/examine.ts";
+import type { SlackProbeResult } from "../../integrations/slack/probe.ts";
 import type { NamedDatabase } from "../database.ts";
 
 export interface Finding {
@@ -20,10 +20,10 @@ export interface Finding {
 }
 
 /** The input of every check; each part is fetched once. */
-export interface Patient {
+export interface CheckContext {
   readonly config: Config;
   readonly slack: Slack | null;
-  readonly clusters: readonly ExaminedCluster[];
+  readonly clusters: readonly InspectedCluster[];
   /** The bot that runs on the data directory; null when none does. */
   readonly bot: RunningBot | null;
   /** null where the store is a file in the data directory. */
@@ -34,7 +34,7 @@ export interface Patient {
 }
 
 export interface Slack {
-  readonly auth: Examined;
+  readonly auth: SlackProbeResult;
   /** Set only when the bot's token is valid. */
   readonly open: {
     readonly api: Api;
@@ -43,7 +43,7 @@ export interface Slack {
   } | null;
 }
 
-export type Check = (patient: Patient) => Promise<readonly Finding[]>;
+export type Check = (context: CheckContext) => Promise<readonly Finding[]>;
 
 export const ok = (what: string, saw: string): Finding => ({ level: "ok", what, saw, mend: "" });
 export const warn = (what: string, saw: string, mend: string): Finding => ({ level: "warn", what, saw, mend });

@@ -3,7 +3,7 @@
 import type { Access } from "../../core/kube/access.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
 import { grantedRoles } from "../../features/access/model/manifests.ts";
-import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";
+import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { type Check, type Finding, fail, ok } from "./finding.ts";
 
 export const checkGrantEnds: Check = async ({ clusters, config }) => {
@@ -13,7 +13,7 @@ export const checkGrantEnds: Check = async ({ clusters, config }) => {
     const cluster = config.clusters.find((one) => one.name === name);
     return trouble === null && cluster?.impersonation !== undefined;
   });
-  return Promise.all(people.map((cluster) => lookAt(cluster, config.access)));
+  return Promise.all(people.map((cluster) => checkCluster(cluster, config.access)));
 };
 
 /** The admin chooses the namespaces of bindings, so only objects with a fixed location are checked. */
@@ -32,11 +32,11 @@ function neededFor(access: AccessConfig): readonly Access[] {
   ];
 }
 
-async function lookAt(cluster: ExaminedCluster, access: AccessConfig): Promise<Finding> {
+async function checkCluster(cluster: InspectedCluster, access: AccessConfig): Promise<Finding> {
   const what = `ends of grants in ${cluster.name}`;
   const asked = neededFor(access);
   const told = await Promise.all(asked.map(async (one) => ({ one, may: await cluster.may(one) })));
-  const lacking = told.filter(({ may }) => may !== true).map(({ one }) => words(one));
+  const lacking = told.filter(({ may }) => may !== true).map(({ one }) => formatAccess(one));
   if (lacking.length === 0) return ok(what, "The bot can end grants there.");
   return fail(
     what,
@@ -45,6 +45,6 @@ async function lookAt(cluster: ExaminedCluster, access: AccessConfig): Promise<F
   );
 }
 
-function words({ verb, resource, namespace }: Access): string {
+function formatAccess({ verb, resource, namespace }: Access): string {
   return `${verb} ${resource}${namespace === null ? "" : ` in ${namespace}`}`;
 }

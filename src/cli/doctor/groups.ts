@@ -3,10 +3,10 @@ import type { GroupConfig, Need } from "../../core/policy/policy.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "../../integrations/slack/clients.ts";
 import { failureOf } from "../../integrations/slack/failure.ts";
-import { type Check, type Finding, fail, ok, type Patient, warn } from "./finding.ts";
+import { type Check, type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
 
-export const checkGroups: Check = async (patient) => {
-  const { rules, breakGlass } = patient.config.policy;
+export const checkGroups: Check = async (context) => {
+  const { rules, breakGlass } = context.config.policy;
   const approving = new Set(
     rules.flatMap(({ effect }) =>
       effect.kind === "approvals" ? [...groupsOf(effect.requirement.need), ...effect.requirement.vetoGroups] : [],
@@ -14,9 +14,9 @@ export const checkGroups: Check = async (patient) => {
   );
   if (breakGlass !== undefined) approving.add(breakGlass.review.group);
   return Promise.all(
-    patient.config.policy.groups
+    context.config.policy.groups
       .filter(({ isFormer }) => isFormer !== true)
-      .map((group) => checkGroup(patient, group, approving.has(group.name))),
+      .map((group) => checkGroup(context, group, approving.has(group.name))),
   );
 };
 
@@ -24,7 +24,7 @@ function groupsOf(need: Need): readonly string[] {
   return need.kind === "votes" ? need.groups : need.of.flatMap(groupsOf);
 }
 
-async function checkGroup({ slack }: Patient, group: GroupConfig, approves: boolean): Promise<Finding> {
+async function checkGroup({ slack }: CheckContext, group: GroupConfig, approves: boolean): Promise<Finding> {
   const what = `group ${group.name}`;
   if (slack === null || slack.open === null)
     return fail(what, "Skipped: Slack rejected the bot's token.", "Fix the bot token first.");

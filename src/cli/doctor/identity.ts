@@ -5,7 +5,7 @@ import type { IdentityConfig } from "../../core/config/config.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { openLog } from "../log.ts";
-import { type Check, type Finding, fail, ok, type Patient, warn } from "./finding.ts";
+import { type Check, type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
 
 export const checkIdentity: Check = async ({ config, secrets }) => {
   const { identity } = config;
@@ -24,7 +24,7 @@ function address({ baseUrl }: IdentityConfig): Finding {
   );
 }
 
-async function provider(identity: IdentityConfig, secrets: Patient["secrets"]): Promise<Finding> {
+async function provider(identity: IdentityConfig, secrets: CheckContext["secrets"]): Promise<Finding> {
   const { clientSecretEnv, issuer } = identity.provider;
   const what = "identity provider";
   const secret = givenIn(secrets, clientSecretEnv);
@@ -57,7 +57,7 @@ async function discovered(identity: IdentityConfig, secret: string, redirect: st
   return isRefusal(begun) ? begun.message : null;
 }
 
-function slackClient({ slack, baseUrl }: IdentityConfig, secrets: Patient["secrets"]): Finding {
+function slackClient({ slack, baseUrl }: IdentityConfig, secrets: CheckContext["secrets"]): Finding {
   const what = "Sign in with Slack";
   const page = "on your Slack app's page Basic Information";
   if (!/^\d+\.\d+$/.test(slack.clientId))
@@ -74,7 +74,7 @@ function slackClient({ slack, baseUrl }: IdentityConfig, secrets: Patient["secre
   );
 }
 
-function givenIn(secrets: Patient["secrets"], name: string): string | null {
+function givenIn(secrets: CheckContext["secrets"], name: string): string | null {
   const value = secrets.named?.(name) ?? "";
   return value === "" ? null : value;
 }

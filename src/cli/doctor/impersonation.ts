@@ -6,7 +6,7 @@ import type { Access } from "../../core/kube/access.ts";
 import { approvedGroup, roleOf } from "../../core/kube/role.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { AccessRule } from "../../core/verbs/action.ts";
-import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";
+import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
@@ -17,15 +17,15 @@ const apply = (name: string): string =>
 export const checkImpersonation: Check = async ({ clusters, config }) => {
   const found = clusters.map(async (cluster) => {
     const mapping = config.clusters.find(({ name }) => name === cluster.name)?.impersonation;
-    return cluster.trouble !== null || mapping === undefined ? [] : await lookAt(cluster, mapping);
+    return cluster.trouble !== null || mapping === undefined ? [] : await checkCluster(cluster, mapping);
   });
   return (await Promise.all(found)).flat();
 };
 
-async function lookAt(cluster: ExaminedCluster, mapping: ImpersonationConfig): Promise<readonly Finding[]> {
+async function checkCluster(cluster: InspectedCluster, mapping: ImpersonationConfig): Promise<readonly Finding[]> {
   const what = `impersonation in ${cluster.name}`;
   const [above, anybody, missing] = await Promise.all([
-    actsAbove(cluster),
+    excessiveRights(cluster),
     mayActAs(cluster, "users"),
     missingRights(cluster, mapping),
   ]);
@@ -62,13 +62,13 @@ async function lookAt(cluster: ExaminedCluster, mapping: ImpersonationConfig): P
 type Subject = "users" | "groups" | "serviceaccounts" | "uids";
 
 /** Without a name, checks for any name. Accepts plain impersonation, or constrained if the server supports it. */
-export async function mayActAs(cluster: ExaminedCluster, resource: Subject, name?: string): Promise<boolean> {
+export async function mayActAs(cluster: InspectedCluster, resource: Subject, name?: string): Promise<boolean> {
   const named = name === undefined ? {} : { name };
   const mode = resource === "serviceaccounts" ? "serviceaccount" : "user-info";
   return may(cluster, { group: resource === "uids" ? authentication : "", resource, namespace: null, ...named }, mode);
 }
 
-async function may(cluster: ExaminedCluster, what: Omit<Access, "verb">, mode = "user-info"): Promise<boolean> {
+async function may(cluster: InspectedCluster, what: Omit<Access, "verb">, mode = "user-info"): Promise<boolean> {
   const [plain, constrained] = await Promise.all([
     cluster.may({ ...what, verb: "impersonate" }),
     cluster.may({ ...what, group: authentication, verb: `impersonate:${mode}` }),
@@ -76,7 +76,7 @@ async function may(cluster: ExaminedCluster, what: Omit<Access, "verb">, mode = 
   return plain === true || (constrained === true && constrainsImpersonation(cluster.version) === true);
 }
 
-async function actsAbove(cluster: ExaminedCluster): Promise<readonly string[]> {
+async function excessiveRights(cluster: InspectedCluster): Promise<readonly string[]> {
   const asked: readonly (readonly [string, Promise<boolean>])[] = [
     ["impersonate every group", mayActAs(cluster, "groups")],
     ["impersonate group system:masters", mayActAs(cluster, "groups", "system:masters")],
@@ -88,7 +88,7 @@ async function actsAbove(cluster: ExaminedCluster): Promise<readonly string[]> {
   return found.includes("impersonate every group") ? found.filter((says) => !says.endsWith("system:masters")) : found;
 }
 
-async function missingRights(cluster: ExaminedCluster, mapping: ImpersonationConfig): Promise<readonly string[]> {
+async function missingRights(cluster: InspectedCluster, mapping: ImpersonationConfig): Promise<readonly string[]> {
   const review: Access = {
     verb: "create",
     group: "authorization.k8s.io",
@@ -107,12 +107,12 @@ async function missingRights(cluster: ExaminedCluster, mapping: ImpersonationCon
   return told.filter(({ allowed }) => !allowed).map(({ says }) => says);
 }
 
-function extra(cluster: ExaminedCluster, subresource: string): Promise<boolean> {
+function extra(cluster: InspectedCluster, subresource: string): Promise<boolean> {
   return may(cluster, { group: authentication, resource: "userextras", subresource, namespace: null });
 }
 
 /** Constrained impersonation takes a second right, on what is done; plain impersonation of the same group does not. */
-async function actsOn(cluster: ExaminedCluster): Promise<boolean> {
+async function actsOn(cluster: InspectedCluster): Promise<boolean> {
   const name = approvedGroup("restart");
   const [plain, onBehalf] = await Promise.all([
     cluster.may({ verb: "impersonate", group: "", resource: "groups", namespace: null, name }),

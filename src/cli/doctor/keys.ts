@@ -6,33 +6,33 @@ import { parseVkey, type Verifier } from "../../audit/note.ts";
 import {
   firstKeys,
   type KeyName,
-  type KeysOf,
+  type KeyLocation,
   keyNames,
   lostText,
   missingKeys,
   putBackText,
 } from "../../core/files/lost-keys.ts";
-import { hasRequests, storedHead, storedSetting } from "../../store/at-rest.ts";
+import { hasRequests, storedHead, storedSetting } from "../../store/offline.ts";
 import { keyIn } from "../../store/keys.ts";
-import { hasRequestsOn, storedHeadOn, storedSettingOn } from "../../store/postgres/at-rest.ts";
-import { anotherKeyText, fingerprintOf } from "../../store/same-key.ts";
-import { type Check, type Finding, fail, ok, type Patient } from "./finding.ts";
+import { hasRequestsOn, storedHeadOn, storedSettingOn } from "../../store/postgres/offline.ts";
+import { anotherKeyText, fingerprintOf } from "../../store/key-fingerprint.ts";
+import { type Check, type Finding, fail, ok, type CheckContext } from "./finding.ts";
 
 const what = "keys";
 
-export const checkKeys: Check = async (patient) => {
-  const { config, database } = patient;
-  const of: KeysOf = { directory: config.dataDirectory, isShared: database !== null };
-  const store = storeOf(patient);
+export const checkKeys: Check = async (context) => {
+  const { config, database } = context;
+  const of: KeyLocation = { directory: config.dataDirectory, isShared: database !== null };
+  const store = storeOf(context);
   if (!(await store.isBegun())) return [];
   const needed = (await store.isAsked()) ? keyNames : firstKeys;
   const missing = missingKeys(of.directory, needed);
   const there = needed.filter((name) => !missing.includes(name));
   const findings = [
-    ...(missing.length === 0 ? [] : [fail(what, lostText(of, missing), mendOf(patient, of, missing))]),
-    ...there.flatMap((name) => formOf(of, name)),
-    ...(there.includes("requests.key") ? sealing(of, await store.setting("requests-key")) : []),
-    ...(there.includes("audit.pem") ? signing(of, await store.setting("signing-key-id")) : []),
+    ...(missing.length === 0 ? [] : [fail(what, lostText(of, missing), formatFix(context, of, missing))]),
+    ...there.flatMap((name) => checkKeyFile(of, name)),
+    ...(there.includes("requests.key") ? checkEncryptionKey(of, await store.setting("requests-key")) : []),
+    ...(there.includes("audit.pem") ? checkSigningKey(of, await store.setting("signing-key-id")) : []),
   ];
   if (findings.length > 0) return findings;
   return [ok(what, `${[...needed, "audit.vkey"].join(", ")} exist and match the store.`)];
@@ -44,7 +44,7 @@ interface StoreAtRest {
   setting(name: string): string | null | Promise<string | null>;
 }
 
-function storeOf({ config: { dataDirectory }, database }: Patient): StoreAtRest {
+function storeOf({ config: { dataDirectory }, database }: CheckContext): StoreAtRest {
   if (database === null)
     return {
       isBegun: () => storedHead(dataDirectory) !== null,
@@ -59,12 +59,12 @@ function storeOf({ config: { dataDirectory }, database }: Patient): StoreAtRest 
 }
 
 /** A running bot read its keys at start-up, so pending requests can still finish while it runs. */
-function mendOf({ bot }: Patient, of: KeysOf, missing: readonly KeyName[]): string {
+function formatFix({ bot }: CheckContext, of: KeyLocation, missing: readonly KeyName[]): string {
   const first = bot === null ? "" : "The bot still runs with the keys in memory: do not stop it yet. ";
   return `${first}${putBackText(of, missing)} Each step: docs/operate/operations.md, “A key that is missing”.`;
 }
 
-function formOf(of: KeysOf, name: KeyName): readonly Finding[] {
+function checkKeyFile(of: KeyLocation, name: KeyName): readonly Finding[] {
   const file = join(of.directory, "keys", name);
   const mode = statSync(file).mode & 0o777;
   if ((mode & 0o007) !== 0)
@@ -73,14 +73,14 @@ function formOf(of: KeysOf, name: KeyName): readonly Finding[] {
   return [fail(what, `${file} is not a key file.`, putBackText(of, [name]))];
 }
 
-function sealing(of: KeysOf, known: string | null): readonly Finding[] {
+function checkEncryptionKey(of: KeyLocation, known: string | null): readonly Finding[] {
   const key = keyIn(of.directory, "requests.key");
   if (key === null || known === null || known === fingerprintOf(key)) return [];
   return [fail(what, anotherKeyText(of), putBackText(of, ["requests.key"]))];
 }
 
 /** `known`: the JSON of `NAME+ID`. */
-function signing({ directory }: KeysOf, known: string | null): readonly Finding[] {
+function checkSigningKey({ directory }: KeyLocation, known: string | null): readonly Finding[] {
   const [secret, open] = ["audit.pem", "audit.vkey"].map((name) => join(directory, "keys", name)) as [string, string];
   const signedBy = known === null ? null : String(JSON.parse(known));
   const mend = "Restore both files from the same backup.";
@@ -88,13 +88,13 @@ function signing({ directory }: KeysOf, known: string | null): readonly Finding[
     return [fail(what, `${open} is missing.`, "Start the bot: it creates the file from audit.pem.")];
   const listed = parseVkey(readFileSync(open, "utf8"));
   if (listed === null) return [fail(what, `${open} is not a vkey.`, mend)];
-  if (!isHalfOf(listed, secret)) return [fail(what, `${open} is not the public key of ${secret}.`, mend)];
+  if (!isPublicKeyOf(listed, secret)) return [fail(what, `${open} is not the public key of ${secret}.`, mend)];
   const mine = `${listed.name}+${listed.id}`;
   if (signedBy === null || signedBy === mine) return [];
   return [fail(what, `The audit log was signed with key ${signedBy}, but ${secret} is ${mine}.`, mend)];
 }
 
-function isHalfOf({ publicKey }: Verifier, secret: string): boolean {
+function isPublicKeyOf({ publicKey }: Verifier, secret: string): boolean {
   try {
     return createPublicKey(createPrivateKey(readFileSync(secret, "utf8"))).equals(publicKey);
   } catch {

@@ -1,10 +1,10 @@
 // Checks that the job queue that replicas share (Redis or PostgreSQL) is usable and does not evict jobs.
 
 import { queueDatabaseOf } from "../../app/database.ts";
-import type { ExaminedRedis } from "../../jobs/bullmq/examine.ts";
-import type { ExaminedSchema } from "../../jobs/bullmq/examine-postgres.ts";
+import type { RedisInfo } from "../../jobs/bullmq/inspect-redis.ts";
+import type { QueueSchemaInfo } from "../../jobs/bullmq/inspect-postgres.ts";
 import { type RedisAddress, redisAddressIn } from "../../jobs/bullmq/redis-address.ts";
-import { type Check, type Finding, fail, ok, type Patient, warn } from "./finding.ts";
+import { type Check, type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
 
 const what = "queue";
 
@@ -17,16 +17,16 @@ export const checkQueue: Check = async ({ config, secrets, database }) => {
   try {
     address = redisAddressIn(url, redisUrlEnv, redisCaFile);
   } catch (error) {
-    return [fail(what, says(error), `Set ${redisUrlEnv} to the address of your Redis, or unset it.`)];
+    return [fail(what, errorMessage(error), `Set ${redisUrlEnv} to the address of your Redis, or unset it.`)];
   }
-  const { examineRedis } = await import("../../jobs/bullmq/examine.ts");
+  const { inspectRedis } = await import("../../jobs/bullmq/inspect-redis.ts");
   try {
-    return [...queueFindings(await examineRedis(address), address), ...wayTo(address)];
+    return [...queueFindings(await inspectRedis(address), address), ...encryptionFindings(address)];
   } catch (error) {
     return [
       fail(
         what,
-        `Redis at ${address.where} is unreachable: ${says(error)}`,
+        `Redis at ${address.where} is unreachable: ${errorMessage(error)}`,
         `Start it, or fix ${redisUrlEnv}. Until then the bot works without it, and jobs start some seconds later.`,
       ),
     ];
@@ -34,14 +34,14 @@ export const checkQueue: Check = async ({ config, secrets, database }) => {
 };
 
 /** The database check reports whether the database is reachable and accepts the user. */
-async function inDatabase(database: NonNullable<Patient["database"]>): Promise<readonly Finding[]> {
-  const { examinePostgresQueue, fits } = await import("../../jobs/bullmq/examine-postgres.ts");
-  const seen = await examinePostgresQueue(queueDatabaseOf(database));
+async function inDatabase(database: NonNullable<CheckContext["database"]>): Promise<readonly Finding[]> {
+  const { inspectPostgresQueue, fits } = await import("../../jobs/bullmq/inspect-postgres.ts");
+  const seen = await inspectPostgresQueue(queueDatabaseOf(database));
   return [schemaFinding(seen, seen.kind === "there" ? fits(seen) : "yes")];
 }
 
 /** Pure. */
-export function schemaFinding(seen: ExaminedSchema, fit: "yes" | "older" | "newer"): Finding {
+export function schemaFinding(seen: QueueSchemaInfo, fit: "yes" | "older" | "newer"): Finding {
   if (seen.kind === "none")
     return seen.mayMake
       ? ok(what, "The first start creates the schema bullmq in the database.")
@@ -70,7 +70,7 @@ export function schemaFinding(seen: ExaminedSchema, fit: "yes" | "older" | "newe
 }
 
 /** Pure. */
-export function queueFindings(redis: ExaminedRedis, { where }: Pick<RedisAddress, "where">): readonly Finding[] {
+export function queueFindings(redis: RedisInfo, { where }: Pick<RedisAddress, "where">): readonly Finding[] {
   const { version, isNewEnough, evictionPolicy, usedBytes, maxBytes } = redis;
   const findings: Finding[] = [];
   if (!isNewEnough)
@@ -96,7 +96,7 @@ export function queueFindings(redis: ExaminedRedis, { where }: Pick<RedisAddress
 }
 
 /** Without TLS, anybody between this machine and a remote Redis can read the password. */
-function wayTo({ tls, nodes, where }: RedisAddress): readonly Finding[] {
+function encryptionFindings({ tls, nodes, where }: RedisAddress): readonly Finding[] {
   const isHere = nodes.every(({ host }) => host === "localhost" || host === "::1" || host.startsWith("127."));
   if (tls !== null || isHere) return [];
   return [
@@ -108,6 +108,6 @@ function mib(bytes: number): number {
   return Math.round(bytes / 1_048_576);
 }
 
-function says(error: unknown): string {
+function errorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

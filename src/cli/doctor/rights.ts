@@ -3,7 +3,7 @@ import { verbs } from "../../commands/index.ts";
 import type { Access } from "../../core/kube/access.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { AccessRule } from "../../core/verbs/action.ts";
-import type { ExaminedCluster } from "../../integrations/kubernetes/examine.ts";
+import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
 interface Wanted {
@@ -15,7 +15,7 @@ interface Wanted {
 }
 
 /** Without these there is no status, and nothing can be found or planned. */
-const reads: readonly Wanted[] = [
+const requiredRights: readonly Wanted[] = [
   { group: "apps", resource: "deployments", verbs: ["get", "list", "watch"] },
   { group: "apps", resource: "statefulsets", verbs: ["get", "list", "watch"] },
   { group: "apps", resource: "daemonsets", verbs: ["get", "list", "watch"] },
@@ -31,7 +31,7 @@ const reads: readonly Wanted[] = [
 ];
 
 /** Each serves a verb or two; without it the cluster refuses just those. */
-const more: readonly Wanted[] = [
+const optionalRights: readonly Wanted[] = [
   { group: "", resource: "events", verbs: ["list"] },
   { group: "", resource: "pods", subresource: "log", verbs: ["get"] },
   { group: "metrics.k8s.io", resource: "pods", verbs: ["list"] },
@@ -80,15 +80,15 @@ const shared: readonly Wanted[] = [
 ];
 
 /** Rights that an impersonating bot does not need, and that would help a thief of its token. */
-const tooMuch: readonly Wanted[] = [
+const excessiveRights: readonly Wanted[] = [
   { group: "", resource: "secrets", verbs: ["get", "list", "delete"] },
   { group: "", resource: "serviceaccounts", subresource: "token", verbs: ["create"] },
   { group: "apps", resource: "deployments", verbs: ["patch", "delete"] },
   { group: "", resource: "pods", subresource: "exec", verbs: ["create"] },
 ];
 
-async function ownRights(cluster: ExaminedCluster): Promise<readonly Finding[]> {
-  const [needed, beyond] = await Promise.all([notAllowed(cluster, shared), allowed(cluster, tooMuch)]);
+async function ownRights(cluster: InspectedCluster): Promise<readonly Finding[]> {
+  const [needed, beyond] = await Promise.all([notAllowed(cluster, shared), allowed(cluster, excessiveRights)]);
   const rights = `rights in ${cluster.name}`;
   const print = `To print the RBAC that it needs: countersign rbac --cluster ${cluster.name}`;
   const findings: Finding[] = [];
@@ -106,15 +106,15 @@ async function ownRights(cluster: ExaminedCluster): Promise<readonly Finding[]> 
 }
 
 /** `countersign rbac --watch-secrets` grants exactly list and watch, so that pair is deliberate. */
-async function watchesSecrets(cluster: ExaminedCluster, beyond: readonly string[]): Promise<boolean> {
+async function watchesSecrets(cluster: InspectedCluster, beyond: readonly string[]): Promise<boolean> {
   if (beyond.join() !== "list secrets") return false;
   return (await allowed(cluster, [{ group: "", resource: "secrets", verbs: ["watch"] }])).length > 0;
 }
 
-async function rightsIn(cluster: ExaminedCluster): Promise<readonly Finding[]> {
+async function rightsIn(cluster: InspectedCluster): Promise<readonly Finding[]> {
   const [needed, useful, everybody] = await Promise.all([
-    notAllowed(cluster, reads),
-    notAllowed(cluster, more),
+    notAllowed(cluster, requiredRights),
+    notAllowed(cluster, optionalRights),
     allowed(cluster, impersonated),
   ]);
   const rights = `rights in ${cluster.name}`;
@@ -142,16 +142,16 @@ async function rightsIn(cluster: ExaminedCluster): Promise<readonly Finding[]> {
   return findings;
 }
 
-async function notAllowed(cluster: ExaminedCluster, wanted: readonly Wanted[]): Promise<readonly string[]> {
+async function notAllowed(cluster: InspectedCluster, wanted: readonly Wanted[]): Promise<readonly string[]> {
   return answers(cluster, wanted, (may) => may !== true);
 }
 
-async function allowed(cluster: ExaminedCluster, wanted: readonly Wanted[]): Promise<readonly string[]> {
+async function allowed(cluster: InspectedCluster, wanted: readonly Wanted[]): Promise<readonly string[]> {
   return answers(cluster, wanted, (may) => may === true);
 }
 
 async function answers(
-  cluster: ExaminedCluster,
+  cluster: InspectedCluster,
   wanted: readonly Wanted[],
   keep: (may: boolean | null) => boolean,
 ): Promise<readonly string[]> {
@@ -159,10 +159,10 @@ async function answers(
     verbs.map((verb): Access => ({ ...what, verb, namespace: null })),
   );
   const told = await Promise.all(asked.map(async (access) => ({ access, may: await cluster.may(access) })));
-  return [...new Set(told.filter(({ may }) => keep(may)).map(({ access }) => words(access)))];
+  return [...new Set(told.filter(({ may }) => keep(may)).map(({ access }) => formatAccess(access)))];
 }
 
-function words({ verb, group, resource, subresource, name }: Access): string {
+function formatAccess({ verb, group, resource, subresource, name }: Access): string {
   const parts = [group === "" ? resource : `${resource}.${group}`, subresource, name];
   return `${verb} ${parts.filter((part) => part !== undefined).join("/")}`;
 }

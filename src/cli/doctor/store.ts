@@ -1,16 +1,16 @@
 // Checks that the data directory is private, writable, has free space and is not held by another process.
 import { accessSync, constants, existsSync, statfsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { isInUse } from "../../store/at-rest.ts";
-import { type Check, type Finding, fail, ok, type Patient, warn } from "./finding.ts";
+import { isInUse } from "../../store/offline.ts";
+import { type Check, type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
 
 const mib = 1024 * 1024;
 /** The store refuses to write below the first (src/store/open.ts). */
-const leastFreeBytes = 64 * mib;
-const fewFreeBytes = 1024 * mib;
+const minFreeBytes = 64 * mib;
+const lowFreeBytes = 1024 * mib;
 
-export const checkStore: Check = async (patient) => {
-  const directory = resolve(patient.config.dataDirectory);
+export const checkStore: Check = async (context) => {
+  const directory = resolve(context.config.dataDirectory);
   const what = "data directory";
   if (!existsSync(directory)) return [willBeMade(directory)];
   if (!statSync(directory).isDirectory())
@@ -23,7 +23,7 @@ export const checkStore: Check = async (patient) => {
         `Run this command as the bot's user, or chown the directory to that user.`,
       ),
     ];
-  return [modeOf(directory), spaceIn(directory), useOf(patient, directory)];
+  return [modeOf(directory), spaceIn(directory), useOf(context, directory)];
 };
 
 export function isWritable(directory: string): boolean {
@@ -59,13 +59,13 @@ function spaceIn(directory: string): Finding {
   const { bavail, bsize } = statfsSync(directory);
   const free = bavail * bsize;
   const shown = `${Math.floor(free / mib)} MiB free under ${directory}.`;
-  if (free < leastFreeBytes)
-    return fail(what, shown, `Free some space: below ${leastFreeBytes / mib} MiB the bot refuses all changes.`);
-  if (free < fewFreeBytes) return warn(what, shown, "Free some space soon: the audit log grows.");
+  if (free < minFreeBytes)
+    return fail(what, shown, `Free some space: below ${minFreeBytes / mib} MiB the bot refuses all changes.`);
+  if (free < lowFreeBytes) return warn(what, shown, "Free some space soon: the audit log grows.");
   return ok(what, shown);
 }
 
-function useOf({ bot }: Patient, directory: string): Finding {
+function useOf({ bot }: CheckContext, directory: string): Finding {
   const what = "store";
   if (bot !== null) {
     const { version, records, backlog } = bot.status;

@@ -1,33 +1,33 @@
 // Checks that every outside system is reachable, accepts its credential and has what the configuration names.
 
 import type { Rule } from "../../core/policy/policy.ts";
-import { namesVerbsOf, openingWords } from "../../core/policy/rule-verbs.ts";
+import { namesVerbsOf, formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { fitsAny } from "../../core/text/glob.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { systems } from "../../integrations/index.ts";
 import type { Configured } from "../../integrations/system/define.ts";
 import { configuredOf, type OpenedInstance, openInstance } from "../../integrations/system/open.ts";
 import type { ListedSystem } from "../../integrations/system/over-nats.ts";
 import { checkClusterLabel } from "./cluster-labels.ts";
-import { type Check, type Finding, fail, ok, type Patient, warn } from "./finding.ts";
+import { type Check, type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
 
 export const checkSystems: Check = async ({ config, secrets }) => {
   const configured = systems.flatMap((system) => configuredOf(system, config).map((one) => ({ system, one })));
-  const found = await Promise.all(configured.map(({ system, one }) => examined(system, one, secrets)));
+  const found = await Promise.all(configured.map(({ system, one }) => checkInstance(system, one, secrets)));
   const used = new Set(configured.map(({ system }) => system));
-  return [...found, ...[...used].flatMap((system) => closed(system, config.policy.rules))];
+  return [...found, ...[...used].flatMap((system) => missingRuleFindings(system, config.policy.rules))];
 };
 
 /** Nobody can use a system that no rule names. Suggests the missing rules, ready to copy. */
-function closed({ name, title, verbs, effects, traces }: ListedSystem, rules: readonly Rule[]): readonly Finding[] {
+function missingRuleFindings({ name, title, verbs, effects, traces }: ListedSystem, rules: readonly Rule[]): readonly Finding[] {
   const lets = rules.filter(({ effect }) => effect.kind !== "deny");
   const isAsked = verbs.length > 0 || traces !== undefined;
-  if (!isAsked || lets.some(({ match }) => fitsAny(match.system ?? [], name) && namesVerbsOf(name, match.verbs)))
+  if (!isAsked || lets.some(({ match }) => matchesAnyWildcard(match.system ?? [], name) && namesVerbsOf(name, match.verbs)))
     return [];
   const when = (actions: "read" | "change"): string => {
     const like = lets.find(({ match }) => match.verbKinds.includes(actions));
-    return `when: { ${openingWords(name)}, actions: ${actions}${among("groups", like?.match.groups)} }`;
+    return `when: { ${formatAllowingConditions(name)}, actions: ${actions}${among("groups", like?.match.groups)} }`;
   };
   const reading = `- { name: ${name}, ${when("read")}, allow: true }`;
   const approvals = `approvals: { count: 1${among("from", approversIn(lets))} }`;
@@ -56,10 +56,10 @@ function among(key: string, groups: readonly string[] = []): string {
 }
 
 /** Opens each instance separately, so that a missing token does not hide the status of the others. */
-async function examined(
+async function checkInstance(
   system: ListedSystem,
   configured: Configured<unknown>,
-  { named = () => undefined }: Patient["secrets"],
+  { named = () => undefined }: CheckContext["secrets"],
 ): Promise<Finding> {
   const what = configured.called;
   try {
@@ -67,7 +67,7 @@ async function examined(
     if (!opened.isExamined) return ok(what, "It is configured, and not checked: it has no checkPath.");
     const wrong = await opened.examine().finally(opened.close);
     if (wrong !== null) return fail(what, wrong.message, wrong.hint);
-    const problem = (await strangersIn(opened)) ?? (await checkClusterLabel(system, opened));
+    const problem = (await checkOnCallMapping(opened)) ?? (await checkClusterLabel(system, opened));
     return problem ?? ok(what, "It answers and takes the credential.");
   } catch (error) {
     const mend = "Set what it names and see that its files can be read; the bot does not start without them.";
@@ -76,7 +76,7 @@ async function examined(
 }
 
 /** Warns about people on call who are not mapped to a Slack user. */
-async function strangersIn({ called, shifts }: OpenedInstance): Promise<Finding | null> {
+async function checkOnCallMapping({ called, shifts }: OpenedInstance): Promise<Finding | null> {
   const now = systemClock.now();
   const found = (await shifts?.between(now, now + 1)) ?? [];
   if (isRefusal(found)) return fail(called, found.message, found.hint);

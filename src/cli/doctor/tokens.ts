@@ -1,20 +1,20 @@
 // Checks that Slack accepts the tokens, and that Socket Mode or HTTP mode is set up.
 import { textAt } from "../../core/json/json.ts";
-import type { Examined } from "../../integrations/slack/examine.ts";
+import type { SlackProbeResult } from "../../integrations/slack/probe.ts";
 import { type Finding, fail, ok } from "./finding.ts";
 
 export interface TokensSeen {
-  readonly auth: Examined | null;
+  readonly auth: SlackProbeResult | null;
   /** Of `apps.connections.open`; null when no app token is set. */
-  readonly socket: Examined | null;
+  readonly socket: SlackProbeResult | null;
   readonly hasSigningSecret: boolean;
 }
 
 export function checkTokens({ auth, socket, hasSigningSecret }: TokensSeen): readonly Finding[] {
-  return [botToken(auth), wayIn(socket, hasSigningSecret)];
+  return [botToken(auth), connectionMode(socket, hasSigningSecret)];
 }
 
-function botToken(auth: Examined | null): Finding {
+function botToken(auth: SlackProbeResult | null): Finding {
   const what = "bot token";
   if (auth === null)
     return fail(
@@ -23,14 +23,14 @@ function botToken(auth: Examined | null): Finding {
       "Set it to the Bot User OAuth Token (xoxb-…) from your Slack app's page OAuth & Permissions.",
     );
   if (auth.ok) return ok(what, `Valid: the bot is ${textAt(auth.body, "user")} in ${textAt(auth.body, "team")}.`);
-  return fail(what, `Slack rejected SLACK_BOT_TOKEN (auth.test: ${auth.error}).`, mendOf(auth.error, "bot"));
+  return fail(what, `Slack rejected SLACK_BOT_TOKEN (auth.test: ${auth.error}).`, formatFix(auth.error, "bot"));
 }
 
-function wayIn(socket: Examined | null, hasSigningSecret: boolean): Finding {
+function connectionMode(socket: SlackProbeResult | null, hasSigningSecret: boolean): Finding {
   const what = "connection mode";
   if (socket?.ok === true) return ok(what, "Socket Mode: SLACK_APP_TOKEN is valid.");
   if (socket !== null)
-    return fail(what, `Slack refused a socket (apps.connections.open: ${socket.error}).`, mendOf(socket.error, "app"));
+    return fail(what, `Slack refused a socket (apps.connections.open: ${socket.error}).`, formatFix(socket.error, "app"));
   if (hasSigningSecret)
     return ok(what, "HTTP mode: SLACK_SIGNING_SECRET is set. Slack's first request shows whether it is right.");
   return fail(
@@ -40,7 +40,7 @@ function wayIn(socket: Examined | null, hasSigningSecret: boolean): Finding {
   );
 }
 
-function mendOf(error: string, which: "bot" | "app"): string {
+function formatFix(error: string, which: "bot" | "app"): string {
   const page = which === "bot" ? "OAuth & Permissions" : "Basic Information, App-Level Tokens";
   switch (error) {
     case "invalid_auth":

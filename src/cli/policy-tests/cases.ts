@@ -1,16 +1,16 @@
 // Loads a file of policy test cases, and reports every error with its line.
 
-import { shapeProblems } from "../../config/checked.ts";
-import { within } from "../../config/checks.ts";
+import { shapeProblems } from "../../config/validate.ts";
+import { prefixProblemPaths } from "../../config/checks.ts";
 import { compileSchema } from "../../config/compile-schema.ts";
 import { parseConfigText } from "../../config/document.ts";
 import { type ConfigErrors, errorsAt, type Path, type Problem } from "../../config/problem.ts";
-import { suggested, unlessKnown } from "../../config/suggestion.ts";
-import { problemsIn } from "../../config/written.ts";
+import { withSuggestion, unlessKnown } from "../../config/suggestion.ts";
+import { problemsIn } from "../../config/walk-schema.ts";
 import type { PolicyProblem } from "../../core/config/config.ts";
 import { readSetting } from "../../core/config/settings.ts";
 import type { Policy } from "../../core/policy/policy.ts";
-import type { Expectation, PolicyCase, Supposition } from "../../core/policy/policy-case.ts";
+import type { Expectation, PolicyCase, SimulatedRequest } from "../../core/policy/policy-case.ts";
 import { agentsRule } from "../../core/records/agent.ts";
 import { type GivenContext, readGiven } from "./given.ts";
 import { type Case, cases, casesSchema, type Expected } from "./schema.ts";
@@ -19,7 +19,7 @@ import { type Case, cases, casesSchema, type Expected } from "./schema.ts";
 export interface CasesContext extends GivenContext {
   readonly policy: Pick<Policy, "rules" | "freezes" | "groups" | "agents">;
   /** Checks that what a case names exists. Paths are relative to `given`. */
-  readonly check: (given: Supposition) => readonly PolicyProblem[];
+  readonly check: (given: SimulatedRequest) => readonly PolicyProblem[];
 }
 
 export interface CasesFile {
@@ -55,8 +55,8 @@ interface ReadCase {
 
 function readCase({ name, given, expect }: Case, path: Path, context: CasesContext): ReadCase {
   const read = readGiven(given, [...path, "given"], context);
-  const strange = context.check(read.given).map((one) => suggested(one, [...path, "given"]));
-  const expected = within([...path, "expect"], expectProblems(expect, context));
+  const strange = context.check(read.given).map((one) => withSuggestion(one, [...path, "given"]));
+  const expected = prefixProblemPaths([...path, "expect"], expectProblems(expect, context));
   return {
     made: { name, given: read.given, expect: expectationOf(expect) },
     problems: [...read.problems, ...strange, ...expected],

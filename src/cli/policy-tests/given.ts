@@ -2,9 +2,9 @@
 
 import { exactlyOne } from "../../config/checks.ts";
 import type { Path, Problem } from "../../config/problem.ts";
-import { unknown } from "../../config/suggestion.ts";
+import { unknownNameProblem } from "../../config/suggestion.ts";
 import type { Place } from "../../core/policy/policy.ts";
-import type { SupposedIncident, SupposedPerson, Supposition } from "../../core/policy/policy-case.ts";
+import type { SimulatedIncident, SimulatedPerson, SimulatedRequest } from "../../core/policy/policy-case.ts";
 import { type PlaceContext, readPlace } from "./place.ts";
 import type { Given, GivenPerson, GivenPlace } from "./schema.ts";
 
@@ -28,21 +28,21 @@ const standardNow = Date.parse("2026-11-18T12:00:00Z");
 
 export interface ReadGiven {
   /** As far as it can be read. */
-  readonly given: Supposition;
+  readonly given: SimulatedRequest;
   readonly problems: readonly Problem[];
 }
 
 export function readGiven(given: Given, path: Path, context: GivenContext): ReadGiven {
-  const read = saidIn(given, path, context);
-  const said = "says" in read ? nothingSaid : read;
+  const read = commandIn(given, path, context);
+  const parsedCommand = "says" in read ? emptyCommand : read;
   const people = (["who", "beneficiary"] as const).flatMap((one) => personProblems(given[one], [...path, one]));
-  const places = placesIn(given, said, { path, context });
+  const places = placesIn(given, parsedCommand, { path, context });
   const { beneficiary, waiting } = given;
   const incident = incidentIn(given, { path: [...path, "incident"], context });
   return {
     given: {
-      verb: said.verb,
-      args: said.args,
+      verb: parsedCommand.verb,
+      args: parsedCommand.args,
       who: personOf(given.who ?? {}),
       ...(given.agent === undefined ? {} : { agent: given.agent }),
       ...(beneficiary === undefined ? {} : { beneficiary: personOf(beneficiary) }),
@@ -52,9 +52,9 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
       ...(given.quality === undefined ? {} : { gates: given.quality }),
       risks: given.risks,
       ...(given.newRisks === undefined ? {} : { newRisks: given.newRisks }),
-      dryRun: given.dryRun ?? said.dryRun,
+      dryRun: given.dryRun ?? parsedCommand.dryRun,
       now: given.at ?? standardNow,
-      reason: given.reason ?? said.reason,
+      reason: given.reason ?? parsedCommand.reason,
       ...(waiting === undefined ? {} : { waiting }),
     },
     problems: [
@@ -66,9 +66,9 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
   };
 }
 
-const nothingSaid: ReadCommand = { verb: "", args: {}, reason: null, dryRun: false };
+const emptyCommand: ReadCommand = { verb: "", args: {}, reason: null, dryRun: false };
 
-function saidIn(given: Given, path: Path, { verbs, readCommand }: GivenContext): ReadCommand | Problem {
+function commandIn(given: Given, path: Path, { verbs, readCommand }: GivenContext): ReadCommand | Problem {
   const { command, verb, args } = given;
   const [wrong] = exactlyOne("A question", ["verb", "command"])({ ...(command && { command }), ...(verb && { verb }) });
   if (wrong !== undefined) return { ...wrong, path };
@@ -80,7 +80,7 @@ function saidIn(given: Given, path: Path, { verbs, readCommand }: GivenContext):
   }
   // As can-i takes it: set-image.
   const found = verbs.find((one) => one === verb || one.replaceAll(" ", "-") === verb);
-  if (found === undefined) return unknown([...path, "verb"], "verb", verb ?? "", verbs);
+  if (found === undefined) return unknownNameProblem([...path, "verb"], "verb", verb ?? "", verbs);
   return { verb: found, args, reason: null, dryRun: false };
 }
 
@@ -90,15 +90,15 @@ interface Here {
 }
 
 /** The listed places, or else those that the command names in full. */
-function placesIn(given: Given, said: ReadCommand, { path, context }: Here): readonly (Place | Problem)[] {
+function placesIn(given: Given, parsedCommand: ReadCommand, { path, context }: Here): readonly (Place | Problem)[] {
   if (given.places !== undefined)
     return given.places.flatMap((place, index) =>
       placesOf(typeof place === "string" ? { on: place } : place, { path: [...path, "places", index], context }),
     );
-  const named = context.targetsOf(said.verb).flatMap((name) => (said.args[name] === undefined ? [] : [name]));
+  const named = context.targetsOf(parsedCommand.verb).flatMap((name) => (parsedCommand.args[name] === undefined ? [] : [name]));
   return named.flatMap((name) => {
     const at = given.command === undefined ? [...path, "args", name] : [...path, "command"];
-    return placesOf({ on: said.args[name] ?? "" }, { path: at, context });
+    return placesOf({ on: parsedCommand.args[name] ?? "" }, { path: at, context });
   });
 }
 
@@ -111,7 +111,7 @@ function placesOf(written: Exclude<GivenPlace, string>, { path, context }: Here)
   return Array.from({ length: count }, (_, index) => ({ ...place, name: `${place.name}-${index + 1}` }));
 }
 
-function incidentIn({ incident }: Given, { path, context }: Here): SupposedIncident | Problem | null {
+function incidentIn({ incident }: Given, { path, context }: Here): SimulatedIncident | Problem | null {
   if (incident === undefined) return null;
   const { on: typed, setBy, ...rest } = incident;
   const [on] = typed === undefined ? [] : placesOf({ on: typed }, { path: [...path, "on"], context });
@@ -133,7 +133,7 @@ function personProblems(person: GivenPerson | undefined, path: Path): readonly P
   return [{ path: [...path, "signedIn"], says, came: String(signedIn) }];
 }
 
-function personOf({ signedIn, assurance, ...person }: GivenPerson): SupposedPerson {
+function personOf({ signedIn, assurance, ...person }: GivenPerson): SimulatedPerson {
   const known = assurance ?? (signedIn === false ? "directory" : undefined);
   return { ...person, ...(known !== undefined && { assurance: known }) };
 }

@@ -1,14 +1,14 @@
 // `access review keep` and `access review revoke`: record a reviewer's answer for one item.
 
 import { notice } from "../../core/messages/notice.ts";
-import type { KeepOrRevoke } from "../../core/records/campaign.ts";
+import type { KeepOrRevoke } from "../../core/records/access-review.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalRest, word } from "../../core/verbs/params.ts";
 import { reasonIn } from "../../core/verbs/reason.ts";
 
-const answering = (choice: KeepOrRevoke, summary: string) =>
+const defineAnswerVerb = (choice: KeepOrRevoke, summary: string) =>
   defineOwn({
     name: `access review ${choice}`,
     stops: false,
@@ -34,5 +34,5 @@ const answering = (choice: KeepOrRevoke, summary: string) =>
     },
   });
 
-export const keepAccess = answering("keep", "Keep an item of the access review");
-export const revokeAccess = answering("revoke", "Revoke an item of the access review");
+export const keepAccess = defineAnswerVerb("keep", "Keep an item of the access review");
+export const revokeAccess = defineAnswerVerb("revoke", "Revoke an item of the access review");

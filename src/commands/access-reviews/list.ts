@@ -1,7 +1,7 @@
 // `access review`: lists the items that wait for this reviewer, each with Keep and Revoke buttons.
 
 import { code, message, type Piece, time } from "../../core/messages/message.ts";
-import { type CampaignItem, needsAnswer, withoutAnswer } from "../../core/records/campaign.ts";
+import { type AccessReviewItem, needsAnswer, formatUnansweredRule } from "../../core/records/access-review.ts";
 import { refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
@@ -32,7 +32,7 @@ export const listAccessReview = defineRead({
     const shown = items.slice(start, start + pageSize);
     const own = campaign.items.filter(needsAnswer).length - items.length;
     return message(says, [
-      { kind: "text", icon: "info", text: [says, " It ends ", time(campaign.until), `. ${withoutAnswer(campaign)}`] },
+      { kind: "text", icon: "info", text: [says, " It ends ", time(campaign.until), `. ${formatUnansweredRule(campaign)}`] },
       {
         kind: "list",
         rows: shown.map(rowOf),
@@ -51,7 +51,7 @@ export const listAccessReview = defineRead({
   },
 });
 
-function rowOf({ id, what, says }: CampaignItem): readonly Piece[] {
+function rowOf({ id, what, says }: AccessReviewItem): readonly Piece[] {
   return [
     { kind: "text", text: [code(id), visible(` ${what}${says === undefined ? "" : `. Not revoked: ${says}`}`)] },
     {

@@ -4,17 +4,17 @@ import { draft } from "../../changes/drafts/change.ts";
 import { asGroupName } from "../../core/ids.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
-import { type CampaignTerms, campaignItemsMost, campaignPlace, withoutAnswer } from "../../core/records/campaign.ts";
+import { type AccessReviewTerms, maxAccessReviewItems, formatAccessReviewScope, formatUnansweredRule } from "../../core/records/access-review.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
-import { flag, flagOf, readDuration, said, word } from "../../core/verbs/params.ts";
+import { flag, flagOf, readDuration, withKeyword, word } from "../../core/verbs/params.ts";
 import { gatherAccess } from "../../features/access-reviews/model/gather.ts";
 import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
 
 const example = "access review start platform -n shop for 7d --unanswered keep";
 const dayMs = 86_400_000;
-const wrong = (says: string): Refusal => refuse("bad-argument", says, `Example: \`/ops ${example}\``);
+const badArgument = (says: string): Refusal => refuse("bad-argument", says, `Example: \`/ops ${example}\``);
 
 export const startAccessReview = defineChange({
   name: "access review start",
@@ -26,7 +26,7 @@ export const startAccessReview = defineChange({
   examples: [example, "access review start security --unanswered revoke because of the quarterly audit"],
   params: {
     reviewers: word({ usage: "GROUP", summary: "the group that reviews" }),
-    for: said(
+    for: withKeyword(
       "for",
       flagOf({ usage: "DURATION", summary: "time to answer, from 1h to 31d; 7d if left out" }, readDuration),
     ),
@@ -36,12 +36,12 @@ export const startAccessReview = defineChange({
   needs: [...checkNeeds, "campaigns", "people"],
   observe: async (ports, args, { person, requestedAt, incident }) => {
     const { unanswered, cluster, namespace, for: lengthMs = 7 * dayMs } = args;
-    if (incident !== undefined) return wrong("An access review can't start in the channel of an incident.");
+    if (incident !== undefined) return badArgument("An access review can't start in the channel of an incident.");
     if (unanswered !== "keep" && unanswered !== "revoke")
-      return wrong("Choose what happens without an answer: --unanswered keep or --unanswered revoke.");
-    if (lengthMs < 3_600_000 || lengthMs > 31 * dayMs) return wrong("An access review lasts from 1h to 31d.");
+      return badArgument("Choose what happens without an answer: --unanswered keep or --unanswered revoke.");
+    if (lengthMs < 3_600_000 || lengthMs > 31 * dayMs) return badArgument("An access review lasts from 1h to 31d.");
     if (ports.clock.now() > requestedAt + lengthMs / 2)
-      return wrong("More than half of the time to answer has passed since the request.");
+      return badArgument("More than half of the time to answer has passed since the request.");
     const targets = targetsAcross(ports.clusters, args);
     if (isRefusal(targets)) return targets;
     const before = await ports.campaigns.toReplace();
@@ -49,9 +49,9 @@ export const startAccessReview = defineChange({
     const reviewers = asGroupName(args.reviewers);
     const members = await ports.people.members(reviewers);
     if (isRefusal(members)) return members;
-    if (members.length === 0) return wrong(`The group ${reviewers} has no members.`);
+    if (members.length === 0) return badArgument(`The group ${reviewers} has no members.`);
     const id = `ar-${digestOf([reviewers, requestedAt]).slice(-6)}`;
-    const terms: CampaignTerms = {
+    const terms: AccessReviewTerms = {
       id,
       reviewers,
       unanswered,
@@ -61,23 +61,23 @@ export const startAccessReview = defineChange({
     };
     const { found, gaps } = await gatherAccess({ ports, person }, terms);
     if (found.length === 0)
-      return wrong(`The bot found no access to review in ${campaignPlace(terms)}. ${gaps[0] ?? ""}`.trim());
-    if (found.length > campaignItemsMost)
-      return wrong(
-        `A review takes at most ${campaignItemsMost} items, not ${found.length}. Choose a cluster or a namespace.`,
+      return badArgument(`The bot found no access to review in ${formatAccessReviewScope(terms)}. ${gaps[0] ?? ""}`.trim());
+    if (found.length > maxAccessReviewItems)
+      return badArgument(
+        `A review takes at most ${maxAccessReviewItems} items, not ${found.length}. Choose a cluster or a namespace.`,
       );
     return { before, terms };
   },
   // The items are no part of the plan: grants come and go while it waits for votes.
   decide: ({ before, terms }) =>
     draft({
-      title: `Access review of ${campaignPlace(terms)} by ${terms.reviewers} until ${plainTime(terms.until)} (${terms.id})`,
+      title: `Access review of ${formatAccessReviewScope(terms)} by ${terms.reviewers} until ${plainTime(terms.until)} (${terms.id})`,
       changes: [
         { kind: "setting", setting: "access-review", item: "latest", before, after: { name: "latest", ...terms } },
       ],
       goals: [{ kind: "setting", setting: "access-review", item: "latest", value: true }],
       undo: { kind: "none", because: "the requester can stop it with “access review stop”." },
       risks: [],
-      notes: [withoutAnswer(terms), "Reviewers see the grants and bindings that the requester may read."],
+      notes: [formatUnansweredRule(terms), "Reviewers see the grants and bindings that the requester may read."],
     }),
 });

@@ -3,22 +3,22 @@
 import { eligibleParts } from "../../changes/render/request.ts";
 import { message, type Part, type Text } from "../../core/messages/message.ts";
 import { asDiff, type Decision, type Question } from "../../core/policy/policy.ts";
-import type { Catalogue, PolicyView, Standing, VerbEntry } from "../../core/ports/requests.ts";
+import type { Catalogue, PolicyView, ApprovalStatus, VerbEntry } from "../../core/ports/requests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { flag, said, scope, type Target, word } from "../../core/verbs/params.ts";
-import { furtherArgs, furtherParams, isPersonFirst } from "../../features/access/model/further-words.ts";
+import { flag, withKeyword, scope, type Target, word } from "../../core/verbs/params.ts";
+import { canIExtraArgs, canIExtraParams, isPersonFirst } from "../../features/access/model/can-i-args.ts";
 
-const verbWords = { usage: "VERB", summary: "the command, with - for a space: set-image" };
+const verbParam = { usage: "VERB", summary: "the command, with - for a space: set-image" };
 
 interface Facts {
   readonly verb: string;
   readonly decision: Decision;
   readonly lines: readonly string[];
   readonly opens: string | null;
-  readonly eligible: Standing["eligible"];
+  readonly eligible: ApprovalStatus["eligible"];
 }
 
 export const canI = defineRead({
@@ -35,9 +35,9 @@ export const canI = defineRead({
     "can-i breakglass checkout --waiting rollback",
   ],
   params: {
-    verb: word(verbWords),
-    target: said("on", scope({ summary: "a cluster, a namespace or an object; all if left out" })),
-    ...furtherParams,
+    verb: word(verbParam),
+    target: withKeyword("on", scope({ summary: "a cluster, a namespace or an object; all if left out" })),
+    ...canIExtraParams,
     as: flag({ usage: "CREDENTIAL", summary: "for grant: binding or token" }),
     waiting: flag({ usage: "VERB", summary: "for breakglass: the command of the waiting request" }),
     agent: flag({ usage: "CLIENT", summary: "ask as your agent with this client id" }),
@@ -53,7 +53,7 @@ export const canI = defineRead({
     if (isRefusal(verb)) return verb;
     const waiting = args.waiting === undefined ? null : verbNamed(catalogue, args.waiting);
     if (isRefusal(waiting)) return waiting;
-    const further = furtherArgs((waiting ?? verb).name, args);
+    const further = canIExtraArgs((waiting ?? verb).name, args);
     if (isRefusal(further)) return further;
     const waits = waiting === null ? {} : { waiting: waiting.name };
     const command = { verb: verb.name, target: args.target, ...further, ...waits };
@@ -64,7 +64,7 @@ export const canI = defineRead({
     if (isRefusal(decision)) return decision;
     const concerned = { asker: asking.person, gains: question.beneficiary?.userId ?? null };
     const eligible =
-      decision.kind === "approvals" ? await policy.couldCountersign(decision.requirement, concerned) : [];
+      decision.kind === "approvals" ? await policy.eligibleApproversFor(decision.requirement, concerned) : [];
     const tree = policy.explain(decision);
     const lines =
       decision.kind !== "deny" || (await maySeePlaces(policy, question, args.target)) ? tree : tree.slice(0, 1);
@@ -72,7 +72,7 @@ export const canI = defineRead({
   },
   answer: ({ verb, decision, lines, opens, eligible }) => {
     const parts: Part[] = [
-      { kind: "text", icon: decision.kind === "deny" ? "stop" : "ok", text: says(decision, verb) },
+      { kind: "text", icon: decision.kind === "deny" ? "stop" : "ok", text: formatDecision(decision, verb) },
       ...(opens === null ? [] : [{ kind: "text", icon: "wait", text: [opens] } as const]),
       ...eligibleParts(eligible),
       { kind: "code", text: lines.join("\n") },
@@ -96,7 +96,7 @@ async function maySeePlaces(policy: PolicyView, question: Question, target: Targ
   return !isRefusal(decision) && decision.kind === "allow";
 }
 
-function says(decision: Decision, verb: string): Text {
+function formatDecision(decision: Decision, verb: string): Text {
   switch (decision.kind) {
     case "allow":
       if (decision.rules.length === 0) return [`Yes: everybody may use ${verb}.`];

@@ -4,14 +4,14 @@ import { endedMessage } from "../../changes/render/grant.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { wordOf } from "../../core/verbs/params.ts";
-import { grantWords, readGrantId } from "../../features/access/model/find-grant.ts";
+import { grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 
 export const done = defineOwn({
   name: "done",
   stops: false,
   summary: "End access that you no longer need",
   examples: ["done r-4k7m2qx"],
-  params: { grant: wordOf(grantWords, readGrantId) },
+  params: { grant: wordOf(grantParam, readGrantId) },
   needs: ["grants"],
   run: async ({ grants }, args, asking) => {
     const ended = await grants.end(args.grant, asking.person, { how: "done", reason: null });

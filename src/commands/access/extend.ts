@@ -11,7 +11,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import {
   expiresAfterAnnotation,
   type Grant,
-  leastTokenMs,
+  minTokenMs,
   type PlannedAccess,
   type RoleConfig,
 } from "../../core/records/access.ts";
@@ -21,14 +21,14 @@ import type { Draft, Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { findRequest } from "../../core/verbs/find-request.ts";
-import { durationText, durationWord, readDuration, said, wordOf } from "../../core/verbs/params.ts";
-import { findGrant, grantAgain, grantWords, readGrantId } from "../../features/access/model/find-grant.ts";
+import { durationText, formatDurationArg, readDuration, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { findGrant, formatRegrantHint, grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 import { rightsLines } from "../../features/access/model/rights.ts";
 import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
-import { meaningOf } from "../../kubernetes/normalise.ts";
+import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { patchGrants } from "../cluster/rights/access.ts";
 
-const forWords = { usage: "DURATION", summary: "how much longer: 30m, 1h" };
+const forParam = { usage: "DURATION", summary: "how much longer: 30m, 1h" };
 
 interface Facts {
   readonly grant: Grant;
@@ -48,8 +48,8 @@ export const extend = defineChange({
   summary: "Request more time for active access",
   examples: ["extend r-4k7m2qx for 1h because the migration takes longer"],
   params: {
-    grant: wordOf(grantWords, readGrantId),
-    for: said("for", wordOf(forWords, readDuration)),
+    grant: wordOf(grantParam, readGrantId),
+    for: withKeyword("for", wordOf(forParam, readDuration)),
   },
   needs: ["clusters", "grants", "requests"],
   observe: async ({ clusters, grants, requests }, args): Promise<Facts | Refusal> => {
@@ -59,7 +59,7 @@ export const extend = defineChange({
       return refuse(
         "grant-over",
         `${grant.id} can't be extended, it is ${grant.state}: ${grant.says}`,
-        grantAgain(grant),
+        formatRegrantHint(grant),
       );
     const role = roleNamed(grants.catalogue, grant.role);
     if (isRefusal(role)) return role;
@@ -69,7 +69,7 @@ export const extend = defineChange({
     if (isRefusal(rules)) return rules;
     const objects: Live[] = [];
     for (const object of grant.objects) {
-      const live = await readOwn(clusters, object);
+      const live = await readGrantObject(clusters, object);
       if (isRefusal(live)) return live;
       objects.push(live);
     }
@@ -86,7 +86,7 @@ export const extend = defineChange({
       );
     if (args.for <= 0) return refuse("too-short", "0s adds no time.", `Example: \`/ops extend ${grant.id} for 30m\``);
     if (total > role.maxForMs) return tooLong(grant, role);
-    if (grant.credential === "token" && args.for < leastTokenMs) return tooShort(grant, args.for);
+    if (grant.credential === "token" && args.for < minTokenMs) return tooShort(grant, args.for);
     const access: PlannedAccess = {
       ...{ kind: "extension", grant: grant.id, role: role.name, beneficiary: grant.beneficiary, lengthMs: total },
       ...{ credential: grant.credential, where: grant.where, rules, probe: null },
@@ -97,7 +97,7 @@ export const extend = defineChange({
       title: `Extend ${grant.id}, ${role.name} of ${grant.beneficiary.name} in ${grant.where}, by ${durationText(total - grant.lengthMs)} to ${durationText(total)}`,
       changes:
         membership === undefined
-          ? objects.map((live) => longer(live, total))
+          ? objects.map((live) => extensionChange(live, total))
           : [membershipChange(membership, { before: true, after: true })],
       goals:
         membership === undefined
@@ -112,13 +112,13 @@ export const extend = defineChange({
       ],
       verifyWithinMs: 60_000,
       access,
-      decidedAs: { ...asked, args: { ...asked.args, for: durationWord(total) } },
+      decidedAs: { ...asked, args: { ...asked.args, for: formatDurationArg(total) } },
     });
   },
 });
 
 /** Reads with the rights of an approved request, because the holder of a grant may be unable to see its objects. */
-async function readOwn(clusters: Clusters, own: ObjectRef): Promise<Live | Refusal> {
+async function readGrantObject(clusters: Clusters, own: ObjectRef): Promise<Live | Refusal> {
   const cluster = clusterOf(clusters, own.cluster);
   if (isRefusal(cluster)) return cluster;
   const object = await cluster.readToWrite(own);
@@ -147,7 +147,7 @@ function tooLong(grant: Grant, role: RoleConfig): Refusal {
     `${role.name} is limited to ${durationText(role.maxForMs)}, and ${grant.id} already has ${durationText(grant.lengthMs)}.`,
     left > 0
       ? `At most: \`/ops extend ${grant.id} for ${durationText(left)}\``
-      : `When it has ended: ${grantAgain(grant)}`,
+      : `When it has ended: ${formatRegrantHint(grant)}`,
   );
 }
 
@@ -155,12 +155,12 @@ function tooLong(grant: Grant, role: RoleConfig): Refusal {
 function tooShort({ id }: Grant, forMs: number): Refusal {
   return refuse(
     "too-short",
-    `${durationText(forMs)} is too short: the API server makes no token for less than ${durationText(leastTokenMs)}.`,
-    `Type \`/ops extend ${id} for ${durationText(leastTokenMs)}\`. You can end it early: \`/ops revoke ${id}\``,
+    `${durationText(forMs)} is too short: the API server makes no token for less than ${durationText(minTokenMs)}.`,
+    `Type \`/ops extend ${id} for ${durationText(minTokenMs)}\`. You can end it early: \`/ops revoke ${id}\``,
   );
 }
 
-function longer(live: Live, totalMs: number): ObjectChange {
+function extensionChange(live: Live, totalMs: number): ObjectChange {
   const body: JsonObject = { metadata: { annotations: { [expiresAfterAnnotation]: expiresAfter(totalMs) } } };
   return {
     kind: "object",
@@ -174,6 +174,6 @@ function longer(live: Live, totalMs: number): ObjectChange {
       body,
       guard: "body-metadata",
     },
-    before: meaningOf(live.object),
+    before: normalizeObject(live.object),
   };
 }

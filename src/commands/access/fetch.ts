@@ -5,14 +5,14 @@ import { code, message, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { wordOf } from "../../core/verbs/params.ts";
-import { grantWords, readGrantId } from "../../features/access/model/find-grant.ts";
+import { grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 
 export const fetchKubeconfig = defineOwn({
   name: "fetch",
   stops: false,
   summary: "Get the kubeconfig of your temporary access (shown once)",
   examples: ["kubeconfig r-4k7m2qx"],
-  params: { grant: wordOf(grantWords, readGrantId) },
+  params: { grant: wordOf(grantParam, readGrantId) },
   needs: ["identity"],
   run: async ({ identity }, args, asking) => {
     const offer = await identity.handOver(asking.person, args.grant);

@@ -4,19 +4,19 @@
 import { draft } from "../../changes/drafts/change.ts";
 import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
 import { grantKinds } from "../../changes/grants/grant-objects.ts";
-import { credentialFor, startOf, wrongLength } from "../../changes/grants/grant-time.ts";
+import { credentialFor, parseGrantStart, checkGrantLength } from "../../changes/grants/grant-time.ts";
 import { type Person, refOf } from "../../core/person.ts";
 import type { RoleConfig } from "../../core/records/access.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import {
-  durationWord,
+  formatDurationArg,
   flag,
   flagOf,
   place,
   readDuration,
-  said,
+  withKeyword,
   type Target,
   word,
   wordOf,
@@ -27,15 +27,15 @@ import {
   membershipDraft,
   observeMembership,
 } from "../../features/access/model/grant-membership.ts";
-import { heldForATime, heldUntil, isOwnRights } from "../../features/access/model/grant-overlap.ts";
-import { granteeOf, namesIn, readPerson } from "../../features/access/model/grantee.ts";
-import { gainedBy } from "../../features/access/model/rights.ts";
+import { findOverlappingGrants, refuseAlreadyHeld, isBindingGrantOf } from "../../features/access/model/grant-overlap.ts";
+import { granteeOf, granteeClusterNames, readPerson } from "../../features/access/model/grantee.ts";
+import { findGainedRights } from "../../features/access/model/rights.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { createGrants } from "../cluster/rights/access.ts";
 
-const forWords = { usage: "DURATION", summary: "how long: 30m, 2h" };
-const fromWords = { usage: "TIME", summary: "start later: 18:00, 2026-12-23T18:00, “18:00 Europe/Berlin”" };
-const asWords = { usage: "CREDENTIAL", summary: "binding (the person's own credentials) or token" };
+const forParam = { usage: "DURATION", summary: "how long: 30m, 2h" };
+const fromParam = { usage: "TIME", summary: "start later: 18:00, 2026-12-23T18:00, “18:00 Europe/Berlin”" };
+const asParam = { usage: "CREDENTIAL", summary: "binding (the person's own credentials) or token" };
 
 export const grant = defineChange({
   name: "grant",
@@ -53,10 +53,10 @@ export const grant = defineChange({
   params: {
     person: wordOf({ usage: "PERSON", summary: "@somebody, or me" }, readPerson),
     role: word({ usage: "ROLE", summary: "one of the configured roles" }),
-    on: said("on", place({ summary: "a namespace or a cluster; left out for roles of other systems" })),
-    for: said("for", wordOf(forWords, readDuration)),
-    from: flag(fromWords),
-    as: flagOf(asWords, (text) => text.toLowerCase()),
+    on: withKeyword("on", place({ summary: "a namespace or a cluster; left out for roles of other systems" })),
+    for: withKeyword("for", wordOf(forParam, readDuration)),
+    from: flag(fromParam),
+    as: flagOf(asParam, (text) => text.toLowerCase()),
   },
   needs: ["clusters", "people", "grants"],
   observe: async ({ clusters, people, grants }, args, asking): Promise<GrantFacts | MembershipFacts | Refusal> => {
@@ -67,16 +67,16 @@ export const grant = defineChange({
     if (isRefusal(place)) return place;
     const credential = credentialFor(role, args.as);
     if (isRefusal(credential)) return credential;
-    const commandFor = (lengthMs: number) => commandOn(role, { ...args, for: lengthMs }, placeText(args.on));
-    const tooLongOrShort = wrongLength(role, { credential, lengthMs: args.for, commandFor });
+    const commandFor = (lengthMs: number) => formatGrantCommand(role, { ...args, for: lengthMs }, placeText(args.on));
+    const tooLongOrShort = checkGrantLength(role, { credential, lengthMs: args.for, commandFor });
     if (tooLongOrShort !== null) return tooLongOrShort;
     const grantee = await granteeOf(people, args.person, asking);
     if (isRefusal(grantee)) return grantee;
     const start = await startFor(people, args.from, asking);
     if (isRefusal(start)) return start;
-    const held = await heldForATime(grants, grantee, { asking, notBefore: start, lengthMs: args.for });
+    const held = await findOverlappingGrants(grants, grantee, { asking, notBefore: start, lengthMs: args.for });
     if (place === null) return observeMembership(grants, role, { grantee, notBefore: start, held });
-    const names = namesIn(grants, grantee, place.cluster, asking);
+    const names = granteeClusterNames(grants, grantee, place.cluster, asking);
     if (isRefusal(names)) return names;
     const cluster = clusterOf(clusters, place.cluster);
     if (isRefusal(cluster)) return cluster;
@@ -85,8 +85,8 @@ export const grant = defineChange({
     const rules = await boundRules(cluster, role, place.namespace);
     if (isRefusal(rules)) return rules;
     const where = whereText(place.cluster, place.namespace);
-    const same = held.lasting.find((one) => isOwnRights(one, { role: role.name, where })) ?? null;
-    const gained = await gainedBy(cluster, names, { rules, namespace: place.namespace, lasting: held.lasting, same });
+    const same = held.lasting.find((one) => isBindingGrantOf(one, { role: role.name, where })) ?? null;
+    const gained = await findGainedRights(cluster, names, { rules, namespace: place.namespace, lasting: held.lasting, same });
     if (isRefusal(gained)) return gained;
     const accountNamespace = grants.catalogue.namespace;
     return {
@@ -112,7 +112,7 @@ export const grant = defineChange({
     if (facts.gained.lines.length === 0) {
       const says = `${facts.grantee.name} can already do everything that ${facts.role.name} gives there`;
       const { heldBy } = facts.gained;
-      return heldBy === null ? refuse("already-so", `${says}.`, "No access is needed.") : heldUntil(says, heldBy);
+      return heldBy === null ? refuse("already-so", `${says}.`, "No access is needed.") : refuseAlreadyHeld(says, heldBy);
     }
     return draft(grantDraft(facts, wanted));
   },
@@ -127,10 +127,10 @@ async function startFor(
   // Look up the requester's time zone, so that a later replan by anybody reads the same time.
   const asker = await people.person(asking.person.account.userId);
   if (isRefusal(asker)) return asker;
-  return startOf(text, { now: asking.requestedAt, zone: asker.zone });
+  return parseGrantStart(text, { now: asking.requestedAt, zone: asker.zone });
 }
 
-interface Wanted {
+interface GrantArgs {
   readonly on: Target;
   readonly person: string;
   readonly for: number;
@@ -138,7 +138,7 @@ interface Wanted {
   readonly from?: string | undefined;
 }
 
-function placeOf(role: RoleConfig, wanted: Wanted): { cluster: string; namespace: string | null } | Refusal {
+function placeOf(role: RoleConfig, wanted: GrantArgs): { cluster: string; namespace: string | null } | Refusal {
   const target = wanted.on;
   if (role.scope === "namespace" && target.kind === "namespace")
     return { cluster: target.cluster, namespace: target.namespace };
@@ -147,24 +147,24 @@ function placeOf(role: RoleConfig, wanted: Wanted): { cluster: string; namespace
     return refuse(
       "missing-argument",
       `grant needs a place for ${role.name}.`,
-      `Type ${commandOn(role, wanted, role.scope === "namespace" ? "CLUSTER:NAMESPACE/" : "CLUSTER")}`,
+      `Type ${formatGrantCommand(role, wanted, role.scope === "namespace" ? "CLUSTER:NAMESPACE/" : "CLUSTER")}`,
     );
   return role.scope === "namespace"
     ? refuse(
         "wrong-kind",
         `${role.name} is granted in one namespace.`,
-        `Type ${commandOn(role, wanted, "CLUSTER:NAMESPACE/")}`,
+        `Type ${formatGrantCommand(role, wanted, "CLUSTER:NAMESPACE/")}`,
       )
-    : refuse("wrong-kind", `${role.name} is granted on a whole cluster.`, `Type ${commandOn(role, wanted, "CLUSTER")}`);
+    : refuse("wrong-kind", `${role.name} is granted on a whole cluster.`, `Type ${formatGrantCommand(role, wanted, "CLUSTER")}`);
 }
 
 /** Formats the command as it was typed, with the given scope. */
-function commandOn(role: RoleConfig, wanted: Wanted, place: string): string {
+function formatGrantCommand(role: RoleConfig, wanted: GrantArgs, place: string): string {
   const person = wanted.person === "me" ? "me" : `@${wanted.person}`;
   const [on, as] = [place === "" ? "" : ` on ${place}`, wanted.as === undefined ? "" : ` --as ${wanted.as}`];
   // Without it, the access would begin at once.
   const from = wanted.from === undefined ? "" : ` --from ${wanted.from.replace(/^.* .*$/, '"$&"')}`;
-  return `\`/ops grant ${person} ${role.name}${on} for ${durationWord(wanted.for)}${from}${as} because REASON\``;
+  return `\`/ops grant ${person} ${role.name}${on} for ${formatDurationArg(wanted.for)}${from}${as} because REASON\``;
 }
 
 function placeText(target: Target): string {

@@ -8,7 +8,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
 import { granteeOf, readPerson } from "../../features/access/model/grantee.ts";
 
-const most = 100;
+const maxGrants = 100;
 
 export const grants = defineRead({
   name: "grants",
@@ -23,14 +23,14 @@ export const grants = defineRead({
     if (isRefusal(who)) return who;
     return port.list({
       states: ["planned", "active", "ending"],
-      limit: most,
+      limit: maxGrants,
       ...(who === null ? {} : { beneficiaryUserId: who.account.userId }),
     });
   },
   answer: (found) => {
     if (found.length === 0)
       return message("No grants.", [{ kind: "text", icon: "ok", text: ["Nobody has temporary access now."] }]);
-    const all = found.length === most ? `${most} or more` : `${found.length}`;
+    const all = found.length === maxGrants ? `${maxGrants} or more` : `${found.length}`;
     return message(`${all} ${found.length === 1 ? "grant" : "grants"}`, [
       { kind: "list", rows: found.map(grantParts), toSee: "To see one person's: `/ops grants @PERSON`" },
     ]);

@@ -4,7 +4,7 @@ import { code, message, type Part, type Piece, person, time } from "../../core/m
 import type { Review } from "../../core/records/break-glass.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 
-const most = 20;
+const maxReviews = 20;
 
 export const reviews = defineRead({
   name: "reviews",
@@ -14,7 +14,7 @@ export const reviews = defineRead({
   examples: ["reviews"],
   params: {},
   needs: ["breakGlass", "clock"],
-  observe: async ({ breakGlass, clock }) => ({ all: await breakGlass.reviews(most), now: clock.now() }),
+  observe: async ({ breakGlass, clock }) => ({ all: await breakGlass.reviews(maxReviews), now: clock.now() }),
   answer: ({ all, now }) => {
     if (all.length === 0)
       return message("Break-glass was never used.", [

@@ -5,7 +5,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { reasonIn } from "../../core/verbs/reason.ts";
-import { grantWords, readGrantId } from "../../features/access/model/find-grant.ts";
+import { grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 
 export const revoke = defineOwn({
   name: "revoke",
@@ -13,7 +13,7 @@ export const revoke = defineOwn({
   summary: "End temporary access now, yours or somebody's",
   examples: ["revoke r-4k7m2qx", "revoke r-4k7m2qx because the incident is over"],
   params: {
-    grant: wordOf(grantWords, readGrantId),
+    grant: wordOf(grantParam, readGrantId),
     reason: optionalRest({ usage: "REASON", summary: "why" }),
   },
   needs: ["grants"],

@@ -4,10 +4,10 @@ import { code, message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
-import { durationText, readDuration, said, wordOf } from "../../core/verbs/params.ts";
+import { durationText, readDuration, withKeyword, wordOf } from "../../core/verbs/params.ts";
 
-const requestWords = { usage: "REQUEST", summary: "the id of the waiting request" };
-const lengthWords = { usage: "DURATION", summary: "the new length: 30m" };
+const requestParam = { usage: "REQUEST", summary: "the id of the waiting request" };
+const lengthParam = { usage: "DURATION", summary: "the new length: 30m" };
 
 export const shorten = defineOwn({
   name: "shorten",
@@ -15,8 +15,8 @@ export const shorten = defineOwn({
   summary: "Shorten a requested grant before approving it",
   examples: ["shorten r-4k7m2qx to 30m"],
   params: {
-    request: wordOf(requestWords, readRequestId),
-    to: said("to", wordOf(lengthWords, readDuration)),
+    request: wordOf(requestParam, readRequestId),
+    to: withKeyword("to", wordOf(lengthParam, readDuration)),
   },
   needs: ["grants"],
   run: async ({ grants }, args, asking) => {

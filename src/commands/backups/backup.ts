@@ -1,21 +1,21 @@
 // `backup`: starts one backup the way its schedule would, and watches it until it ends.
 
-import { draft, spoken } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { jobDraft } from "../../changes/drafts/job-from.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { target } from "../../core/verbs/params.ts";
-import { whyHeld } from "../../features/quality/model/holds.ts";
+import { checkNotHeld } from "../../features/quality/model/holds.ts";
 import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
 import { postgresBackup } from "./providers/cloudnative-pg.ts";
 import { backupLabel, sourceKinds, systemLabelOf } from "./providers/system.ts";
 import { veleroBackup } from "./providers/velero.ts";
 
 /** Kubernetes' role `view` covers no custom resources, so watching one needs rights too. */
-const createAndFollow = ["create", "get", "list", "watch"];
+const createAndWatch = ["create", "get", "list", "watch"];
 
 export const backup = defineChange({
   name: "backup",
@@ -25,8 +25,8 @@ export const backup = defineChange({
   schema: 1,
   access: [
     { group: "batch", resource: "jobs", verbs: ["create"] },
-    { group: "velero.io", resource: "backups", verbs: createAndFollow },
-    { group: "postgresql.cnpg.io", resource: "backups", verbs: createAndFollow },
+    { group: "velero.io", resource: "backups", verbs: createAndWatch },
+    { group: "postgresql.cnpg.io", resource: "backups", verbs: createAndWatch },
   ],
   summary: "Back up a system now",
   examples: ["backup warehouse-backup", "backup data/cronjob/warehouse-backup because the schema changes tonight"],
@@ -42,22 +42,22 @@ export const backup = defineChange({
   decide: (origin, _args, asking) => (origin.makes.kind === "Job" ? byJob(origin, asking) : byOperator(origin, asking)),
 });
 
-function byJob(origin: Origin, asking: Asking): Draft | Refusal {
+function byJob(origin: Origin, asking: CommandContext): Draft | Refusal {
   if (systemLabelOf(origin) === "")
     return refuse(
       "bad-argument",
       `${fullName(origin.ref)} is not a backup: it has no label ${backupLabel}.`,
       `To start it anyway: \`/ops run ${typedName(origin.ref)}\`. List of backups: \`/ops backups\``,
     );
-  return whyHeld(origin, asking) ?? jobDraft(origin, asking);
+  return checkNotHeld(origin, asking) ?? jobDraft(origin, asking);
 }
 
-function byOperator(origin: Origin, asking: Asking): Draft | Refusal {
+function byOperator(origin: Origin, asking: CommandContext): Draft | Refusal {
   const content = origin.makes.group === "velero.io" ? veleroBackup(origin) : postgresBackup(origin);
   if (isRefusal(content)) return content;
   const change = creationFrom(origin, content, asking);
   return draft({
-    title: `Back up ${spoken(origin.ref)}, as Backup ${change.object.name}`,
+    title: `Back up ${formatObjectInProse(origin.ref)}, as Backup ${change.object.name}`,
     changes: [change],
     goals: [{ kind: "complete", object: change.object }],
     undo: { kind: "none", because: "not possible. The backup stays until it expires or is deleted." },

@@ -10,7 +10,7 @@ import { clusterOf } from "../../kubernetes/live/live.ts";
 import { postgresSystems } from "./providers/cloudnative-pg.ts";
 import { jobSystems } from "./providers/jobs.ts";
 import { render } from "./providers/render.ts";
-import { type Found, sourceKinds } from "./providers/system.ts";
+import { type FoundBackups, sourceKinds } from "./providers/system.ts";
 import { veleroSystems } from "./providers/velero.ts";
 
 const tools = [
@@ -32,7 +32,7 @@ export const backups = defineRead({
   async observe({ clusters, clock }, { target }) {
     const only = clusterIn(target);
     const names = only === null ? clusters.all().map(({ name }) => name) : [only];
-    const found = (await Promise.all(names.map((name) => readCluster(clusters, name, target)))).flat();
+    const found = (await Promise.all(names.map((name) => readClusterBackups(clusters, name, target)))).flat();
     const systems = found
       .flatMap((one) => one.systems)
       .filter(
@@ -44,7 +44,7 @@ export const backups = defineRead({
   answer: ({ now, ...found }) => render(found, now),
 });
 
-export async function readCluster(clusters: Clusters, name: string, target: Target): Promise<readonly Found[]> {
+export async function readClusterBackups(clusters: Clusters, name: string, target: Target): Promise<readonly FoundBackups[]> {
   const object = target.kind === "object" ? target.object : null;
   const namespace = target.kind === "namespace" ? target.namespace : (object?.namespace ?? null);
   const cluster = clusterOf(clusters, name);

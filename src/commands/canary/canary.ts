@@ -1,12 +1,12 @@
 // `canary`: shifts a route's weights step by step.
 // The plan's change is the first step, and the plan's `end` holds the others.
 
-import { draft, spoken } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
-import { canaryTerms, patienceMs } from "../../core/records/canary.ts";
+import { canaryTerms, missingDataTimeoutMs } from "../../core/records/canary.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { workloadBehind } from "../../kubernetes/live/behind.ts";
+import { workloadBehind } from "../../kubernetes/live/backends.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import {
   type Backend,
@@ -20,7 +20,7 @@ import {
   splitPatch,
   splitsWith,
 } from "../../kubernetes/routes.ts";
-import { routingChange, whyControlled } from "../traffic/routing/routing-change.ts";
+import { routingChange, checkNotControlled } from "../traffic/routing/routing-change.ts";
 import { canaryParams } from "./params.ts";
 
 /** The request waits this long for an undo that fails. The bot keeps trying after that too. */
@@ -45,7 +45,7 @@ export const canary = defineChange({
   async observe({ clusters, canaries }, { target, backend: typed, instance }, { requestId }) {
     const live = await readLive(clusters, target);
     if (isRefusal(live)) return live;
-    const backend = whyControlled(live) ?? (await canaries.whyTaken(target, requestId)) ?? backendMeant(live, typed);
+    const backend = checkNotControlled(live) ?? (await canaries.checkRouteFree(target, requestId)) ?? backendMeant(live, typed);
     if (isRefusal(backend)) return backend;
     const cluster = clusterOf(clusters, target.cluster);
     const workload = isRefusal(cluster) ? cluster : await workloadBehind(cluster, target, backend);
@@ -64,12 +64,12 @@ export const canary = defineChange({
         seeWeights(live),
       );
     const during = splitAt(object, to, first);
-    const afterMs = steps.length * (everyMs + patienceMs) + patienceMs;
+    const afterMs = steps.length * (everyMs + missingDataTimeoutMs) + missingDataTimeoutMs;
     const limits = { maxErrorPercent: args.maxErrors ?? 1, minRequests: args.minRequests ?? 100 };
     const planned = { to, workload: { kind: kind.kind, name, uid }, server, steps, everyMs, ...limits };
     return draft({
       ...routingChange(live, splitPatch(object, to, during)),
-      title: `Canary: shift ${spoken(ref)} to ${name}`,
+      title: `Canary: shift ${formatObjectInProse(ref)} to ${name}`,
       goals: [{ kind: "canary", object: ref }],
       undo: { kind: "none", because: "The bot puts the weights back unless every step passes its check." },
       notes: canaryTerms(planned),

@@ -4,25 +4,25 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { flag, flagOf, readDuration, target, wholeNumber, word } from "../../core/verbs/params.ts";
 import { routeKinds } from "../../kubernetes/routes.ts";
 
-const wrong = (says: string, example: string): Refusal =>
+const badArgument = (says: string, example: string): Refusal =>
   refuse("bad-argument", says, `Example: \`/ops canary ROUTE BACKEND ${example}\``);
 
 function readSteps(text: string): readonly number[] | Refusal {
   const steps = text.split(",").map((one) => (/^[1-9]\d{0,2}$/.test(one) ? Number(one) : Number.NaN));
   if (steps.length <= 10 && steps.every((step, index) => step <= 100 && step > (steps[index - 1] ?? 0))) return steps;
-  return wrong(`Steps are up to 10 rising numbers from 1 to 100, not “${text}”.`, "--steps 10,50,100");
+  return badArgument(`Steps are up to 10 rising numbers from 1 to 100, not “${text}”.`, "--steps 10,50,100");
 }
 
 function readEvery(text: string): number | Refusal {
   const ms = readDuration(text);
   if (isRefusal(ms) || (ms >= 10_000 && ms <= 3_600_000)) return ms;
-  return wrong(`A step lasts from 10s to 1h, not ${text}.`, "--every 5m");
+  return badArgument(`A step lasts from 10s to 1h, not ${text}.`, "--every 5m");
 }
 
 /** The sign is required: 0.05 could mean 5% or 0.05%. */
 function readPercent(text: string): number | Refusal {
   if (/^\d{1,2}(\.\d{1,3})?%$/.test(text)) return Number.parseFloat(text);
-  return wrong(`The limit is a percentage below 100 with its sign, not “${text}”.`, "--max-errors 0.5%");
+  return badArgument(`The limit is a percentage below 100 with its sign, not “${text}”.`, "--max-errors 0.5%");
 }
 
 const requests = { usage: "N", summary: "the fewest requests in a step; 100 if left out", min: 1, max: 100_000_000 };

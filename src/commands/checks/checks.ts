@@ -4,10 +4,10 @@ import { fullName } from "../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { type Check, checkNeeds, checkSets } from "../../core/verbs/check.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { flag, flagOf, optionalWordOf, scope, wholeNumber } from "../../core/verbs/params.ts";
 import { digestOf, shortHash } from "./findings/digest.ts";
-import { placeText } from "./findings/mends.ts";
+import { placeText } from "./findings/fixes.ts";
 import { render, type Shown } from "./findings/render.ts";
 import { allChecks } from "./topics/index.ts";
 
@@ -64,7 +64,7 @@ export const checks = defineRead({
 });
 
 /** A service account's digest is posted to a channel, and each channel must be told of a finding once. */
-const readerOf = ({ person, channelId, stepOf }: Asking): string =>
+const readerOf = ({ person, channelId, stepOf }: CommandContext): string =>
   person.runsAs === undefined ? person.account.userId : `${person.account.userId} ${channelId} ${stepOf ?? "report"}`;
 
 function checksOf(word: string): readonly Check[] {

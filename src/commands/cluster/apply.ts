@@ -9,18 +9,18 @@ import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { document, flag, flagOf, onOff } from "../../core/verbs/params.ts";
-import { clusterFor } from "../../kubernetes/live/place.ts";
+import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 import { isSpark } from "../../kubernetes/spark/application.ts";
 import { appliedGoal } from "../spark/applications/plan.ts";
-import { applyChange, type ConflictWay, conflictWays, type Prepared } from "./manifests/apply-object.ts";
+import { applyChange, type ConflictMode, conflictModes, type PreparedDocument } from "./manifests/apply-object.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
-import { duplicateIn, splitStages } from "./manifests/stages.ts";
-import { readAsWords } from "./rights/read-as.ts";
+import { checkDuplicates, splitStages } from "./manifests/stages.ts";
+import { formatReadAs } from "./rights/read-as.ts";
 
 interface Facts {
   readonly cluster: string;
-  readonly objects: readonly Prepared[];
+  readonly objects: readonly PreparedDocument[];
   /** Notes on values that were parsed differently from how they were typed. */
   readonly readAs: readonly string[];
   /** The manifests that can't be dry-run until `objects` exist, or null. */
@@ -28,13 +28,13 @@ interface Facts {
   readonly laterCount: number;
 }
 
-const conflictWords = {
+const conflictsParam = {
   usage: "take|leave",
   summary: "fields that others changed: take them over (approvers see it), or leave them as they are",
 };
 
-function readConflicts(text: string): ConflictWay | Refusal {
-  const way = conflictWays.find((one) => one !== "ask" && text.toLowerCase().startsWith(one));
+function readConflicts(text: string): ConflictMode | Refusal {
+  const way = conflictModes.find((one) => one !== "ask" && text.toLowerCase().startsWith(one));
   if (way !== undefined) return way;
   return refuse(
     "bad-argument",
@@ -60,7 +60,7 @@ export const apply = defineChange({
     manifest: document("YAML or JSON of one or several objects"),
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     namespace: flag({ usage: "NAMESPACE", summary: "for objects without a namespace" }),
-    conflicts: flagOf(conflictWords, readConflicts),
+    conflicts: flagOf(conflictsParam, readConflicts),
     forceConflicts: onOff("the same as --conflicts take"),
   },
   needs: ["clusters", "manifests"],
@@ -69,7 +69,7 @@ export const apply = defineChange({
     if (isRefusal(cluster)) return cluster;
     const documents = await manifests.read(args.manifest);
     if (isRefusal(documents)) return documents;
-    const duplicate = duplicateIn(documents, args.namespace ?? null);
+    const duplicate = checkDuplicates(documents, args.namespace ?? null);
     if (duplicate !== null) return duplicate;
     const stages = await splitStages(cluster, documents, args.namespace ?? null);
     if (isRefusal(stages)) return stages;
@@ -78,7 +78,7 @@ export const apply = defineChange({
     const written = { manifests, text: args.manifest, documents: stages.now };
     const objects = await prepareAll(cluster, written, options);
     if (isRefusal(objects)) return objects;
-    const readAs = stages.now.flatMap(readAsWords);
+    const readAs = stages.now.flatMap(formatReadAs);
     return { cluster: cluster.info.name, objects, readAs, later: stages.laterText, laterCount: stages.laterCount };
   },
   decide: ({ cluster, objects, readAs, later, laterCount }, args): Draft | Refusal => {
@@ -139,14 +139,14 @@ function nothingToDo(cluster: string, count: number, laterCount: number): Refusa
 const rolling: ReadonlySet<string> = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
 
 /** Judged by what will be stored: a manifest may pause a rollout. */
-function goalOf({ ref, live, after }: Prepared): Pick<Draft, "goals" | "notes"> {
+function goalOf({ ref, live, after }: PreparedDocument): Pick<Draft, "goals" | "notes"> {
   if (after !== null && isSpark(ref.kind)) return appliedGoal(ref, live, after);
   if (after === null || ref.kind.group !== "apps" || !rolling.has(ref.kind.kind))
     return { goals: [{ kind: "present", object: ref }], notes: [] };
   return rolloutOf(after, ref);
 }
 
-function risksOf(one: Prepared): readonly RiskFact[] {
+function risksOf(one: PreparedDocument): readonly RiskFact[] {
   const owners = one.live === null ? [] : ownershipFacts(one.live, fullName(one.ref), one.neighbours);
   const taken = one.takes.map(
     (conflict): RiskFact => ({

@@ -1,14 +1,14 @@
 // `changes`: shows recent changes to a workload, namespace, node or cluster, newest first.
 
-import { changesKeptMs } from "../../core/ports/recent-changes.ts";
+import { recentChangesRetentionMs } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
-import { ownChanges } from "./changes/own.ts";
-import { placeOf } from "./changes/place.ts";
+import { listBotChanges } from "./changes/bot-changes.ts";
+import { changesScopeOf } from "./changes/scope.ts";
 import { type Facts, render } from "./changes/render.ts";
 
-const usualMs = 2 * 60 * 60_000;
+const defaultSinceMs = 2 * 60 * 60_000;
 const since = { usage: "DURATION", summary: "how far back: 2h by default, 24h at most" };
 
 export const changes = defineRead({
@@ -23,18 +23,18 @@ export const changes = defineRead({
   },
   needs: ["clusters", "requests", "clock"],
   observe: async ({ clusters, requests, clock }, args, { person }): Promise<Facts | Refusal> => {
-    const place = await placeOf(clusters, args.target);
+    const place = await changesScopeOf(clusters, args.target);
     if (isRefusal(place)) return place;
     const { cluster, namespace, about, where } = place;
     const until = clock.now();
     const query = {
-      since: until - Math.min(args.since ?? usualMs, changesKeptMs),
+      since: until - Math.min(args.since ?? defaultSinceMs, recentChangesRetentionMs),
       namespace,
       ...(about === null ? {} : { about }),
     };
     const [seen, own] = await Promise.all([
       cluster.changes(query),
-      ownChanges({ requests, cluster }, query, { kind: "person", person, role: null }),
+      listBotChanges({ requests, cluster }, query, { kind: "person", person, role: null }),
     ]);
     if (isRefusal(seen)) return seen;
     return { where, since: query.since, until, seen, own, isWide: namespace === null };

@@ -1,13 +1,13 @@
 // `cordon`: marks a node unschedulable, as kubectl does. Its pods keep running.
 
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
-import { noneLeft, othersNotes, othersThatTakePods } from "./nodes/other-nodes.ts";
+import { noNodesLeftRisks, otherNodesNotes, countOtherSchedulableNodes } from "./nodes/other-nodes.ts";
 
 interface Facts {
   readonly live: Live;
@@ -31,7 +31,7 @@ export const cordon = defineChange({
     if (isRefusal(live)) return live;
     const cluster = clusterOf(clusters, args.target.cluster);
     if (isRefusal(cluster)) return cluster;
-    const others = await othersThatTakePods(cluster, live);
+    const others = await countOtherSchedulableNodes(cluster, live);
     return isRefusal(others) ? others : { live, others };
   },
   decide: ({ live, others }) => {
@@ -39,12 +39,12 @@ export const cordon = defineChange({
     if (at(live.object, "spec", "unschedulable") === true)
       return refuse("already-so", `${name} is already cordoned.`, `To allow new pods on it: \`/ops uncordon ${name}\``);
     return draft({
-      title: `Cordon node ${spoken(live.ref)}`,
+      title: `Cordon node ${formatObjectInProse(live.ref)}`,
       changes: [patchOf(live, { spec: { unschedulable: true } })],
       goals: [{ kind: "present", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "uncordon", args: { target: name } }, says: "Uncordon it" },
-      risks: noneLeft(others, name),
-      notes: [...othersNotes(others), "Pods that run on it keep running."],
+      risks: noNodesLeftRisks(others, name),
+      notes: [...otherNodesNotes(others), "Pods that run on it keep running."],
     });
   },
 });

@@ -1,6 +1,6 @@
 // `delete`: deletes one object, with its uid as a precondition.
 
-import { draft, spoken } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject, kindTitle, pathOf } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -8,7 +8,7 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
-import { meaningOf } from "../../kubernetes/normalise.ts";
+import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 
 const deletionWithinMs = 10 * 60_000;
@@ -39,7 +39,7 @@ export const deleteObject = defineChange({
       );
     }
     return draft({
-      title: `Delete ${kindTitle(live.ref.kind)} ${spoken(live.ref)}`,
+      title: `Delete ${kindTitle(live.ref.kind)} ${formatObjectInProse(live.ref)}`,
       changes: [
         {
           kind: "object",
@@ -53,7 +53,7 @@ export const deleteObject = defineChange({
             body: { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: "Background" },
             guard: "delete-preconditions",
           },
-          before: meaningOf(live.object),
+          before: normalizeObject(live.object),
         },
       ],
       goals: [{ kind: "gone", object: live.ref }],

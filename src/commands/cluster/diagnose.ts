@@ -1,6 +1,6 @@
 // `diagnose`: finds what is wrong with a workload, namespace, node or cluster, since when, and how to fix it.
 
-import { ownTurn } from "../../core/async/turns.ts";
+import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { waitingFor } from "../../core/async/waiting.ts";
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Picture } from "../../core/messages/picture.ts";
@@ -9,7 +9,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, scope, type Target } from "../../core/verbs/params.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { clusterFor } from "../../kubernetes/live/place.ts";
+import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { linksTo, type Page, pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import { applications, schedules } from "../../kubernetes/spark/application.ts";
@@ -17,10 +17,10 @@ import { type Diagnosis, diagnose as judge } from "../diagnose/diagnose.ts";
 import { collect } from "../diagnose/gather/collect.ts";
 import { usedChanges } from "../diagnose/gather/of-changes.ts";
 import { render } from "../diagnose/gather/render.ts";
-import { asPolicyLets } from "../diagnose/gather/without-logs.ts";
+import { withoutDeniedLogs } from "../diagnose/gather/without-logs.ts";
 import { momentsIn } from "../diagnose/moments.ts";
 
-export interface Seen {
+export interface DiagnosisResult {
   readonly cluster: string;
   readonly diagnosis: Diagnosis;
   /** Plots that show the problem over time. */
@@ -56,7 +56,7 @@ export const diagnose = defineRead({
   },
   needs: ["clusters", "clock", "systems", "policy"],
   observe: async (ports, { target }, { person }) =>
-    seeDiagnosis({ ...ports, clusters: await asPolicyLets(ports, target, person) }, target, person.zone),
+    runDiagnosis({ ...ports, clusters: await withoutDeniedLogs(ports, target, person) }, target, person.zone),
   answer: ({ cluster, diagnosis, pictures, symptoms, pages }, { why }) => {
     const said = render(diagnosis, { cluster, isWhole: why });
     const cause = diagnosis.state === "well" ? null : (diagnosis.causes[0]?.says ?? null);
@@ -65,11 +65,11 @@ export const diagnose = defineRead({
   },
 });
 
-export async function seeDiagnosis(
+export async function runDiagnosis(
   { clusters, clock, systems }: Pick<Ports, "clusters" | "clock" | "systems">,
   target: Target,
   zone: string,
-): Promise<Seen | Refusal> {
+): Promise<DiagnosisResult | Refusal> {
   const cluster =
     target.kind === "everything"
       ? clusterFor(clusters, undefined)
@@ -82,7 +82,7 @@ export async function seeDiagnosis(
   ]);
   if (isRefusal(read)) return read;
   const changes = await usedChanges(cluster, clock, read);
-  await ownTurn();
+  await yieldToEventLoop();
   const diagnosis = judge({ ...read, changes, signals: told.signals, unread: [...read.unread, ...told.unread] });
   const shown = diagnosis.state === "well" ? [] : told.signals.flatMap(({ picture }) => picture ?? []);
   const pictures = shown.slice(0, 1).map((one) => ({ ...one, moments: [...one.moments, ...momentsIn(read, one)] }));

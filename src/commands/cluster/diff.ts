@@ -7,14 +7,14 @@ import type { ManifestDocument } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { document, flag, type Target } from "../../core/verbs/params.ts";
-import { withZeros } from "../../kubernetes/left-out.ts";
-import { clusterFor, scopeIn } from "../../kubernetes/live/place.ts";
-import { meaningOf } from "../../kubernetes/normalise.ts";
+import { withZeros } from "../../kubernetes/omitted-zeros.ts";
+import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
+import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
 import { locate } from "./manifests/apply-object.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
 import { splitStages } from "./manifests/stages.ts";
-import { readAsWords } from "./rights/read-as.ts";
+import { formatReadAs } from "./rights/read-as.ts";
 
 interface Facts {
   readonly diffs: readonly ObjectDiff[];
@@ -64,7 +64,7 @@ export const diff = defineRead({
       const { before, after } = withZeros({ before: shown[2 * index] ?? null, after: shown[2 * index + 1] ?? null });
       diffs.push({ name, text: textDiff(name, before, after) });
     }
-    return { diffs, readAs: stages.now.flatMap(readAsWords), laterCount: stages.laterCount };
+    return { diffs, readAs: stages.now.flatMap(formatReadAs), laterCount: stages.laterCount };
   },
   answer: ({ diffs, readAs, laterCount }) => {
     const notes: Part[] = readAs.map((text) => ({ kind: "small", text: [text] }));
@@ -105,7 +105,7 @@ export const diff = defineRead({
   },
 });
 
-const meaningOrNull = (object: KubeObject | null): KubeObject | null => (object === null ? null : meaningOf(object));
+const meaningOrNull = (object: KubeObject | null): KubeObject | null => (object === null ? null : normalizeObject(object));
 
 /**
  * Returns the objects that the documents name. A kind that is only being defined has no known scope, so the whole

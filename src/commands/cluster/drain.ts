@@ -1,17 +1,17 @@
 // `drain`: cordons a node and evicts its pods one after another, as kubectl does.
 
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { at, numberAt } from "../../core/json/json.ts";
 import { fullName, isEviction, type KubeObject } from "../../core/kube/kube.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { onOff, target } from "../../core/verbs/params.ts";
-import { type Drained, evictionWithinMs, type Fate, fateOf } from "../../kubernetes/drain.ts";
+import { type Drained, evictionWithinMs, type DrainOutcome, drainOutcomeOf } from "../../kubernetes/drain.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
-import { blockedRisks, evictionOf, evictionRisks, guardedLast, type Leaving, twiceGuarded } from "./nodes/evictions.ts";
-import { noneLeft, othersNotes, othersThatTakePods } from "./nodes/other-nodes.ts";
-import { budgetsOf, type PodsOnNode, placed, podsOnNode } from "./nodes/pods-on-node.ts";
+import { blockedRisks, evictionOf, evictionRisks, guardedLast, type PodToEvict, checkOverlappingBudgets } from "./nodes/evictions.ts";
+import { noNodesLeftRisks, otherNodesNotes, countOtherSchedulableNodes } from "./nodes/other-nodes.ts";
+import { budgetsOf, type PodsOnNode, namespacedNameOf, podsOnNode } from "./nodes/pods-on-node.ts";
 
 interface Facts extends PodsOnNode {
   readonly live: Live;
@@ -48,7 +48,7 @@ export const drain = defineChange({
     if (isRefusal(live)) return live;
     const cluster = clusterOf(clusters, args.target.cluster);
     if (isRefusal(cluster)) return cluster;
-    const others = await othersThatTakePods(cluster, live);
+    const others = await countOtherSchedulableNodes(cluster, live);
     if (isRefusal(others)) return others;
     const pods = await podsOnNode(cluster, live.ref.name);
     if (isRefusal(pods)) return pods;
@@ -59,15 +59,15 @@ export const drain = defineChange({
     const name = fullName(live.ref);
     const fates = pods.map((pod) => ({
       pod,
-      fate: fateOf(pod, (namespace, set) => !missingSets.has(`${namespace}/${set}`)),
+      fate: drainOutcomeOf(pod, (namespace, set) => !missingSets.has(`${namespace}/${set}`)),
     }));
     const leaving = guardedLast(
-      fates.filter((one): one is Leaving => one.fate.kind === "evicted"),
+      fates.filter((one): one is PodToEvict => one.fate.kind === "evicted"),
       budgets,
     );
     // Pods come and go on a busy node: what was approved are the evictions of these, and they stay the same.
     const known = approved === undefined ? null : objectChanges(approved).filter(({ call }) => isEviction(call));
-    const lacking = known === null ? (notAsked(leaving, { name, ...args }) ?? twiceGuarded(leaving, budgets)) : null;
+    const lacking = known === null ? (checkLossAllowed(leaving, { name, ...args }) ?? checkOverlappingBudgets(leaving, budgets)) : null;
     if (lacking !== null) return lacking;
     const isCordoned = at(live.object, "spec", "unschedulable") === true;
     if (isCordoned && leaving.length === 0)
@@ -83,14 +83,14 @@ export const drain = defineChange({
       ...leaving.map(({ pod }) => numberAt(pod, 30, "spec", "terminationGracePeriodSeconds")),
     );
     return draft({
-      title: `Drain node ${spoken(live.ref)}: evict ${evictions.length} ${evictions.length === 1 ? "pod" : "pods"}`,
+      title: `Drain node ${formatObjectInProse(live.ref)}: evict ${evictions.length} ${evictions.length === 1 ? "pod" : "pods"}`,
       changes: [...cordon, ...evictions],
       goals: [{ kind: "drained", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "uncordon", args: { target: name } }, says: "Uncordon it" },
-      risks: [...noneLeft(others, name), ...evictionRisks(evictions, name), ...blockedRisks(leaving, budgets)],
+      risks: [...noNodesLeftRisks(others, name), ...evictionRisks(evictions, name), ...blockedRisks(leaving, budgets)],
       notes: [
         ...stayNotes(fates.map(({ fate }) => fate)),
-        ...othersNotes(others),
+        ...otherNodesNotes(others),
         `If a PodDisruptionBudget blocks an eviction, it is tried again for ${evictionWithinMs / 60_000} minutes.`,
         "Only these pods are evicted. Pods that come to the node later are named at the end.",
         "Uncordon does not bring evicted pods back.",
@@ -100,14 +100,14 @@ export const drain = defineChange({
   },
 });
 
-interface Asked {
+interface DrainArgs {
   readonly name: string;
   readonly deleteEmptydirData: boolean;
   readonly force: boolean;
 }
 
 /** Refuses permanent loss unless a flag allows it. The hint lists all the flags that are needed. */
-function notAsked(leaving: readonly Leaving[], { name, deleteEmptydirData, force }: Asked): Refusal | null {
+function checkLossAllowed(leaving: readonly PodToEvict[], { name, deleteEmptydirData, force }: DrainArgs): Refusal | null {
   const losing = deleteEmptydirData ? [] : leaving.filter(({ fate }) => fate.loses.length > 0);
   const alone = force ? [] : leaving.filter(({ fate }) => fate.isUnmanaged);
   if (losing.length + alone.length === 0) return null;
@@ -126,15 +126,15 @@ const losses = ({ loses }: Drained): string => ` (${loses.join(", ")})`;
 
 const namesShown = 10;
 
-function list(leaving: readonly Leaving[], more: (fate: Drained) => string): string {
-  const names = leaving.slice(0, namesShown).map(({ pod, fate }) => `${placed(pod)}${more(fate)}`);
+function list(leaving: readonly PodToEvict[], more: (fate: Drained) => string): string {
+  const names = leaving.slice(0, namesShown).map(({ pod, fate }) => `${namespacedNameOf(pod)}${more(fate)}`);
   const rest = leaving.length - names.length;
   return `${names.join(", ")}${rest > 0 ? ` and ${rest} more` : ""}`;
 }
 
 const staying = { leaving: "being deleted already", daemon: "of DaemonSets", static: "static" } as const;
 
-function stayNotes(fates: readonly Fate[]): readonly string[] {
+function stayNotes(fates: readonly DrainOutcome[]): readonly string[] {
   const counts = (["daemon", "static", "leaving"] as const).map((kind) => {
     const count = fates.filter((fate) => fate.kind === kind).length;
     return count === 0 ? "" : `${count} ${staying[kind]}`;

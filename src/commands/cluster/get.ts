@@ -7,12 +7,12 @@ import type { KubeTable } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, flagOf, listFlagOf, onOff, optionalWord, wholeNumber, wordOf } from "../../core/verbs/params.ts";
-import { chosenBy } from "../../kubernetes/chosen-by.ts";
-import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
+import { withKindChoices } from "../../kubernetes/kind-choices.ts";
+import { clusterFor, checkNamespace, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { readSelector } from "./workloads/label-selector.ts";
 
-const most = { usage: "N", summary: "how many rows at most; 100 by default", min: 1, max: 1000 };
-const kindWords = { usage: "KIND[/NAME]", summary: "any kind the cluster knows, with kubectl's short names" };
+const limitParam = { usage: "N", summary: "how many rows at most; 100 by default", min: 1, max: 1000 };
+const kindParam = { usage: "KIND[/NAME]", summary: "any kind the cluster knows, with kubectl's short names" };
 
 interface KindName {
   readonly kind: string;
@@ -38,27 +38,27 @@ export const get = defineRead({
     "get pods -l team=payments -A",
   ],
   params: {
-    kind: wordOf(kindWords, readKind),
+    kind: wordOf(kindParam, readKind),
     name: optionalWord({ usage: "NAME", summary: "one object" }),
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     allNamespaces: onOff("in all namespaces; short: -A"),
     namespace: flag({ usage: "NAMESPACE", summary: "which namespace; all if left out" }),
     selector: listFlagOf({ usage: "SELECTOR", summary: "labels, as app=checkout,tier!=cache" }, readSelector),
     wide: onOff("all columns"),
-    limit: flagOf(most, wholeNumber(most)),
+    limit: flagOf(limitParam, wholeNumber(limitParam)),
   },
   needs: ["clusters"],
   looksAt: async ({ clusters }, args) => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
     const kind = await cluster.kindOf(args.kind.kind);
-    return isRefusal(kind) ? chosenBy(kind, commandOf(args)) : [scopeIn(cluster, namespaceOf(kind, args))];
+    return isRefusal(kind) ? withKindChoices(kind, commandOf(args)) : [scopeIn(cluster, namespaceOf(kind, args))];
   },
   observe: async ({ clusters }, args): Promise<Facts | Refusal> => {
     const cluster = clusterFor(clusters, args.cluster);
     if (isRefusal(cluster)) return cluster;
     const kind = await cluster.kindOf(args.kind.kind);
-    if (isRefusal(kind)) return chosenBy(kind, commandOf(args));
+    if (isRefusal(kind)) return withKindChoices(kind, commandOf(args));
     if (!kind.verbs.includes("list")) {
       return refuse(
         "wrong-kind",
@@ -76,7 +76,7 @@ export const get = defineRead({
       ...(args.selector === undefined ? {} : { labelSelector: args.selector }),
     });
     if (isRefusal(table)) return table;
-    const missing = table.rows.length === 0 && namespace !== null ? await missingNamespace(cluster, namespace) : null;
+    const missing = table.rows.length === 0 && namespace !== null ? await checkNamespace(cluster, namespace) : null;
     const count = table.rows.length;
     const word = count === 1 ? kind.singular || kind.kind.toLowerCase() : kind.resource;
     const what = `${name === undefined ? word : `${word} ${name}`} on ${cluster.info.name}${inside(namespace)}`;

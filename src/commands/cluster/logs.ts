@@ -1,15 +1,15 @@
 // `logs`: shows the last log lines of a container, from a pod or from a workload's newest failing pod.
 import { RE2JS } from "re2js";
 import { code, message, type Part } from "../../core/messages/message.ts";
-import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, flagOf, onOff, readDuration, target, wholeNumber, withExample } from "../../core/verbs/params.ts";
-import { keptLog } from "./logs/kept-log.ts";
-import { type LiveLog, liveLog, usualTail } from "./logs/live-log.ts";
+import { readStoredLog } from "./logs/stored-log.ts";
+import { type LiveLog, readLiveLog, defaultTail } from "./logs/live-log.ts";
 
-const sinceWords = { usage: "DURATION", summary: "how far back, for example 15m" };
-const tailWords = { usage: "N", summary: "how many lines; 200 by default", min: 1, max: 5000 };
+const sinceParam = { usage: "DURATION", summary: "how far back, for example 15m" };
+const tailParam = { usage: "N", summary: "how many lines; 200 by default", min: 1, max: 5000 };
 
 interface Facts extends LiveLog {
   /** Why the cluster has no log, and the log system that has one. */
@@ -29,20 +29,20 @@ export const logs = defineRead({
       summary: "a pod or a workload",
       mayBeGone: true,
     }),
-    since: flagOf(sinceWords, withExample("logs checkout --since 15m", readDuration)),
+    since: flagOf(sinceParam, withExample("logs checkout --since 15m", readDuration)),
     grep: flag({ usage: "PATTERN", summary: "only lines that match (RE2 syntax)" }),
     previous: onOff("the log before the last restart"),
     container: flag({ usage: "CONTAINER", summary: "which container" }),
-    tail: flagOf(tailWords, wholeNumber(tailWords)),
+    tail: flagOf(tailParam, wholeNumber(tailParam)),
   },
   needs: ["clusters", "systems", "policy"],
   observe: async ({ clusters, systems, policy }, args, { person, requestedAt }): Promise<Facts | Refusal> => {
-    const read = await liveLog(clusters, args);
+    const read = await readLiveLog(clusters, args);
     const isGone = isRefusal(read) && (read.code === "no-such-target" || read.code === "no-logs");
     if (!isGone || args.previous) return read;
-    const most = args.grep === undefined ? (args.tail ?? usualTail) : 1_000;
+    const most = args.grep === undefined ? (args.tail ?? defaultTail) : 1_000;
     const wanted = { object: args.target, since: args.since, most, person, requestedAt };
-    const found = await keptLog({ clusters, systems, policy }, wanted);
+    const found = await readStoredLog({ clusters, systems, policy }, wanted);
     if (found === null) return read;
     const { pod, others, text, more, server, warnings } = found;
     return { pod, others, log: { container: "", text, more }, kept: { why: read.message, server, warnings } };
@@ -50,10 +50,10 @@ export const logs = defineRead({
   answer: ({ pod, others, log, kept }, args) => {
     const lines = matching(log.text, args.grep);
     if (isRefusal(lines)) return lines;
-    const shown = lines.slice(-(args.tail ?? usualTail));
+    const shown = lines.slice(-(args.tail ?? defaultTail));
     if (shown.length === 0) {
       const isAll = args.grep === undefined && args.since === undefined;
-      return mendedBy(
+      return withFixes(
         isAll && args.previous ? [] : [isAll ? { previous: "" } : { since: null, grep: null }],
         refuse(
           "no-logs",

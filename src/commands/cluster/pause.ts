@@ -1,7 +1,7 @@
 // `pause`: pauses the rollout of a Deployment or an Argo Rollout.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -10,7 +10,7 @@ import { target } from "../../core/verbs/params.ts";
 import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { pauseRollout } from "../rollouts/argo/pausing.ts";
-import { useRollout } from "../rollouts/argo/use-rollout.ts";
+import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchDeployments } from "./rights/access.ts";
 import { factsOfPause } from "./workloads/template-facts.ts";
 import { pausable } from "./workloads/workloads.ts";
@@ -35,14 +35,14 @@ export const pause = defineChange({
   needs: ["clusters"],
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
   decide: (live) => {
-    const redirect = useRollout(live, "pause");
+    const redirect = redirectToRollout(live, "pause");
     if (redirect !== null) return redirect;
     const name = fullName(live.ref);
     if (at(live.object, "spec", "paused") === true) {
       return refuse("already-so", `The rollout of ${name} is already paused.`, `To continue: \`/ops resume ${name}\``);
     }
     const usual = draft({
-      title: `Pause the rollout of ${spoken(live.ref)}`,
+      title: `Pause the rollout of ${formatObjectInProse(live.ref)}`,
       changes: [patchOf(live, { spec: { paused: true } })],
       goals: [{ kind: "present", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "resume", args: { target: name } }, says: "Resume the rollout" },

@@ -1,8 +1,8 @@
 // `restart`: replaces every pod of a workload, by setting kubectl's annotation on the pod template.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
-import { heldBack, rolloutOf } from "../../changes/drafts/rollout.ts";
+import { draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { rolloutBlocker, rolloutOf } from "../../changes/drafts/rollout.ts";
 import { at, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -11,7 +11,7 @@ import { target } from "../../core/verbs/params.ts";
 import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { restartAtOf, restartRollout } from "../rollouts/argo/restarting.ts";
-import { useRollout } from "../rollouts/argo/use-rollout.ts";
+import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
 import { workloads } from "./workloads/workloads.ts";
@@ -43,7 +43,7 @@ export const restart = defineChange({
   needs: ["clusters"],
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
   decide: (live, _args, asking) => {
-    const redirect = useRollout(live, "restart");
+    const redirect = redirectToRollout(live, "restart");
     if (redirect !== null) return redirect;
     const restartedAt = `${new Date(asking.requestedAt).toISOString().slice(0, 19)}Z`;
     if (at(live.object, "spec", "paused") === true) {
@@ -53,7 +53,7 @@ export const restart = defineChange({
         `First type \`/ops resume ${fullName(live.ref)}\``,
       );
     }
-    const why = heldBack(live.object);
+    const why = rolloutBlocker(live.object);
     if (why !== null) {
       return refuse(
         "unsupported-strategy",
@@ -74,7 +74,7 @@ export const restart = defineChange({
     }
     const facts = templateFacts(live);
     const usual = draft({
-      title: `Restart ${spoken(live.ref)}`,
+      title: `Restart ${formatObjectInProse(live.ref)}`,
       changes: [patchOf(live, { spec: { template: { metadata: { annotations: { [annotation]: restartedAt } } } } })],
       goals: [{ kind: "rollout", object: live.ref }],
       undo: { kind: "none", because: "not possible." },

@@ -1,17 +1,17 @@
 // `resume`: continues the paused rollout of a Deployment or an Argo Rollout.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { boundTo, draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { boundTo, draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import { claimsOf } from "../../kubernetes/gitops/claims.ts";
+import { claimsOf } from "../../kubernetes/gitops/claimed-owners.ts";
 import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { resumeRollout } from "../rollouts/argo/pausing.ts";
-import { useRollout } from "../rollouts/argo/use-rollout.ts";
+import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchDeployments } from "./rights/access.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
 import { pausable } from "./workloads/workloads.ts";
@@ -36,7 +36,7 @@ export const resume = defineChange({
   needs: ["clusters"],
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
   decide: (live, _args, asking) => {
-    const redirect = useRollout(live, "resume");
+    const redirect = redirectToRollout(live, "resume");
     if (redirect !== null) return redirect;
     const name = fullName(live.ref);
     if (at(live.object, "spec", "paused") !== true) {
@@ -56,7 +56,7 @@ export const resume = defineChange({
       return refuse("already-so", `The rollout of ${name} is not paused.`, hint);
     }
     const usual = draft({
-      title: `Resume the rollout of ${spoken(live.ref)}`,
+      title: `Resume the rollout of ${formatObjectInProse(live.ref)}`,
       changes: [boundTo(patchOf(live, { spec: { paused: false } }), "spec.template")],
       goals: [{ kind: "rollout", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "pause", args: { target: name } }, says: "Pause again" },

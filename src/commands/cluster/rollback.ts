@@ -1,7 +1,7 @@
 // `rollback`: returns a workload to an earlier revision, with kubectl's algorithm for each kind.
 
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
-import { draft, jsonPatch, spoken, strategicMerge } from "../../changes/drafts/change.ts";
+import { draft, jsonPatch, formatObjectInProse, strategicMerge } from "../../changes/drafts/change.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { at, type Json, listAt, mapAt } from "../../core/json/json.ts";
 import { fieldManager, fullName, type KubeObject, pathOf } from "../../core/kube/kube.ts";
@@ -22,8 +22,8 @@ import {
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Workload } from "../../kubernetes/live/neighbours.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
-import { meaningOf, sameMeaning } from "../../kubernetes/normalise.ts";
-import { checkRolledOut, useRollout } from "../rollouts/argo/use-rollout.ts";
+import { normalizeObject, isSameNormalized } from "../../kubernetes/normalise.ts";
+import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
@@ -70,7 +70,7 @@ export const rollback = defineChange({
     const name = fullName(live.ref);
     if (at(live.object, "spec", "paused") === true) {
       return (
-        useRollout(live, "rollback") ??
+        redirectToRollout(live, "rollback") ??
         refuse(
           "paused",
           `The rollout of ${name} is paused, so a rollback would not start.`,
@@ -83,11 +83,11 @@ export const rollback = defineChange({
     if (isRefusal(wanted))
       // A Rollout keeps revisions of its own, with other numbers.
       return (
-        (args.to === undefined ? useRollout(live, "rollback") : null) ??
+        (args.to === undefined ? redirectToRollout(live, "rollback") : null) ??
         refuse(wanted.code, `${name}: ${wanted.message}`, `${wanted.hint} Details: \`/ops history ${name}\``.trim())
       );
     const current = revisions.at(-1);
-    if (sameMeaning(withoutHash(mapAt(live.object, "spec", "template")), wanted.template)) {
+    if (isSameNormalized(withoutHash(mapAt(live.object, "spec", "template")), wanted.template)) {
       return (
         checkRolledOut(live) ??
         refuse(
@@ -105,7 +105,7 @@ export const rollback = defineChange({
     const read = rolloutOf(live.object, live.ref);
     const from = current === undefined ? "" : ` from revision ${current.revision}`;
     return draft({
-      title: `Roll back ${spoken(live.ref)}${from} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
+      title: `Roll back ${formatObjectInProse(live.ref)}${from} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
       changes: [changeTo(live, wanted)],
       goals: read.goals,
       undo:
@@ -136,7 +136,7 @@ function revisionAskedFor({ call: { body } }: ObjectChange, revisions: readonly 
   const template = mapAt(listAt(body)[0], "value");
   return (
     revisions.findLast((one) =>
-      one.data === null ? sameMeaning(one.template, template) : sameMeaning(one.data, mapAt(body)),
+      one.data === null ? isSameNormalized(one.template, template) : isSameNormalized(one.data, mapAt(body)),
     ) ?? refuse("no-such-revision", "The revision that was requested is no longer in the history.", "")
   );
 }
@@ -148,7 +148,7 @@ function onlyRestarted(name: string, wanted: Revision, better: Revision): Refusa
   const says = `Revision ${wanted.revision} of ${name} has the same images as now (${imagesIn(wanted)}). It only differs by a restart.`;
   const command = `rollback ${name} --to ${better.revision}`;
   const label = `Roll back to ${better.revision} (${imagesIn(better)})`.slice(0, 70);
-  return refuse("already-so", says, `${bestWords(better)}. Type \`/ops ${command}\``, [{ label, command }]);
+  return refuse("already-so", says, `${formatBetterRevision(better)}. Type \`/ops ${command}\``, [{ label, command }]);
 }
 
 /** Notes what differs if the images are the same, and names a healthier revision if there is one. */
@@ -158,13 +158,13 @@ function imageNotes(live: Workload, wanted: Revision, better: Revision | null): 
   const same = imagesOf(now).join() === imagesOf(wanted.template).join() ? [`Same images as now: ${differs}.`] : [];
   const isBetter = better !== null && better !== wanted && (better.readyPods ?? 0) > 0 && wanted.readyPods === 0;
   return isBetter
-    ? [...same, `${bestWords(better)}: \`/ops rollback ${fullName(live.ref)} --to ${better.revision}\``]
+    ? [...same, `${formatBetterRevision(better)}: \`/ops rollback ${fullName(live.ref)} --to ${better.revision}\``]
     : same;
 }
 
 const imagesIn = (revision: Revision): string => revision.images.map(shortImage).join(", ");
 
-const bestWords = (better: Revision): string =>
+const formatBetterRevision = (better: Revision): string =>
   `${(better.readyPods ?? 0) > 0 ? "The last healthy revision is" : "The last different revision is"} ${better.revision} (${imagesIn(better)})`;
 
 function changeTo(live: Workload, wanted: Revision): ObjectChange {
@@ -181,7 +181,7 @@ function changeTo(live: Workload, wanted: Revision): ObjectChange {
       body: wanted.data ?? deploymentPatch(live.object, wanted),
       guard: byTemplate ? "json-patch-test" : "body-metadata",
     },
-    before: meaningOf(live.object),
+    before: normalizeObject(live.object),
   };
 }
 

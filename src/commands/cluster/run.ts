@@ -3,7 +3,7 @@
 import { jobDraft } from "../../changes/drafts/job-from.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import { whyHeld } from "../../features/quality/model/holds.ts";
+import { checkNotHeld } from "../../features/quality/model/holds.ts";
 import { readOrigin } from "../../kubernetes/live/made-from.ts";
 
 export const run = defineChange({
@@ -18,5 +18,5 @@ export const run = defineChange({
   params: { target: target({ kinds: ["cronjobs.batch"], scope: "object", summary: "the CronJob" }) },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readOrigin(clusters, args.target, "Job"),
-  decide: (origin, _args, asking) => whyHeld(origin, asking) ?? jobDraft(origin, asking),
+  decide: (origin, _args, asking) => checkNotHeld(origin, asking) ?? jobDraft(origin, asking),
 });

@@ -1,7 +1,7 @@
 // `scale`: sets a workload's number of replicas through the scale subresource, as kubectl does.
 
 import { goalOf, patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, mergePatch, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
+import { draft, mergePatch, mergePatchWhile, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fieldManager, fullName, type KubeObject, labelsOf, pathOf } from "../../core/kube/kube.ts";
@@ -11,15 +11,15 @@ import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target, wholeNumber, wordOf } from "../../core/verbs/params.ts";
-import { controllerNotes } from "../../kubernetes/gitops/claims.ts";
+import { controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
 import { clusterOf, gone } from "../../kubernetes/live/live.ts";
 import { observationsOf, type Workload } from "../../kubernetes/live/neighbours.ts";
 import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
-import { meaningOf } from "../../kubernetes/normalise.ts";
+import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { isAppliedWith, ownershipFacts } from "../../kubernetes/ownership.ts";
-import { formatRunBy, useRollout } from "../rollouts/argo/use-rollout.ts";
+import { formatRunBy, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchScales } from "./rights/access.ts";
 import { scalable } from "./workloads/workloads.ts";
 
@@ -64,7 +64,7 @@ export const scale = defineChange({
   decide: ({ live, scale: current }, args, { isAhead }) => {
     const now = numberAt(current, 0, "spec", "replicas");
     // A migration to a Rollout ends with the removal of the Deployment's own pods.
-    const redirect = now > 0 && args.replicas === 0 ? null : useRollout(live, "scale", String(args.replicas));
+    const redirect = now > 0 && args.replicas === 0 ? null : redirectToRollout(live, "scale", String(args.replicas));
     if (redirect !== null) return redirect;
     if (now === args.replicas && isAhead !== true) {
       return refuse(
@@ -75,7 +75,7 @@ export const scale = defineChange({
     }
     const body: JsonObject = { spec: { replicas: args.replicas } };
     const usual = draft({
-      title: `Scale ${spoken(live.ref)} from ${now} to ${args.replicas} ${args.replicas === 1 ? "replica" : "replicas"}`,
+      title: `Scale ${formatObjectInProse(live.ref)} from ${now} to ${args.replicas} ${args.replicas === 1 ? "replica" : "replicas"}`,
       changes: [
         {
           kind: "object",
@@ -90,7 +90,7 @@ export const scale = defineChange({
             guard: "body-metadata",
           },
           labels: labelsOf(live.object),
-          before: meaningOf(current),
+          before: normalizeObject(current),
           ...(now === 0 ? { bound: templateOf(live) } : {}),
         },
       ],

@@ -26,12 +26,12 @@ import {
 import { podsOf } from "../../kubernetes/pod-names.ts";
 import type { FoundLogs } from "./logs/found-logs.ts";
 import { logMessage } from "./logs/log-answer.ts";
-import { clustersOf, logServerFor, whyNoLogs } from "./logs/log-server.ts";
-import { lastly, searchLogs } from "./logs/search-logs.ts";
+import { clustersOf, logServerFor, checkLogAccess } from "./logs/log-server.ts";
+import { recentRange, searchLogs } from "./logs/search-logs.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
-const usualMs = 3_600_000;
-const sinceMostMs = 7 * 86_400_000;
+const defaultSinceMs = 3_600_000;
+const maxSinceMs = 7 * 86_400_000;
 const level = { usage: "LEVEL", summary: "error, warn or info: this level and worse" };
 
 export const search = defineRead({
@@ -75,15 +75,15 @@ export const search = defineRead({
     return all.map((of): SystemPlace => ({ kind: "system", system, cluster: clusterIn(of), of }));
   },
   observe: async ({ clusters, systems }, args, { person, requestedAt }) => {
-    const { target, text = "", level = null, since: time = usualMs } = args;
+    const { target, text = "", level = null, since: time = defaultSinceMs } = args;
     const server = logServerFor(systems, { cluster: clusterIn(target), named: args.system });
     if (isRefusal(server)) return server;
     const namespace = namespaceIn(target);
     const view = viewOf(server.clusterScope, clusterIn(target));
-    const refused = await whyNoLogs(clusters, view, { person, namespace });
+    const refused = await checkLogAccess(clusters, view, { person, namespace });
     if (refused !== null) return refused;
     const pods = target.kind === "object" ? podsOf(target.object) : null;
-    const sought = { text, level, namespace, cluster: view.matcher, pods, ...lastly(time, requestedAt) };
+    const sought = { text, level, namespace, cluster: view.matcher, pods, ...recentRange(time, requestedAt) };
     const found = await waitingFor(server.title, searchLogs(server.logs, sought));
     if (isRefusal(found)) return found;
     const warnings = [...found.warnings, mixedWarning(server.title, view) ?? []].flat();
@@ -121,6 +121,6 @@ function whereText(target: Target): string {
 
 function readSince(typed: string): number | Refusal {
   const ms = readDuration(typed);
-  if (isRefusal(ms) || (ms >= 60_000 && ms <= sinceMostMs)) return ms;
+  if (isRefusal(ms) || (ms >= 60_000 && ms <= maxSinceMs)) return ms;
   return refuse("bad-argument", `“${typed}” can't be searched.`, "Give a time from 1m to 7d.");
 }

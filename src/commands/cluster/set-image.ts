@@ -1,6 +1,6 @@
 // `set image`: changes the images of a workload's containers, as `kubectl set image` does.
 
-import { draft, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
@@ -62,7 +62,7 @@ export const setImage = defineChange({
     const facts = templateFacts(live);
     const back = changed.map((one) => `${one.name}=${imageNow(live.object, one)}`).join(" ");
     return draft({
-      title: `Set ${changed.map((one) => `${one.name} to ${one.image}`).join(", ")} in ${spoken(live.ref)}`,
+      title: `Set ${changed.map((one) => `${one.name} to ${one.image}`).join(", ")} in ${formatObjectInProse(live.ref)}`,
       changes: [patchOf(live, { spec: { template: { spec } } })],
       goals: read.goals,
       undo: {
@@ -93,14 +93,14 @@ function imageNow(object: KubeObject, wanted: Container): string {
 /** A tag, or a digest of 64 hex digits, or both (distribution/reference). */
 const imagePattern = /^\w[\w./-]*(:\d+\/[\w./-]+)?(:\w[\w.-]{0,127})?(@sha256:[0-9a-f]{64})?$/;
 
-interface Has {
+interface WorkloadContainers {
   readonly containers: readonly Container[];
   /** The workload's full name. */
   readonly name: string;
 }
 
 /** kubectl: pkg/cmd/set/set_image.go; `*` covers init containers too, and stands alone. */
-function imagesOf(text: string, { containers, name: workload }: Has): readonly Container[] | Refusal {
+function imagesOf(text: string, { containers, name: workload }: WorkloadContainers): readonly Container[] | Refusal {
   const wanted = new Map<string, Container>();
   const pairs = text.split(" ").filter((pair) => pair !== "");
   for (const pair of pairs) {

@@ -6,22 +6,22 @@ import type {
   Clusters,
   Overview,
   OverviewScope,
-  TroubledPod,
+  UnhealthyPod,
   WorkloadRow,
 } from "../../core/ports/clusters.ts";
-import type { PartHealth } from "../../core/ports/health.ts";
+import type { ComponentHealth } from "../../core/ports/health.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { scope, type Target } from "../../core/verbs/params.ts";
 import { age } from "../../kubernetes/age.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { withAway } from "./workloads/away.ts";
+import { withOutageWarnings } from "./workloads/outage-warnings.ts";
 import { expiriesToShow, withExpiries } from "./workloads/expiries.ts";
 import { rowsToCheck, withRollouts } from "./workloads/status-rollouts.ts";
 import { workloads } from "./workloads/workloads.ts";
 
-interface Seen {
+interface ClusterStatus {
   readonly cluster: string;
   readonly environment: string;
   readonly scope: OverviewScope;
@@ -44,29 +44,29 @@ export const status = defineRead({
   needs: ["clusters", "health", "checks"],
   async observe({ clusters, health, checks }, args) {
     const seen = await lookOver(clusters, args.target);
-    return isRefusal(seen) ? seen : { ...told(seen, health.parts()), expiries: expiriesToShow(seen, checks) };
+    return isRefusal(seen) ? seen : { ...withComponentHealth(seen, health.parts()), expiries: expiriesToShow(seen, checks) };
   },
-  answer: ({ seen, away, expiries }) => withAway(withExpiries(render(seen), seen, expiries), away),
+  answer: ({ seen, away, expiries }) => withOutageWarnings(withExpiries(render(seen), seen, expiries), away),
   ready: ({ clusters, health, checks }, args) => {
     const places = placesOf(clusters, args.target);
     if (isRefusal(places)) return places;
     const seen = places.map((place) => seenOf(place, place.on.overview(place.scope)));
     if (seen.some(({ overview, scope }) => overview === null || rowsToCheck(overview, scope).length > 0)) return null;
-    const { away } = told(seen, health.parts());
-    return withAway(withExpiries(render(seen), seen, expiriesToShow(seen, checks)), away);
+    const { away } = withComponentHealth(seen, health.parts());
+    return withOutageWarnings(withExpiries(render(seen), seen, expiriesToShow(seen, checks)), away);
   },
 });
 
-interface Told {
-  readonly seen: readonly Seen[];
-  readonly away: readonly PartHealth[];
+interface StatusFacts {
+  readonly seen: readonly ClusterStatus[];
+  readonly away: readonly ComponentHealth[];
 }
 
 /**
  * Merges in component health, which is some seconds old. A cluster that is shown live or is still loading is not
  * reported as down.
  */
-function told(looked: readonly Seen[], parts: readonly PartHealth[]): Told {
+function withComponentHealth(looked: readonly ClusterStatus[], parts: readonly ComponentHealth[]): StatusFacts {
   const partOf = (cluster: string) => parts.find(({ kind, name }) => kind === "cluster" && name === cluster);
   const seen = looked.map((one) => {
     const part = partOf(one.cluster);
@@ -79,11 +79,11 @@ function told(looked: readonly Seen[], parts: readonly PartHealth[]): Told {
   };
 }
 
-interface Looked extends Omit<Seen, "overview" | "isLoading"> {
+interface ClusterScope extends Omit<ClusterStatus, "overview" | "isLoading"> {
   readonly on: Cluster;
 }
 
-async function lookOver(clusters: Clusters, target: Target): Promise<readonly Seen[] | Refusal> {
+async function lookOver(clusters: Clusters, target: Target): Promise<readonly ClusterStatus[] | Refusal> {
   const places = placesOf(clusters, target);
   if (isRefusal(places)) return places;
   const looked = await Promise.all(
@@ -100,13 +100,13 @@ async function lookOver(clusters: Clusters, target: Target): Promise<readonly Se
   return seen.length === 0 && refused !== undefined ? refused : seen;
 }
 
-const seenOf = ({ on: _, ...place }: Looked, overview: Overview | null): Seen => ({
+const seenOf = ({ on: _, ...place }: ClusterScope, overview: Overview | null): ClusterStatus => ({
   ...{ ...place, overview, isLoading: false },
 });
 
-function placesOf(clusters: Clusters, target: Target): readonly Looked[] | Refusal {
+function placesOf(clusters: Clusters, target: Target): readonly ClusterScope[] | Refusal {
   const names = target.kind === "everything" ? clusters.all().map((info) => info.name) : [clusterNameOf(target)];
-  const places: Looked[] = [];
+  const places: ClusterScope[] = [];
   for (const name of names) {
     const on = clusterOf(clusters, name);
     if (isRefusal(on)) return on;
@@ -134,27 +134,27 @@ function scopeOf(target: Target): OverviewScope {
 /** Healthy workloads beyond this many rows are only counted. Unhealthy ones are always listed. */
 const listedWhenWell = 15;
 /** How many workloads get an explanation, and how many pods are listed. The rest are counted. */
-const toldWhy = 5;
+const maxExplained = 5;
 const listedPods = 10;
 
 /**
  * Caches the rendered message by overview identity. Many people ask for the same within a second, and rendering is
  * pure.
  */
-const rendered = new WeakMap<Overview, { readonly of: readonly Seen[]; readonly message: Message }>();
+const rendered = new WeakMap<Overview, { readonly of: readonly ClusterStatus[]; readonly message: Message }>();
 
-function render(seen: readonly Seen[]): Message {
+function render(seen: readonly ClusterStatus[]): Message {
   const first = seen[0]?.overview ?? null;
-  if (first === null) return renderAnew(seen);
+  if (first === null) return renderUncached(seen);
   const kept = rendered.get(first);
   if (kept !== undefined && kept.of.length === seen.length && kept.of.every((one, at) => isSame(one, seen[at])))
     return kept.message;
-  const made = renderAnew(seen);
+  const made = renderUncached(seen);
   rendered.set(first, { of: seen, message: made });
   return made;
 }
 
-function isSame(one: Seen, other: Seen | undefined): boolean {
+function isSame(one: ClusterStatus, other: ClusterStatus | undefined): boolean {
   const { cluster, overview, isLoading } = one;
   return (
     other?.overview === overview &&
@@ -164,15 +164,15 @@ function isSame(one: Seen, other: Seen | undefined): boolean {
   );
 }
 
-function renderAnew(seen: readonly Seen[]): Message {
+function renderUncached(seen: readonly ClusterStatus[]): Message {
   const parts = seen.flatMap((one) => (one.overview === null ? unknown(one) : known(one, one.overview)));
   const troubled = seen.flatMap((one) => unwell(one.overview));
   return message(summaryOf(seen, troubled), parts);
 }
 
 /** Never reports unknown or outdated state as healthy. */
-function summaryOf(seen: readonly Seen[], troubled: readonly WorkloadRow[]): string {
-  const those = (label: string, wanted: (one: Seen) => boolean): string => {
+function summaryOf(seen: readonly ClusterStatus[], troubled: readonly WorkloadRow[]): string {
+  const those = (label: string, wanted: (one: ClusterStatus) => boolean): string => {
     const names = seen.filter(wanted).map((one) => one.cluster);
     return names.length === 0 ? "" : `${label}: ${names.join(", ")}`;
   };
@@ -195,7 +195,7 @@ function unwell(overview: Overview | null): readonly WorkloadRow[] {
     : overview.workloads.filter((row) => row.health !== "healthy" && row.health !== "scaled-to-zero");
 }
 
-function unknown(one: Seen): readonly Part[] {
+function unknown(one: ClusterStatus): readonly Part[] {
   if (one.isLoading)
     return [
       { kind: "heading", icon: "wait", text: `${one.cluster}${environmentOf(one)}` },
@@ -213,7 +213,7 @@ function unknown(one: Seen): readonly Part[] {
   ];
 }
 
-function known(one: Seen, overview: Overview): readonly Part[] {
+function known(one: ClusterStatus, overview: Overview): readonly Part[] {
   const bad = unwell(overview);
   const well = overview.workloads.filter((row) => !bad.includes(row));
   const listed =
@@ -229,7 +229,7 @@ function known(one: Seen, overview: Overview): readonly Part[] {
       icon: bad.length > 0 || !overview.live ? "warn" : "ok",
       text: `${titleOf(one)}${environmentOf(one)}`,
     },
-    ...oldParts(one, overview),
+    ...staleWarningParts(one, overview),
     {
       kind: "text",
       text: [
@@ -249,15 +249,15 @@ function known(one: Seen, overview: Overview): readonly Part[] {
       rows: listed.map((row) => rowOf(row, one.scope.kind)),
     });
   if (left > 0) parts.push({ kind: "small", text: [`and ${left} healthy ones. To see them, name a namespace.`] });
-  for (const row of bad.slice(0, toldWhy))
+  for (const row of bad.slice(0, maxExplained))
     parts.push({
       kind: "text",
       icon: "warn",
       text: [...(only === undefined ? [code(`${row.object.namespace}/${row.object.name}`), " "] : []), row.says],
     });
-  if (bad.length > toldWhy)
-    parts.push({ kind: "small", text: [`and ${bad.length - toldWhy} more unhealthy ones. To see why, name one.`] });
-  for (const note of (one.notes ?? []).slice(0, toldWhy)) parts.push({ kind: "small", text: [note] });
+  if (bad.length > maxExplained)
+    parts.push({ kind: "small", text: [`and ${bad.length - maxExplained} more unhealthy ones. To see why, name one.`] });
+  for (const note of (one.notes ?? []).slice(0, maxExplained)) parts.push({ kind: "small", text: [note] });
   parts.push(...troubledPods(overview, only === undefined));
   if (overview.troubled.length > listedPods)
     parts.push({ kind: "small", text: [`and ${overview.troubled.length - listedPods} more pods in trouble`] });
@@ -269,7 +269,7 @@ function known(one: Seen, overview: Overview): readonly Part[] {
 }
 
 /** Warns that the data is out of date. It goes before anything that could look current. */
-function oldParts({ cluster }: Seen, { live, asOf }: Overview): readonly Part[] {
+function staleWarningParts({ cluster }: ClusterStatus, { live, asOf }: Overview): readonly Part[] {
   if (live) return [];
   const text = [bold("Out of date:"), ` ${cluster} is unreachable. This is from `, time(asOf), "."];
   return [{ kind: "text", icon: "warn", text }];
@@ -292,7 +292,7 @@ function troubledPods({ troubled }: Overview, isBesideTable: boolean): readonly 
 }
 
 /** Offers the next steps for failing workloads as buttons. */
-function suggestions(bad: readonly WorkloadRow[], troubled: readonly TroubledPod[]): readonly Part[] {
+function suggestions(bad: readonly WorkloadRow[], troubled: readonly UnhealthyPod[]): readonly Part[] {
   const hasTrouble = ({ object }: WorkloadRow) =>
     troubled.some((pod) => pod.namespace === object.namespace && pod.name.startsWith(`${object.name}-`));
   const stuck = bad.filter((row) => row.health === "stuck" || row.health === "degraded" || hasTrouble(row)).slice(0, 2);
@@ -313,11 +313,11 @@ function suggestions(bad: readonly WorkloadRow[], troubled: readonly TroubledPod
 }
 
 /** Said only where the cluster's name does not say it. */
-function environmentOf(one: Seen): string {
+function environmentOf(one: ClusterStatus): string {
   return one.environment === one.cluster ? "" : ` (${one.environment})`;
 }
 
-function titleOf(one: Seen): string {
+function titleOf(one: ClusterStatus): string {
   switch (one.scope.kind) {
     case "cluster":
       return one.cluster;

@@ -5,7 +5,7 @@ import type { Usage } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, onOff, wordOf } from "../../core/verbs/params.ts";
-import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
+import { clusterFor, checkNamespace, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { mebibytes } from "../../kubernetes/quantity.ts";
 
 const what = { usage: "pods|nodes", summary: "what to show" };
@@ -42,7 +42,7 @@ export const top = defineRead({
     const namespace = namespaceOf(args);
     const usage = await cluster.usage(args.what, namespace);
     if (isRefusal(usage)) return usage;
-    const missing = usage.length === 0 && namespace !== null ? await missingNamespace(cluster, namespace) : null;
+    const missing = usage.length === 0 && namespace !== null ? await checkNamespace(cluster, namespace) : null;
     return missing ?? { usage, cluster: cluster.info.name };
   },
   answer: ({ usage, cluster }, args) => {

@@ -9,16 +9,16 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
 import { flag, flagOf, readDuration, withExample, word } from "../../core/verbs/params.ts";
-import { clustersOf, whyNoLogs } from "./logs/log-server.ts";
+import { clustersOf, checkLogAccess } from "./logs/log-server.ts";
 import { tracesMessage } from "./logs/trace-answer.ts";
 import { traceServerFor } from "./logs/trace-server.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
-const usualMs = 3_600_000;
+const defaultSinceMs = 3_600_000;
 /** Few keep traces for longer. */
-const sinceMostMs = 30 * 86_400_000;
+const maxSinceMs = 30 * 86_400_000;
 /** Applies to failed and to slow traces separately, so that many failures don't hide what is slow. */
-const rowsMost = 5;
+const maxRows = 5;
 
 export const traces = defineRead({
   name: "traces",
@@ -50,11 +50,11 @@ export const traces = defineRead({
   observe: async ({ clusters, systems }, args, { person, requestedAt }) => {
     const server = traceServerFor(systems, args);
     if (isRefusal(server)) return server;
-    const { operation = null, namespace = null, since: time = usualMs } = args;
+    const { operation = null, namespace = null, since: time = defaultSinceMs } = args;
     const service = namespace === null ? await serviceNamed(server, args.service) : args.service;
     if (isRefusal(service)) return service;
     const view = viewOf(server.clusterScope, args.cluster ?? null);
-    const refused = namespace === null ? null : await whyNoLogs(clusters, view, { person, namespace });
+    const refused = namespace === null ? null : await checkLogAccess(clusters, view, { person, namespace });
     if (refused !== null) return refused;
     const sought = {
       service,
@@ -64,7 +64,7 @@ export const traces = defineRead({
       fromMs: requestedAt - time,
       untilMs: requestedAt,
     };
-    const found = await waitingFor(server.title, server.traces.find(sought, rowsMost));
+    const found = await waitingFor(server.title, server.traces.find(sought, maxRows));
     if (isRefusal(found)) return found;
     const warnings = [...found.warnings, mixedWarning(server.title, view) ?? []].flat();
     return { ...found, warnings, sought, server: formatServer(server.title, view) };
@@ -94,6 +94,6 @@ async function serviceNamed({ traces: kept, title }: TraceServer, typed: string)
 
 function readSince(text: string): number | Refusal {
   const ms = readDuration(text);
-  if (isRefusal(ms) || (ms > 0 && ms <= sinceMostMs)) return ms;
+  if (isRefusal(ms) || (ms > 0 && ms <= maxSinceMs)) return ms;
   return refuse("bad-argument", `“${text}” can't be shown.`, "Give a time up to 30d.");
 }

@@ -6,12 +6,12 @@ import { message, type Part } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, word, wordOf } from "../../core/verbs/params.ts";
-import { chosenBy } from "../../kubernetes/chosen-by.ts";
-import { clusterFor, missingNamespace, scopeIn } from "../../kubernetes/live/place.ts";
+import { withKindChoices } from "../../kubernetes/kind-choices.ts";
+import { clusterFor, checkNamespace, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { type Held, type Holder, holdersOf } from "../../kubernetes/who-can.ts";
 import { readRbac } from "./rights/read-rbac.ts";
 
-const kindWords = { usage: "KIND[/NAME]", summary: "the kind, with a name or a subresource: secrets/db, pods/exec" };
+const kindParam = { usage: "KIND[/NAME]", summary: "the kind, with a name or a subresource: secrets/db, pods/exec" };
 
 interface Facts extends Held {
   /** `delete pods in shop on production` */
@@ -33,7 +33,7 @@ export const whoCan = defineRead({
   examples: ["who-can delete pods -n shop", "who-can create pods/exec -n shop", "who-can patch nodes"],
   params: {
     verb: word({ usage: "VERB", summary: "as in RBAC: get, list, create, patch, delete, …" }),
-    kind: wordOf(kindWords, readNamed),
+    kind: wordOf(kindParam, readNamed),
     cluster: flag({ usage: "CLUSTER", summary: "which cluster" }),
     namespace: flag({ usage: "NAMESPACE", summary: "which namespace; all if left out" }),
   },
@@ -50,12 +50,12 @@ export const whoCan = defineRead({
     if (isRefusal(kind)) {
       const { part } = args.kind;
       const where = namespace === null ? "" : ` -n ${namespace}`;
-      return chosenBy(kind, (one) => `who-can ${verb} ${one}${part === undefined ? "" : `/${part}`}${where}`);
+      return withKindChoices(kind, (one) => `who-can ${verb} ${one}${part === undefined ? "" : `/${part}`}${where}`);
     }
     const place = kind.namespaced ? namespace : null;
     const read = await readRbac(cluster, { namespace: place, isWide: !kind.namespaced });
     if (isRefusal(read)) return read;
-    const missing = place === null ? null : await missingNamespace(cluster, place);
+    const missing = place === null ? null : await checkNamespace(cluster, place);
     if (missing?.code === "no-such-namespace") return missing;
     const access = accessTo(kind, args.kind.part, { verb: verb.toLowerCase(), namespace: place });
     const inside = place === null ? "" : ` in ${place}`;

@@ -8,7 +8,7 @@ import { momentAt } from "./times.ts";
 const shortlyMs = 30 * 60_000;
 
 /** The last change by hand or by a tool, if it came shortly before `since`; nothing otherwise. */
-export function timesOf(object: KubeObject, since: number | null): readonly Evidence[] {
+export function recentChangeEvidence(object: KubeObject, since: number | null): readonly Evidence[] {
   const changes = listAt(object, "metadata", "managedFields")
     .filter((one) => textAt(one, "subresource") === "")
     .map((one) => ({ at: momentAt(one, "time") ?? 0, by: textAt(one, "manager") }));

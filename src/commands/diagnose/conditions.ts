@@ -1,11 +1,11 @@
 // Reads the conditions in a Kubernetes object's status.
 
-import { kept } from "../../core/async/kept.ts";
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { momentAt } from "./times.ts";
 
 /** By type; of two of a type the first counts. */
-const conditionsOf = kept(
+const conditionsOf = memoizeWeak(
   (object: JsonObject): ReadonlyMap<string, Json> =>
     new Map(
       listAt(object, "status", "conditions")

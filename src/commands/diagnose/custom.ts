@@ -16,19 +16,19 @@ export const isArgoRollout = (object: KubeObject): boolean =>
  * True for a custom resource that reports its own state. `logs` and `rollback` don't treat it as a workload, so a
  * finding about pods stays on the workload that it created.
  */
-export const tellsItsState = (object: KubeObject): boolean =>
+export const reportsOwnState = (object: KubeObject): boolean =>
   isCustomApi(textAt(object, "apiVersion")) && (isArgoRollout(object) || conditionOf(object, "Ready") !== undefined);
 
 const restingReasons = /^(?:Suspended|Paused|ReconcilePaused|Stopped|Hibernated|Completed|Succeeded|VMINotExists)$/i;
 
 /** It is not ready on purpose: switched off, finished, or being deleted. */
-export const isAtRest = (object: KubeObject): boolean =>
+export const isInactive = (object: KubeObject): boolean =>
   ["suspend", "suspended", "paused"].some((field) => at(object, "spec", field) === true) ||
   textAt(object, "metadata", "deletionTimestamp") !== "" ||
   restingReasons.test(conditionIn(object, "Ready")?.reason ?? "");
 
 export const isUnready = (object: KubeObject): boolean =>
-  conditionIn(object, "Ready")?.isFalse === true && !isAtRest(object);
+  conditionIn(object, "Ready")?.isFalse === true && !isInactive(object);
 
 /** The condition is about an earlier spec. */
 export function isOutdated(object: KubeObject): boolean {

@@ -1,6 +1,6 @@
 // Computes a diagnosis, the ranked causes and when they began, as a pure function of the facts.
 
-import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
+import { rolloutState, formatRolloutState } from "../../kubernetes/argo-rollout.ts";
 import { workloadState } from "../../kubernetes/health.ts";
 import { causes as known } from "./causes/index.ts";
 import { isArgoRollout } from "./custom.ts";
@@ -31,9 +31,9 @@ export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
 }
 
 /** A cause of at least this weight counts as proven. */
-const sureFrom = 70;
+const minProvenWeight = 70;
 /** A second cause within this weight makes the diagnosis unsure. */
-const closeBy = 15;
+const rivalMargin = 15;
 
 export function diagnose(facts: Facts, causes = known): Diagnosis {
   const world = worldOf(facts);
@@ -44,13 +44,13 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
     }),
   );
   // Findings that are unrelated to the target are dropped, however severe.
-  const isTold = (one: Finding): boolean => isAbout(world, { ...one, reach: reachOf(world, one) });
+  const isRelevant = (one: Finding): boolean => isAbout(world, { ...one, reach: reachOf(world, one) });
   const about = ranked(world, found)
-    .map((one) => ({ ...one, explains: one.explains.filter(isTold), isRisk: one.isRisk || isSilenced(facts, one) }))
-    .filter((one) => isTold(one) || one.explains.length > 0);
+    .map((one) => ({ ...one, explains: one.explains.filter(isRelevant), isRisk: one.isRisk || isSilenced(facts, one) }))
+    .filter((one) => isRelevant(one) || one.explains.length > 0);
   const roots = about.filter(({ isRisk }) => !isRisk);
   const [first, second] = roots;
-  const isSure = first !== undefined && first.weight >= sureFrom && (second === undefined || !isRival(first, second));
+  const isSure = first !== undefined && first.weight >= minProvenWeight && (second === undefined || !isRival(first, second));
   return {
     at: facts.at,
     target: facts.target,
@@ -70,13 +70,13 @@ const isSilenced = ({ signals }: Facts, { says }: Finding): boolean =>
   signals.some((signal) => signal.isSilenced === true && signal.says === says);
 
 /** A risk that weighs less is shown only on request. */
-const loudFrom = 50;
-const mostRisks = { short: 2, whole: 8 };
+const minShownRiskWeight = 50;
+const maxRisks = { short: 2, whole: 8 };
 
-export const risksToTell = ({ risks }: Diagnosis, isWhole: boolean): readonly Ranked[] =>
+export const risksToShow = ({ risks }: Diagnosis, isWhole: boolean): readonly Ranked[] =>
   isWhole
-    ? risks.slice(0, mostRisks.whole)
-    : risks.filter(({ weight }) => weight >= loudFrom).slice(0, mostRisks.short);
+    ? risks.slice(0, maxRisks.whole)
+    : risks.filter(({ weight }) => weight >= minShownRiskWeight).slice(0, maxRisks.short);
 
 const withEffects = (one: Ranked): readonly Finding[] => [one, ...one.explains];
 
@@ -86,7 +86,7 @@ function rolloutOf({ target, get }: World): string | null {
     const state = rolloutState(workload);
     return state.isStable || state.isAborted
       ? null
-      : `Rollout ${target?.name} is not fully promoted. ${standingWords(state).slice(0, -1)}`;
+      : `Rollout ${target?.name} is not fully promoted. ${formatRolloutState(state).slice(0, -1)}`;
   }
   if (workload === undefined || !["Deployment", "StatefulSet", "DaemonSet"].includes(String(workload.kind)))
     return null;
@@ -96,7 +96,7 @@ function rolloutOf({ target, get }: World): string | null {
 
 /** Two proven causes may both be true; two weak ones compete. */
 const isRival = (first: Ranked, second: Ranked): boolean =>
-  second.weight < sureFrom && first.weight - second.weight < closeBy;
+  second.weight < minProvenWeight && first.weight - second.weight < rivalMargin;
 
 function counted({ objects }: Facts): Readonly<Record<string, number>> {
   const kinds = objects.map((object) => String(object.kind)).filter((kind) => kind !== "Event");

@@ -6,22 +6,22 @@ import { withoutColours } from "../../core/text/without-colours.ts";
 import { brief } from "./brief.ts";
 
 /** Where programs put the reason: the last such line before the stack trace. */
-const telling = /panic|fatal|error|exception|not set|missing|refused|denied|no such|cannot|can't|failed|invalid/i;
+const reasonKeywords = /panic|fatal|error|exception|not set|missing|refused|denied|no such|cannot|can't|failed|invalid/i;
 const trace = /^\s+at |^\s*\.\.\. \d+ more|^goroutine \d+|^\t|^\s*File "|^Traceback|^main\.|^\s*\^/;
 /** Timestamps and levels before the reason itself. */
 const preface =
   /^(?:\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\s*)?(?:\[?(?:error|fatal|panic|critical|err)\]?[:\s]\s*|Exception in thread "[^"]*"\s*)*/i;
 
-const longest = 160;
+const maxReasonLength = 160;
 
 /** Returns "" if no line gives a reason. */
 export function reasonIn(log: string): string {
   const lines = withoutColours(log)
     .split(/\r?\n/)
     .filter((line) => line.trim() !== "" && !trace.test(line));
-  const last = lines.findLast((line) => telling.test(line));
+  const last = lines.findLast((line) => reasonKeywords.test(line));
   if (last === undefined) return "";
-  return brief((fromJson(last) ?? last).replace(preface, "").replaceAll(/\s+/g, " ").trim(), longest);
+  return brief((fromJson(last) ?? last).replace(preface, "").replaceAll(/\s+/g, " ").trim(), maxReasonLength);
 }
 
 /** Reads the message and error fields of a JSON log line. */

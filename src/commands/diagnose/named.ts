@@ -1,6 +1,6 @@
 // Identifies objects of one cluster by kind, namespace and name, for facts, findings and evidence.
 
-import { kept } from "../../core/async/kept.ts";
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 
@@ -11,7 +11,7 @@ export interface Named {
   readonly name: string;
 }
 
-export const nameOf = kept(
+export const nameOf = memoizeWeak(
   (object: KubeObject): Named => ({
     kind: textAt(object, "kind"),
     namespace: textAt(object, "metadata", "namespace"),
@@ -24,6 +24,6 @@ export const keyOf = ({ kind, namespace, name }: Named): string =>
   `${kind} ${namespace === "" ? name : `${namespace}/${name}`}`;
 
 /** Tells apart objects that had the same name one after the other, too. */
-export const identityOf = kept(
+export const identityOf = memoizeWeak(
   (object: KubeObject): string => `${keyOf(nameOf(object))} ${textAt(object, "metadata", "uid")}`,
 );

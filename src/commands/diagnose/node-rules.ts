@@ -6,7 +6,7 @@ import { selectorMatches } from "../../kubernetes/selector.ts";
 export const isCordoned = (node: KubeObject): boolean => at(node, "spec", "unschedulable") === true;
 
 /** True if the node matches the pod's node selector and required node affinity. */
-export function asksFor(pod: KubeObject, node: KubeObject): boolean {
+export function selectsNode(pod: KubeObject, node: KubeObject): boolean {
   const labels = labelsOf(node);
   if (!selectorMatches({ matchLabels: mapAt(pod, "spec", "nodeSelector") }, labels)) return false;
   const required = at(pod, "spec", "affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution");
@@ -45,13 +45,13 @@ export function taintText(taint: Json): string {
 }
 
 /** True for the taints that Kubernetes sets on an unhealthy node. */
-export const isOfTrouble = (taint: Json): boolean =>
+export const isUnhealthyNodeTaint = (taint: Json): boolean =>
   /^node\.kubernetes\.io\/(not-ready|unreachable|(memory|disk|pid)-pressure|network-unavailable|out-of-service)$/.test(
     textAt(taint, "key"),
   );
 
 /** Returns the largest allocatable amount of a resource on any node; null if no node was read. */
-export const largest = (nodes: readonly KubeObject[], amountIn: (text: string) => number, resource: string) =>
+export const maxAllocatable = (nodes: readonly KubeObject[], amountIn: (text: string) => number, resource: string) =>
   nodes.length === 0
     ? null
     : Math.max(...nodes.map((node) => amountIn(textAt(node, "status", "allocatable", resource) || "0")));

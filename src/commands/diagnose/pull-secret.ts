@@ -1,7 +1,7 @@
 // Detects that a pod's image pull secrets do not exist.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { namedIn } from "./among-pods.ts";
+import { namedIn } from "./pod-groups.ts";
 import type { Evidence } from "./finding.ts";
 import { type Named, nameOf } from "./named.ts";
 import type { World } from "./world.ts";

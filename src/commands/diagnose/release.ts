@@ -2,7 +2,7 @@
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import { type Group, isWanted } from "./among-pods.ts";
+import { type Group, isWanted } from "./pod-groups.ts";
 import type { Evidence, Next } from "./finding.ts";
 import { nameOf } from "./named.ts";
 import { momentAt } from "./times.ts";
@@ -84,7 +84,7 @@ function imagesText(before: KubeObject | undefined, now: KubeObject): string {
 }
 
 /** Returns the rollback step, if there is a release to blame. */
-export const rollBack = (release: Release | null, workload: KubeObject): readonly Next[] =>
+export const rollbackSteps = (release: Release | null, workload: KubeObject): readonly Next[] =>
   release === null
     ? []
     : [

@@ -9,7 +9,7 @@ import { keyOf, nameOf } from "./named.ts";
 import type { World } from "./world.ts";
 
 /** More names than these nobody reads at night. */
-const mostNames = 3;
+const maxNames = 3;
 
 export function unaffected(
   world: World,
@@ -21,11 +21,11 @@ export function unaffected(
     .filter(({ named, isWell }) => isWell && !touched.has(keyOf(named)) && keyOf(named) !== keyOfTarget(world))
     .map(({ named }) => named.name)
     .sort();
-  const more = well.length - mostNames;
+  const more = well.length - maxNames;
   const nodes = world.all("Node");
   const quotas = world.all("ResourceQuota");
   return [
-    ...well.slice(0, mostNames),
+    ...well.slice(0, maxNames),
     ...(more > 0 ? [`${more} more ${more === 1 ? "workload" : "workloads"}`] : []),
     ...(nodes.length > 0 && nodes.every((node) => isWellNode(node) && !touched.has(keyOf(nameOf(node))))
       ? ["nodes"]

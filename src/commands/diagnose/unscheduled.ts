@@ -1,10 +1,10 @@
 // Determines the obstacle that keeps an unschedulable pod off the nodes.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { isWanted } from "./among-pods.ts";
+import { isWanted } from "./pod-groups.ts";
 import { conditionOf } from "./conditions.ts";
-import { asksFor, isCordoned, untolerated } from "./node-rules.ts";
-import { type Exclusion, nearest, type Obstacle, obstacleOf, schedulerWords } from "./scheduler-words.ts";
+import { selectsNode, isCordoned, untolerated } from "./node-rules.ts";
+import { type Exclusion, closestExclusion, type Obstacle, obstacleOf, parseSchedulerMessage } from "./scheduler-message.ts";
 import { momentAt } from "./times.ts";
 import type { World } from "./world.ts";
 
@@ -29,7 +29,7 @@ export function unscheduledOf(world: World, pod: KubeObject): Unscheduled | null
   if (!isWanted(pod) || textAt(condition, "status") !== "False") return null;
   if (textAt(condition, "reason") === "SchedulingGated" || world.at - (since ?? 0) <= settlingMs) return null;
   const message = textAt(condition, "message");
-  const { nodes, exclusions } = schedulerWords(message);
+  const { nodes, exclusions } = parseSchedulerMessage(message);
   const exclusion = behind(world, pod, exclusions);
   if (exclusion === undefined) return null;
   const obstacle = obstacleOf(exclusion);
@@ -46,9 +46,9 @@ export const resourceIn = ({ reason }: Exclusion): string =>
  * nodes would fit but for a cordon or a taint.
  */
 function behind(world: World, pod: KubeObject, exclusions: readonly Exclusion[]): Exclusion | undefined {
-  const found = nearest(exclusions);
+  const found = closestExclusion(exclusions);
   if (found === undefined || !["selector", "taint"].includes(obstacleOf(found))) return found;
-  const meant = world.all("Node").filter((node) => asksFor(pod, node));
+  const meant = world.all("Node").filter((node) => selectsNode(pod, node));
   const only = meant.some((node) => isCordoned(node) && untolerated(pod, node).length === 0)
     ? "cordon"
     : meant.some((node) => untolerated(pod, node).length > 0)
@@ -59,4 +59,4 @@ function behind(world: World, pod: KubeObject, exclusions: readonly Exclusion[])
 
 /** Nodes that are cordoned and would otherwise do. */
 export const cordonedFor = (world: World, pod: KubeObject): readonly KubeObject[] =>
-  world.all("Node").filter((node) => isCordoned(node) && asksFor(pod, node) && untolerated(pod, node).length === 0);
+  world.all("Node").filter((node) => isCordoned(node) && selectsNode(pod, node) && untolerated(pod, node).length === 0);

@@ -1,11 +1,11 @@
 // Indexes the facts of a diagnosis: objects by name and kind, with their owners, dependents, events and logs.
 
-import { kept } from "../../core/async/kept.ts";
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { selectorMatches } from "../../kubernetes/selector.ts";
 import { isAwaited, waitingInit } from "./awaited.ts";
-import { tellsItsState } from "./custom.ts";
+import { reportsOwnState } from "./custom.ts";
 import type { Certificate, Facts } from "./facts.ts";
 import { identityOf, keyOf, type Named, nameOf } from "./named.ts";
 import { needsOf } from "./needs.ts";
@@ -50,7 +50,7 @@ export function worldOf(facts: Facts): World {
   const told = Map.groupBy(byKind.get("Event") ?? [], (event) => keyOf(involvedIn(event)));
   for (const events of told.values()) events.sort((a, b) => lastSeen(b) - lastSeen(a));
   const all = (kind: string): readonly KubeObject[] => byKind.get(kind) ?? [];
-  const controller = kept((object: KubeObject): KubeObject | undefined => {
+  const controller = memoizeWeak((object: KubeObject): KubeObject | undefined => {
     const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
     if (owner === undefined) return undefined;
     const found = byKey.get(
@@ -65,7 +65,7 @@ export function worldOf(facts: Facts): World {
   const workload = (object: KubeObject): KubeObject => {
     let top = object;
     for (let above = controller(top); above !== undefined && above !== top; above = controller(top)) {
-      if (tellsItsState(above)) break;
+      if (reportsOwnState(above)) break;
       top = above;
     }
     return top;
@@ -78,7 +78,7 @@ export function worldOf(facts: Facts): World {
     helmReleases,
     signals: signals.toSorted((a, b) => compare(a.says, b.says)),
     all,
-    custom: sorted.filter(tellsItsState),
+    custom: sorted.filter(reportsOwnState),
     get: (named) => byKey.get(keyOf(named)),
     isAbsent: (named) => gone.has(keyOf(named)) && !byKey.has(keyOf(named)),
     events: (about) => told.get(keyOf(about)) ?? [],

@@ -5,10 +5,10 @@ import { notice } from "../../core/messages/notice.ts";
 import { isOngoing } from "../../core/records/incident.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { drillParts } from "../../features/incidents/model/drill-words.ts";
-import { headline, roomSpan } from "../../features/incidents/model/words.ts";
+import { drillParts } from "../../features/incidents/model/drill-messages.ts";
+import { headline, incidentChannelSpan } from "../../features/incidents/model/message-parts.ts";
 
-const shownMost = 10;
+const maxShown = 10;
 
 export const listDrills = defineRead({
   name: "drills",
@@ -23,8 +23,8 @@ export const listDrills = defineRead({
     if (all.length === 0)
       return notice("info", sentence("There are no recent drills. To start one: `/ops help drill start`"));
     const running = all.filter(isOngoing);
-    const rows = [...running, ...all.filter((one) => !isOngoing(one)).slice(0, shownMost)].map((one): Piece[] => [
-      { kind: "text", text: [bold(headline(one)), " · ", roomSpan(one), " · ", time(one.declaredAt)] },
+    const rows = [...running, ...all.filter((one) => !isOngoing(one)).slice(0, maxShown)].map((one): Piece[] => [
+      { kind: "text", text: [bold(headline(one)), " · ", incidentChannelSpan(one), " · ", time(one.declaredAt)] },
       ...drillParts(one),
     ]);
     return message(`Drills: ${running.length} running, and the last ${rows.length - running.length} that ended`, [

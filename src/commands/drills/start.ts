@@ -1,12 +1,12 @@
 // `drill start`: causes a real fault for a limited time, and opens an incident to practise on.
 
-import { spoken } from "../../changes/drafts/change.ts";
+import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
 import { drillVerb } from "../../core/records/drill.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { durationText, durationWord, flagOf, readDuration, said, target, wordOf } from "../../core/verbs/params.ts";
+import { durationText, formatDurationArg, flagOf, readDuration, withKeyword, target, wordOf } from "../../core/verbs/params.ts";
 import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
 import { scalable } from "../cluster/workloads/workloads.ts";
@@ -18,7 +18,7 @@ const faults = [
 ] as const;
 const faultNames = faults.map(({ name }) => name).join(" or ");
 
-const shortestMs = 60_000;
+const minDurationMs = 60_000;
 
 function readFault(text: string): (typeof faults)[number] | Refusal {
   return (
@@ -45,7 +45,7 @@ export const startDrill = defineChange({
   params: {
     fault: wordOf({ usage: "FAULT", summary: faultNames }, readFault),
     target: target({ kinds: scalable, scope: "object", mayBeginWithCluster: true, summary: "the workload" }),
-    for: said("for", flagOf({ usage: "DURATION", summary: "when the fault is undone at the latest" }, readDuration)),
+    for: withKeyword("for", flagOf({ usage: "DURATION", summary: "when the fault is undone at the latest" }, readDuration)),
   },
   needs: ["clusters", "drills"],
   observe: async ({ clusters, drills }, args, asking) => {
@@ -64,11 +64,11 @@ export const startDrill = defineChange({
     const { replicas } = fault;
     const name = fullName(object);
     const afterMs = typedMs ?? Math.min(config.defaultForMs, config.maxForMs);
-    if (afterMs < shortestMs || afterMs > config.maxForMs)
+    if (afterMs < minDurationMs || afterMs > config.maxForMs)
       return refuse(
         "over-limit",
         `A drill lasts from 1m to ${durationText(config.maxForMs)}, not ${durationText(afterMs)}.`,
-        `Type \`/ops drill start ${fault.name} ${name} for ${durationWord(afterMs < shortestMs ? shortestMs : config.maxForMs)}\``,
+        `Type \`/ops drill start ${fault.name} ${name} for ${formatDurationArg(afterMs < minDurationMs ? minDurationMs : config.maxForMs)}\``,
       );
     const before = numberAt(workload.scale, 0, "spec", "replicas");
     const another = "Choose another workload: `/ops status`";
@@ -87,7 +87,7 @@ export const startDrill = defineChange({
     const length = durationText(afterMs);
     return {
       ...scaled,
-      title: `Drill ${fault.name}: scale ${spoken(object)} from ${before} to ${replicas} for up to ${length}`,
+      title: `Drill ${fault.name}: scale ${formatObjectInProse(object)} from ${before} to ${replicas} for up to ${length}`,
       undo: {
         kind: "none",
         because: `The bot scales back to ${before} when the drill ends, after ${length} at the latest, also during a halt or a freeze.`,

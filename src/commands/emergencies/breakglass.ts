@@ -1,6 +1,6 @@
 // `breakglass`: runs a waiting request without its missing approvals, after its id and target are typed in a form.
 
-import { untoldWords } from "../../changes/render/untold.ts";
+import { formatNotNotified } from "../../changes/render/not-notified.ts";
 import { code, message } from "../../core/messages/message.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
@@ -9,7 +9,7 @@ import { field, optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { reasonIn } from "../../core/verbs/reason.ts";
 
 /** The longest reason that the form carries with it. Slack's private_metadata holds 3,000 characters. */
-const carried = 500;
+const maxCarriedReasonLength = 500;
 
 export const breakglass = defineOwn({
   name: "breakglass",
@@ -29,7 +29,7 @@ export const breakglass = defineOwn({
     const offer = await breakGlass.offer(args.request, asking.person);
     if (isRefusal(offer)) return offer;
     const reason = reasonIn(args.because) ?? "";
-    const because = reason === "" || reason.length > carried ? "" : ` because ${reason}`;
+    const because = reason === "" || reason.length > maxCarriedReasonLength ? "" : ` because ${reason}`;
     const field = { kind: "text", optional: false, choices: [] } as const;
     return {
       title: "Break-glass",
@@ -72,7 +72,7 @@ export const breakglass = defineOwn({
           ` starts without ${skipped}: ${opened.plan.title}. The skipped approvers are notified.`,
         ],
       },
-      ...(untold.length === 0 ? [] : [{ kind: "text", icon: "warn", text: [untoldWords(untold)] } as const]),
+      ...(untold.length === 0 ? [] : [{ kind: "text", icon: "warn", text: [formatNotNotified(untold)] } as const]),
       {
         kind: "small",
         text: ["Others will review this. Until then you can't use break-glass again. Reviews: ", code("/ops reviews")],

@@ -6,17 +6,17 @@ import { digestOf } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { CalendarWindow } from "../../core/ports/freezes.ts";
-import { type FreezeScope, type SetFreeze, scopeWords } from "../../core/records/freezes.ts";
+import { type FreezeScope, type StoredFreeze, formatFreezeScope } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flag, flagOf, listFlagOf, rest } from "../../core/verbs/params.ts";
 import { readScope } from "./restrictions/freeze-scope.ts";
-import { readList, settleFreeze, wrongWindow } from "./restrictions/freeze-words.ts";
+import { readList, settleFreeze, checkFreezeWindow } from "./restrictions/freeze-args.ts";
 
 interface Facts {
   readonly scope: FreezeScope;
-  readonly set: readonly SetFreeze[];
+  readonly set: readonly StoredFreeze[];
   /** The calendar window to freeze; null if the freeze starts at once. */
   readonly days: CalendarWindow | null;
 }
@@ -61,21 +61,21 @@ export const freeze = defineChange({
   decide: ({ scope, set, days }, args, asking) => {
     const from = Math.max(asking.requestedAt, days?.from ?? 0);
     const until = days?.until ?? Date.parse(args.until ?? "");
-    const wrong = days === null ? null : wrongWindow(days, asking.requestedAt);
+    const wrong = days === null ? null : checkFreezeWindow(days, asking.requestedAt);
     if (wrong !== null) return wrong;
     if (Number.isNaN(until))
       return refuse("bad-argument", "The freeze has no end.", "Add how long, for example: for 2h");
-    const name = args.name ?? drawn(scope, asking.requestedAt);
+    const name = args.name ?? generateFreezeName(scope, asking.requestedAt);
     const known = set.find((one) => one.name === name);
     if (known !== undefined && known.until > asking.requestedAt)
       return refuse(
         "already-so",
-        `There is already a freeze “${name}”: ${scopeWords(known.scope)}, set by ${known.by.name}.`,
+        `There is already a freeze “${name}”: ${formatFreezeScope(known.scope)}, set by ${known.by.name}.`,
         `Choose another --name, or end it: \`/ops unfreeze ${name}\``,
       );
     const before = known === undefined ? null : (known as unknown as Json);
     return draft({
-      title: `Freeze ${scopeWords(scope)}${days === null ? ` until ${plainTime(until)}` : daysText(days, args.calendar)} (${name})`,
+      title: `Freeze ${formatFreezeScope(scope)}${days === null ? ` until ${plainTime(until)}` : daysText(days, args.calendar)} (${name})`,
       changes: [
         { kind: "setting", setting: "freezes", item: name, before, after: { name, scope: json(scope), from, until } },
       ],
@@ -85,7 +85,7 @@ export const freeze = defineChange({
         {
           kind: "stops-changes",
           level: "medium",
-          says: `Changes to ${scopeWords(scope)} are refused, even approved ones.`,
+          says: `Changes to ${formatFreezeScope(scope)} are refused, even approved ones.`,
           object: "",
         },
       ],
@@ -102,7 +102,7 @@ function daysText({ from, until, zone }: CalendarWindow, calendar = ""): string 
 const json = (scope: FreezeScope): Json => ({ ...scope });
 
 /** Derives the freeze's name from its scope and time, so that every replan gives the same name. */
-function drawn(scope: FreezeScope, at: number): string {
+function generateFreezeName(scope: FreezeScope, at: number): string {
   const letters = "0123456789abcdefghjkmnpqrstvwxyz";
   const hex = digestOf({ scope: json(scope), at }).slice("sha256:".length);
   const draw = [0, 2, 4, 6].map((from) => letters[Number.parseInt(hex.slice(from, from + 2), 16) & 31] ?? "0");

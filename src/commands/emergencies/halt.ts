@@ -2,10 +2,10 @@
 // `halt agents` stops only agents, including their reads.
 
 import { draft } from "../../changes/drafts/change.ts";
-import { haltWords } from "../../core/records/halt.ts";
+import { haltTexts } from "../../core/records/halt.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { halts, onlyAgents } from "./restrictions/halted.ts";
+import { readHalts, onlyAgents } from "./restrictions/halted.ts";
 
 const ofAll = {
   setting: "halted",
@@ -31,7 +31,7 @@ export const halt = defineChange({
   examples: ["halt because the deploy bot is looping", "halt agents because one of them is looping"],
   params: { only: onlyAgents("stop only agents and what they proposed") },
   needs: ["requests"],
-  observe: halts,
+  observe: readHalts,
   decide: (now, { only }, asking) => {
     const halted = only === undefined ? now.halted : now.agents;
     const { setting, what, undo, risk } = only === undefined ? ofAll : ofAgents;
@@ -39,7 +39,7 @@ export const halt = defineChange({
       return refuse(
         "already-so",
         `${halted.by} has already halted ${what} (“${halted.reason}”).`,
-        `To continue: \`/ops ${haltWords[setting].unhalt} because REASON\``,
+        `To continue: \`/ops ${haltTexts[setting].unhalt} because REASON\``,
       );
     }
     return draft({

@@ -2,7 +2,7 @@
 
 import { draft } from "../../changes/drafts/change.ts";
 import type { Json } from "../../core/json/json.ts";
-import { frozenWords, type SetFreeze } from "../../core/records/freezes.ts";
+import { formatFrozenScope, type StoredFreeze } from "../../core/records/freezes.ts";
 import type { Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
@@ -11,7 +11,7 @@ import { orCommands } from "../../core/verbs/command-text.ts";
 import { wordOf } from "../../core/verbs/params.ts";
 
 interface Facts {
-  readonly found: SetFreeze | null;
+  readonly found: StoredFreeze | null;
   readonly known: readonly string[];
   readonly configured: boolean;
 }
@@ -37,7 +37,7 @@ export const unfreeze = defineChange({
   decide: ({ found, known, configured }, args) => {
     if (found === null) return noSuchFreeze(args.name, { known, configured });
     return draft({
-      title: `End the freeze of ${frozenWords(found)} (${found.name}, set by ${found.by.name}: ${found.reason})`,
+      title: `End the freeze of ${formatFrozenScope(found)} (${found.name}, set by ${found.by.name}: ${found.reason})`,
       changes: [
         { kind: "setting", setting: "freezes", item: found.name, before: found as unknown as Json, after: null },
       ],
@@ -45,12 +45,12 @@ export const unfreeze = defineChange({
       undo:
         found.window !== undefined
           ? { kind: "none", because: "open a new window." }
-          : { kind: "command", invocation: again(found), says: "Freeze it again, until the same time" },
+          : { kind: "command", invocation: refreezeCommand(found), says: "Freeze it again, until the same time" },
       risks: [
         {
           kind: "resumes-changes",
           level: "medium",
-          says: `Changes to ${frozenWords(found)} are allowed again. Approved requests that wait for this start at once.`,
+          says: `Changes to ${formatFrozenScope(found)} are allowed again. Approved requests that wait for this start at once.`,
           object: "",
         },
       ],
@@ -72,7 +72,7 @@ function noSuchFreeze(name: string, of: Pick<Facts, "known" | "configured">): Re
 }
 
 /** The command that would set it again. */
-function again({ name, scope, until }: SetFreeze): Invocation {
+function refreezeCommand({ name, scope, until }: StoredFreeze): Invocation {
   const wide = [...scope.environments, ...scope.clusters];
   const places = wide.length === 0 ? ["everything"] : wide;
   const within =

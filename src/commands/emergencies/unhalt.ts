@@ -1,10 +1,10 @@
 // `unhalt`: ends a `halt`; `unhalt agents` ends a `halt agents`. Neither ends the other halt.
 
 import { draft } from "../../changes/drafts/change.ts";
-import { type Halt, type HaltSetting, haltWords } from "../../core/records/halt.ts";
+import { type Halt, type HaltSetting, haltTexts } from "../../core/records/halt.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { halts, onlyAgents } from "./restrictions/halted.ts";
+import { readHalts, onlyAgents } from "./restrictions/halted.ts";
 
 const ofAll = {
   setting: "halted",
@@ -32,7 +32,7 @@ export const unhalt = defineChange({
   examples: ["unhalt because the loop is fixed", "unhalt agents because the loop is fixed"],
   params: { only: onlyAgents("end the halt of agents") },
   needs: ["requests"],
-  observe: halts,
+  observe: readHalts,
   decide: (now, { only }) => {
     const [halted, otherHalt] = only === undefined ? [now.halted, now.agents] : [now.agents, now.halted];
     const { setting, other, what, undo, risk } = only === undefined ? ofAll : ofAgents;
@@ -53,6 +53,6 @@ export const unhalt = defineChange({
 });
 
 function butHalted(setting: HaltSetting, { by, reason }: Halt): string {
-  const { what, unhalt: command } = haltWords[setting];
+  const { what, unhalt: command } = haltTexts[setting];
   return `But ${by} has halted ${what.toLowerCase()} (“${reason}”). To continue: \`/ops ${command} because REASON\``;
 }

@@ -1,6 +1,6 @@
 // `apps`: shows which Argo CD and Flux apps are in sync, and why the others are not.
 
-import { type AppRow, appResources, mostApps } from "../../core/kube/app.ts";
+import { type AppRow, appResources, maxApps } from "../../core/kube/gitops-app.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
@@ -10,7 +10,7 @@ import { scope } from "../../core/verbs/params.ts";
 import { appRow, appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
-import { sourceWords } from "../../kubernetes/live/owners.ts";
+import { readSourceText } from "../../kubernetes/live/owners.ts";
 import { readChildren } from "./apps/children.ts";
 import { type AppDetails, type AppList, appParts, listMessage } from "./apps/render.ts";
 import { readWindows } from "./apps/windows.ts";
@@ -39,7 +39,7 @@ export const apps = defineRead({
       const app = await readLive(clusters, target.object);
       if (isRefusal(app)) return app;
       const [source, children, windows] = await Promise.all([
-        sourceWords(cluster, app),
+        readSourceText(cluster, app),
         readChildren(cluster, app),
         isArgo(app.object) ? readWindows(cluster, app, { now: clock.now(), how: "read" }) : null,
       ]);
@@ -71,7 +71,7 @@ async function appsOf(cluster: Cluster, kind: Kind, namespace: string | null): P
   const of = { cluster: cluster.info.name, kind };
   const watched = await cluster.watchedApps(kind, namespace);
   if (watched !== null) return { of, rows: watched, gaps: [] };
-  const list = await listerOf(cluster, namespace, { mostPages: mostApps / 500, keep: appRow });
+  const list = await listerOf(cluster, namespace, { maxPages: maxApps / 500, keep: appRow });
   if (isRefusal(list)) return unread(list);
   const { items, gaps } = await list(`${kind.resource}.${kind.group}`);
   return { of, rows: items.map(({ object }) => object).filter((row): row is AppRow => "state" in row), gaps };

@@ -8,15 +8,15 @@ import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import { type Claim, claimsOf, controllerOf, helmReleaseOf } from "../../kubernetes/gitops/claims.ts";
+import { type Claim, claimsOf, controllerOf, helmReleaseOf } from "../../kubernetes/gitops/claimed-owners.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
-import { provenOwner, readIfPossible, sourceWords } from "../../kubernetes/live/owners.ts";
+import { provenOwner, readIfPossible, readSourceText } from "../../kubernetes/live/owners.ts";
 import { appParts } from "./apps/render.ts";
 
 /** Owner references can form a circle. */
-const mostControllers = 5;
+const maxControllers = 5;
 
-const claimWords = {
+const claimTitles = {
   argo: "Argo CD application",
   kustomization: "Flux Kustomization",
   helmRelease: "Flux HelmRelease",
@@ -73,7 +73,7 @@ export const owner = defineRead({
 
 const line = (text: string): Part => ({ kind: "text", text: [text] });
 
-async function withControllers(cluster: Cluster, live: Live, left = mostControllers): Promise<readonly Live[]> {
+async function withControllers(cluster: Cluster, live: Live, left = maxControllers): Promise<readonly Live[]> {
   const named = controllerOf(live.object);
   if (named === undefined || left === 0) return [live];
   const group = textAt(named, "apiVersion").split("/").at(-2) ?? "";
@@ -93,7 +93,7 @@ async function lookUp(
   claim: Claim,
   ref: Locator,
 ): Promise<Owner> {
-  const title = `${claimWords[claim.kind]} ${claim.name}`;
+  const title = `${claimTitles[claim.kind]} ${claim.name}`;
   const app = await provenOwner(cluster, claim, ref);
   if (app === null || isRefusal(app))
     return {
@@ -102,5 +102,5 @@ async function lookUp(
     };
   if (checks.denies("apps", [{ kind: "object", object: app.ref }]) !== null)
     return { title, doubt: "The policy does not let you see it." };
-  return { title, app, source: await sourceWords(cluster, app) };
+  return { title, app, source: await readSourceText(cluster, app) };
 }

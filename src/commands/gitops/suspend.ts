@@ -4,17 +4,17 @@ import { draft } from "../../changes/drafts/change.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { durationText, flagOf, said } from "../../core/verbs/params.ts";
+import { durationText, flagOf, withKeyword } from "../../core/verbs/params.ts";
 import { isSyncing } from "../../kubernetes/gitops/app.ts";
 import {
   appParam,
   appPatch,
-  appSpoken,
+  formatApp,
   asApply,
   deploysNote,
   endNote,
   fieldPatch,
-  onApps,
+  appAccessRules,
   readApp,
   readLength,
   suspendFor,
@@ -28,12 +28,12 @@ export const suspend = defineChange({
   stops: false,
   schema: 1,
   // Ending the suspension reads the app, even if the requester has lost their own rights.
-  access: onApps("get", "patch"),
+  access: appAccessRules("get", "patch"),
   summary: "Stop an app's automatic sync for a time",
   examples: ["suspend website for 1h", "suspend argocd/application/website for 30m because of a hotfix"],
   params: {
     target: appParam,
-    for: said("for", flagOf({ usage: "DURATION", summary: "how long; 1h if left out" }, readLength)),
+    for: withKeyword("for", flagOf({ usage: "DURATION", summary: "how long; 1h if left out" }, readLength)),
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readApp(clusters, args.target),
@@ -41,7 +41,7 @@ export const suspend = defineChange({
     const end = suspendFor(app, args.for ?? 3_600_000);
     if (isRefusal(end)) return end;
     return draft({
-      title: `Suspend ${appSpoken(app)} for ${durationText(end.afterMs)}`,
+      title: `Suspend ${formatApp(app)} for ${durationText(end.afterMs)}`,
       changes: [appPatch(app, fieldPatch(end.field, end.during))],
       goals: [{ kind: "present", object: app.ref }],
       undo: {

@@ -1,26 +1,26 @@
 // `sync`: asks Argo CD or Flux to deploy now, and watches that sync until it ends.
 
 import { draft } from "../../changes/drafts/change.ts";
-import { appKinds } from "../../core/kube/app.ts";
+import { appKinds } from "../../core/kube/gitops-app.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flag, flagOf, said } from "../../core/verbs/params.ts";
+import { flag, flagOf, withKeyword } from "../../core/verbs/params.ts";
 import { appTitle, isArgo, isSuspended } from "../../kubernetes/gitops/app.ts";
 import { fluxSync } from "../../kubernetes/judges/gitops.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import {
   appParam,
   appPatch,
-  appSpoken,
+  formatApp,
   asApply,
   boundToSource,
   deploysNote,
-  onApps,
+  appAccessRules,
   readApp,
   readLength,
 } from "./apps/app-change.ts";
-import { whySyncedSince, withBadRevision } from "./apps/argo-revisions.ts";
+import { checkSyncedSince, withBadRevision } from "./apps/argo-revisions.ts";
 import { argoDraft } from "./apps/argo-sync.ts";
 import { readWindows } from "./apps/windows.ts";
 
@@ -32,7 +32,7 @@ export const sync = defineChange({
   stops: false,
   schema: 1,
   access: [
-    ...onApps("get", "list", "watch", "patch"),
+    ...appAccessRules("get", "list", "watch", "patch"),
     { group: appKinds.argo.group, resource: "appprojects", verbs: ["get"] },
   ],
   summary: "Sync an Argo CD or Flux app now",
@@ -40,7 +40,7 @@ export const sync = defineChange({
   params: {
     target: appParam,
     to: flag({ usage: "REVISION", summary: "Argo CD: a commit or a chart version" }),
-    for: said(
+    for: withKeyword(
       "for",
       flagOf({ usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" }, readLength),
     ),
@@ -58,7 +58,7 @@ export const sync = defineChange({
   decide: ({ app, windows }, args, asking) => {
     if (windows !== null)
       return (
-        whySyncedSince(app, args.to, asking) ??
+        checkSyncedSince(app, args.to, asking) ??
         withBadRevision(argoDraft({ ...app, windows }, args, asking), app, args.to)
       );
     const name = fullName(app.ref);
@@ -77,7 +77,7 @@ export const sync = defineChange({
     const token = new Date(asking.requestedAt).toISOString();
     const change = appPatch(app, { metadata: { annotations: { "reconcile.fluxcd.io/requestedAt": token } } });
     return draft({
-      title: `Sync ${appSpoken(app)}`,
+      title: `Sync ${formatApp(app)}`,
       changes: [boundToSource(change, app, "sync")],
       goals: [{ kind: "status", object: app.ref, judge: fluxSync.name, expected: { token } }],
       undo: { kind: "none", because: "revert the commit in the source." },

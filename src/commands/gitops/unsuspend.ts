@@ -9,12 +9,12 @@ import { appTitle, isSuspended, suspension } from "../../kubernetes/gitops/app.t
 import {
   appParam,
   appPatch,
-  appSpoken,
+  formatApp,
   asApply,
   boundToSource,
   deploysNote,
   fieldPatch,
-  onApps,
+  appAccessRules,
   readApp,
 } from "./apps/app-change.ts";
 
@@ -25,7 +25,7 @@ export const unsuspend = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  access: onApps("get", "patch"),
+  access: appAccessRules("get", "patch"),
   summary: "Let a suspended app sync by itself again",
   examples: ["unsuspend website"],
   params: { target: appParam },
@@ -36,7 +36,7 @@ export const unsuspend = defineChange({
     if (!isSuspended(app.object) && isAhead !== true)
       return refuse("already-so", `${appTitle(app.object)} is not suspended.`, `Its state: \`/ops apps ${name}\``);
     return draft({
-      title: `End the suspension of ${appSpoken(app)}`,
+      title: `End the suspension of ${formatApp(app)}`,
       changes: [boundToSource(appPatch(app, fieldPatch(suspension(app.object).field, null)), app, "automatic sync")],
       goals: [{ kind: "present", object: app.ref }],
       undo: { kind: "command", invocation: { verb: "suspend", args: { target: name } }, says: "Suspend it for 1h" },

@@ -5,8 +5,8 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff } from "../../core/verbs/params.ts";
 import { age } from "../../kubernetes/age.ts";
-import { clusterFor, scopeIn } from "../../kubernetes/live/place.ts";
-import { readNeeds, summariesOf, whyNoSecrets } from "./releases/reading.ts";
+import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
+import { readNeeds, summariesOf, checkSecretAccess } from "./releases/reading.ts";
 import { placeParams } from "./releases/release.ts";
 
 /** The name of a chart is only inside the packed release. */
@@ -32,7 +32,7 @@ export const helmList = defineRead({
     if (isRefusal(cluster)) return cluster;
     const namespace = namespaceOf(args);
     const helm = await cluster.helm(ports.manifests);
-    const all = whyNoSecrets(ports, cluster, namespace) ?? (await helm.releases(namespace));
+    const all = checkSecretAccess(ports, cluster, namespace) ?? (await helm.releases(namespace));
     if (isRefusal(all) && all.code === "cluster-forbids" && namespace === null)
       return refuse(
         "missing-argument",

@@ -3,7 +3,7 @@
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { findChangeable, helmAccess, planRelease, whyNotDeployed } from "./releases/plan.ts";
+import { findChangeable, helmAccess, planRelease, checkDeployed } from "./releases/plan.ts";
 import { releaseParams } from "./releases/release.ts";
 
 export const helmTest = defineChange({
@@ -26,7 +26,7 @@ export const helmTest = defineChange({
       return refuse("no-such-target", `${found.title} has no tests.`, `Its state: \`/ops helm status ${found.words}\``);
     const title = `Test revision ${newest.revision} of ${found.title}`;
     return (
-      whyNotDeployed(found) ??
+      checkDeployed(found) ??
       planRelease(found, { action: "test", base: newest.revision, set: {}, next: current, title })
     );
   },

@@ -1,16 +1,16 @@
 // `helm status`: shows the newest revision of a release, and whether its workloads are ready.
 
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { message, type Part, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
+import { rolloutState, formatRolloutState } from "../../kubernetes/argo-rollout.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../kubernetes/live/workload-ref.ts";
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
 import { refOf } from "./releases/objects.ts";
-import { whyFlux, whyPending } from "./releases/obstacles.ts";
+import { checkNotOwnedByFlux, checkNotPending } from "./releases/obstacles.ts";
 import { findReadable, looksAtRelease, readNeeds } from "./releases/reading.ts";
 import { type FoundRelease, releaseParams } from "./releases/release.ts";
 
@@ -31,7 +31,7 @@ export const helmStatus = defineRead({
     const content = await found.helm.content(found.newest);
     if (isRefusal(content)) return content;
     const workloads = content.objects.filter((one) => /^(Deployment|StatefulSet|DaemonSet)$/.test(textAt(one, "kind")));
-    const states = await severalAtOnce(workloads.slice(0, workloadsRead), 8, async (one) => [
+    const states = await mapConcurrently(workloads.slice(0, workloadsRead), 8, async (one) => [
       nameOf(one),
       await stateOf(found, one),
     ]);
@@ -53,7 +53,7 @@ export const helmStatus = defineRead({
       { kind: "heading", icon: status === "deployed" ? "info" : "warn", text: title },
       { kind: "fields", fields },
     ];
-    const obstacle = whyPending(found) ?? whyFlux(found, content);
+    const obstacle = checkNotPending(found) ?? checkNotOwnedByFlux(found, content);
     if (obstacle !== null) parts.push({ kind: "text", icon: "warn", text: [obstacle.message] });
     const hooks = content.hooks.map(({ object, events, phase }) => [
       nameOf(object),
@@ -76,7 +76,7 @@ async function stateOf(found: FoundRelease, workload: KubeObject): Promise<strin
   const all = isDeployment(ref) ? await listReferringRollouts(found.cluster, ref.namespace, found.cluster.shared) : [];
   const rollout = isRefusal(all) ? undefined : all.find((one) => refersTo(one, ref));
   if (rollout !== undefined)
-    return `run by Rollout ${rollout.ref.name}: ${standingWords(rolloutState(rollout.object))}`;
+    return `run by Rollout ${rollout.ref.name}: ${formatRolloutState(rolloutState(rollout.object))}`;
   const live = await found.cluster.read(ref);
   return live === null ? "missing" : isRefusal(live) ? live.message : rolloutStatus(live).says;
 }

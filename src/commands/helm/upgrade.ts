@@ -4,7 +4,7 @@ import type { Draft, Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { listFlagOf } from "../../core/verbs/params.ts";
-import { findChangeable, helmAccess, planRelease, whyNotDeployed } from "./releases/plan.ts";
+import { findChangeable, helmAccess, planRelease, checkDeployed } from "./releases/plan.ts";
 import { type ReleaseArgs, releaseParams } from "./releases/release.ts";
 import { type Assignment, mergeAssignments, readSet, readSetString, setExample } from "./releases/set-values.ts";
 
@@ -35,7 +35,7 @@ export const helmUpgrade = defineChange({
     const found = await findChangeable(ports, args);
     if (isRefusal(found)) return found;
     const { helm, newest, words } = found;
-    const next = whyNotDeployed(found) ?? (await helm.render(newest, values));
+    const next = checkDeployed(found) ?? (await helm.render(newest, values));
     if (isRefusal(next)) return next;
     if (next.fingerprint === found.current.fingerprint)
       return refuse(

@@ -1,6 +1,6 @@
 // `helm values`: shows the values of a release's revision, with secrets masked.
 
-import { ownTurn } from "../../core/async/turns.ts";
+import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, optionalWordOf } from "../../core/verbs/params.ts";
@@ -32,7 +32,7 @@ export const helmValues = defineRead({
     const merged = args.all ? mergedValues(content.defaults, content.values) : content.values;
     const values = await found.helm.showValues(merged);
     // The answer walks all values again.
-    await ownTurn();
+    await yieldToEventLoop();
     return { title: `Values of ${found.title}, revision ${head.revision}`, values };
   },
   // `showValues` has masked them.

@@ -10,17 +10,17 @@ import { defineOwn } from "../../core/verbs/action.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import type { ArgsOf } from "../../core/verbs/params.ts";
 import { flag, flagOf, onOff } from "../../core/verbs/params.ts";
-import { titleMost } from "../../features/incidents/model/open.ts";
-import { commandButton, headline, joinButton, roomSpan } from "../../features/incidents/model/words.ts";
+import { maxIncidentTitleLength } from "../../features/incidents/model/open.ts";
+import { commandButton, headline, joinButton, incidentChannelSpan } from "../../features/incidents/model/message-parts.ts";
 import { prose, proseField, readSeverity, textField } from "./params.ts";
 
 const params = {
-  title: prose("what is wrong; a workload that it names becomes the incident's service", titleMost),
+  title: prose("what is wrong; a workload that it names becomes the incident's service", maxIncidentTitleLength),
   on: flag({ usage: "TARGET", summary: "the service, where the title does not name it" }),
   severity: flagOf({ usage: "P0..P3", summary: "default: what an alert proposes, or P2" }, readSeverity),
   private: onOff("only invited people see it"),
   new: onOff("even though an open incident is about the same"),
-  what: proseField("what is wrong", titleMost),
+  what: proseField("what is wrong", maxIncidentTitleLength),
 };
 
 export const declare = defineOwn({
@@ -37,7 +37,7 @@ export const declare = defineOwn({
         .trim()
         .split("\n")[0]
         ?.replaceAll(/ \(https?:\S+\)/g, "") ?? "",
-      titleMost,
+      maxIncidentTitleLength,
     );
     const intro = args.private
       ? "Only people whom you invite will see it."
@@ -77,7 +77,7 @@ export const declare = defineOwn({
       ]);
     return notice(
       "info",
-      [`${incident.id} is already open: `, bold(headline(incident)), " in ", roomSpan(incident), ". Is it the same?"],
+      [`${incident.id} is already open: `, bold(headline(incident)), " in ", incidentChannelSpan(incident), ". Is it the same?"],
       [{ ...joinButton(incident), style: "primary" }, commandButton("No, declare a new one", escapedText(again))],
     );
   },

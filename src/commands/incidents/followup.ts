@@ -5,18 +5,18 @@ import { notice } from "../../core/messages/notice.ts";
 import { type PersonRef, refOf } from "../../core/person.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { FollowUpId } from "../../core/records/follow-up.ts";
-import type { PlacedFollowUp } from "../../core/records/follow-up-listing.ts";
+import type { IncidentFollowUp } from "../../core/records/follow-up-listing.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import type { Asking } from "../../core/verbs/context.ts";
-import { flag, flagOf, optionalWord, optionalWordOf, said, wordOf } from "../../core/verbs/params.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { flag, flagOf, optionalWord, optionalWordOf, withKeyword, wordOf } from "../../core/verbs/params.ts";
 import { dueText, readDue } from "../../features/incidents/model/follow-ups/dates.ts";
-import { followUpId, followUpLine } from "../../features/incidents/model/follow-ups/words.ts";
+import { followUpId, followUpLine } from "../../features/incidents/model/follow-ups/format.ts";
 import type { FollowUpAct } from "../../features/incidents/model/follow-ups-port.ts";
 import { incidentParam, prose, proseField, textField } from "./params.ts";
 import { readMention } from "./role.ts";
 
-const textMost = 500;
+const maxTextLength = 500;
 const needs = ["followUps", "incidents", "people"] as const;
 type Needed = Pick<Ports, (typeof needs)[number]>;
 
@@ -34,12 +34,12 @@ function readId(text: string): FollowUpId | Refusal {
 const id = wordOf({ usage: "ID", summary: "such as inc-12.3; in the incident's channel, 3" }, readId);
 const who = { usage: "@PERSON", summary: "default: you" };
 
-async function ownerOf({ people }: Needed, userId: string | undefined, asking: Asking): Promise<PersonRef | Refusal> {
+async function ownerOf({ people }: Needed, userId: string | undefined, asking: CommandContext): Promise<PersonRef | Refusal> {
   const found = userId === undefined ? asking.person : await people.person(userId);
   return isRefusal(found) ? found : refOf(found);
 }
 
-function answer({ incidents }: Needed, placed: PlacedFollowUp | Refusal, asking: Asking): Message | Refusal {
+function answer({ incidents }: Needed, placed: IncidentFollowUp | Refusal, asking: CommandContext): Message | Refusal {
   if (isRefusal(placed)) return placed;
   const { doneAt, ticket, filing } = placed.followUp;
   if (placed.incident.isPrivate && asking.channelId !== placed.incident.room.channelId)
@@ -51,7 +51,7 @@ function answer({ incidents }: Needed, placed: PlacedFollowUp | Refusal, asking:
   ]);
 }
 
-async function change(ports: Needed, which: FollowUpId, act: FollowUpAct, asking: Asking): Promise<Message | Refusal> {
+async function change(ports: Needed, which: FollowUpId, act: FollowUpAct, asking: CommandContext): Promise<Message | Refusal> {
   if ((which.incident ?? asking.incident) === undefined)
     return refuse(
       "no-such-incident",
@@ -67,11 +67,11 @@ const add = defineOwn({
   summary: "Add a follow-up to an incident",
   examples: ["followup alert on missing keys", "followup inc-12 test the restore --owner @U024BE7LH --due friday"],
   params: {
-    text: prose("what is to be done; default: a form", textMost),
+    text: prose("what is to be done; default: a form", maxTextLength),
     owner: flagOf(who, readMention),
     due: flag({ usage: "DATE", summary: "friday, 3d, 2w or YYYY-MM-DD; default: 2w" }),
     incident: incidentParam,
-    what: proseField("what is to be done", textMost),
+    what: proseField("what is to be done", maxTextLength),
   },
   needs,
   form: async (ports, args, asking) => {
@@ -132,7 +132,7 @@ const assign = defineOwn({
   stops: false,
   summary: "Give a follow-up to another owner",
   examples: ["followup assign inc-12.3 to @U024BE7LH"],
-  params: { id, to: said("to", optionalWordOf(who, readMention)) },
+  params: { id, to: withKeyword("to", optionalWordOf(who, readMention)) },
   needs,
   run: async (ports, args, asking) => {
     const owner = await ownerOf(ports, args.to, asking);
@@ -145,7 +145,7 @@ const postpone = defineOwn({
   stops: false,
   summary: "Move a follow-up's due date",
   examples: ["followup postpone inc-12.3", "followup postpone inc-12.3 to friday"],
-  params: { id, to: said("to", optionalWord({ usage: "DATE", summary: "a day, or how much later; default: 1w" })) },
+  params: { id, to: withKeyword("to", optionalWord({ usage: "DATE", summary: "a day, or how much later; default: 1w" })) },
   needs,
   run: (ports, args, asking) => change(ports, args.id, { kind: "postpone", due: args.to ?? "1w" }, asking),
 });

@@ -7,9 +7,9 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
-import { followUpId, followUpLine } from "../../features/incidents/model/follow-ups/words.ts";
+import { followUpId, followUpLine } from "../../features/incidents/model/follow-ups/format.ts";
 
-const shownMost = 15;
+const maxShown = 15;
 
 function readWhich(text: string): string | Refusal {
   const word = text.toLowerCase().replace(/^all$/, "open");
@@ -54,12 +54,12 @@ export const listFollowUps = defineRead({
       first === undefined
         ? "To add one: `/ops followup`"
         : `To finish one: \`/ops followup done ${followUpId(first)}\``;
-    const isLong = lines.length > shownMost;
+    const isLong = lines.length > maxShown;
     return message(
       title,
       [
         { kind: "text", text: [bold(title)] },
-        ...lines.slice(0, shownMost).map((text): Part => ({ kind: "text", text })),
+        ...lines.slice(0, maxShown).map((text): Part => ({ kind: "text", text })),
         { kind: "small", text: sentence(`${isLong ? "The file has all. " : ""}${hint}`) },
       ],
       isLong ? [{ name: "follow-ups.txt", title, text: lines.map((line) => `${plainText(line)}\n`).join("") }] : [],

@@ -7,7 +7,7 @@ import { listFollowUps } from "./followups.ts";
 import { listIncidents } from "./list.ts";
 import { markMessage, note } from "./note.ts";
 import { makePrivate } from "./private.ts";
-import { draftAgain, reportVersions, saveReport, showReport } from "./report.ts";
+import { redraftReport, reportVersions, saveReport, showReport } from "./report.ts";
 import { giveRole, joinIncident } from "./role.ts";
 import { setService } from "./service.ts";
 import { setSeverity } from "./severity.ts";
@@ -34,7 +34,7 @@ export const incidentVerbs = {
     showReport,
     reportVersions,
     saveReport,
-    draftAgain,
+    redraftReport,
     chooseChecklist,
     tickItem,
     ...followUpVerbs,

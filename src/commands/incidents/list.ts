@@ -6,12 +6,12 @@ import { type Incident, isOngoing, serviceText } from "../../core/records/incide
 import { defineRead } from "../../core/verbs/action.ts";
 import { durationText, flagOf, optionalWord, readDuration, withExample } from "../../core/verbs/params.ts";
 import { figuresOf, figuresPicture, isCounted, timesOf } from "../../features/incidents/model/figures.ts";
-import { headline, incidentIcon, lengthText, roomSpan } from "../../features/incidents/model/words.ts";
+import { headline, incidentIcon, lengthText, incidentChannelSpan } from "../../features/incidents/model/message-parts.ts";
 
-const usualMs = 180 * 86_400_000;
-const countedMost = 5_000;
-const openMost = 20;
-const endedMost = 5;
+const defaultSinceMs = 180 * 86_400_000;
+const maxCounted = 5_000;
+const maxOpenShown = 20;
+const maxEndedShown = 5;
 
 export const listIncidents = defineRead({
   name: "incidents",
@@ -27,18 +27,18 @@ export const listIncidents = defineRead({
     ),
   },
   needs: ["incidents", "incidentReports"],
-  observe: async ({ incidents, incidentReports }, { since = usualMs }, { requestedAt }) => ({
-    ...(await incidentReports.list(requestedAt - since, countedMost)),
+  observe: async ({ incidents, incidentReports }, { since = defaultSinceMs }, { requestedAt }) => ({
+    ...(await incidentReports.list(requestedAt - since, maxCounted)),
     zone: incidents.config().timeZone,
   }),
-  answer: ({ ongoing, declared, zone }, { service, since = usualMs }, { requestedAt }) => {
+  answer: ({ ongoing, declared, zone }, { service, since = defaultSinceMs }, { requestedAt }) => {
     const fits = (one: Incident) => service === undefined || isAbout(one, service.toLowerCase());
     const open = ongoing.filter(fits).sort((a, b) => rankOf(a).localeCompare(rankOf(b)));
-    const ended = declared.filter((one) => fits(one) && !isOngoing(one)).slice(0, endedMost);
+    const ended = declared.filter((one) => fits(one) && !isOngoing(one)).slice(0, maxEndedShown);
     const title = `${open.length || "No"} open incident${open.length === 1 ? "" : "s"}${service === undefined ? "" : ` of ${service}`}`;
-    const span = declared.length < countedMost ? `Last ${durationText(since)}` : `Of the newest ${countedMost}`;
+    const span = declared.length < maxCounted ? `Last ${durationText(since)}` : `Of the newest ${maxCounted}`;
     const { parts, plots } = figureParts(declared.filter(fits).filter(isCounted), span, zone);
-    const rows = open.slice(0, openMost).map((one) => [rowOf(one, requestedAt)]);
+    const rows = open.slice(0, maxOpenShown).map((one) => [rowOf(one, requestedAt)]);
     return message(
       title,
       [
@@ -79,7 +79,7 @@ function rowOf(incident: Incident, now: number): Piece {
     endedAt === null
       ? [
           ` · for ${lengthText(now - openedAt)} · Lead: ${roles.lead?.name ?? "nobody yet"}`,
-          ...(room.channelId === null ? [] : [" · ", roomSpan(incident)]),
+          ...(room.channelId === null ? [] : [" · ", incidentChannelSpan(incident)]),
         ]
       : [` · ${lengthText(now - endedAt)} ago`];
   return { kind: "text", icon: incidentIcon(incident), text: [bold(id), ` ${headline(incident)}`, ...facts] };

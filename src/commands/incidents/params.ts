@@ -4,7 +4,7 @@ import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { FormField } from "../../core/ports/surface.ts";
 import type { Incident, Severity } from "../../core/records/incident.ts";
-import { incidentIdPattern, noteMost, readIncidentId, severities } from "../../core/records/incident.ts";
+import { incidentIdPattern, maxNoteLength, readIncidentId, severities } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
@@ -25,21 +25,21 @@ export function readSeverity(text: string): Severity | Refusal {
   );
 }
 
-function readWords(most: number): (text: string | undefined) => string | Refusal {
+function textReader(maxLength: number): (text: string | undefined) => string | Refusal {
   return (text = "") =>
-    text.length <= most
-      ? oneLine(text, most)
-      : refuse("too-long", `The text has ${text.length} characters, and the limit is ${most}.`, "Shorten it.");
+    text.length <= maxLength
+      ? oneLine(text, maxLength)
+      : refuse("too-long", `The text has ${text.length} characters, and the limit is ${maxLength}.`, "Shorten it.");
 }
 
 /** A parameter for free text. Its value is "" if none is given. */
-export function prose(summary: string, most = noteMost): Param<string> {
-  return { place: "rest", optional: true, isProse: true, usage: "TEXT", summary, read: readWords(most) };
+export function prose(summary: string, maxLength = maxNoteLength): Param<string> {
+  return { place: "rest", optional: true, isProse: true, usage: "TEXT", summary, read: textReader(maxLength) };
 }
 
 /** Like `prose`, for a field of the verb's form. */
-export function proseField(summary: string, most = noteMost): Param<string> {
-  return { place: "field", optional: true, usage: "", summary, read: readWords(most) };
+export function proseField(summary: string, maxLength = maxNoteLength): Param<string> {
+  return { place: "field", optional: true, usage: "", summary, read: textReader(maxLength) };
 }
 
 export function textField(name: string, label: string, initial: string): FormField {

@@ -8,7 +8,7 @@ import { document, flagOf, wholeNumber } from "../../core/verbs/params.ts";
 import { originText, reportMessage } from "../../features/incidents/model/report/messages.ts";
 import { incidentParam, textField } from "./params.ts";
 
-const versionWords = { usage: "N", summary: "an earlier version; the newest by default", min: 1, max: 9_999 };
+const versionParam = { usage: "N", summary: "an earlier version; the newest by default", min: 1, max: 9_999 };
 
 export const showReport = defineRead({
   name: "incident report",
@@ -16,7 +16,7 @@ export const showReport = defineRead({
   shows: [],
   summary: "Get an incident's report as a Markdown file",
   examples: ["incident report", "incident report inc-12 --version 1"],
-  params: { incident: incidentParam, version: flagOf(versionWords, wholeNumber(versionWords)) },
+  params: { incident: incidentParam, version: flagOf(versionParam, wholeNumber(versionParam)) },
   needs: ["incidentReports"],
   observe: ({ incidentReports }, { incident, version }, asking) => incidentReports.get(incident, version, asking),
   answer: (shown) => reportMessage(shown),
@@ -69,7 +69,7 @@ export const saveReport = defineOwn({
   },
 });
 
-export const draftAgain = defineOwn({
+export const redraftReport = defineOwn({
   name: "incident report draft",
   stops: false,
   summary: "Draft a report again; edited versions are kept",

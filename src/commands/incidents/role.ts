@@ -7,8 +7,8 @@ import { incidentRoles } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { optionalWordOf, said, wordOf } from "../../core/verbs/params.ts";
-import { roomSpan } from "../../features/incidents/model/words.ts";
+import { optionalWordOf, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { incidentChannelSpan } from "../../features/incidents/model/message-parts.ts";
 import { announced, incidentParam } from "./params.ts";
 
 function readRole(text: string): IncidentRole | Refusal {
@@ -40,7 +40,7 @@ export const giveRole = defineOwn({
   examples: ["incident role lead", "incident role inc-12 communications @U024BE7LH"],
   params: {
     role: wordOf({ usage: "ROLE", summary: "lead, communications or scribe" }, readRole),
-    to: said("to", optionalWordOf({ usage: "@PERSON", summary: "default: you" }, readMention)),
+    to: withKeyword("to", optionalWordOf({ usage: "@PERSON", summary: "default: you" }, readMention)),
     incident: incidentParam,
   },
   needs: ["incidents", "people"],
@@ -64,6 +64,6 @@ export const joinIncident = defineOwn({
   needs: ["incidents"],
   run: async ({ incidents }, { incident }, asking) => {
     const joined = await incidents.act(incident, { kind: "join" }, asking);
-    return isRefusal(joined) ? joined : notice("ok", ["The bot invites you to ", roomSpan(joined), "."]);
+    return isRefusal(joined) ? joined : notice("ok", ["The bot invites you to ", incidentChannelSpan(joined), "."]);
   },
 });

@@ -5,7 +5,7 @@ import { severities } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
-import { headline } from "../../features/incidents/model/words.ts";
+import { headline } from "../../features/incidents/model/message-parts.ts";
 import { announced, incidentParam, readSeverity, textField } from "./params.ts";
 
 export const setSeverity = defineOwn({

@@ -3,7 +3,7 @@
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { summaryMessage } from "../../features/incidents/model/summary.ts";
-import { roomSpan } from "../../features/incidents/model/words.ts";
+import { incidentChannelSpan } from "../../features/incidents/model/message-parts.ts";
 import { incidentParam } from "./params.ts";
 
 export const showIncident = defineRead({
@@ -21,6 +21,6 @@ export const showIncident = defineRead({
   answer: ({ incident, config }, _, { channelId }) => {
     const said = summaryMessage(incident, config);
     if ((incident.room.channelId ?? channelId) === channelId) return said;
-    return { ...said, parts: [...said.parts, { kind: "text", text: ["Channel: ", roomSpan(incident)] }] };
+    return { ...said, parts: [...said.parts, { kind: "text", text: ["Channel: ", incidentChannelSpan(incident)] }] };
   },
 });

@@ -2,7 +2,7 @@
 
 import { readIncidentId } from "../../core/records/incident.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { said, wordOf } from "../../core/verbs/params.ts";
+import { withKeyword, wordOf } from "../../core/verbs/params.ts";
 import { announced, incidentParam, prose } from "./params.ts";
 
 const stateVerb = (kind: "mitigate" | "resolve" | "reopen", summary: string, example: string) =>
@@ -27,7 +27,7 @@ export const mergeIncident = defineOwn({
   summary: "Merge a duplicate into another incident",
   examples: ["incident merge into inc-12", "incident merge inc-13 into inc-12"],
   params: {
-    into: said("into", wordOf({ usage: "ID", summary: "the incident that goes on" }, readIncidentId)),
+    into: withKeyword("into", wordOf({ usage: "ID", summary: "the incident that goes on" }, readIncidentId)),
     incident: incidentParam,
   },
   needs: ["incidents"],

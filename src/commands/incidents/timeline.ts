@@ -7,11 +7,11 @@ import { isRefusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { entryText, headline, zonedText } from "../../features/incidents/model/words.ts";
+import { entryText, headline, zonedText } from "../../features/incidents/model/message-parts.ts";
 import { incidentParam } from "./params.ts";
 
-const shown = 20;
-const entriesMost = 10_000;
+const maxShown = 20;
+const maxEntries = 10_000;
 
 export const showTimeline = defineRead({
   name: "incident timeline",
@@ -23,13 +23,13 @@ export const showTimeline = defineRead({
   needs: ["incidents"],
   observe: async ({ incidents }, args, asking) => {
     const incident = await incidents.find(args.incident, asking);
-    return isRefusal(incident) ? incident : { incident, entries: await incidents.timeline(incident, entriesMost) };
+    return isRefusal(incident) ? incident : { incident, entries: await incidents.timeline(incident, maxEntries) };
   },
   answer: ({ incident, entries }, _, { person: { zone } }) => {
     const title = `Timeline of ${incident.id}: ${headline(incident)}`;
     const textOf = (entry: TimelineEntry) =>
       `${entry.incident === incident.id ? "" : `(${entry.incident}) `}${entryText(entry)}`;
-    const days = Map.groupBy(entries.slice(-shown), ({ at }) => momentText(at, zone).slice(0, 10));
+    const days = Map.groupBy(entries.slice(-maxShown), ({ at }) => momentText(at, zone).slice(0, 10));
     const parts = [...days].flatMap(([day, some]): Part[] => [
       { kind: "small", text: [`${day}, ${zone}`] },
       ...some.map(
@@ -40,12 +40,12 @@ export const showTimeline = defineRead({
       ),
     ]);
     const heading: Part = { kind: "text", text: [bold(title)] };
-    if (entries.length <= shown && entries.every((entry) => textOf(entry).length <= 300))
+    if (entries.length <= maxShown && entries.every((entry) => textOf(entry).length <= 300))
       return message(title, [heading, ...parts]);
     const more =
-      entries.length < entriesMost
+      entries.length < maxEntries
         ? `The file has all ${entries.length} entries.`
-        : `The file has the newest ${entriesMost} entries. The audit log has all.`;
+        : `The file has the newest ${maxEntries} entries. The audit log has all.`;
     const text = entries
       .map((entry) => `${zonedText(entry.at, zone)}  ${textOf(entry)}  (record ${entry.seq})\n`)
       .join("");

@@ -4,7 +4,7 @@ import { notice } from "../../core/messages/notice.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { updateDraft } from "../../features/incidents/model/summary.ts";
-import { headline } from "../../features/incidents/model/words.ts";
+import { headline } from "../../features/incidents/model/message-parts.ts";
 import { incidentParam, prose, proseField, textField } from "./params.ts";
 
 export const updateIncident = defineOwn({

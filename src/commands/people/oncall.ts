@@ -1,14 +1,14 @@
 // `oncall`: shows who is on call, until when, and who is next.
 
 import { bold, message, type Part, person, type Text, time } from "../../core/messages/message.ts";
-import type { OnShift, Shift } from "../../core/ports/on-call.ts";
+import type { OnCallShifts, Shift } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalWord } from "../../core/verbs/params.ts";
 
 interface Known {
   readonly schedule: string;
-  readonly shifts: OnShift | Refusal;
+  readonly shifts: OnCallShifts | Refusal;
 }
 
 export const oncall = defineRead({

@@ -2,7 +2,7 @@
 
 import { code, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
-import type { GroupStanding, IdentityStanding } from "../../core/ports/identity.ts";
+import type { GroupMembershipStatus, IdentityStatus } from "../../core/ports/identity.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 
@@ -13,7 +13,7 @@ const knownBy: Readonly<Record<Person["assurance"], string>> = {
   "linked-step-up": "your fresh sign-in",
 };
 
-interface Facts extends IdentityStanding {
+interface Facts extends IdentityStatus {
   readonly provider: string | null;
 }
 
@@ -52,7 +52,7 @@ export const whoami = defineRead({
           { label: "Time zone", value: [person.zone] },
         ],
       },
-      ...facts.groups.map((one): Part => ({ kind: "small", text: [groupWords(one)] })),
+      ...facts.groups.map((one): Part => ({ kind: "small", text: [formatGroup(one)] })),
     ];
     if (facts.tooOld !== null) parts.push({ kind: "text", icon: "warn", text: sentence(facts.tooOld) });
     return message(`You are ${person.name}`, parts);
@@ -71,12 +71,12 @@ function signIn({ link }: Person, provider: string | null): Text {
   return provider === null ? ["not configured"] : ["not signed in. To sign in: ", code("/ops login")];
 }
 
-const standingWords = {
+const groupStatusSuffixes = {
   sure: "",
   weak: "; unverified, does not count where a rule requires sign-in",
   lapsed: "; expired, does not count until you sign in again",
-} as const satisfies Record<GroupStanding["is"], string>;
+} as const satisfies Record<GroupMembershipStatus["is"], string>;
 
-function groupWords({ group, from, is }: GroupStanding): string {
-  return `${group}: ${from.join(", ")}${standingWords[is]}`;
+function formatGroup({ group, from, is }: GroupMembershipStatus): string {
+  return `${group}: ${from.join(", ")}${groupStatusSuffixes[is]}`;
 }

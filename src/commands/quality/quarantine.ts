@@ -1,13 +1,13 @@
 // `quarantine`: closes a dataset's quality gate and suspends the CronJobs that read it.
 
-import { draft, spoken } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { listAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import type { Asking } from "../../core/verbs/context.ts";
-import { type Consumed, consumerLabel, readConsumers } from "../../features/quality/model/consumers.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { type DatasetConsumers, consumerLabel, readConsumers } from "../../features/quality/model/consumers.ts";
 import {
   datasetTarget,
   isQuarantined,
@@ -47,13 +47,13 @@ export const quarantine = defineChange({
 });
 
 /** Somebody else suspended it, so ending the quarantine must not resume it. */
-const isOff = (consumer: Live): boolean => isSuspended(consumer) && holdersOf(consumer).length === 0;
+const isSuspendedByOthers = (consumer: Live): boolean => isSuspended(consumer) && holdersOf(consumer).length === 0;
 const namesOf = (some: readonly Live[]): string => some.map(({ ref }) => shortName(ref)).join(", ");
 
-function decide(consumed: Consumed, { requestId, requestedAt }: Asking): Draft | Refusal {
+function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandContext): Draft | Refusal {
   const { dataset, consumers } = consumed;
   const [name, isNew] = [shortName(dataset.ref), !isQuarantined(dataset)];
-  const loose = consumers.filter((one) => !isOff(one) && !(isSuspended(one) && holdersOf(one).includes(name)));
+  const loose = consumers.filter((one) => !isSuspendedByOthers(one) && !(isSuspended(one) && holdersOf(one).includes(name)));
   const release = `/ops unquarantine ${typedName(dataset.ref)}`;
   if (!isNew && loose.length === 0)
     return refuse("already-so", `${name} is already in quarantine.`, `To release it: \`${release}\``);
@@ -73,7 +73,7 @@ function decide(consumed: Consumed, { requestId, requestedAt }: Asking): Draft |
   const count = `${loose.length} ${isNew ? "" : "more "}${loose.length === 1 ? "CronJob" : "CronJobs"}`;
   const invocation = { verb: "unquarantine", args: { target: fullName(dataset.ref) } };
   return draft({
-    title: `Quarantine ${spoken(dataset.ref)}${loose.length === 0 ? "" : `, and hold ${count}`}`,
+    title: `Quarantine ${formatObjectInProse(dataset.ref)}${loose.length === 0 ? "" : `, and hold ${count}`}`,
     ...editsDraft(edits),
     undo: isNew
       ? { kind: "command", invocation, says: `Release ${name}` }
@@ -84,7 +84,7 @@ function decide(consumed: Consumed, { requestId, requestedAt }: Asking): Draft |
 }
 
 /** Lists what the quarantine does not stop, so that approvers do not assume more is held than is. */
-function notHeld({ dataset, consumers, notes }: Consumed): readonly string[] {
+function notHeld({ dataset, consumers, notes }: DatasetConsumers): readonly string[] {
   const running = consumers.filter(({ object }) => listAt(object, "status", "active").length > 0);
   return [
     ...(consumers.length === 0
@@ -95,8 +95,8 @@ function notHeld({ dataset, consumers, notes }: Consumed): readonly string[] {
   ];
 }
 
-function notesOf({ consumers }: Consumed): readonly string[] {
-  const off = consumers.filter(isOff);
+function notesOf({ consumers }: DatasetConsumers): readonly string[] {
+  const off = consumers.filter(isSuspendedByOthers);
   return [
     "The data stays as it is, and people can still query it.",
     ...(off.length === 0 ? [] : [`Suspended already, and left so by a release: ${namesOf(off)}.`]),

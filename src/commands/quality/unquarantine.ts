@@ -1,6 +1,6 @@
 // `unquarantine`: releases a dataset, and resumes the CronJobs that no other quarantine holds.
 
-import { draft, spoken } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -62,7 +62,7 @@ export const unquarantine = defineChange({
     const unmark = { live: dataset, annotations: { [quarantinedAnnotation]: null, [holdsAnnotation]: null } };
     const staying = freed.filter(({ suspend }) => suspend === undefined).map(({ live }) => shortName(live.ref));
     return draft({
-      title: `Release ${spoken(dataset.ref)} from quarantine`,
+      title: `Release ${formatObjectInProse(dataset.ref)} from quarantine`,
       // The dataset comes last: if the plan stops halfway, the same command does the rest.
       ...editsDraft([...freed, ...(isMarked ? [unmark] : [])]),
       undo: {

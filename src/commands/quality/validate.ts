@@ -1,12 +1,12 @@
 // `validate`: runs a dataset's validation now, as its schedule would. It succeeds only if the result passes.
 
-import { spoken } from "../../changes/drafts/change.ts";
+import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { jobDraft } from "../../changes/drafts/job-from.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { datasetTarget, formatOf } from "../../features/quality/model/dataset.ts";
-import { whyHeld } from "../../features/quality/model/holds.ts";
+import { checkNotHeld } from "../../features/quality/model/holds.ts";
 import { creationFrom, readOrigin } from "../../kubernetes/live/made-from.ts";
 
 export const validate = defineChange({
@@ -26,14 +26,14 @@ export const validate = defineChange({
     const format = formatOf(origin);
     if (isRefusal(format)) return format;
     const job = creationFrom(origin, { metadata: {}, spec: {} }, asking).object.name;
-    return whyHeld(origin, asking) ?? (await datasets.whyUnreadable(origin.ref, job)) ?? origin;
+    return checkNotHeld(origin, asking) ?? (await datasets.checkReadable(origin.ref, job)) ?? origin;
   },
   decide(origin, _args, asking) {
     const draft = jobDraft(origin, asking);
     const jobs = objectChanges(draft.changes).map(({ object }) => object);
     return {
       ...draft,
-      title: `Validate ${spoken(origin.ref)}, as Job ${jobs[0]?.name}`,
+      title: `Validate ${formatObjectInProse(origin.ref)}, as Job ${jobs[0]?.name}`,
       goals: jobs.map((object) => ({ kind: "complete", object, validates: origin.ref.name })),
       notes: [...draft.notes, "The dataset's gate is closed until this Job has passed."],
     };

@@ -1,7 +1,7 @@
 // `resize`: scales a workload like `scale`, and shows the cost and the effect on running queries.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { spoken } from "../../changes/drafts/change.ts";
+import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { costLines } from "../../core/config/prices.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
@@ -10,13 +10,13 @@ import { enginesIn } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { said } from "../../core/verbs/params.ts";
+import { withKeyword } from "../../core/verbs/params.ts";
 import { isRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
-import { useRollout } from "../rollouts/argo/use-rollout.ts";
+import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { costOf } from "./workers/cost.ts";
-import { loadFor, queriesText, runsOn, type Seen } from "./workers/engine.ts";
+import { loadFor, queriesText, runsOn, type LoadOrReason } from "./workers/engine.ts";
 
 export const resize = defineChange({
   name: "resize",
@@ -28,7 +28,7 @@ export const resize = defineChange({
   access: [...patchScales, patchRollouts],
   summary: "Set the number of workers, and show what they cost",
   examples: ["resize query-cluster to 6 because the queue is long", "resize data/etl to 4"],
-  params: { target: scale.params.target, replicas: said("to", scale.params.replicas) },
+  params: { target: scale.params.target, replicas: withKeyword("to", scale.params.replicas) },
   needs: ["clusters", "systems", "policy", "prices"],
   async observe({ clusters, systems, policy, prices }, args, asking) {
     const workload = await scale.observe({ clusters }, args, asking);
@@ -43,14 +43,14 @@ export const resize = defineChange({
     return { workload, template, isEngine: server !== undefined, load, prices: prices(args.target.cluster) };
   },
   decide({ workload, template, isEngine, load, prices }, args, asking) {
-    const scaled = useRollout(workload.live, "resize", `to ${args.replicas}`) ?? scale.decide(workload, args, asking);
+    const scaled = redirectToRollout(workload.live, "resize", `to ${args.replicas}`) ?? scale.decide(workload, args, asking);
     if (isRefusal(scaled)) return scaled;
     const { ref } = workload.live;
     const [from, to] = [numberAt(workload.scale, 0, "spec", "replicas"), args.replicas];
     const cost = costOf(template, [from, to], prices);
     return {
       ...scaled,
-      title: `Resize ${spoken(ref)} from ${from} to ${counted(to, isEngine ? "worker" : "replica")}`,
+      title: `Resize ${formatObjectInProse(ref)} from ${from} to ${counted(to, isEngine ? "worker" : "replica")}`,
       undo: {
         kind: "command",
         invocation: { verb: "resize", args: { target: fullName(ref), replicas: String(from) } },
@@ -63,7 +63,7 @@ export const resize = defineChange({
   },
 });
 
-function loadLine(load: Seen | null): readonly string[] {
+function loadLine(load: LoadOrReason | null): readonly string[] {
   if (load === null) return [];
   return [
     typeof load === "string" ? load : `When requested: ${queriesText(load.running)} running, ${load.queued} queued`,
@@ -74,7 +74,7 @@ function loadLine(load: Seen | null): readonly string[] {
  * Uses a risk kind that this scale-down has anyway. Queries come and go while the request waits, and must not void its
  * approvals.
  */
-function endsQueries(load: Seen | null, to: number, object: string): RiskFact {
+function endsQueries(load: LoadOrReason | null, to: number, object: string): RiskFact {
   const fact =
     to === 0 ? ({ kind: "scale-to-zero", level: "high" } as const) : ({ kind: "scale-down", level: "medium" } as const);
   const running = load === null || typeof load === "string" ? null : load.running;

@@ -10,9 +10,9 @@ import { sentence } from "../../core/verbs/command-text.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
 import { flagOf, optionalRest, readDuration, wholeNumber } from "../../core/verbs/params.ts";
 
-const sinceWords = { usage: "DURATION", summary: "how far back, for example 2h or 30d" };
-const untilWords = { usage: "DURATION", summary: "only what is older, for example 7d" };
-const limitWords = { usage: "N", summary: "how many; 20 by default", min: 1, max: 200 };
+const sinceParam = { usage: "DURATION", summary: "how far back, for example 2h or 30d" };
+const untilParam = { usage: "DURATION", summary: "only what is older, for example 7d" };
+const limitParam = { usage: "N", summary: "how many; 20 by default", min: 1, max: 200 };
 
 type Facts = AuditAnswer | { readonly kind: "verified"; readonly ok: boolean; readonly says: string };
 
@@ -34,9 +34,9 @@ export const audit = defineRead({
       usage: "FILTER",
       summary: "a request, or any of: namespace, object, command, person, result, event code; or verify",
     }),
-    since: flagOf(sinceWords, readDuration),
-    until: flagOf(untilWords, readDuration),
-    limit: flagOf(limitWords, wholeNumber(limitWords)),
+    since: flagOf(sinceParam, readDuration),
+    until: flagOf(untilParam, readDuration),
+    limit: flagOf(limitParam, wholeNumber(limitParam)),
   },
   needs: ["audit", "requests", "clock"],
   observe: async ({ audit: log, requests, clock }, args, { person }): Promise<Facts | Refusal> => {
@@ -60,12 +60,12 @@ export const audit = defineRead({
       return message(facts.says, [{ kind: "text", icon: facts.ok ? "ok" : "stop", text: sentence(facts.says) }]);
     if (facts.kind === "nothing")
       return message(facts.says, [{ kind: "text", icon: "info", text: sentence(`${facts.says} ${facts.hint}`) }]);
-    return facts.kind === "story" ? story(facts.rows) : found(facts);
+    return facts.kind === "story" ? renderHistory(facts.rows) : found(facts);
   },
 });
 
 /** Nobody reads more rows than this on a phone. The rest goes into a file. */
-const mostRows = 20;
+const maxRows = 20;
 
 function found({ rows, isMore, lookedBackTo, without = [] }: Extract<AuditAnswer, { rows: unknown }>): Message {
   const notes: Piece[] = [];
@@ -93,9 +93,9 @@ function rowPiece({ at, request, text }: AuditRow): Piece {
 }
 
 /** Renders one request's history, several entries to a part, so that it reads as a whole. */
-function story(rows: readonly AuditRow[]): Message {
+function renderHistory(rows: readonly AuditRow[]): Message {
   const parts: Piece[] = [];
-  for (let from = 0; from < Math.min(rows.length, mostRows * 2); from += 8) {
+  for (let from = 0; from < Math.min(rows.length, maxRows * 2); from += 8) {
     const some = rows.slice(from, from + 8);
     parts.push({
       kind: "text",
@@ -105,12 +105,12 @@ function story(rows: readonly AuditRow[]): Message {
   return message(
     `History of ${rows[0]?.request ?? "a request"}`,
     parts,
-    rows.length > mostRows * 2 ? fileOf(rows) : [],
+    rows.length > maxRows * 2 ? fileOf(rows) : [],
   );
 }
 
 function fileOf(rows: readonly AuditRow[]): Message["attachments"] {
-  if (rows.length <= mostRows) return [];
+  if (rows.length <= maxRows) return [];
   const text = rows.map((row) =>
     plainText(
       rowPiece(row).kind === "text"

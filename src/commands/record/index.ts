@@ -1,7 +1,7 @@
 // Lists the verbs for the audit log.
 import { audit } from "./audit.ts";
 
-export const record = {
+export const auditVerbs = {
   title: "Audit log",
   verbs: [audit],
 } as const;

@@ -1,6 +1,6 @@
 // `approvals`: lists open requests, starting with those that this person can approve.
 
-import { askerText, saidText, stateOf } from "../../changes/render/request.ts";
+import { requesterText, sentenceText, stateOf } from "../../changes/render/request.ts";
 import { code, message, type Part, type Piece, type Text, time } from "../../core/messages/message.ts";
 import { openStates, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -8,7 +8,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { onOff } from "../../core/verbs/params.ts";
 
 /** How many open requests are checked for who can approve them. */
-const most = 100;
+const maxRequests = 100;
 const toSee = "To see your own requests: `/ops approvals --mine`";
 
 interface Waiting {
@@ -29,7 +29,7 @@ export const approvals = defineRead({
     const me = asking.person.account.userId;
     const open = await requests.list({
       states: openStates,
-      limit: most,
+      limit: maxRequests,
       ...(args.mine ? { requesterUserId: me } : {}),
     });
     return Promise.all(
@@ -51,13 +51,13 @@ export const approvals = defineRead({
     if (mine.length > 0) parts.push({ kind: "heading", icon: "wait", text: "Waiting for you" }, listOf(mine));
     if (others.length > 0)
       parts.push({ kind: "heading", icon: "info", text: mine.length > 0 ? "Others" : "Open requests" }, listOf(others));
-    const all = waiting.length === most ? `${most} or more` : `${waiting.length}`;
+    const all = waiting.length === maxRequests ? `${maxRequests} or more` : `${waiting.length}`;
     return message(`${all} open, ${mine.length} waiting for you`, parts);
   },
 });
 
-const saidIn = (says: string): Text => (says === "" ? [] : [...saidText(says), " "]);
-const isAsked = ({ state }: Request): boolean => state === "pending" || state === "planned";
+const saidIn = (says: string): Text => (says === "" ? [] : [...sentenceText(says), " "]);
+const awaitsApproval = ({ state }: Request): boolean => state === "pending" || state === "planned";
 
 function listOf(waiting: readonly Waiting[]): Part {
   return { kind: "list", rows: waiting.map(line), toSee };
@@ -70,8 +70,8 @@ function line({ request, missing }: Waiting): readonly Piece[] {
       text: [
         code(request.id),
         ` ${request.plan.title}, requested by `,
-        ...askerText(request.requester),
-        ...(isAsked(request) ? [`. Needs ${missing}. `] : [`. It ${stateOf(request)}. `, ...saidIn(missing)]),
+        ...requesterText(request.requester),
+        ...(awaitsApproval(request) ? [`. Needs ${missing}. `] : [`. It ${stateOf(request)}. `, ...saidIn(missing)]),
         ...(request.execution === null ? ["Until ", time(request.expiresAt)] : []),
       ],
     },

@@ -7,7 +7,7 @@ import { readRequestId } from "../../core/verbs/find-request.ts";
 import { optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { reasonIn } from "../../core/verbs/reason.ts";
 
-const words = { usage: "REQUEST", summary: "the request's id, such as r-4k7m2qx" };
+const requestParam = { usage: "REQUEST", summary: "the request's id, such as r-4k7m2qx" };
 
 export const cancel = defineOwn({
   name: "cancel",
@@ -15,7 +15,7 @@ export const cancel = defineOwn({
   summary: "Cancel a request before it starts",
   examples: ["cancel r-4k7m2qx", "cancel r-4k7m2qx because it is the wrong cluster"],
   params: {
-    request: wordOf(words, readRequestId),
+    request: wordOf(requestParam, readRequestId),
     reason: optionalRest({ usage: "REASON", summary: "why" }),
   },
   needs: ["requests"],

@@ -2,7 +2,7 @@
 
 import { draft } from "../../changes/drafts/change.ts";
 import { shortDigest } from "../../core/json/digest.ts";
-import { differingSections, startParts } from "../../core/policy/policy-sections.ts";
+import { differingSections, startupSettingsOf } from "../../core/policy/policy-sections.ts";
 import type { PolicyInForce, PolicyText } from "../../core/ports/policy-file.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -59,7 +59,7 @@ export const policyApply = defineChange({
       ],
       notes: [
         "Open requests must then satisfy both policies.",
-        ...startNotes(differingSections(startParts(inForce.source), startParts(offered.source))),
+        ...startNotes(differingSections(startupSettingsOf(inForce.source), startupSettingsOf(offered.source))),
         "To see which past requests it would decide differently: “countersign policy replay”",
       ],
     });

@@ -13,7 +13,7 @@ import {
   voteParts,
 } from "../../changes/render/request.ts";
 import { bold, message, type Part } from "../../core/messages/message.ts";
-import type { Standing } from "../../core/ports/requests.ts";
+import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import type { Review } from "../../core/records/break-glass.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -25,13 +25,13 @@ import { reviewParts } from "../access/reviews.ts";
 
 interface Facts {
   readonly found: Request;
-  readonly standing: Standing | null;
+  readonly standing: ApprovalStatus | null;
   /** The reviews of its uses of break-glass. */
   readonly reviews: readonly Review[];
   readonly now: number;
 }
 
-const words = { usage: "REQUEST", summary: "the request's id" };
+const requestParam = { usage: "REQUEST", summary: "the request's id" };
 
 export const request = defineRead({
   name: "request",
@@ -39,7 +39,7 @@ export const request = defineRead({
   shows: [],
   summary: "Show one request in full",
   examples: ["request r-4k7m2qx"],
-  params: { id: wordOf(words, readRequestId) },
+  params: { id: wordOf(requestParam, readRequestId) },
   needs: ["requests", "breakGlass", "clock"],
   observe: async ({ requests, breakGlass, clock }, args): Promise<Facts | Refusal> => {
     const found = await findRequest(requests, args.id);

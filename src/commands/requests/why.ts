@@ -2,7 +2,7 @@
 
 import { eligibleParts, riskParts, voteParts } from "../../changes/render/request.ts";
 import { code, message, type Part } from "../../core/messages/message.ts";
-import type { Standing } from "../../core/ports/requests.ts";
+import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -21,7 +21,7 @@ export const why = defineRead({
   examples: ["why r-4k7m2qx"],
   params: { request: wordOf(words, readRequestId) },
   needs: ["requests"],
-  observe: async ({ requests }, args): Promise<{ found: Request; standing: Standing } | Refusal> => {
+  observe: async ({ requests }, args): Promise<{ found: Request; standing: ApprovalStatus } | Refusal> => {
     const found = await findRequest(requests, args.request);
     if (isRefusal(found)) return found;
     const standing = await requests.standing(found);
@@ -29,7 +29,7 @@ export const why = defineRead({
   },
   answer: ({ found, standing }) => {
     const parts: Part[] = [
-      { kind: "text", text: [code(found.id), ...sentence(` ${found.plan.title} is ${stateWords(found, standing)}`)] },
+      { kind: "text", text: [code(found.id), ...sentence(` ${found.plan.title} is ${formatState(found, standing)}`)] },
       {
         kind: "text",
         text: [
@@ -54,7 +54,7 @@ export const why = defineRead({
  * While votes are missing, shows only the state, because they are listed below. It does not repeat a state that `says`
  * begins with.
  */
-function stateWords({ state, says }: Request, { missing }: Standing): string {
+function formatState({ state, says }: Request, { missing }: ApprovalStatus): string {
   if (says === "" || missing !== "") return `${state}.`;
   const words = says.startsWith(state) ? says : `${state}. ${says}`;
   return /[.!?]$/.test(words) ? words : `${words}.`;

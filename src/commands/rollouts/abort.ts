@@ -2,17 +2,17 @@
 
 import {
   goalOf,
-  olderVerb,
+  equivalentVerb,
   patchRolloutStatus,
   seeState,
-  whyNotAsApproved,
+  checkAsApproved,
 } from "../../changes/drafts/argo-rollout.ts";
-import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import { rolloutState, standingWords } from "../../kubernetes/argo-rollout.ts";
+import { rolloutState, formatRolloutState } from "../../kubernetes/argo-rollout.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { oneRollout } from "../../kubernetes/live/rollouts.ts";
 
@@ -41,15 +41,15 @@ export const abort = defineChange({
         `To go back: \`/ops undo ${args.target}\``,
       );
     return (
-      whyNotAsApproved(live, asking) ??
+      checkAsApproved(live, asking) ??
       draft({
-        title: `Abort revision ${state.revision} of ${spoken(live.ref)}`,
+        title: `Abort revision ${state.revision} of ${formatObjectInProse(live.ref)}`,
         // Not bound to the step: a bad revision that moves on must still be stopped.
         changes: [statusPatchOf(live, { abort: true }, ["currentPodHash", "stableRS"])],
         goals: [goalOf(live, { after: "abort", hash: state.hash })],
         undo: { kind: "command", invocation: { verb: "retry", args }, says: "Retry from the first step" },
-        notes: [standingWords(state), "All traffic goes back to the stable revision. The pod template stays as it is."],
-        alsoDecidedAs: olderVerb("rollback", live),
+        notes: [formatRolloutState(state), "All traffic goes back to the stable revision. The pod template stays as it is."],
+        alsoDecidedAs: equivalentVerb("rollback", live),
       })
     );
   },

@@ -2,15 +2,15 @@
 
 import {
   goalOf,
-  movedOn,
-  olderVerb,
+  refuseMovedOn,
+  equivalentVerb,
   patchRolloutStatus,
   seeState,
-  whyNotAsApproved,
-  whyPaused,
-  whyUnseen,
+  checkAsApproved,
+  checkNotPaused,
+  checkStatusIsCurrent,
 } from "../../changes/drafts/argo-rollout.ts";
-import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
 import { at, type JsonObject, textAt } from "../../core/json/json.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -20,8 +20,8 @@ import {
   analysisLines,
   type RolloutState,
   rolloutState,
-  standingWords,
-  stepWords,
+  formatRolloutState,
+  formatRolloutStep,
 } from "../../kubernetes/argo-rollout.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
@@ -55,21 +55,21 @@ export const promote = defineChange({
   decide: (live, { full, ...only }, asking) => {
     const state = rolloutState(live.object);
     const { hash, step, steps, revision } = state;
-    if ((only.revision ?? revision) !== revision || (only.step ?? step + 1) !== step + 1) return movedOn(live);
-    const refusal = whyNotAsApproved(live, asking) ?? whyUnseen(live) ?? whyOver(live, state) ?? whyPaused(live);
+    if ((only.revision ?? revision) !== revision || (only.step ?? step + 1) !== step + 1) return refuseMovedOn(live);
+    const refusal = checkAsApproved(live, asking) ?? checkStatusIsCurrent(live) ?? checkInProgress(live, state) ?? checkNotPaused(live);
     if (refusal !== null) return refusal;
     const args = { target: typedName(live.ref) };
     const patch = full ? { promoteFull: true } : stepPatch(live.object, state);
     if (patch === null) return refuse("already-so", `${args.target} is not waiting to be promoted.`, seeState(live));
     const next = full ? [] : steps.slice(step + 1);
     const stop = next.findIndex((one) => at(one, "pause") !== undefined && at(one, "pause", "duration") === undefined);
-    const then = stop < 0 ? [...next.map(stepWords), "all traffic"] : next.slice(0, stop + 1).map(stepWords);
+    const then = stop < 0 ? [...next.map(formatRolloutStep), "all traffic"] : next.slice(0, stop + 1).map(formatRolloutStep);
     const images = imagesOf(at((live.workload ?? live).object, "spec", "template"))
       .map(shortImage)
       .join(", ");
     const how = full || step >= steps.length ? "to all traffic" : `past step ${step + 1} of ${steps.length}`;
     return draft({
-      title: `Promote ${spoken(live.ref)} ${how}: revision ${revision}${images && ` (${images})`}`,
+      title: `Promote ${formatObjectInProse(live.ref)} ${how}: revision ${revision}${images && ` (${images})`}`,
       changes: [statusPatchOf(live, patch, thisStep)],
       goals: [goalOf(live, full ? { after: "full", hash } : { after: "promote", hash, step })],
       undo:
@@ -77,17 +77,17 @@ export const promote = defineChange({
           ? { kind: "none", because: `once it is rolled out, type \`/ops undo ${args.target}\`` }
           : { kind: "command", invocation: { verb: "abort", args }, says: "Abort the rollout" },
       notes: [
-        standingWords(state),
+        formatRolloutState(state),
         ...analysisLines(live.object),
         ...("currentStepIndex" in patch ? ["This step has not passed. It is skipped."] : []),
         full ? "All remaining steps and analyses are skipped." : `Next: ${then.join(", ")}.`,
       ],
-      alsoDecidedAs: olderVerb("resume", live),
+      alsoDecidedAs: equivalentVerb("resume", live),
     });
   },
 });
 
-function whyOver(live: Rollout, { isAborted, isStable, revision }: RolloutState): Refusal | null {
+function checkInProgress(live: Rollout, { isAborted, isStable, revision }: RolloutState): Refusal | null {
   const name = typedName(live.ref);
   if (isStable || at(live.object, "status", "promoteFull") === true)
     return refuse("already-so", `Revision ${revision} of ${name} is already fully promoted.`, seeState(live));

@@ -2,14 +2,14 @@
 
 import {
   goalOf,
-  olderVerb,
+  equivalentVerb,
   patchRolloutStatus,
   seeState,
-  whyNotAsApproved,
-  whyPaused,
-  whyUnseen,
+  checkAsApproved,
+  checkNotPaused,
+  checkStatusIsCurrent,
 } from "../../changes/drafts/argo-rollout.ts";
-import { draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -35,17 +35,17 @@ export const retry = defineChange({
     const args = { target: typedName(live.ref) };
     if (!isAborted) return refuse("already-so", `${args.target} is not aborted.`, seeState(live));
     return (
-      whyNotAsApproved(live, asking) ??
-      whyUnseen(live) ??
-      whyPaused(live) ??
+      checkAsApproved(live, asking) ??
+      checkStatusIsCurrent(live) ??
+      checkNotPaused(live) ??
       draft({
-        title: `Retry revision ${revision} of ${spoken(live.ref)}`,
+        title: `Retry revision ${revision} of ${formatObjectInProse(live.ref)}`,
         // The time tells this abort from the next one.
         changes: [statusPatchOf(live, { abort: false }, ["currentPodHash", "abortedAt"])],
         goals: [goalOf(live, { after: "retry", hash })],
         undo: { kind: "command", invocation: { verb: "abort", args }, says: "Abort again" },
         notes: [`It starts again at the first step. Why it stopped: ${message}`],
-        alsoDecidedAs: olderVerb("resume", live),
+        alsoDecidedAs: equivalentVerb("resume", live),
       })
     );
   },

@@ -29,7 +29,7 @@ export const rollouts = defineRead({
       const cluster = clusterOf(clusters, name);
       const list = isRefusal(cluster)
         ? cluster
-        : await listerOf(cluster, namespace, { mostPages: 10, keep: shownPart });
+        : await listerOf(cluster, namespace, { maxPages: 10, keep: shownPart });
       return isRefusal(list) ? { items: [], gaps: [`${list.message} ${list.hint}`] } : list(rolloutResource);
     };
     const found = await Promise.all((only === null ? clusters.all().map(({ name }) => name) : [only]).map(read));

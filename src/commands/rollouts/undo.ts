@@ -3,15 +3,15 @@
 
 import {
   goalOf,
-  olderVerb,
+  equivalentVerb,
   patchRollouts,
   seeState,
-  whyNotAsApproved,
-  whyPaused,
-  whyUnseen,
+  checkAsApproved,
+  checkNotPaused,
+  checkStatusIsCurrent,
 } from "../../changes/drafts/argo-rollout.ts";
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
-import { draft, jsonPatch, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { draft, jsonPatch, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
@@ -62,7 +62,7 @@ export const undo = defineChange({
         `${name} takes its template from ${typedName(holder.ref)}, which is not a Deployment.`,
         "Change it there: `/ops apply`",
       );
-    const refusal = whyNotAsApproved(live, asking, holder) ?? whyUnseen(live) ?? whyPaused(live);
+    const refusal = checkAsApproved(live, asking, holder) ?? checkStatusIsCurrent(live) ?? checkNotPaused(live);
     if (refusal !== null) return refusal;
     const wanted = undoTarget(revisions, to);
     if (isRefusal(wanted))
@@ -74,7 +74,7 @@ export const undo = defineChange({
     const isStable = hash === textAt(live.object, "status", "stableRS");
     const facts = templateFacts({ ...holder, neighbours: noNeighbours });
     return draft({
-      title: `Roll back ${spoken(live.ref)} from revision ${now.revision} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
+      title: `Roll back ${formatObjectInProse(live.ref)} from revision ${now.revision} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
       changes: [changeTo(holder, wanted.template)],
       goals: [goalOf(live, { after: "undo", hash, from: now.hash, images: wanted.images })],
       undo: {
@@ -90,7 +90,7 @@ export const undo = defineChange({
           : `It may go through all steps again. To skip them afterwards: \`/ops promote ${name} --full\``,
         "Only the pod template goes back.",
       ],
-      alsoDecidedAs: olderVerb("rollback", holder, to === undefined ? {} : { to: String(to) }),
+      alsoDecidedAs: equivalentVerb("rollback", holder, to === undefined ? {} : { to: String(to) }),
     });
   },
 });

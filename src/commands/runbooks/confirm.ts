@@ -5,16 +5,16 @@ import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { flagOf, wholeNumber, wordOf } from "../../core/verbs/params.ts";
-import { readRunId, runWords } from "../../features/runbooks/model/chosen.ts";
+import { readRunId, runIdParam } from "../../features/runbooks/model/args.ts";
 
-const stepWords = { usage: "N", summary: "only if it waits at this step", min: 1, max: 10_000 };
+const stepParam = { usage: "N", summary: "only if it waits at this step", min: 1, max: 10_000 };
 
 export const confirmStep = defineOwn({
   name: "confirm",
   stops: false,
   summary: "Let a run go on that waits for a person",
   examples: ["confirm r-4k7m2qx"],
-  params: { run: wordOf(runWords, readRunId), step: flagOf(stepWords, wholeNumber(stepWords)) },
+  params: { run: wordOf(runIdParam, readRunId), step: flagOf(stepParam, wholeNumber(stepParam)) },
   needs: ["procedures"],
   run: async ({ procedures }, args, asking) => {
     const run = await procedures.confirm(args.run, asking.person, args.step ?? null);

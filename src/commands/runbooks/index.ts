@@ -6,10 +6,10 @@ import { listRunbooks } from "./runbooks.ts";
 import { listRuns } from "./runs.ts";
 import { schedule } from "./schedule.ts";
 import { listSchedules } from "./schedules.ts";
-import { stopTheRun } from "./stop-run.ts";
+import { stopRunVerb } from "./stop-run.ts";
 import { unschedule } from "./unschedule.ts";
 
 export const runbookVerbs = {
   title: "Runbooks and schedules",
-  verbs: [listRunbooks, runRunbook, listRuns, confirmStep, stopTheRun, listSchedules, schedule, reschedule, unschedule],
+  verbs: [listRunbooks, runRunbook, listRuns, confirmStep, stopRunVerb, listSchedules, schedule, reschedule, unschedule],
 } as const;

@@ -5,10 +5,10 @@ import type { Refusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
 import { optionalRest, wordOf } from "../../core/verbs/params.ts";
-import { noSuchSchedule, scheduleWords, whyNoPlace } from "../../features/runbooks/model/chosen.ts";
-import type { Rehearsed } from "../../features/runbooks/model/port.ts";
+import { noSuchSchedule, scheduleParam, checkNoScopeFlags } from "../../features/runbooks/model/args.ts";
+import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { repeatFlags } from "./schedules/flags.ts";
-import { rehearsedRepeat, scheduleDraft, whenWords } from "./schedules/repeat.ts";
+import { dryRunSchedule, scheduleDraft, whenParam } from "./schedules/repeat.ts";
 
 export const reschedule = defineChange({
   name: "reschedule",
@@ -18,13 +18,13 @@ export const reschedule = defineChange({
   schema: 1,
   summary: "Move or renew a schedule",
   examples: ["reschedule r-4k7m2qx daily at 03:00", "reschedule r-4k7m2qx --ends 90d"],
-  params: { schedule: wordOf(scheduleWords, readRequestId), when: optionalRest(whenWords), ...repeatFlags },
+  params: { schedule: wordOf(scheduleParam, readRequestId), when: optionalRest(whenParam), ...repeatFlags },
   needs: ["procedures"],
-  settle: (typed, said) => whyNoPlace(said) ?? typed,
-  observe: async ({ procedures }, args, asking): Promise<Rehearsed | Refusal> => {
+  settle: (typed, said) => checkNoScopeFlags(said) ?? typed,
+  observe: async ({ procedures }, args, asking): Promise<RunbookDryRun | Refusal> => {
     const before = await procedures.schedules.get(args.schedule);
     if (before === null || before.nextAt === null) return noSuchSchedule(args.schedule);
-    return rehearsedRepeat(
+    return dryRunSchedule(
       procedures,
       { ...args, before, command: before.command, when: timesOf(args.when, before.timing.words) },
       asking,

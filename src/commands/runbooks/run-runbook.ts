@@ -8,12 +8,12 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Parameter } from "../../core/runbooks/runbook.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { optionalRest, word } from "../../core/verbs/params.ts";
-import { chosenRunbook, pairsIn, runbookNamed, whyNoPlace } from "../../features/runbooks/model/chosen.ts";
-import type { Rehearsed } from "../../features/runbooks/model/port.ts";
-import { parameterWords } from "./runbooks.ts";
+import { chosenRunbook, pairsIn, runbookNamed, checkNoScopeFlags } from "../../features/runbooks/model/args.ts";
+import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
+import { formatParameter } from "./runbooks.ts";
 
 /** How long the request watches the run. The run has its own deadlines, and goes on after that. */
-const followedForMs = 7 * 86_400_000;
+const watchedForMs = 7 * 86_400_000;
 
 export const runRunbook = defineChange({
   name: runRunbookVerb,
@@ -28,8 +28,8 @@ export const runRunbook = defineChange({
     values: optionalRest({ usage: "KEY=VALUE…", summary: "its parameters; a form asks for those that are missing" }),
   },
   needs: ["procedures"],
-  settle: (typed, said) => whyNoPlace(said) ?? typed,
-  observe: async ({ procedures }, args, asking): Promise<Rehearsed | Refusal> => {
+  settle: (typed, said) => checkNoScopeFlags(said) ?? typed,
+  observe: async ({ procedures }, args, asking): Promise<RunbookDryRun | Refusal> => {
     const chosen = chosenRunbook(procedures.runbooks(), args);
     return isRefusal(chosen) ? chosen : procedures.rehearse(chosen.runbook, chosen.values, asking);
   },
@@ -45,7 +45,7 @@ export const runRunbook = defineChange({
           : "the runbook names none.",
       },
       risks,
-      verifyWithinMs: followedForMs,
+      verifyWithinMs: watchedForMs,
       // Values have many spellings and defaults: rules see them in the steps, as they are used.
       decidedAs: { verb: "run runbook", args: { runbook: change.runbook?.name ?? "" } },
     }),
@@ -72,7 +72,7 @@ function fieldOf(parameter: Parameter, given: string | undefined): FormField {
   const { name, title = name, type } = parameter;
   const choices = (parameter.enum ?? (type === "boolean" ? [true, false] : [])).map(String);
   return {
-    ...{ name: `${name}=`, label: title, hint: parameterWords(parameter), choices },
+    ...{ name: `${name}=`, label: title, hint: formatParameter(parameter), choices },
     kind: choices.length > 0 ? "choice" : "text",
     optional: parameter.default !== undefined,
     initial: given ?? String(parameter.default ?? ""),

@@ -7,7 +7,7 @@ import type { Parameter, Runbook } from "../../core/runbooks/runbook.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalWord } from "../../core/verbs/params.ts";
-import { runbookNamed } from "../../features/runbooks/model/chosen.ts";
+import { runbookNamed } from "../../features/runbooks/model/args.ts";
 
 export const listRunbooks = defineRead({
   name: "runbooks",
@@ -37,7 +37,7 @@ function headOf({ name, title, version }: Runbook): Piece {
 
 function inFull({ parameters, steps }: Runbook): readonly Piece[] {
   return [
-    ...parameters.map((one): Piece => ({ kind: "text", text: [code(one.name), ` ${visible(parameterWords(one))}`] })),
+    ...parameters.map((one): Piece => ({ kind: "text", text: [code(one.name), ` ${visible(formatParameter(one))}`] })),
     { kind: "code", text: steps.map(({ name }, index) => `${index + 1}. ${visible(name)}`).join("\n") },
   ];
 }
@@ -53,7 +53,7 @@ function startButtons({ name }: Runbook): Piece {
   };
 }
 
-export function parameterWords({ description, type, minimum, maximum, ...more }: Parameter): string {
+export function formatParameter({ description, type, minimum, maximum, ...more }: Parameter): string {
   const takes = [
     more.enum?.join(" or ") ?? type,
     ...(minimum === undefined ? [] : [`at least ${minimum}`]),

@@ -7,7 +7,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
-import { noSuchRun, readRunId, runWords } from "../../features/runbooks/model/chosen.ts";
+import { noSuchRun, readRunId, runIdParam } from "../../features/runbooks/model/args.ts";
 import { resultLine, runLine, runMessage } from "../../features/runbooks/model/run-message.ts";
 
 const limit = 15;
@@ -20,7 +20,7 @@ export const listRuns = defineRead({
   shows: [],
   summary: "List recent runs, or show one with its output",
   examples: ["runs", "runs r-4k7m2qx"],
-  params: { run: optionalWordOf({ ...runWords, summary: "a run or a schedule" }, readRunId) },
+  params: { run: optionalWordOf({ ...runIdParam, summary: "a run or a schedule" }, readRunId) },
   needs: ["procedures"],
   observe: async ({ procedures }, { run: id }, asking): Promise<Facts | Refusal> => {
     if (id === undefined) return { all: await procedures.runs.list({ limit }) };

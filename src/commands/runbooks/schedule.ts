@@ -4,7 +4,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { rest, word } from "../../core/verbs/params.ts";
 import { repeatFlags } from "./schedules/flags.ts";
-import { rehearsedRepeat, scheduleDraft, whenWords } from "./schedules/repeat.ts";
+import { dryRunSchedule, scheduleDraft, whenParam } from "./schedules/repeat.ts";
 
 export const schedule = defineChange({
   name: "schedule",
@@ -19,7 +19,7 @@ export const schedule = defineChange({
   ],
   params: {
     command: word({ usage: "COMMAND", summary: "what it does, in quotes" }),
-    when: rest(whenWords),
+    when: rest(whenParam),
     ...repeatFlags,
   },
   needs: ["procedures"],
@@ -32,7 +32,7 @@ export const schedule = defineChange({
     return { ...typed, command: [typed.command, ...place].join(" ") };
   },
   observe: async ({ procedures }, args, asking) => {
-    const rehearsed = await rehearsedRepeat(procedures, args, asking);
+    const rehearsed = await dryRunSchedule(procedures, args, asking);
     if (!isRefusal(rehearsed) || rehearsed.code !== "bad-argument" || args.command.includes(" ")) return rehearsed;
     const hint = rehearsed.hint.replace(`schedule "${args.command}" WHEN`, 'schedule "COMMAND" WHEN');
     return { ...rehearsed, hint: `Put a command of several words in quotes. ${hint}` };

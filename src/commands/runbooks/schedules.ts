@@ -1,7 +1,7 @@
 // `schedules`: lists the active schedules, the soonest first, each with its next five times.
 
-import { repeatText } from "../../changes/procedure.ts";
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import { repeatText } from "../../changes/runbook.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import { bold, code, message, person } from "../../core/messages/message.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -9,9 +9,9 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
-import { noSuchSchedule, scheduleWords } from "../../features/runbooks/model/chosen.ts";
+import { noSuchSchedule, scheduleParam } from "../../features/runbooks/model/args.ts";
 import { runLine } from "../../features/runbooks/model/run-message.ts";
-import { nextFive } from "./schedules/repeat.ts";
+import { nextFiveTimes } from "./schedules/repeat.ts";
 
 const shown = 15;
 
@@ -21,17 +21,17 @@ export const listSchedules = defineRead({
   shows: [],
   summary: "List the schedules with their next times",
   examples: ["schedules", "schedules r-4k7m2qx"],
-  params: { schedule: optionalWordOf(scheduleWords, readRequestId) },
+  params: { schedule: optionalWordOf(scheduleParam, readRequestId) },
   needs: ["procedures"],
   observe: async ({ procedures }, { schedule: id }, { requestedAt }) => {
     const one = id === undefined ? null : await procedures.schedules.get(id);
     if (id !== undefined && (one === null || one.nextAt === null)) return noSuchSchedule(id);
-    const all = await severalAtOnce(
+    const all = await mapConcurrently(
       one === null ? await procedures.schedules.active(shown) : [one],
       4,
       async (found) => ({
         ...found,
-        times: nextFive(found, procedures.calendars(), requestedAt),
+        times: nextFiveTimes(found, procedures.calendars(), requestedAt),
         last: await procedures.runs.get(`${found.id}-${found.count}`),
       }),
     );

@@ -5,14 +5,14 @@ import { needsTakeover } from "../../core/records/run.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { wordOf } from "../../core/verbs/params.ts";
-import { readRunId, runWords } from "../../features/runbooks/model/chosen.ts";
+import { readRunId, runIdParam } from "../../features/runbooks/model/args.ts";
 
-export const stopTheRun = defineOwn({
+export const stopRunVerb = defineOwn({
   name: "stop run",
   stops: true,
   summary: "Stop a run and undo its steps",
   examples: ["stop run r-4k7m2qx"],
-  params: { run: wordOf(runWords, readRunId) },
+  params: { run: wordOf(runIdParam, readRunId) },
   needs: ["procedures"],
   run: async ({ procedures }, args, asking) => {
     const run = await procedures.stop(args.run, asking.person);

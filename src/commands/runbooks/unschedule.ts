@@ -7,14 +7,14 @@ import { defineOwn } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
 import { wordOf } from "../../core/verbs/params.ts";
-import { scheduleWords } from "../../features/runbooks/model/chosen.ts";
+import { scheduleParam } from "../../features/runbooks/model/args.ts";
 
 export const unschedule = defineOwn({
   name: "unschedule",
   stops: true,
   summary: "End a schedule",
   examples: ["unschedule r-4k7m2qx"],
-  params: { schedule: wordOf(scheduleWords, readRequestId) },
+  params: { schedule: wordOf(scheduleParam, readRequestId) },
   needs: ["procedures"],
   run: async ({ procedures }, args, asking) => {
     const ended = await procedures.unschedule(args.schedule, asking.person);

@@ -6,12 +6,12 @@ import { defineRead } from "../../core/verbs/action.ts";
 import type { Problem } from "../../core/verbs/check.ts";
 import { scope } from "../../core/verbs/params.ts";
 import { certificateKind, isTrue } from "../../kubernetes/cert-manager.ts";
-import { shortName, titleOf } from "../checks/findings/mends.ts";
-import { endOf, endWords, type Held, hostsOf, problemOf, readHeld } from "./values/held.ts";
+import { shortName, titleOf } from "../checks/findings/fixes.ts";
+import { endOf, formatExpiry, type ClusterCertificate, hostsOf, problemOf, readCertificates } from "./values/cluster-certificates.ts";
 import { gapParts, headline, survey } from "./values/survey.ts";
 
-const mostRows = 40;
-const mostHosts = 3;
+const maxRows = 40;
+const maxHosts = 3;
 
 export const certificates = defineRead({
   name: "certificates",
@@ -27,10 +27,10 @@ export const certificates = defineRead({
   },
   needs: ["clusters", "checks"],
   async observe(ports, { target }) {
-    const found = await survey(ports, target, readHeld);
+    const found = await survey(ports, target, readCertificates);
     if (target.kind !== "object") return found;
     const { object } = target;
-    const isMeant = ({ ref, secret }: Held) =>
+    const isMeant = ({ ref, secret }: ClusterCertificate) =>
       object.kind.group === "" ? secret === shortName(object) : fullName(ref) === fullName(object);
     return { ...found, items: found.items.filter(isMeant) };
   },
@@ -40,7 +40,7 @@ export const certificates = defineRead({
       .sort((a, b) => Number(a.problem === null) - Number(b.problem === null) || a.endsAt - b.endsAt);
     const troubled = all.filter(({ problem }) => problem !== null).length;
     const title = headline("Certificates", found, troubled);
-    const rows = all.slice(0, mostRows).map(({ held, problem }) => rowOf(held, problem, now));
+    const rows = all.slice(0, maxRows).map(({ held, problem }) => rowOf(held, problem, now));
     return message(title, [
       { kind: "heading", icon: troubled + found.gaps.length > 0 ? "warn" : "ok", text: title },
       { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace." },
@@ -49,15 +49,15 @@ export const certificates = defineRead({
   },
 });
 
-function rowOf(held: Held, problem: Problem | null, now: number): readonly Piece[] {
+function rowOf(held: ClusterCertificate, problem: Problem | null, now: number): readonly Piece[] {
   const { ref, managed } = held;
   const hosts = hostsOf(held);
   const named =
-    hosts.slice(0, mostHosts).join(", ") + (hosts.length > mostHosts ? ` and ${hosts.length - mostHosts} more` : "");
+    hosts.slice(0, maxHosts).join(", ") + (hosts.length > maxHosts ? ` and ${hosts.length - maxHosts} more` : "");
   const renewal = managed === null ? "" : isTrue(managed, "Issuing") ? "being renewed now" : "cert-manager renews it";
   const about: Piece = { kind: "small", text: [[ref.cluster, named, renewal].filter(Boolean).join(" · ")] };
   if (problem === null)
-    return [{ kind: "text", icon: "ok", text: [`${titleOf(ref)} ${endWords(endOf(held) ?? now, now)}`] }, about];
+    return [{ kind: "text", icon: "ok", text: [`${titleOf(ref)} ${formatExpiry(endOf(held) ?? now, now)}`] }, about];
   const { says, isFailing, mend } = problem;
   return [
     { kind: "text", icon: isFailing ? "stop" : "warn", text: [says] },

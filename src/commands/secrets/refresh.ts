@@ -1,6 +1,6 @@
 // `refresh`: makes External Secrets read the store now, by setting its documented `force-sync` annotation.
 
-import { boundTo, draft, mergePatch, patchOf, spoken } from "../../changes/drafts/change.ts";
+import { boundTo, draft, mergePatch, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -9,11 +9,11 @@ import {
   deletionWarnings,
   externalSecretKind,
   secretNameOf,
-  whyNeverRefreshed,
+  checkRefreshable,
 } from "../../kubernetes/external-secrets.ts";
 import { refreshed, syncOf } from "../../kubernetes/judges/refreshed.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { newValuesIn } from "./values/new-values.ts";
+import { secretOverwriteParts } from "./values/new-values.ts";
 
 export const refresh = defineChange({
   name: "refresh",
@@ -30,7 +30,7 @@ export const refresh = defineChange({
   observe: ({ clusters }, args) => readLive(clusters, args.target),
   decide(live, _args, { requestedAt }) {
     const { object, ref } = live;
-    const why = whyNeverRefreshed(object);
+    const why = checkRefreshable(object);
     if (why !== null)
       return refuse(
         "unsupported-strategy",
@@ -39,12 +39,12 @@ export const refresh = defineChange({
       );
     const change = patchOf(live, { metadata: { annotations: { "force-sync": new Date(requestedAt).toISOString() } } });
     return draft({
-      title: `Refresh ${spoken(ref)} from its store`,
+      title: `Refresh ${formatObjectInProse(ref)} from its store`,
       changes: [boundTo({ ...change, call: { ...change.call, contentType: mergePatch } }, "spec")],
       goals: [{ kind: "status", object: ref, judge: refreshed.name, expected: syncOf(object) }],
       highlights: deletionWarnings(object),
       verifyWithinMs: 5 * 60_000,
-      ...newValuesIn(secretNameOf(object), ref),
+      ...secretOverwriteParts(secretNameOf(object), ref),
     });
   },
 });

@@ -1,6 +1,6 @@
 // `renew`: asks cert-manager for a new certificate as `cmctl renew` does, and watches until it is ready.
 
-import { boundTo, draft, spoken, statusPatchOf } from "../../changes/drafts/change.ts";
+import { boundTo, draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -9,7 +9,7 @@ import { target } from "../../core/verbs/params.ts";
 import { certificateKind, isTrue } from "../../kubernetes/cert-manager.ts";
 import { issuanceOf, renewed } from "../../kubernetes/judges/renewed.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { newValuesIn } from "./values/new-values.ts";
+import { secretOverwriteParts } from "./values/new-values.ts";
 import { privateKeyFacts } from "./values/private-key.ts";
 
 export const renew = defineChange({
@@ -46,10 +46,10 @@ export const renew = defineChange({
       lastTransitionTime: `${new Date(requestedAt).toISOString().slice(0, 19)}Z`,
     };
     const others = listAt(object, "status", "conditions").filter((one) => textAt(one, "type") !== "Issuing");
-    const secret = newValuesIn(textAt(object, "spec", "secretName"), ref);
+    const secret = secretOverwriteParts(textAt(object, "spec", "secretName"), ref);
     const key = privateKeyFacts(live, reason ?? "");
     return draft({
-      title: `Renew the certificate ${spoken(ref)}`,
+      title: `Renew the certificate ${formatObjectInProse(ref)}`,
       changes: [boundTo(statusPatchOf(live, { conditions: [...others, issuing] }), "spec")],
       goals: [{ kind: "status", object: ref, judge: renewed.name, expected: issuanceOf(object) }],
       ...secret,

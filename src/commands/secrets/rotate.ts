@@ -1,18 +1,18 @@
 // `rotate`: refreshes a Secret, restarts its users and verifies that none keeps the old value, with one approval.
 
-import { draft, spoken } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import type { Rehearsed } from "../../features/runbooks/model/port.ts";
+import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { kindsAround, rotationOf } from "./values/rotation.ts";
 
 /** Each step has its own deadline. */
-const followedForMs = 7 * 86_400_000;
+const watchedForMs = 7 * 86_400_000;
 
 export const rotate = defineChange({
   name: "rotate",
@@ -29,7 +29,7 @@ export const rotate = defineChange({
     { clusters, procedures },
     { target: secret },
     asking,
-  ): Promise<(Rehearsed & { readonly notes: readonly string[] }) | Refusal> {
+  ): Promise<(RunbookDryRun & { readonly notes: readonly string[] }) | Refusal> {
     const cluster = clusterOf(clusters, secret.cluster);
     const list = isRefusal(cluster) ? cluster : await listerOf(cluster, secret.namespace);
     if (isRefusal(list)) return list;
@@ -46,7 +46,7 @@ export const rotate = defineChange({
       [...lists, rollouts].flatMap(({ items }) => items),
     );
     if (isRefusal(rotation)) return rotation;
-    const seen = await procedures.rehearseCommands(`Rotate the Secret ${spoken(secret)}`, rotation.steps, asking);
+    const seen = await procedures.dryRunCommands(`Rotate the Secret ${formatObjectInProse(secret)}`, rotation.steps, asking);
     // Somebody who may not list Rollouts can still rotate the rest. The verification finds their pods.
     const unread = rollouts.gaps.map((why) => `No Argo Rollout is restarted. Not read: ${why}`);
     return isRefusal(seen) ? seen : { ...seen, notes: [...unread, ...rotation.notes] };
@@ -60,6 +60,6 @@ export const rotate = defineChange({
       risks,
       notes,
       alsoDecidedAs: { verb: "run runbook", args: {} },
-      verifyWithinMs: followedForMs,
+      verifyWithinMs: watchedForMs,
     }),
 });

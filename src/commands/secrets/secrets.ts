@@ -7,16 +7,16 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, scope } from "../../core/verbs/params.ts";
 import { age } from "../../kubernetes/age.ts";
 import { gone } from "../../kubernetes/live/live.ts";
-import { oneSecret, readUsers, type User, whyNotVerified } from "./values/one-secret.ts";
-import { isFailing, readStored, type Stored, syncWords } from "./values/stored.ts";
+import { renderSecret, readUsers, type SecretUser, checkRotated } from "./values/one-secret.ts";
+import { isFailing, readSecretInfos, type SecretInfo, formatSyncState } from "./values/stored.ts";
 import { gapParts, headline, type Survey, survey } from "./values/survey.ts";
 
-interface Facts extends Survey<Stored> {
+interface Facts extends Survey<SecretInfo> {
   /** Set if the command named one Secret. */
-  readonly users?: Survey<User>;
+  readonly users?: Survey<SecretUser>;
 }
 
-const mostRows = 40;
+const maxRows = 40;
 
 export const secrets = defineRead({
   name: "secrets",
@@ -33,7 +33,7 @@ export const secrets = defineRead({
     const named = target.kind === "object" ? target.object : null;
     if (verify && named === null)
       return refuse("missing-argument", "--verify needs one Secret.", "Type `/ops secrets secret/NAME --verify`");
-    const found = await survey(ports, target, (here) => readStored(here, named?.name ?? null));
+    const found = await survey(ports, target, (here) => readSecretInfos(here, named?.name ?? null));
     if (named === null) return found;
     const [stored] = found.items;
     if (stored !== undefined) return { ...found, users: await readUsers(ports, stored) };
@@ -47,20 +47,20 @@ export const secrets = defineRead({
   answer({ users, ...found }, { verify }, { requestedAt: now }) {
     const [stored] = found.items;
     if (users === undefined || stored === undefined) return listed(found, now);
-    if (!verify) return oneSecret(stored, users, { gaps: found.gaps, now });
+    if (!verify) return renderSecret(stored, users, { gaps: found.gaps, now });
     const says = `Verified: no pod keeps an old value of ${stored.name}.`;
-    return whyNotVerified(stored, users) ?? message(says, [{ kind: "text", icon: "ok", text: [says] }]);
+    return checkRotated(stored, users) ?? message(says, [{ kind: "text", icon: "ok", text: [says] }]);
   },
 });
 
 /** Failing ones first, then those that were not written for longest. */
-function listed(found: Survey<Stored>, now: number): Message {
+function listed(found: Survey<SecretInfo>, now: number): Message {
   const all = found.items.toSorted(
     (a, b) => Number(isFailing(b)) - Number(isFailing(a)) || (a.written ?? now) - (b.written ?? now),
   );
   const troubled = all.filter(isFailing).length;
   const title = headline("Secrets", found, troubled);
-  const rows = all.slice(0, mostRows).map((one) => rowOf(one, now));
+  const rows = all.slice(0, maxRows).map((one) => rowOf(one, now));
   return message(title, [
     { kind: "heading", icon: troubled + found.gaps.length > 0 ? "warn" : "ok", text: title },
     { kind: "list", rows, others: all.length - rows.length, toSee: "To see them, name a namespace or a Secret." },
@@ -68,12 +68,12 @@ function listed(found: Survey<Stored>, now: number): Message {
   ]);
 }
 
-function rowOf(stored: Stored, now: number): readonly Piece[] {
+function rowOf(stored: SecretInfo, now: number): readonly Piece[] {
   const { ref, created, written, external } = stored;
   const facts = [
     created === null ? "" : `${age(now - created)} old`,
     written === null || written === created ? "" : `written ${age(now - written)} ago`,
-    external === null ? "" : syncWords(external, now),
+    external === null ? "" : formatSyncState(external, now),
   ];
   const text = [code(typedName(ref)), ` ${facts.filter(Boolean).join(" · ")}`];
   if (external === null || !isFailing(stored)) return [{ kind: "text", text }];

@@ -1,6 +1,6 @@
 // `spark executors`: lists the executors of a run, including how those ended whose pods are gone.
 
-import { spoken } from "../../changes/drafts/change.ts";
+import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { textAt } from "../../core/json/json.ts";
 import { message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -8,12 +8,12 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { executorCount } from "../../kubernetes/spark/advice.ts";
-import { appLabel, executorsOf, exitWords, runSpecOf } from "../../kubernetes/spark/application.ts";
+import { appLabel, executorsOf, formatExit, runSpecOf } from "../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../kubernetes/spark/size.ts";
 import { containersOf } from "../diagnose/containers.ts";
 import { executorExit } from "../diagnose/spark/exits.ts";
 import { readRun, sparkTarget } from "./applications/read.ts";
-import { executorStates, small } from "./applications/words.ts";
+import { executorStates, small } from "./applications/format.ts";
 
 export const sparkExecutors = defineRead({
   name: "spark executors",
@@ -42,9 +42,9 @@ export const sparkExecutors = defineRead({
       const pod = byName.get(name);
       const exit = state === "FAILED" ? executorExit(name, pod, told) : null;
       const waits = pod === undefined ? "" : (containersOf(pod).find((one) => one.waits !== "")?.waits ?? "");
-      return [String(id), state, exit === null ? waits : exitWords(exit), textAt(pod, "spec", "nodeName")];
+      return [String(id), state, exit === null ? waits : formatExit(exit), textAt(pod, "spec", "nodeName")];
     });
-    const title = `Executors of ${spoken(run.ref)}: ${executorStates(run.object) || "none"}`;
+    const title = `Executors of ${formatObjectInProse(run.ref)}: ${executorStates(run.object) || "none"}`;
     return message(title, [
       { kind: "heading", text: title },
       ...(rows.length === 0 ? [] : [{ kind: "table" as const, columns: ["ID", "STATE", "REASON", "NODE"], rows }]),

@@ -1,6 +1,6 @@
 // `spark kill`: deletes an unfinished Spark application with its pods, or the unfinished runs of a schedule.
 
-import { draft, spoken } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { textAt } from "../../core/json/json.ts";
 import { pathOf, typedName } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
@@ -8,7 +8,7 @@ import { objectChanges } from "../../core/records/plan.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { meaningOf } from "../../kubernetes/normalise.ts";
+import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { hasEnded, isSchedule } from "../../kubernetes/spark/application.ts";
 import { asDelete, onApplications, ownersOf, seeState, workIsLost } from "./applications/plan.ts";
 import { readRuns, sparkTarget } from "./applications/read.ts";
@@ -42,8 +42,8 @@ export const sparkKill = defineChange({
       : `The application and its log are deleted. To keep the application: \`/ops spark suspend ${target}\``;
     return draft({
       title: isSchedule(object)
-        ? `Kill ${active.length === 1 ? "the current run" : `${active.length} runs`} of Spark schedule ${spoken(ref)}`
-        : `Kill Spark application ${spoken(ref)}`,
+        ? `Kill ${active.length === 1 ? "the current run" : `${active.length} runs`} of Spark schedule ${formatObjectInProse(ref)}`
+        : `Kill Spark application ${formatObjectInProse(ref)}`,
       changes: active.map(deletionOf),
       goals: active.map((run) => ({ kind: "gone", object: run.ref })),
       undo: { kind: "none", because: "a killed run can't go on. Start a new one from its manifest or schedule." },
@@ -56,7 +56,7 @@ export const sparkKill = defineChange({
 
 function deletionOf({ ref, object }: Live): ObjectChange {
   return {
-    ...{ kind: "object", object: ref, operation: "delete", before: meaningOf(object) },
+    ...{ kind: "object", object: ref, operation: "delete", before: normalizeObject(object) },
     call: {
       ...{
         method: "DELETE",

@@ -9,11 +9,11 @@ import { clusterIn, durationText, place } from "../../core/verbs/params.ts";
 import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
 import { applications, hasEnded, isSchedule, newestFirst, schedules } from "../../kubernetes/spark/application.ts";
-import { executorStates, iconOf, isFailing, ranMs, shownState, small } from "./applications/words.ts";
+import { executorStates, iconOf, isFailing, ranMs, shownState, small } from "./applications/format.ts";
 
 type Found = Pick<Listed, "items" | "gaps">;
 
-const mostShown = 20;
+const maxShown = 20;
 
 export const sparkList = defineRead({
   name: "spark list",
@@ -29,7 +29,7 @@ export const sparkList = defineRead({
     const namespace = target.kind === "namespace" ? target.namespace : null;
     const read = async (name: string): Promise<readonly Found[]> => {
       const cluster = clusterOf(clusters, name);
-      const list = isRefusal(cluster) ? cluster : await listerOf(cluster, namespace, { mostPages: 10, keep });
+      const list = isRefusal(cluster) ? cluster : await listerOf(cluster, namespace, { maxPages: 10, keep });
       if (isRefusal(list)) return [{ items: [], gaps: [`${list.message} ${list.hint}`] }];
       return Promise.all([list(applications), list(schedules)]);
     };
@@ -63,7 +63,7 @@ function render({ items, gaps }: Found, now: number): Message {
   );
   const none = gaps.length === 0 ? "There are no Spark applications here." : "No Spark applications could be read.";
   const title = items.length === 0 ? none : `Spark: ${counts.join(", ")}`;
-  const shown = sorted.slice(0, mostShown);
+  const shown = sorted.slice(0, maxShown);
   const choices = shown.map(({ ref }) => ({
     label: `${ref.namespace}/${ref.name}`,
     command: `spark status ${typedName(ref)}`,

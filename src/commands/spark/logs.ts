@@ -37,7 +37,7 @@ export const sparkLogs = defineRead({
     if (isRefusal(kind)) return kind;
     const target = { ...run.ref, kind, name, uid: "" };
     const denied =
-      (await whyDenied(ports, target, asking.person)) ?? (await whyDenied(ports, args.target, asking.person));
+      (await checkLogsNotDenied(ports, target, asking.person)) ?? (await checkLogsNotDenied(ports, args.target, asking.person));
     if (denied !== null) return denied;
     const read = await logs.observe(ports, { ...args, target, previous: false }, asking);
     if (!isRefusal(read) || read.code !== "no-such-target") return read;
@@ -61,18 +61,18 @@ function podOf({ object, ref }: Live, id: number | undefined): string | Refusal 
 }
 
 /** Only a rule that denies counts: a policy may allow this verb by name, and `logs` to nobody. */
-async function whyDenied(
+async function checkLogsNotDenied(
   { policy }: Pick<Ports, "policy">,
   object: ObjectRef,
   person: Person,
 ): Promise<Refusal | null> {
-  const wondered = {
+  const simulated = {
     verb: "logs",
     target: { kind: "object", object },
     args: { target: exactName(object) },
     gains: null,
   } as const;
-  const question = await policy.suppose(wondered, person);
+  const question = await policy.suppose(simulated, person);
   const decision = isRefusal(question) ? question : await policy.decide(question);
   if (isRefusal(decision)) return decision;
   if (decision.kind !== "deny" || decision.code === "no-rule") return null;

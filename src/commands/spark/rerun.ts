@@ -1,13 +1,13 @@
 // `spark rerun`: runs a Spark application again, optionally resized, or starts a run of a schedule now.
 
-import { boundTo, draft, mergePatchWhile, rolloutWithinMs, spoken } from "../../changes/drafts/change.ts";
+import { boundTo, draft, mergePatchWhile, rolloutWithinMs, formatObjectInProse } from "../../changes/drafts/change.ts";
 import type { Prices } from "../../core/config/prices.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { apiVersionOf, labelsOf, typedName } from "../../core/kube/kube.ts";
 import { type Draft, objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
 import { executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
 import {
@@ -72,7 +72,7 @@ export const sparkRerun = defineChange({
 
 type Run = Pick<Draft, "title" | "changes"> & Partial<Draft> & { readonly ref: Origin["ref"]; readonly from: string };
 
-function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: Asking): Run | Refusal {
+function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: CommandContext): Run | Refusal {
   const { object, ref } = live;
   const name = typedName(ref);
   const from = submissionOf(object);
@@ -88,7 +88,7 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
   const schedule = scheduleOf(object);
   return {
     ...{ ref, from, risks: ownersOf(live) },
-    title: `${isOver ? "Re-run" : "Stop and re-run"} Spark application ${spoken(ref)}`,
+    title: `${isOver ? "Re-run" : "Stop and re-run"} Spark application ${formatObjectInProse(ref)}`,
     changes: [boundTo(mergePatchWhile(live, { spec }, ["submissionID"]), "spec")],
     notes: [
       isOver ? "The last run's driver pod is deleted, and its log with it." : workIsLost,
@@ -98,7 +98,7 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
   };
 }
 
-function fromSchedule(origin: Origin, { suspend: _suspend, ...spec }: JsonObject, asking: Asking): Run {
+function fromSchedule(origin: Origin, { suspend: _suspend, ...spec }: JsonObject, asking: CommandContext): Run {
   const { ref, object } = origin;
   const owner = { apiVersion: apiVersionOf(ref.kind), kind: ref.kind.kind, name: ref.name, uid: ref.uid };
   // Without the operator's label of scheduled runs: it sorts those by name, and would take this one for the newest for ever.
@@ -107,7 +107,7 @@ function fromSchedule(origin: Origin, { suspend: _suspend, ...spec }: JsonObject
   const change = creationFrom(origin, { metadata, spec }, asking);
   return {
     ...{ ref: change.object, from: "", changes: [change], alsoDecidedAs: asApply(ref) },
-    title: `Run Spark schedule ${spoken(ref)} once, as ${change.object.name}`,
+    title: `Run Spark schedule ${formatObjectInProse(ref)} once, as ${change.object.name}`,
     notes: ["The schedule stays as it is. Its concurrency policy does not hold for a run that is started by hand."],
   };
 }

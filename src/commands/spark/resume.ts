@@ -1,6 +1,6 @@
 // `spark resume`: starts a new run of a suspended Spark application, or lets a schedule start runs again.
 
-import { boundTo, draft, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
+import { boundTo, draft, mergePatchWhile, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -43,7 +43,7 @@ export const sparkResume = defineChange({
       const isOverdue = (momentAt(object, "status", "nextRun") ?? Infinity) <= requestedAt;
       return draft({
         ...shared,
-        title: `Resume Spark schedule ${spoken(ref)}`,
+        title: `Resume Spark schedule ${formatObjectInProse(ref)}`,
         goals: [{ kind: "present", object: ref }],
         notes: [...(isOverdue ? ["It missed a run, so the operator starts one at once."] : []), notAcknowledged],
       });
@@ -56,7 +56,7 @@ export const sparkResume = defineChange({
       );
     return draft({
       ...shared,
-      title: `Resume Spark application ${spoken(ref)}`,
+      title: `Resume Spark application ${formatObjectInProse(ref)}`,
       goals: [goalOf(ref, { until: "running", from: submissionOf(object) })],
       notes: ["It starts from the beginning, or from its own checkpoint if it keeps one."],
     });

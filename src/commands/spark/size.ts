@@ -1,6 +1,6 @@
 // `spark size`: explains the resources that a Spark run requests, and advises what to change.
 
-import { spoken } from "../../changes/drafts/change.ts";
+import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { message, type Part } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -11,13 +11,13 @@ import { runSpecOf } from "../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../kubernetes/spark/memory.ts";
 import { type PodSize, type RunSize, sizeOf } from "../../kubernetes/spark/size.ts";
 import { collect } from "../diagnose/gather/collect.ts";
-import { asPolicyLets } from "../diagnose/gather/without-logs.ts";
+import { withoutDeniedLogs } from "../diagnose/gather/without-logs.ts";
 import { runsOf } from "../diagnose/spark/runs.ts";
-import { troubleOf } from "../diagnose/spark/trouble.ts";
+import { findSparkProblem } from "../diagnose/spark/find-problem.ts";
 import { worldOf } from "../diagnose/world.ts";
 import { hourlyCost } from "./applications/cost.ts";
 import { sparkTarget } from "./applications/read.ts";
-import { button, line, small } from "./applications/words.ts";
+import { button, line, small } from "./applications/format.ts";
 
 export const sparkSize = defineRead({
   name: "spark size",
@@ -29,20 +29,20 @@ export const sparkSize = defineRead({
   needs: ["clusters", "clock", "policy", "prices"],
   async observe(ports, { target: object }, { person }) {
     const target = { kind: "object", object } as const;
-    const cluster = clusterOf(await asPolicyLets(ports, target, person), object.cluster);
+    const cluster = clusterOf(await withoutDeniedLogs(ports, target, person), object.cluster);
     if (isRefusal(cluster)) return cluster;
     const [live, read] = await Promise.all([readLive(ports.clusters, object), collect(cluster, ports.clock, target)]);
     if (isRefusal(live)) return live;
     return isRefusal(read) ? read : { live, read, prices: ports.prices(object.cluster) };
   },
   answer({ live: { object, ref }, read, prices }) {
-    const title = `Size of ${spoken(ref)}`;
+    const title = `Size of ${formatObjectInProse(ref)}`;
     const heading: Part = { kind: "heading", text: title };
     const size = sizeOf(runSpecOf(object));
     if (size.misread.length > 0) return message(title, [heading, ...size.misread.map(line)]);
     const world = worldOf({ ...read, signals: [] });
     const [run] = runsOf(world, object);
-    const short = run === undefined ? undefined : troubleOf(world, run)?.short;
+    const short = run === undefined ? undefined : findSparkProblem(world, run)?.short;
     const advice = short && run && adviceFor(short.role, short.part, sizeOf(runSpecOf(run))[short.role]);
     return message(title, [
       heading,
@@ -64,8 +64,8 @@ export const sparkSize = defineRead({
       {
         kind: "fields",
         fields: [
-          { label: "Driver", value: [podWords(size.driver)] },
-          { label: `${executorCount(size)}, each`, value: [podWords(size.executor)] },
+          { label: "Driver", value: [formatPodSize(size.driver)] },
+          { label: `${executorCount(size)}, each`, value: [formatPodSize(size.executor)] },
         ],
       },
       ...hintsOf(runSpecOf(object), size).map(line),
@@ -75,7 +75,7 @@ export const sparkSize = defineRead({
   },
 });
 
-function podWords(size: PodSize): string {
+function formatPodSize(size: PodSize): string {
   const overhead = size.overheadFormula === "" ? "" : `. Overhead = ${size.overheadFormula}`;
   return `${size.requestedCores} ${size.requestedCores === 1 ? "core" : "cores"}, ${memoryFormula(size)}${overhead}`;
 }

@@ -1,6 +1,6 @@
 // `spark status`: shows the state of one Spark application or schedule, and the cost of its runs.
 
-import { spoken } from "../../changes/drafts/change.ts";
+import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import type { Prices } from "../../core/config/prices.ts";
 import { type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
 import { type Button, message, type Part, time } from "../../core/messages/message.ts";
@@ -23,14 +23,14 @@ import { reasonIn } from "../diagnose/log-reason.ts";
 import { momentAt } from "../diagnose/times.ts";
 import { costOf, hourlyCost } from "./applications/cost.ts";
 import { readRuns, sparkTarget, type WithRuns } from "./applications/read.ts";
-import { button, executorStates, iconOf, isFailing, line, ranMs, shownState, small } from "./applications/words.ts";
+import { button, executorStates, iconOf, isFailing, line, ranMs, shownState, small } from "./applications/format.ts";
 
 interface Facts extends WithRuns {
   readonly now: number;
   readonly prices: Prices | null;
 }
 
-const mostRuns = 10;
+const maxRuns = 10;
 
 export const sparkStatus = defineRead({
   name: "spark status",
@@ -46,12 +46,12 @@ export const sparkStatus = defineRead({
   },
   answer(facts: Facts) {
     const { object, ref, prices } = facts;
-    const title = `${spoken(ref)}: ${shownState(object)}`;
+    const title = `${formatObjectInProse(ref)}: ${shownState(object)}`;
     const error = errorOf(object) || textAt(object, "status", "reason");
     const size = sizeOf(runSpecOf(object));
     return message(title, [
       { kind: "heading", icon: iconOf(object), text: title },
-      ...(error === "" ? [] : [{ kind: "code" as const, text: errorWords(error) }]),
+      ...(error === "" ? [] : [{ kind: "code" as const, text: formatError(error) }]),
       ...(isSchedule(object) ? ofSchedule(facts) : ofApplication(facts)),
       ...(size.misread.length > 0 ? size.misread.map(line) : [small(hourlyCost(size, prices))]),
       { kind: "buttons", buttons: buttonsOf(facts) },
@@ -60,7 +60,7 @@ export const sparkStatus = defineRead({
 });
 
 /** After a failed submission, the error is the whole output of spark-submit, with the reason near the end. */
-const errorWords = (error: string): string => (error.length > 600 && reasonIn(error)) || brief(error, 600);
+const formatError = (error: string): string => (error.length > 600 && reasonIn(error)) || brief(error, 600);
 
 /** Returns "" if the cost is unknown. */
 function runCost(app: JsonObject, { now, prices }: Facts): string {
@@ -94,7 +94,7 @@ function ofSchedule(facts: Facts): readonly Part[] {
   const { object, runs, now } = facts;
   const next = isSuspended(object) ? null : momentAt(object, "status", "nextRun");
   const schedule = `${textAt(object, "spec", "schedule")} ${textAt(object, "spec", "timeZone")}`.trim();
-  const rows = runs.slice(0, mostRuns).map((run) => {
+  const rows = runs.slice(0, maxRuns).map((run) => {
     const ran = ranMs(run.object, now);
     return [run.ref.name, shownState(run.object), ran === null ? "" : durationText(ran), runCost(run.object, facts)];
   });
@@ -107,7 +107,7 @@ function ofSchedule(facts: Facts): readonly Part[] {
       ],
     },
     rows.length === 0 ? line("It has no run yet.") : { kind: "table", columns: ["RUN", "STATE", "TIME", "COST"], rows },
-    ...(runs.length > mostRuns ? [small(`These are the newest ${mostRuns} of ${runs.length} runs.`)] : []),
+    ...(runs.length > maxRuns ? [small(`These are the newest ${maxRuns} of ${runs.length} runs.`)] : []),
   ];
 }
 

@@ -1,6 +1,6 @@
 // `spark suspend`: deletes a Spark application's pods until it is resumed, or stops a schedule from starting runs.
 
-import { draft, mergePatchWhile, spoken } from "../../changes/drafts/change.ts";
+import { draft, mergePatchWhile, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -47,7 +47,7 @@ export const sparkSuspend = defineChange({
     if (isSchedule(object))
       return draft({
         ...shared,
-        title: `Suspend Spark schedule ${spoken(ref)}`,
+        title: `Suspend Spark schedule ${formatObjectInProse(ref)}`,
         goals: [{ kind: "present", object: ref }],
         undo: { kind: "command", invocation, says: "Resume the schedule" },
         notes: [`A run that has started goes on. To stop it: \`/ops spark kill ${target}\``, notAcknowledged],
@@ -55,7 +55,7 @@ export const sparkSuspend = defineChange({
       });
     return draft({
       ...shared,
-      title: `Suspend Spark application ${spoken(ref)}`,
+      title: `Suspend Spark application ${formatObjectInProse(ref)}`,
       goals: [goalOf(ref, { until: "suspended" })],
       undo: { kind: "command", invocation, says: "Start it again from the beginning" },
       notes: [workIsLost],

@@ -1,6 +1,6 @@
 // `switch`: makes a blue-green switch by changing one label of a Service's selector.
 
-import { draft, spoken } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -8,11 +8,11 @@ import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target, wordOf } from "../../core/verbs/params.ts";
 import { endpointsIn } from "../../kubernetes/endpoints.ts";
-import { podsWith, slicesOf } from "../../kubernetes/live/behind.ts";
+import { podsWith, slicesOf } from "../../kubernetes/live/backends.ts";
 import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
 import { selectorText } from "../../kubernetes/selector.ts";
 import { isReady } from "../diagnose/release.ts";
-import { routingChange, whyControlled } from "./routing/routing-change.ts";
+import { routingChange, checkNotControlled } from "./routing/routing-change.ts";
 
 function readLabel(text: string): { readonly key: string; readonly value: string } | Refusal {
   const [, key, value] = /^([\w./-]{1,317})=([\w.-]{1,63})$/.exec(text) ?? [];
@@ -47,7 +47,7 @@ export const switchService = defineChange({
     const selector = { ...mapAt(live.object, "spec", "selector"), [label.key]: label.value };
     const [pods, slices] = await Promise.all([podsWith(cluster, target, selector), slicesOf(cluster, target)]);
     if (isRefusal(pods)) return pods;
-    return isRefusal(slices) ? slices : (whyControlled(live) ?? { live, selector, pods, slices });
+    return isRefusal(slices) ? slices : (checkNotControlled(live) ?? { live, selector, pods, slices });
   },
   decide({ live, selector, pods, slices }, { label: { key, value } }, { isAhead }) {
     const { object, ref } = live;
@@ -74,7 +74,7 @@ export const switchService = defineChange({
     );
     return draft({
       ...routingChange(live, { spec: { selector: { [key]: value } } }),
-      title: `Switch ${spoken(ref)} from ${before} (${counted(serving.size, "ready pod")}) to ${value} (${counted(ready.length, "ready pod")})`,
+      title: `Switch ${formatObjectInProse(ref)} from ${before} (${counted(serving.size, "ready pod")}) to ${value} (${counted(ready.length, "ready pod")})`,
       goals: [{ kind: "endpoints", object: ref, selector }],
       undo: {
         kind: "command",

@@ -1,6 +1,6 @@
 // `traffic`: shows routes, the share of each backend, and the state of mutual TLS.
 
-import { spoken } from "../../changes/drafts/change.ts";
+import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { bold, message, type Piece } from "../../core/messages/message.ts";
@@ -11,10 +11,10 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { backendsIn, percentOf, routeKinds, rulesIn, whyNotAccepted } from "../../kubernetes/routes.ts";
+import { backendsIn, percentOf, routeKinds, rulesIn, checkRouteAccepted } from "../../kubernetes/routes.ts";
 import { mutualTls, rootNamespace } from "./routing/mutual-tls.ts";
 
-const rowsMost = 50;
+const maxRows = 50;
 
 export const traffic = defineRead({
   name: "traffic",
@@ -36,12 +36,12 @@ export const traffic = defineRead({
       ...routes.map(routeParts),
       ...found.flatMap(({ tls }) => tls).map((says) => [{ kind: "text", icon: "lock", text: [says] }] as const),
     ];
-    const others = Math.max(0, rows.length - rowsMost);
+    const others = Math.max(0, rows.length - maxRows);
     return message(title, [
       { kind: "heading", text: title },
       rows.length === 0
         ? { kind: "text", text: ["The bot found no HTTPRoute and no VirtualService."] }
-        : { kind: "list", rows: rows.slice(0, rowsMost), others, toSee: "Name a namespace or a route to see them." },
+        : { kind: "list", rows: rows.slice(0, maxRows), others, toSee: "Name a namespace or a route to see them." },
       ...gaps.map((gap) => ({ kind: "small", text: [`Not read: ${gap}`] }) as const),
     ]);
   },
@@ -78,9 +78,9 @@ function routeParts({ object, ref }: Live): readonly Piece[] {
     );
     return `\n${matchText(rule)} → ${shares.join(", ") || "no backend"}`;
   });
-  const trouble = whyNotAccepted(object);
+  const trouble = checkRouteAccepted(object);
   return [
-    { kind: "text", text: [bold(spoken(ref)), `\n${ref.kind.kind}${hosts && ` for ${hosts}`}`, ...rules] },
+    { kind: "text", text: [bold(formatObjectInProse(ref)), `\n${ref.kind.kind}${hosts && ` for ${hosts}`}`, ...rules] },
     ...(trouble === null ? [] : [{ kind: "text", icon: "warn", text: [trouble] } as const]),
   ];
 }

@@ -1,6 +1,6 @@
 // `window close`: ends an upgrade window early. That ends a freeze, so the rules on `unfreeze` apply too.
 
-import { windowPlaceWords } from "../../core/records/freezes.ts";
+import { formatWindowScope } from "../../core/records/freezes.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { word } from "../../core/verbs/params.ts";
@@ -30,7 +30,7 @@ export const closeWindow = defineChange({
     if (isRefusal(ended)) return ended;
     return {
       ...ended,
-      title: `Close the upgrade window for ${windowPlaceWords(found.window.scope)} (${name})`,
+      title: `Close the upgrade window for ${formatWindowScope(found.window.scope)} (${name})`,
       alsoDecidedAs: { verb: unfreeze.name, args: { name } },
     };
   },

@@ -4,17 +4,17 @@ import { draft } from "../../changes/drafts/change.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { People } from "../../core/ports/people.ts";
-import { windowPlaceWords } from "../../core/records/freezes.ts";
+import { formatWindowScope } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { readMoment } from "../../core/time/moment.ts";
-import { defineChange, type Said } from "../../core/verbs/action.ts";
-import type { Typed } from "../../core/verbs/context.ts";
-import { flag, flagOf, readDuration, said, word } from "../../core/verbs/params.ts";
+import { defineChange, type SettleContext } from "../../core/verbs/action.ts";
+import type { TypedArgs } from "../../core/verbs/context.ts";
+import { flag, flagOf, readDuration, withKeyword, word } from "../../core/verbs/params.ts";
 import { readScope } from "../emergencies/restrictions/freeze-scope.ts";
 
 const example = "window open production/shop for 2h because of the database upgrade";
 const dayMs = 86_400_000;
-const wrong = (says: string): Refusal => refuse("bad-argument", says, `Example: \`/ops ${example}\``);
+const badArgument = (says: string): Refusal => refuse("bad-argument", says, `Example: \`/ops ${example}\``);
 
 export const openWindow = defineChange({
   name: "window open",
@@ -27,7 +27,7 @@ export const openWindow = defineChange({
   examples: [example, "window open production for 4h --from 22:00 because of the Kubernetes upgrade"],
   params: {
     scope: word({ usage: "PLACE", summary: "an environment or a cluster, or one with /NAMESPACE" }),
-    for: said("for", flagOf({ usage: "DURATION", summary: "how long, from 5m to 3d; 2h if left out" }, readDuration)),
+    for: withKeyword("for", flagOf({ usage: "DURATION", summary: "how long, from 5m to 3d; 2h if left out" }, readDuration)),
     from: flag({ usage: "TIME", summary: "when it begins, in your time zone; now if left out" }),
     announce: flag({ usage: "CHANNEL", summary: "where it is announced; beside its card if left out" }),
   },
@@ -35,13 +35,13 @@ export const openWindow = defineChange({
   settle,
   observe: async ({ freezes, clusters, catalogue, people, clock }, args, asking) => {
     if (asking.incident?.isPrivate === true)
-      return wrong("A window is public, so it can't be requested in a private incident.");
+      return badArgument("A window is public, so it can't be requested in a private incident.");
     const from = args.from === undefined ? asking.requestedAt : Date.parse(args.from);
     const lengthMs = args.for ?? 7_200_000;
-    if (lengthMs < 300_000 || lengthMs > 3 * dayMs) return wrong("A window lasts from 5m to 3d.");
+    if (lengthMs < 300_000 || lengthMs > 3 * dayMs) return badArgument("A window lasts from 5m to 3d.");
     const until = from + lengthMs;
-    if (Number.isNaN(until)) return wrong(`“${args.from}” is not a whole date and time.`);
-    if (until <= clock.now()) return wrong(`The window's end, ${plainTime(until)}, has passed.`);
+    if (Number.isNaN(until)) return badArgument(`“${args.from}” is not a whole date and time.`);
+    if (until <= clock.now()) return badArgument(`The window's end, ${plainTime(until)}, has passed.`);
     const scope = await readScope(clusters, catalogue, { places: [args.scope], kinds: [], verbs: [] });
     if (isRefusal(scope))
       return {
@@ -58,7 +58,7 @@ export const openWindow = defineChange({
   },
   decide: ({ scope: { environments, clusters, namespaces }, set, from, until, channelId }, args, asking) => {
     if (environments.length + clusters.length + namespaces.length === 0 || args.scope.includes("*"))
-      return wrong(`A window needs a named place, not “${args.scope}”.`);
+      return badArgument(`A window needs a named place, not “${args.scope}”.`);
     const other = set.find((one) => one.window !== undefined && one.from < until && from < one.until);
     if (other !== undefined)
       return refuse(
@@ -67,7 +67,7 @@ export const openWindow = defineChange({
         `Begin later with --from, or end it: \`/ops window close ${other.name}\``,
       );
     const place = { environments, clusters, namespaces };
-    const where = windowPlaceWords(place);
+    const where = formatWindowScope(place);
     const name = `up-${digestOf({ place, at: asking.requestedAt }).slice(-6)}`;
     const scope = { environments: [], clusters: [], namespaces: [], kinds: [], verbs: [] };
     const after = { name, scope, from, until, window: { scope: place, channelId } };
@@ -99,14 +99,14 @@ export const openWindow = defineChange({
   },
 });
 
-function settle(typed: Typed, here: Said): Typed | Refusal {
+function settle(typed: TypedArgs, here: SettleContext): TypedArgs | Refusal {
   if (here.cluster !== null || here.namespace !== null)
-    return wrong("window open does not take --cluster or --namespace.");
+    return badArgument("window open does not take --cluster or --namespace.");
   if (typed.from === undefined) return typed;
   const from = readMoment(typed.from, here);
   if (isRefusal(from)) return from;
   if (from < here.now || from > here.now + 31 * dayMs)
-    return wrong(`A window begins within the next 31 days, not at ${plainTime(from)}.`);
+    return badArgument(`A window begins within the next 31 days, not at ${plainTime(from)}.`);
   return { ...typed, from: `${new Date(from).toISOString().slice(0, 19)}Z` };
 }
 
@@ -115,7 +115,7 @@ async function channelOf(people: People, typed: string | undefined): Promise<str
   if (typed === undefined) return "";
   const id =
     (await people.channelId?.(typed.replace(/^#(?=[CG][A-Z0-9]+$)/, ""))) ??
-    wrong(`The bot can't look up the channel “${typed}”.`);
+    badArgument(`The bot can't look up the channel “${typed}”.`);
   const channel = isRefusal(id) ? id : await people.channel(id);
   return isRefusal(channel) ? channel : id;
 }

@@ -5,9 +5,9 @@ import type { Config } from "../../core/config/config.ts";
 import type { Problem } from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { type RightsRule, streamsIn } from "../../core/kube/rights.ts";
-import { credentials, leastGrantMs, leastTokenMs, type RoleConfig } from "../../core/records/access.ts";
-import { exactlyOne, keysIn, unlessText, within } from "../checks.ts";
-import { suggestion, unknown, unlessKnown } from "../suggestion.ts";
+import { credentials, minGrantMs, minTokenMs, type RoleConfig } from "../../core/records/access.ts";
+import { exactlyOne, keysIn, unlessText, prefixProblemPaths } from "../checks.ts";
+import { suggestion, unknownNameProblem, unlessKnown } from "../suggestion.ts";
 
 const rolesKeys = { scim: "groups", github: "teams", dataos: "useCases" } as const;
 const ofClusters = ["clusterRole", "role", "rules", "scope", "credential", "allowStreams"] as const;
@@ -21,11 +21,11 @@ export function accessProblems({ access, identity, policy, file }: Config): read
     ...(written.length > 0 && identity === null ? [{ path: ["targets"], says: signIn }] : []),
     ...access.roles.flatMap((role, index) => {
       const problems = roleProblems(role, listAt(file, "access", "roles")[index] ?? {}, access.targets);
-      return [...within(["roles", index], problems), ...timeProblems(role, file, index)];
+      return [...prefixProblemPaths(["roles", index], problems), ...timeProblems(role, file, index)];
     }),
     ...access.targets.flatMap((target) => {
       const index = written.findIndex((one) => textAt(one, "name") === target.name);
-      return within(["targets", index, target.kind, rolesKeys[target.kind]], targetProblems(target, access.roles));
+      return prefixProblemPaths(["targets", index, target.kind, rolesKeys[target.kind]], targetProblems(target, access.roles));
     }),
     ...access.admins.flatMap((name) => unlessKnown(["admins"], "group", name, groups)),
   ];
@@ -39,8 +39,8 @@ function timeProblems(
   const own = textAt(file, "access", "roles", index, "maxFor");
   const path = own === "" ? ["maxFor"] : ["roles", index, "maxFor"];
   const problem = (says: string): readonly Problem[] => [{ path, says, came: own }];
-  if (maxForMs < leastGrantMs) return problem(`Role “${name}” needs a maxFor of at least one minute.`);
-  if (!given.includes("token") || maxForMs >= leastTokenMs) return [];
+  if (maxForMs < minGrantMs) return problem(`Role “${name}” needs a maxFor of at least one minute.`);
+  if (!given.includes("token") || maxForMs >= minTokenMs) return [];
   return problem(
     `Role “${name}” is given by token, so its maxFor must be at least 10m: no API server makes shorter tokens.`,
   );
@@ -50,7 +50,7 @@ function roleProblems(role: RoleConfig, written: Json, targets: readonly AccessT
   const on = textAt(written, "on");
   if (on === "" || on === "kubernetes") return clusterRoleProblems(role, written);
   const target = targets.find(({ name }) => name === on);
-  if (target === undefined) return [unknown(["on"], "system", on, ["kubernetes", ...targets.map(({ name }) => name)])];
+  if (target === undefined) return [unknownNameProblem(["on"], "system", on, ["kubernetes", ...targets.map(({ name }) => name)])];
   const clusterKeys = keysIn(written, ofClusters).map((key) => ({
     ...{ path: [key], came: key },
     says: `“${key}” is only for roles of clusters; this role is on ${on}.`,
@@ -75,9 +75,9 @@ function clusterRoleProblems(
   return [
     ...exactlyOne("Role", ["clusterRole", "role", "rules"])(written),
     ...(isTooWide ? [{ path: ["scope"], says }] : []),
-    ...within(keysIn(written, ["clusterRole", "role"]), isGrantable(bound.name)),
+    ...prefixProblemPaths(keysIn(written, ["clusterRole", "role"]), isGrantable(bound.name)),
     ...given.flatMap((word) => unlessKnown(["credential"], "credential", word, credentials)),
-    ...(rules === null ? [] : within(["rules"], ruleProblems(name, rules, allowStreams))),
+    ...(rules === null ? [] : prefixProblemPaths(["rules"], ruleProblems(name, rules, allowStreams))),
   ];
 }
 

@@ -1,10 +1,10 @@
 // Defines `access.targets`: systems besides Kubernetes in which people get temporary memberships.
 
 import type { AccessTargetConfig } from "../../core/config/access-targets.ts";
-import { lastingClaim as claim } from "../../core/config/lasting-claim.ts";
+import { stableClaim as claim } from "../../core/config/stable-claim.ts";
 import * as s from "../../core/config/settings.ts";
 import type { JsonObject } from "../../core/json/json.ts";
-import { exactlyOne, ownNames, unlessText } from "../checks.ts";
+import { exactlyOne, uniqueNames, unlessText } from "../checks.ts";
 import { allowPrivateNetwork, tokenEnv } from "../kinds.ts";
 
 const address = s.kind<string>({ type: "string", pattern: "^https://[^ @?#]{1,300}$" });
@@ -79,7 +79,7 @@ const target = s.object(
 
 export const targets = s.list("Systems besides Kubernetes in which people can get temporary access.", target, {
   default: [],
-  check: ownNames("target"),
+  check: uniqueNames("target"),
 });
 
 /** Skips a target without a kind. Validation reports it with the other problems. */

@@ -4,7 +4,7 @@ import { type AccessTargetConfig, membershipOf } from "../../core/config/access-
 import * as s from "../../core/config/settings.ts";
 import type { RightsRule } from "../../core/kube/rights.ts";
 import type { AccessConfig, Credential, RoleConfig } from "../../core/records/access.ts";
-import { ownNames } from "../checks.ts";
+import { uniqueNames } from "../checks.ts";
 import { groups, name } from "../kinds.ts";
 import { targetConfigs, targets } from "./access-targets.ts";
 
@@ -47,7 +47,7 @@ const role = s.object("A role that people can have for a limited time.", ["name"
 export type Role = s.ValueOf<typeof role>;
 
 export const access = s.optional("Access that ends by itself.", {
-  roles: s.list("The roles that people can request.", role, { default: [], check: ownNames("role") }),
+  roles: s.list("The roles that people can request.", role, { default: [], check: uniqueNames("role") }),
   targets,
   maxFor: s.duration("The longest time for roles without their own `maxFor`.", { default: "4h" }),
   namespace: s.kind<string>({ type: "string", pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$" })(
@@ -68,12 +68,12 @@ export function accessConfig({
   return { namespace, admins, targets: known, roles: roles.map((one) => roleConfig(one, { maxForMs, known })) };
 }
 
-interface Around {
+interface RoleContext {
   readonly maxForMs: number;
   readonly known: readonly AccessTargetConfig[];
 }
 
-function roleConfig(read: Role, { maxForMs, known }: Around): RoleConfig {
+function roleConfig(read: Role, { maxForMs, known }: RoleContext): RoleConfig {
   const { name: called, title, scope, allowStreams, credential, rules } = read;
   const target = known.find((one) => one.name === read.on);
   return {

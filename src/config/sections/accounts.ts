@@ -1,7 +1,7 @@
 // Defines the `accounts` section: the identities under which the bot runs unattended commands.
 import { isReservedName } from "../../core/account.ts";
 import * as s from "../../core/config/settings.ts";
-import { ownNames, unlessText } from "../checks.ts";
+import { uniqueNames, unlessText } from "../checks.ts";
 import { name } from "../kinds.ts";
 
 const clusterName = s.kind<string>({
@@ -30,6 +30,6 @@ export const accounts = s.list(
   account,
   {
     default: [],
-    check: ownNames("account"),
+    check: uniqueNames("account"),
   },
 );

@@ -6,7 +6,7 @@ import type { Json, JsonObject } from "../../core/json/json.ts";
 import { type Need, type Policy, pings, type Requirement } from "../../core/policy/policy.ts";
 import { exactlyOne } from "../checks.ts";
 import { assurance, channels, groups, memberSchema, reason, weekly, weeklyWindow } from "../kinds.ts";
-import { problemsIn } from "../written.ts";
+import { problemsIn } from "../walk-schema.ts";
 
 const counts = { minimum: 1, maximum: 20 };
 
@@ -121,14 +121,14 @@ export const approvals = s.object(
 );
 
 /** The parts of the policy that a rule's approvals depend on. */
-export interface AroundApprovals {
+export interface ApprovalsContext {
   readonly defaults: Policy["defaults"];
   readonly zone: string;
   readonly onePersonMeets: "one-rule" | "several-rules";
 }
 
 /** Keys that are not written are omitted, so that a policy's digest changes only when its text does. */
-export function requirementOf(read: s.ValueOf<typeof approvals>, around: AroundApprovals): Requirement {
+export function requirementOf(read: s.ValueOf<typeof approvals>, context: ApprovalsContext): Requirement {
   const { count, from, distinctGroups, all, any, stages, ...asked } = read;
   const { denials, expiresInMs, startWithinMs, reasonToAsk, reasonToApprove, veto, ticket, rings, hours, ...more } =
     asked;
@@ -142,9 +142,9 @@ export function requirementOf(read: s.ValueOf<typeof approvals>, around: AroundA
   return {
     ...others,
     need: needOf(read),
-    ...(around.onePersonMeets === "several-rules" && { onePersonMeets: around.onePersonMeets }),
+    ...(context.onePersonMeets === "several-rules" && { onePersonMeets: context.onePersonMeets }),
     said: Object.keys(own) as readonly (keyof typeof own)[],
-    ...{ ...around.defaults, ...own },
+    ...{ ...context.defaults, ...own },
     vetoGroups: veto,
     reasonToAsk: reasonToAsk ?? { kind: "optional" },
     reasonToApprove: reasonToApprove ?? { kind: "optional" },
@@ -153,6 +153,6 @@ export function requirementOf(read: s.ValueOf<typeof approvals>, around: AroundA
     ...(notifyGroups && { tellGroups: notifyGroups }),
     ...(ticket && { tickets: [{ ...ticket, link: ticket.link ?? null }] }),
     ...(remind !== undefined && escalate !== undefined && { rings: [remind, escalate] as const }),
-    ...(hours && { hours: [hours.map((each) => weeklyWindow(each, around.zone))] }),
+    ...(hours && { hours: [hours.map((each) => weeklyWindow(each, context.zone))] }),
   };
 }

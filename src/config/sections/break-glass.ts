@@ -4,7 +4,7 @@ import * as s from "../../core/config/settings.ts";
 import type { RiskKind } from "../../core/policy/risk.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
 import { assurance, channels, group, groups, reason } from "../kinds.ts";
-import { type Around, matchOf, planCondition } from "./conditions.ts";
+import { type ConditionContext, matchOf, planCondition } from "./conditions.ts";
 
 const few = { minimum: 1, maximum: 10 };
 
@@ -47,11 +47,11 @@ export const breakGlass = s.object(
 
 export type BreakGlassSection = s.ValueOf<typeof breakGlass>;
 
-export function breakGlassOf(read: BreakGlassSection, around: Around): BreakGlass {
+export function breakGlassOf(read: BreakGlassSection, context: ConditionContext): BreakGlass {
   const { when, notifyChannels: tell, maxUnreviewed: openUses, review: reviewed, ...rest } = read;
   return {
     ...{ maxForMs: null, ...rest, tell, openUses },
-    match: matchOf(when, around),
+    match: matchOf(when, context),
     review: { escalateTo: null, ...reviewed },
   };
 }

@@ -3,11 +3,11 @@ import type { ClusterConfig, ImpersonationConfig } from "../../core/config/confi
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject } from "../../core/json/json.ts";
 import { approvedPrefix } from "../../core/kube/role.ts";
-import { keysIn, ownNames, unless, unlessText, within } from "../checks.ts";
+import { keysIn, uniqueNames, unless, unlessText, prefixProblemPaths } from "../checks.ts";
 import { clusterName, name } from "../kinds.ts";
 
 /** Nobody may have a name that is reserved for the cluster itself or for approvals. */
-const isFreeName = unlessText(
+const isUnreservedName = unlessText(
   (written) => ![approvedPrefix, "system:"].some((reserved) => written.startsWith(reserved)),
   `is reserved: names with system: belong to the cluster, names with ${approvedPrefix} to approvals.`,
 );
@@ -17,7 +17,7 @@ const isExtraKey = unlessText(
 );
 
 const claim = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9_:./-]{1,200}$", examples: ["email"] });
-const prefix = s.kind<string>({ type: "string", pattern: "^[!-~]{0,100}$", examples: ["oidc:"], check: isFreeName });
+const prefix = s.kind<string>({ type: "string", pattern: "^[!-~]{0,100}$", examples: ["oidc:"], check: isUnreservedName });
 
 const impersonation = s.object(
   "The name of each person in this cluster. The bot makes every call as the person who asks, by impersonation. Required where people sign in.",
@@ -35,16 +35,16 @@ const impersonation = s.object(
     uid: claim("The claim with the uid. Default: none is sent."),
     extra: s.map("Extra keys, each with the claim that holds its value.", claim("A claim."), {
       default: {},
-      check: (written) => Object.keys(written as JsonObject).flatMap((key) => within([key], isExtraKey(key))),
+      check: (written) => Object.keys(written as JsonObject).flatMap((key) => prefixProblemPaths([key], isExtraKey(key))),
     }),
     unlinked: s.object(
       "The user for people who have not signed in but whom the policy allows something. Default: they are refused.",
       ["user"],
       {
-        user: s.text("The user name, as it is.", { check: isFreeName }),
+        user: s.text("The user name, as it is.", { check: isUnreservedName }),
         groups: s.names("The groups, as they are.", {
           default: [],
-          check: (written) => [written].flat().flatMap(isFreeName),
+          check: (written) => [written].flat().flatMap(isUnreservedName),
         }),
       },
     ),
@@ -90,7 +90,7 @@ const cluster = s.object(
 
 export const clusters = s.list("The clusters that the bot works on.", cluster, {
   minItems: 1,
-  check: (written) => [...ownNames("cluster")(written), ...oneDefault(written)],
+  check: (written) => [...uniqueNames("cluster")(written), ...oneDefault(written)],
 });
 
 export function clusterConfig(read: s.ValueOf<typeof cluster>, isOnly: boolean): ClusterConfig {

@@ -8,7 +8,7 @@ import { ciResults } from "../../core/records/ci.ts";
 import type { Severity } from "../../core/records/incident.ts";
 import { severities } from "../../core/records/incident.ts";
 import { datasetPattern, gateResults } from "../../core/records/quality.ts";
-import { verbNamed } from "../../core/verbs/verb-words.ts";
+import { verbNamed } from "../../core/verbs/verb-aliases.ts";
 import { assurance, groups, weekly, weeklyWindow } from "../kinds.ts";
 
 const labelValue = s.kind<string>({ type: "string", maxLength: 63 });
@@ -125,7 +125,7 @@ export const ruleCondition = s.optional(matches, {
 });
 
 /** The policy's default time zone and its calendars. */
-export interface Around {
+export interface ConditionContext {
   readonly zone: string;
   readonly calendars: readonly Calendar[];
 }
@@ -133,7 +133,7 @@ export interface Around {
 type Condition = s.ValueOf<typeof planCondition> & Partial<s.ValueOf<typeof ruleCondition>>;
 
 /** Keys that are not written are omitted, so that a policy's digest changes only when its text does. */
-export function matchOf({ incident, severity, ...read }: Condition, { zone, calendars }: Around): Match {
+export function matchOf({ incident, severity, ...read }: Condition, { zone, calendars }: ConditionContext): Match {
   const { actions: verbKinds, hours, outside, calendars: on, outsideCalendars: notOn, if: expression, ...rest } = read;
   return {
     groups: [],

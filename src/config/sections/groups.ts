@@ -3,9 +3,9 @@
 import * as s from "../../core/config/settings.ts";
 import { asGroupName } from "../../core/ids.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
-import { circlesOf } from "../../core/policy/groups.ts";
+import { groupCyclesOf } from "../../core/policy/groups.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
-import { keysIn, listed, ownNames } from "../checks.ts";
+import { keysIn, namesAt, uniqueNames } from "../checks.ts";
 import { group, groups as groupNames, memberSchema, name } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";
 
@@ -36,7 +36,7 @@ type Group = s.ValueOf<typeof one>;
 
 export const groups = s.list("Groups of people, from this file, from Slack or from the identity provider.", one, {
   default: [],
-  check: (written) => [...ownNames("group")(written), ...formerNames(written), ...nesting(written)],
+  check: (written) => [...uniqueNames("group")(written), ...formerNames(written), ...nesting(written)],
 });
 
 /** Each former name becomes a separate group that contains the renamed group. */
@@ -51,7 +51,7 @@ export function groupConfigs(read: readonly Group[]): readonly GroupConfig[] {
 }
 
 function hasMembers(written: Json): readonly s.Problem[] {
-  if (keysIn(written, sources).some((key) => key === "slackUserGroup" || listed(written, key).length > 0)) return [];
+  if (keysIn(written, sources).some((key) => key === "slackUserGroup" || namesAt(written, key).length > 0)) return [];
   const says = `Group “${textAt(written, "name")}” is empty. Write at least one of ${sources.join(", ")}.`;
   return [{ path: [], says }];
 }
@@ -61,7 +61,7 @@ function formerNames(written: Json): readonly s.Problem[] {
   const all = written as readonly Json[];
   const taken = new Set(all.map((each) => textAt(each, "name")));
   return all.flatMap((each, index) =>
-    listed(each, "was").flatMap((before) => {
+    namesAt(each, "was").flatMap((before) => {
       const isTaken = taken.has(before);
       taken.add(before);
       const says = `“${before}” is the name of another group, so it cannot be an earlier name of “${textAt(each, "name")}”.`;
@@ -74,13 +74,13 @@ function nesting(written: Json): readonly s.Problem[] {
   const all = written as readonly Json[];
   const known = all.map((each) => textAt(each, "name"));
   const unknowns = all.flatMap((each, index) =>
-    listed(each, "groups").flatMap((inner) => unlessKnown([index, "groups"], "group", inner, known)),
+    namesAt(each, "groups").flatMap((inner) => unlessKnown([index, "groups"], "group", inner, known)),
   );
   const nested = all.map((each) => ({
     name: asGroupName(textAt(each, "name")),
-    groups: listed(each, "groups").map(asGroupName),
+    groups: namesAt(each, "groups").map(asGroupName),
   }));
-  const circles = circlesOf(nested).map((way) => {
+  const circles = groupCyclesOf(nested).map((way) => {
     const came = way.join(" → ");
     return { path: [known.indexOf(String(way[0])), "groups"], says: `These groups contain each other: ${came}.`, came };
   });

@@ -5,7 +5,7 @@ import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { severities } from "../../core/records/incident.ts";
-import { ownNames, within } from "../checks.ts";
+import { uniqueNames, prefixProblemPaths } from "../checks.ts";
 import { channel, clock, isRealZone, name, weekdayList, zone } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";
 import { drills } from "./drills.ts";
@@ -105,7 +105,7 @@ export const incidents = s.optional("Incidents. They work without this section."
   archiveAfter: s.duration("How long a channel stays after its incident has ended.", { default: "3d" }),
   checklists: s.list("Checklists by kind of incident. They replace the built-in ones.", checklist, {
     default: checklists,
-    check: ownNames("checklist"),
+    check: uniqueNames("checklist"),
   }),
   tracker,
   drills,
@@ -140,13 +140,13 @@ export const incidents = s.optional("Incidents. They work without this section."
 /** `checkCommand` returns why a command is not read-only, or null. */
 export function incidentProblems(
   config: Config,
-  whyNot: (command: string) => string | null = () => null,
+  checkCommand: (command: string) => string | null = () => null,
 ): readonly s.Problem[] {
   const { alerts, escalation, checklists: lists } = config.incidents;
   const accounts = config.accounts.map((one) => one.name);
   const clusters = config.clusters.map((one) => one.name);
   const known = listAt(config.file, "onCall", "schedules").map((one) => textAt(one, "name"));
-  return within(
+  return prefixProblemPaths(
     ["incidents"],
     [
       ...(alerts === undefined ? [] : unlessKnown(["alerts", "account"], "account", alerts.account, accounts)),
@@ -159,7 +159,7 @@ export function incidentProblems(
       ),
       ...lists.flatMap(({ items }, list) =>
         items.flatMap(({ command = "" }, index) => {
-          const says = command === "" ? null : whyNot(command);
+          const says = command === "" ? null : checkCommand(command);
           return says === null ? [] : [{ path: ["checklists", list, "items", index, "command"], says, came: command }];
         }),
       ),

@@ -3,7 +3,7 @@ import type { Config, OnCallConfig, RotationConfig, ScheduleConfig } from "../..
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { subjectIn } from "../../core/person.ts";
-import { endsLater, exactlyOne, ownNames } from "../checks.ts";
+import { endsLater, exactlyOne, uniqueNames } from "../checks.ts";
 import { allowPrivateNetwork, clock, day, isRealZone, moment, name, tokenEnv } from "../kinds.ts";
 
 /** A person, in the form that rules use in `subjects`. */
@@ -11,12 +11,12 @@ const somebody = s.kind<string>({
   ...{ type: "string", pattern: "^([UW][A-Z0-9]{2,}|https://[^# ]{1,500}#.{1,500})$", examples: ["U024BE7LH"] },
 });
 
-const keptElsewhere = {
+const remoteScheduleSettings = {
   refresh: s.duration("How often the bot asks it.", { default: "5m" }),
   maxAge: s.duration("After this time without an answer, the bot treats nobody as on call.", { default: "30m" }),
   allowPrivateNetwork,
 };
-const ages = s.object("", [], keptElsewhere);
+const ages = s.object("", [], remoteScheduleSettings);
 const isFreshEnough = (written: Json): readonly s.Problem[] => {
   const { refreshMs, maxAgeMs } = s.readSetting(ages, written);
   return maxAgeMs >= refreshMs ? [] : [{ path: ["maxAge"], says: "Make maxAge at least as long as refresh." }];
@@ -67,7 +67,7 @@ const calendar = s.object(
       "Person in the event → Slack member id, or `issuer#sub` of a sign-in. The left side is an attendee's e-mail address, or the event's title.",
       somebody("Somebody."),
     ),
-    ...keptElsewhere,
+    ...remoteScheduleSettings,
   },
   { check: isFreshEnough },
 );
@@ -85,7 +85,7 @@ const pagerDuty = s.object(
       "The API's address, for the European service region.",
       { default: "https://api.pagerduty.com", examples: ["https://api.eu.pagerduty.com"] },
     ),
-    ...keptElsewhere,
+    ...remoteScheduleSettings,
   },
   { check: isFreshEnough },
 );
@@ -101,7 +101,7 @@ export const onCall = s.object(
   "On-call schedules: who is on call is asked first, and rules can use it.",
   ["schedules"],
   {
-    schedules: s.list("The schedules.", schedule, { check: ownNames("schedule") }),
+    schedules: s.list("The schedules.", schedule, { check: uniqueNames("schedule") }),
   },
 );
 
@@ -109,15 +109,15 @@ export const onCall = s.object(
 export function onCallConfig(read: s.ValueOf<typeof onCall> | undefined): OnCallConfig {
   const schedules = (read?.schedules ?? []).flatMap((one): readonly ScheduleConfig[] => {
     const { name: called, static: written, ical, pagerduty } = one;
-    if (ical !== undefined) return [{ kind: "ical", name: called, ...elsewhere(ical) }];
-    if (pagerduty !== undefined) return [{ kind: "pagerduty", name: called, ...elsewhere(pagerduty) }];
+    if (ical !== undefined) return [{ kind: "ical", name: called, ...remoteScheduleConfig(ical) }];
+    if (pagerduty !== undefined) return [{ kind: "pagerduty", name: called, ...remoteScheduleConfig(pagerduty) }];
     return written === undefined ? [] : [{ kind: "static", name: called, rotation: rotationConfig(written) }];
   });
   return { schedules };
 }
 
-function elsewhere<Kept extends s.ValueOf<typeof calendar> | s.ValueOf<typeof pagerDuty>>(kept: Kept) {
-  const { people, allowPrivateNetwork: privateAddresses, ...rest } = kept;
+function remoteScheduleConfig<Remote extends s.ValueOf<typeof calendar> | s.ValueOf<typeof pagerDuty>>(remote: Remote) {
+  const { people, allowPrivateNetwork: privateAddresses, ...rest } = remote;
   return { ...rest, people: new Map(Object.entries(people)), privateAddresses };
 }
 
@@ -132,7 +132,7 @@ function rotationConfig({ timeZone, overrides, ...rest }: s.ValueOf<typeof rotat
  * Reports people of another issuer than the configured one, who could never sign in. The paths are relative to the
  * schedules.
  */
-export function strangersIn({ onCall: { schedules }, identity, file }: Config): readonly s.Problem[] {
+export function foreignIssuerProblems({ onCall: { schedules }, identity, file }: Config): readonly s.Problem[] {
   const issuer = identity?.provider.issuer;
   const why = issuer === undefined ? "nobody can sign in: “identity” is missing" : `people sign in at ${issuer}`;
   const written = listAt(file, "onCall", "schedules");

@@ -8,21 +8,21 @@ import type { Calendar, Freeze, GroupConfig, Policy, Rule } from "../../core/pol
 import type { AgentsConfig } from "../../core/records/agent.ts";
 import { endsLater, exactlyOne, isRealDay } from "../checks.ts";
 import { day, daySchema, moment, name, weekly, weeklyWindow, zone } from "../kinds.ts";
-import { type AroundApprovals, approvals, requirementOf } from "./approvals.ts";
+import { type ApprovalsContext, approvals, requirementOf } from "./approvals.ts";
 import { type BreakGlassSection, breakGlassOf } from "./break-glass.ts";
-import { type Around, calendarsOf, condition, matchOf, ruleCondition } from "./conditions.ts";
+import { type ConditionContext, calendarsOf, condition, matchOf, ruleCondition } from "./conditions.ts";
 
 const ruleName = { examples: ["production-changes"] };
-const most = { minimum: 0, maximum: 1_000_000 };
+const limitRange = { minimum: 0, maximum: 1_000_000 };
 
 export const ruleLimits = s.object(
   "The most that one request can change where the rule matches. A larger request is refused.",
   [],
   {
-    replicas: s.whole("Pods of one object after the change, counting an autoscaler's maximum.", most),
-    objects: s.whole("Objects that change.", most),
-    namespaces: s.whole("Namespaces in which objects change.", most),
-    deletions: s.whole("Objects that are deleted.", most),
+    replicas: s.whole("Pods of one object after the change, counting an autoscaler's maximum.", limitRange),
+    objects: s.whole("Objects that change.", limitRange),
+    namespaces: s.whole("Namespaces in which objects change.", limitRange),
+    deletions: s.whole("Objects that are deleted.", limitRange),
   },
 );
 
@@ -101,7 +101,7 @@ export const policy = s.object(
 );
 
 /** The parts of the configuration that a policy depends on. */
-export interface PolicySetting {
+export interface PolicyContext {
   readonly groups: readonly GroupConfig[];
   /**
    * The assurance that a rule requires if it allows something and names none. It is `linked` if sign-in is configured.
@@ -112,7 +112,7 @@ export interface PolicySetting {
 }
 
 /** The result may still contain unknown names. */
-export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicySetting): Policy {
+export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicyContext): Policy {
   const { groups, assurance, breakGlass, agents } = setting;
   const { timeZone, onePersonMeets } = read;
   const { denials: denyThreshold, ...times } = read.defaults;
@@ -122,17 +122,17 @@ export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicySetting)
     zone: one.timeZone ?? timeZone,
     days: one.days.map((each) => (typeof each === "string" ? { from: each, until: each } : each)),
   }));
-  const around = { zone: timeZone, calendars, assurance, defaults, onePersonMeets };
+  const context = { zone: timeZone, calendars, assurance, defaults, onePersonMeets };
   const canonical = {
-    rules: read.rules.map((one) => ruleOf(one, around)),
-    freezes: read.freezes.map((one) => freezeOf(one, around)),
+    rules: read.rules.map((one) => ruleOf(one, context)),
+    freezes: read.freezes.map((one) => freezeOf(one, context)),
     ...{ defaults, groups },
     ...(calendars.length > 0 && { calendars }),
-    ...(breakGlass && { breakGlass: breakGlassOf(breakGlass, around) }),
+    ...(breakGlass && { breakGlass: breakGlassOf(breakGlass, context) }),
   };
-  const meant = { ...canonical, rules: canonical.rules.map((one) => withSaidDefaults(one, defaults)) };
+  const meant = { ...canonical, rules: canonical.rules.map((one) => withExplicitDefaults(one, defaults)) };
   // Treated like a rule's requirement. The `agents` section itself is in the digest of the whole configuration.
-  const atLeast = agents && requirementOf(s.readSetting(approvals, { count: 1, from: agents.approvers }), around);
+  const atLeast = agents && requirementOf(s.readSetting(approvals, { count: 1, from: agents.approvers }), context);
   return {
     digest: digestOf(meant as unknown as Json),
     verbs: {},
@@ -145,7 +145,7 @@ export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicySetting)
  * A value that differs from the default must be explicit. The digest therefore only notes where a rule repeats a
  * default, which keeps the digests of all other policies stable.
  */
-function withSaidDefaults(one: Rule, defaults: Policy["defaults"]): object {
+function withExplicitDefaults(one: Rule, defaults: Policy["defaults"]): object {
   if (one.effect.kind !== "approvals") return one;
   const { said = [], ...requirement } = one.effect.requirement;
   const repeated = said.filter((field) => requirement[field] === defaults[field]);
@@ -153,35 +153,35 @@ function withSaidDefaults(one: Rule, defaults: Policy["defaults"]): object {
   return { ...one, effect: { ...one.effect, requirement: meant } };
 }
 
-type AroundRule = Around & AroundApprovals & { readonly assurance: Assurance };
+type RuleContext = ConditionContext & ApprovalsContext & { readonly assurance: Assurance };
 
-function ruleOf(read: s.ValueOf<typeof rule>, around: AroundRule): Rule {
+function ruleOf(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
   const { name: called, when, replaces = null, limits } = read;
-  const match = matchOf(when, around);
-  const effect = effectOf(read, around);
+  const match = matchOf(when, context);
+  const effect = effectOf(read, context);
   // A rule that allows without naming an assurance asks for the configured one.
-  const isOpen = effect.kind === "deny" || around.assurance === "none";
+  const isOpen = effect.kind === "deny" || context.assurance === "none";
   return {
     ...{ name: called, effect, replaces },
-    match: isOpen ? match : { assurance: around.assurance, ...match },
+    match: isOpen ? match : { assurance: context.assurance, ...match },
     ...(limits && { limits }),
   };
 }
 
-function effectOf({ deny, approvals: asked, allow }: s.ValueOf<typeof rule>, around: AroundApprovals): Rule["effect"] {
+function effectOf({ deny, approvals: asked, allow }: s.ValueOf<typeof rule>, context: ApprovalsContext): Rule["effect"] {
   if (deny !== undefined) return { kind: "deny", reason: deny };
-  if (asked !== undefined) return { kind: "approvals", requirement: requirementOf(asked, around) };
+  if (asked !== undefined) return { kind: "approvals", requirement: requirementOf(asked, context) };
   return allow === true ? { kind: "allow" } : { kind: "deny", reason: "The rule says nothing." };
 }
 
-function freezeOf({ name: called, when, reason, ...window }: s.ValueOf<typeof freeze>, around: Around): Freeze {
-  return { name: called, match: matchOf(when, around), window: windowOf(window, around), reason };
+function freezeOf({ name: called, when, reason, ...window }: s.ValueOf<typeof freeze>, context: ConditionContext): Freeze {
+  return { name: called, match: matchOf(when, context), window: windowOf(window, context), reason };
 }
 
 type Window = Pick<s.ValueOf<typeof freeze>, "between" | "weekly" | "calendars">;
 
-function windowOf({ between, weekly: hours, calendars = [] }: Window, around: Around): Freeze["window"] {
+function windowOf({ between, weekly: hours, calendars = [] }: Window, context: ConditionContext): Freeze["window"] {
   if (between !== undefined) return { kind: "between", ...between };
-  if (hours !== undefined) return weeklyWindow(hours, around.zone);
-  return { kind: "calendars", calendars: calendarsOf(calendars, around.calendars) };
+  if (hours !== undefined) return weeklyWindow(hours, context.zone);
+  return { kind: "calendars", calendars: calendarsOf(calendars, context.calendars) };
 }

@@ -1,7 +1,7 @@
 // Defines the `reports` section: read-only commands that the bot runs weekly or monthly.
 import type { AccountConfig, ReportConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
-import { ownNames } from "../checks.ts";
+import { uniqueNames } from "../checks.ts";
 import { channel, clock, isRealZone, name, weekdayList, zone } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";
 
@@ -22,7 +22,7 @@ const report = s.object("A report.", ["name", "account", "command", "channel", "
 
 export const reports = s.list("Commands that the bot types by itself. It posts the answers.", report, {
   default: [],
-  check: ownNames("report"),
+  check: uniqueNames("report"),
 });
 
 export function reportConfigs(read: s.ValueOf<typeof reports>, usualZone: string): readonly ReportConfig[] {
@@ -35,11 +35,11 @@ export function reportProblems(
     reports: all,
     accounts,
   }: { readonly reports: readonly ReportConfig[]; readonly accounts: readonly AccountConfig[] },
-  whyNot: (command: string) => string | null = () => null,
+  checkCommand: (command: string) => string | null = () => null,
 ): readonly s.Problem[] {
   const known = accounts.map((one) => one.name);
   return all.flatMap(({ account, command, days, dayOfMonth }, index) => {
-    const says = whyNot(command);
+    const says = checkCommand(command);
     const hasOneTime = (days.length === 0) !== (dayOfMonth === undefined);
     return [
       ...(hasOneTime ? [] : [{ path: ["reports", index], says: "A report needs either `days` or `dayOfMonth`." }]),

@@ -22,7 +22,7 @@ export function retentionConfig(read: s.ValueOf<typeof retention> | undefined): 
 
 const dayMs = 86_400_000;
 
-interface Floor {
+interface MinRetention {
   readonly ms: number;
   /** The reason for this minimum. */
   readonly what: string;
@@ -45,7 +45,7 @@ export function retentionProblems(config: Config): readonly s.Problem[] {
     says: `“${written(key)}” is too short: ${why}.`,
     came: written(key),
   });
-  const least = `at least ${words(floor.ms)}, ${floor.what}`;
+  const least = `at least ${formatSpan(floor.ms)}, ${floor.what}`;
   const found = [
     ...(requestsMs < floor.ms ? [problem("requests", least)] : []),
     ...(recordsMs !== null && recordsMs < floor.ms ? [problem("records", least)] : []),
@@ -54,7 +54,7 @@ export function retentionProblems(config: Config): readonly s.Problem[] {
   return [problem("records", `at least as long as retention.requests, “${written("requests")}”`)];
 }
 
-function lifetimes({ limits, access, policy }: Config): readonly Floor[] {
+function lifetimes({ limits, access, policy }: Config): readonly MinRetention[] {
   const review = policy.breakGlass?.review.withinMs ?? 0;
   return [
     { ms: limits.delegationMs, what: "the longest delegation, limits.delegation" },
@@ -68,6 +68,6 @@ function lifetimes({ limits, access, policy }: Config): readonly Floor[] {
   ];
 }
 
-function words(span: number): string {
+function formatSpan(span: number): string {
   return span % dayMs === 0 ? `${span / dayMs}d` : `${Math.ceil(span / 3_600_000)}h`;
 }

@@ -25,7 +25,7 @@ export const resourceMetadataPath = "/.well-known/oauth-protected-resource";
 export const resourceOf = (baseUrl: string): string => `${new URL(baseUrl).origin}${mcpPath}`;
 
 /** Returns the scope that a client requests from the provider. */
-export const askedScope = ({ scopePrefix = "", scopes }: AgentOAuth, scope: AgentScope): string =>
+export const requestedScope = ({ scopePrefix = "", scopes }: AgentOAuth, scope: AgentScope): string =>
   `${scopePrefix}${scopes[scope]}`;
 
 /** The metadata's `countersign_login`: what `countersign login` needs beyond RFC 9728. */

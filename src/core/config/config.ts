@@ -226,12 +226,12 @@ export interface OnCallConfig {
 
 export type ScheduleConfig =
   | { readonly kind: "static"; readonly name: string; readonly rotation: RotationConfig }
-  | (KeptElsewhere & {
+  | (RemoteSchedule & {
       readonly kind: "ical";
       /** With `${NAME}` where an environment variable's value belongs. */
       readonly url: string;
     })
-  | (KeptElsewhere & {
+  | (RemoteSchedule & {
       readonly kind: "pagerduty";
       readonly schedule: string;
       /** The environment variable that holds the API key. */
@@ -239,7 +239,7 @@ export type ScheduleConfig =
       readonly api: string;
     });
 
-interface KeptElsewhere {
+interface RemoteSchedule {
   readonly name: string;
   /** The schedule provider's name for a person → Slack's member id. */
   readonly people: ReadonlyMap<string, string>;
@@ -284,7 +284,7 @@ export interface PolicyFacts {
   /** The catalogue's roles and other systems; absent where they are not known. */
   readonly access?: Pick<AccessConfig, "roles" | "targets">;
   /** Whether the file states explicitly if one person may count for several rules. */
-  readonly saysWhoCounts?: boolean;
+  readonly setsOnePersonMeets?: boolean;
   /**
    * The current time, to find dates that have passed. Absent at start-up, so that no date keeps the bot from starting.
    */

@@ -35,7 +35,7 @@ export function costFormula({ cores, memoryBytes, gpus }: Requested, prices: Pri
 }
 
 /** Formats an amount as `1,250.00 EUR`. A cost above zero is never shown as free. */
-export function money(amount: number, { currency }: Pick<Prices, "currency">): string {
+export function formatMoney(amount: number, { currency }: Pick<Prices, "currency">): string {
   if (amount > 0 && amount < 0.005) return `less than 0.01 ${currency}`;
   return `${amount.toLocaleString("en-US", { minimumFractionDigits: 2, maximumFractionDigits: 2 })} ${currency}`;
 }
@@ -55,7 +55,7 @@ export function costOfPods(pod: Requested, sizes: readonly number[], prices: Pri
   if (pod.cores + pod.memoryBytes + pod.gpus === 0)
     return "The cost is unknown: its pods request no CPU and no memory.";
   const each = costPerHour(pod, prices);
-  const over = (hours: number) => sizes.map((size) => money(size * each * hours, prices)).join(" → ");
+  const over = (hours: number) => sizes.map((size) => formatMoney(size * each * hours, prices)).join(" → ");
   return {
     hour: `Cost per hour: ${over(1)}`,
     month: `Per month (${monthHours} hours): ${over(monthHours)}`,

@@ -184,7 +184,7 @@ export interface Section<Value = unknown> {
   readonly name: string;
   readonly setting: Setting<Value>;
   /** A change of it needs approval, as a change of the policy does. */
-  readonly isCountersigned: boolean;
+  readonly needsApprovalToChange: boolean;
 }
 
 /** null where the file does not have it. */

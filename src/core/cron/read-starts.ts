@@ -3,20 +3,20 @@
 import { isRefusal, type Refusal } from "../refusal.ts";
 import type { Timing } from "../time/timing.ts";
 import { weekdays } from "../time/weekdays.ts";
-import { clockText, minuteMs, wallsOf } from "./wall.ts";
-import { wrong } from "./wrong.ts";
+import { clockText, minuteMs, wallsOf } from "./wall-clock.ts";
+import { invalidTiming } from "./invalid-timing.ts";
 
 type Starts = Pick<Timing, "cron" | "words">;
 
 export function readStarts(text: string): Starts | Refusal {
-  if (text === "") return wrong("The schedule has no times.", "Add days and a time.");
+  if (text === "") return invalidTiming("The schedule has no times.", "Add days and a time.");
   if (/^(cron( |$)|[\d*][^ :]* [\d*]|[\d*][^ :]*( \S+){4,}$)/.test(text)) return readCron(text.replace(/^cron ?/, ""));
   if (text === "hourly") return every(60, text);
   const [, count = "1", unit] = /^every (?:(\d+) ?)?(m|mins?|minutes?|h|hours?)$/.exec(text) ?? [];
   if (unit !== undefined) return every(Number(count) * (unit.startsWith("h") ? 60 : 1), text);
   const [, days, time] = /^(?:every |on )?(.+?) at (.+)$/.exec(text) ?? [];
   if (days !== undefined && time !== undefined) return onDays(days, time);
-  return wrong(
+  return invalidTiming(
     `“${text}” does not say on which days and at what time.`,
     "Write it like “daily at 02:00”, “every 15m” or “cron 30 1 * * 1-5”.",
   );
@@ -32,7 +32,7 @@ export function readClock(text: string, after: "at" | "until"): number | Refusal
     return ((hour % 12) + (half === "pm" ? 12 : 0)) * 60 + Number(minutes ?? 0);
   const what =
     text === "" ? `The time after “${after}” is missing.` : `“${text}” after “${after}” is not a time of day.`;
-  return wrong(what, "Write it like 06:00, 15:30 or 3pm.");
+  return invalidTiming(what, "Write it like 06:00, 15:30 or 3pm.");
 }
 
 function every(minutes: number, text: string): Starts | Refusal {
@@ -40,7 +40,7 @@ function every(minutes: number, text: string): Starts | Refusal {
   if (60 % minutes === 0) return { cron: `*/${minutes} * * * *`, words: `every ${minutes}m` };
   const hours = minutes / 60;
   if (Number.isInteger(hours) && 24 % hours === 0) return { cron: `0 */${hours} * * *`, words: `every ${hours}h` };
-  return wrong(
+  return invalidTiming(
     `“${text}” does not divide an hour into equal minutes, or a day into equal hours.`,
     "Use 5m, 10m, 15m, 20m, 30m, 1h, 2h, 3h, 4h, 6h, 8h or 12h.",
   );
@@ -79,7 +79,7 @@ function readDays(text: string): readonly number[] | Refusal {
     .split(/ ?[-–] ?| to /)
     .map((end) => dayNames.findIndex((name) => end.length >= 3 && name.startsWith(end)));
   if (ends.includes(-1) || ends.length > 2)
-    return wrong(`“${text}” is not a day of the week.`, "Write daily, weekdays, weekends, “mon,wed” or “mon-fri”.");
+    return invalidTiming(`“${text}” is not a day of the week.`, "Write daily, weekdays, weekends, “mon,wed” or “mon-fri”.");
   const [first = 0, last = first] = ends;
   return Array.from({ length: ((last - first + 7) % 7) + 1 }, (_, index) => (first + index) % 7);
 }
@@ -95,13 +95,13 @@ const fields = [
 function readCron(cron: string): Starts | Refusal {
   const given = cron.split(" ").filter((field) => field !== "");
   if (given.length !== fields.length)
-    return wrong(
+    return invalidTiming(
       `Cron takes 5 fields, and “${cron}” has ${given.length}.`,
       `Give ${fields.map(([name]) => name).join(", ")}, without seconds or a year.`,
     );
   for (const [index, [name, range]] of fields.entries())
     if (!isField(given[index] ?? "", index))
-      return wrong(
+      return invalidTiming(
         `Field ${index + 1} of the cron, the ${name}, cannot be “${given[index]}”.`,
         `It takes ${range}, also as “1,3”, “1-5”, “*” or “*/5”.`,
       );

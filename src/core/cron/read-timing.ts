@@ -5,15 +5,15 @@ import { nearest } from "../text/nearest.ts";
 import type { Timing } from "../time/timing.ts";
 import { isZone, shownAt } from "../time/zone.ts";
 import { readClock, readStarts } from "./read-starts.ts";
-import { clockText, dayMs, minuteAfter, minuteMs, wallsOf } from "./wall.ts";
-import { wrong } from "./wrong.ts";
+import { clockText, dayMs, minuteAfter, minuteMs, wallsOf } from "./wall-clock.ts";
+import { invalidTiming } from "./invalid-timing.ts";
 
-const leastMinutes = 5;
-const longest = 400;
+const minIntervalMinutes = 5;
+const maxTextLength = 400;
 
 /** `here.zone` is for a text that names none. */
 export function readTiming(text: string, here: { readonly zone: string; readonly now: number }): Timing | Refusal {
-  if (text.length > longest) return wrong(`The times have ${text.length} characters.`, `Use at most ${longest}.`);
+  if (text.length > maxTextLength) return invalidTiming(`The times have ${text.length} characters.`, `Use at most ${maxTextLength}.`);
   const parts = partsOf(text);
   const starts = readStarts(parts.starts);
   if (isRefusal(starts)) return starts;
@@ -23,7 +23,7 @@ export function readTiming(text: string, here: { readonly zone: string; readonly
   if (isRefusal(backAtMinute)) return backAtMinute;
   const until = backAtMinute === null ? "" : ` until ${clockText(backAtMinute * minuteMs)}`;
   const timing = { cron: starts.cron, zone, backAtMinute, words: `${starts.words} ${zone}${until}` };
-  return whyNot(timing, here.now) ?? timing;
+  return checkTiming(timing, here.now) ?? timing;
 }
 
 /** The last word is a zone after `in`, a time, an interval or five fields, and wherever it looks like Area/City. */
@@ -56,14 +56,14 @@ function oneZone(named: readonly string[], otherwise: string): string | Refusal 
   const read = named.map(readZone);
   const refusal = read.find(isRefusal);
   if (refusal !== undefined) return refusal;
-  if (new Set(read).size > 1) return wrong(`The times name several zones: ${named.join(" and ")}.`, "Keep one.");
-  return read[0] ?? spelled(otherwise);
+  if (new Set(read).size > 1) return invalidTiming(`The times name several zones: ${named.join(" and ")}.`, "Keep one.");
+  return read[0] ?? canonicalZone(otherwise);
 }
 
 /** Node takes CST for Chicago and BST for Dhaka. */
 function readZone(text: string): string | Refusal {
-  if (!/^(?!utc$|gmt$)[a-z]{1,4}t$/i.test(text)) return spelled(text);
-  return wrong(
+  if (!/^(?!utc$|gmt$)[a-z]{1,4}t$/i.test(text)) return canonicalZone(text);
+  return invalidTiming(
     `The time zone “${text}” is an abbreviation, and those are ambiguous.`,
     "Write it like America/Chicago, Europe/Berlin or UTC.",
   );
@@ -71,7 +71,7 @@ function readZone(text: string): string | Refusal {
 
 /** The text with each unknown zone replaced by the one that is spelled most like it. */
 export function withNearestZones(text: string): string {
-  if (text.length > longest) return text;
+  if (text.length > maxTextLength) return text;
   return partsOf(text).zones.reduce(
     (meant, zone) => (isZone(zone) ? meant : meant.replace(zone, nearestZone(zone) ?? zone)),
     text,
@@ -80,9 +80,9 @@ export function withNearestZones(text: string): string {
 
 const nearestZone = (zone: string): string | undefined => nearest(zone, Intl.supportedValuesOf("timeZone"))[0];
 
-function spelled(zone: string): string | Refusal {
+function canonicalZone(zone: string): string | Refusal {
   if (!isZone(zone))
-    return wrong(`Unknown time zone “${zone}”.`, `Write it like ${nearestZone(zone) ?? "Europe/Berlin"} or UTC.`);
+    return invalidTiming(`Unknown time zone “${zone}”.`, `Write it like ${nearestZone(zone) ?? "Europe/Berlin"} or UTC.`);
   const known = new Intl.DateTimeFormat("en-US", { timeZone: zone }).resolvedOptions().timeZone;
   // Node answers Europe/Kyiv with the city's former name.
   return zone.includes("/") && known.toLowerCase() !== zone.toLowerCase() ? zone : known;
@@ -91,22 +91,22 @@ function spelled(zone: string): string | Refusal {
 /** More starts than any one day has. */
 const startsChecked = 300;
 
-function whyNot({ cron, zone, backAtMinute, words }: Timing, now: number): Refusal | null {
+function checkTiming({ cron, zone, backAtMinute, words }: Timing, now: number): Refusal | null {
   const next = wallsOf(cron);
   const first = next(shownAt(now, zone));
   if (first === null)
-    return wrong(`The cron “${cron}” never comes: its months have no such day.`, "Change field 3 or 4.");
+    return invalidTiming(`The cron “${cron}” never comes: its months have no such day.`, "Change field 3 or 4.");
   let start = first;
   for (let count = 0; count < startsChecked && start <= first + 366 * dayMs; count += 1) {
     const then = next(start);
     if (then === null) break;
-    if (then - start < leastMinutes * minuteMs)
-      return wrong(
+    if (then - start < minIntervalMinutes * minuteMs)
+      return invalidTiming(
         `“${words}” would act at ${clockText(start)} and again at ${clockText(then)}.`,
-        `Leave at least ${leastMinutes} minutes between two starts.`,
+        `Leave at least ${minIntervalMinutes} minutes between two starts.`,
       );
     if (backAtMinute !== null && minuteAfter(start, backAtMinute) >= then)
-      return wrong(
+      return invalidTiming(
         `From the start at ${clockText(start)}, “until ${clockText(backAtMinute * minuteMs)}” reaches the next start at ${clockText(then)}.`,
         "End it before the next start, or leave “until” out.",
       );

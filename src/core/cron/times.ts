@@ -2,7 +2,7 @@
 import type { Calendar } from "../policy/policy.ts";
 import type { Timing } from "../time/timing.ts";
 import { momentText, reachedAt, shownAt } from "../time/zone.ts";
-import { dayMs, minuteAfter, minuteMs, type NextWall, wallsOf } from "./wall.ts";
+import { dayMs, minuteAfter, minuteMs, type NextWall, wallsOf } from "./wall-clock.ts";
 
 /**
  * Strictly after; null: never. Times that the clocks skip act once, when the gap ends, and a time that comes twice acts the first

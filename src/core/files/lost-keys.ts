@@ -1,7 +1,7 @@
 // Detects missing keys in the data directory, explains the loss, and reads an operator's consent to new keys.
 import { existsSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
-import { copiedLine } from "../text/written.ts";
+import { copiedLine } from "../text/decode-text.ts";
 
 /** `audit.vkey` is not among them: it is written again from its private half. */
 export const keyNames = ["requests.key", "secret-tags.key", "audit.pem"] as const;
@@ -10,7 +10,7 @@ export type KeyName = (typeof keyNames)[number];
 /** The keys of a store that has no request yet. A first start that was interrupted made no others. */
 export const firstKeys: readonly KeyName[] = ["requests.key", "audit.pem"];
 
-export interface KeysOf {
+export interface KeyLocation {
   /** The data directory: they lie under `keys/`. */
   readonly directory: string;
   /** Several replicas write the store, each with the same keys. */
@@ -57,32 +57,32 @@ export function useUpAcceptance(directory: string): void {
  * For a store that was written with these keys. Throws with instructions if one is missing and no replacement was
  * accepted.
  */
-export function mustHaveKeys(of: KeysOf, among: readonly KeyName[]): void {
+export function mustHaveKeys(of: KeyLocation, among: readonly KeyName[]): void {
   const accepted = acceptedKeys(of.directory);
   const missing = missingKeys(of.directory, among);
   if (missing.some((name) => !accepted.includes(name))) throw new Error(missingText(of, missing));
 }
 
-export function missingText(of: KeysOf, missing: readonly KeyName[]): string {
+export function missingText(of: KeyLocation, missing: readonly KeyName[]): string {
   return `${lostText(of, missing)} ${putBackText(of, missing)}`;
 }
 
-export function lostText({ directory }: Pick<KeysOf, "directory">, missing: readonly KeyName[]): string {
+export function lostText({ directory }: Pick<KeyLocation, "directory">, missing: readonly KeyName[]): string {
   const files = missing.map((name) => join(directory, "keys", name)).join(", ");
   const [are, them] = missing.length === 1 ? ["is", "it"] : ["are", "them"];
   return `${files} ${are} missing, and the store was written with ${them}.`;
 }
 
-export function putBackText(of: KeysOf, names: readonly KeyName[]): string {
+export function putBackText(of: KeyLocation, names: readonly KeyName[]): string {
   const where = of.isShared ? "from another replica, which has the same keys, or from the backup" : "from the backup";
   const cost = [...new Set(names.map((name) => costs[name]))].join("; ");
   const lost = of.isShared ? "Where no replica and no backup has them" : "Without a backup";
   const accept = `write “${acceptKeysLine(names)}” into ${acceptKeysFile(of.directory)} and start the bot again`;
-  return `Put ${names.join(", ")} back ${where}. ${lost}: ${accept}; ${cost}.${unfitText(of, names)}`;
+  return `Put ${names.join(", ")} back ${where}. ${lost}: ${accept}; ${cost}.${formatAcceptanceMismatch(of, names)}`;
 }
 
 /** Explains an accept-keys file that exists but does not cover these keys. Otherwise returns "". */
-export function unfitText({ directory }: KeysOf, names: readonly KeyName[]): string {
+export function formatAcceptanceMismatch({ directory }: KeyLocation, names: readonly KeyName[]): string {
   const says = acceptance(directory);
   const accepted = acceptedKeys(directory);
   if (says === null || names.every((name) => accepted.includes(name))) return "";

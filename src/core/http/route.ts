@@ -41,9 +41,9 @@ export interface Route {
 const formBytes = 16_384;
 
 /** Returns true if a route handles the request. False leaves it untouched for another handler. */
-export type Answering = (request: IncomingMessage, response: ServerResponse) => boolean;
+export type HttpHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
-export function answering(routes: readonly Route[], log: Log): Answering {
+export function makeRouter(routes: readonly Route[], log: Log): HttpHandler {
   const served = routes.map((route) => ({ ...route, bodyOf: bodyBudget(route.maxBodyBytes ?? formBytes) }));
   return (request, response) => {
     const [path = "", query = ""] = splitOnce(request.url ?? "");

@@ -13,8 +13,8 @@ export type Digest = string & { readonly [digestBrand]: true };
  * lone surrogate). The library silently accepts some of these, and would then hash another value.
  */
 export function canonicalJson(value: Json): string {
-  const odd = oddIn(value);
-  if (odd !== null) throw new Error(`not JSON at $${odd.path}: ${odd.type}`);
+  const invalid = findNonJson(value);
+  if (invalid !== null) throw new Error(`not JSON at $${invalid.path}: ${invalid.type}`);
   // RFC 8785 is JSON.stringify with sorted keys. Values parsed from canonical text are nearly always sorted already.
   if (isInOrder(value)) return JSON.stringify(value);
   const text = canonicalize(value);
@@ -35,29 +35,29 @@ export function shortDigest(digest: Digest): string {
   return digest.slice("sha256:".length, "sha256:".length + 12);
 }
 
-interface Odd {
+interface NonJsonValue {
   /** The path from the root. It is built while unwinding, because nearly every value is valid. */
   readonly path: string;
   readonly type: string;
 }
 
 /** The first thing in a value that JSON cannot hold, or null. */
-function oddIn(value: unknown): Odd | null {
+function findNonJson(value: unknown): NonJsonValue | null {
   if (value === null || typeof value === "boolean" || typeof value === "string") return null;
   if (typeof value === "number") {
     if (Number.isFinite(value)) return null;
   } else if (Array.isArray(value)) {
     for (let index = 0; index < value.length; index += 1) {
-      const odd = oddIn(value[index]);
-      if (odd !== null) return { ...odd, path: `[${index}]${odd.path}` };
+      const invalid = findNonJson(value[index]);
+      if (invalid !== null) return { ...invalid, path: `[${index}]${invalid.path}` };
     }
     return null;
   } else if (typeof value === "object") {
     const prototype: unknown = Object.getPrototypeOf(value);
     if (prototype === Object.prototype || prototype === null) {
       for (const [key, item] of Object.entries(value)) {
-        const odd = oddIn(item);
-        if (odd !== null) return { ...odd, path: `.${key}${odd.path}` };
+        const invalid = findNonJson(item);
+        if (invalid !== null) return { ...invalid, path: `.${key}${invalid.path}` };
       }
       return null;
     }

@@ -1,6 +1,6 @@
 // Reads JSON of many megabytes in slices, so that Slack and health checks are answered in between.
 
-import { ownTurn } from "../async/turns.ts";
+import { yieldToEventLoop } from "../async/event-loop.ts";
 import type { Json } from "./json.ts";
 import {
   chars,
@@ -23,7 +23,7 @@ interface Options {
 export async function readLargeJson(text: string, limits: JsonLimits, options: Options = {}): Promise<JsonResult> {
   const { reviver, sliceLength = 200_000 } = options;
   if (text.length <= sliceLength) return readJson(text, limits, reviver);
-  for (const count = { at: 0, values: 1, depth: 0 }; count.at < text.length; await ownTurn()) {
+  for (const count = { at: 0, values: 1, depth: 0 }; count.at < text.length; await yieldToEventLoop()) {
     const overLimit = countJson(text, count, { ...limits, until: Math.min(count.at + 10 * sliceLength, text.length) });
     if (overLimit !== null) return overLimit;
   }
@@ -31,7 +31,7 @@ export async function readLargeJson(text: string, limits: JsonLimits, options: O
   const root: Container = { opensAt: -1, from: 0, memberFrom: 0, members: null, child: null };
   const parser: Parser = { text, parse, sliceLength, open: [root], at: 0 };
   try {
-    while (parseSlice(parser)) await ownTurn();
+    while (parseSlice(parser)) await yieldToEventLoop();
     if (parser.open.length > 1) return notJson;
     const [value, ...more] = Object.values(parseMembers(parser, root, "]"));
     return value === undefined || more.length > 0 ? notJson : { kind: "json", value };

@@ -10,18 +10,18 @@ const verbs = { POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" 
  * of an object that is not there creates it, and is asked about as both (pkg/endpoints/handlers/patch.go, withAuthorization).
  */
 export function accessesOf(call: Pick<Call, "method" | "path" | "guard">): readonly Access[] {
-  const asked = { verb: verbs[call.method], ...placeOf(call.path) };
+  const asked = { verb: verbs[call.method], ...parseApiPath(call.path) };
   const creates = call.guard === "create" && call.method !== "POST";
   return creates ? [asked, { ...asked, verb: "create" }] : [asked];
 }
 
 /** Returns the right that a GET needs: `get` for a path with a name, otherwise `list`. */
 export function accessOfRead(path: string): Access {
-  const place = placeOf(path);
+  const place = parseApiPath(path);
   return { verb: place.name === undefined ? "list" : "get", ...place };
 }
 
-function placeOf(path: string): Omit<Access, "verb"> {
+function parseApiPath(path: string): Omit<Access, "verb"> {
   const parts = path
     .split("/")
     .filter((part) => part !== "")
@@ -44,7 +44,7 @@ function placeOf(path: string): Omit<Access, "verb"> {
 }
 
 /** `patch deployments.apps/scale` */
-export function accessWords({ verb, group, resource, subresource }: Omit<Access, "namespace">): string {
+export function formatAccess({ verb, group, resource, subresource }: Omit<Access, "namespace">): string {
   const kind = group === "" ? resource : `${resource}.${group}`;
   return `${verb} ${kind}${subresource === undefined ? "" : `/${subresource}`}`;
 }

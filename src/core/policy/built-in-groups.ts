@@ -10,10 +10,10 @@ const groups: ReadonlySet<string> = new Set(names.map((name) => `${name}.k8s.io`
 
 /** Groups without a dot (`apps`, the core group) are all Kubernetes' own. */
 export function isBuiltInGroup(group: string): boolean {
-  return !group.includes(".") || groups.has(group) || isFigures(group);
+  return !group.includes(".") || groups.has(group) || isMetricsGroup(group);
 }
 
 /** `metrics.k8s.io` and similar groups serve metrics under the names of the measured objects. */
-export function isFigures(group: string): boolean {
+export function isMetricsGroup(group: string): boolean {
   return group.endsWith("metrics.k8s.io");
 }

@@ -25,25 +25,25 @@ export function groupsBelow(groups: Groups, name: GroupName): readonly GroupName
 }
 
 /** Returns one path for each cycle of groups, such as `["platform", "sre", "platform"]`. */
-export function circlesOf(groups: Groups): readonly (readonly GroupName[])[] {
-  const told = new Set<GroupName>();
-  const circles: GroupName[][] = [];
+export function groupCyclesOf(groups: Groups): readonly (readonly GroupName[])[] {
+  const reported = new Set<GroupName>();
+  const cycles: GroupName[][] = [];
   for (const { name } of groups) {
-    const way = told.has(name) ? null : wayTo(groups, [name], name, new Set());
-    if (way === null) continue;
-    for (const each of way) told.add(each);
-    circles.push(way);
+    const path = reported.has(name) ? null : findPath(groups, [name], name, new Set());
+    if (path === null) continue;
+    for (const each of path) reported.add(each);
+    cycles.push(path);
   }
-  return circles;
+  return cycles;
 }
 
-function wayTo(groups: Groups, way: readonly GroupName[], goal: GroupName, seen: Set<GroupName>): GroupName[] | null {
-  const here = way.at(-1);
+function findPath(groups: Groups, path: readonly GroupName[], goal: GroupName, seen: Set<GroupName>): GroupName[] | null {
+  const here = path.at(-1);
   for (const inner of groups.find((group) => group.name === here)?.groups ?? []) {
-    if (inner === goal) return [...way, inner];
+    if (inner === goal) return [...path, inner];
     if (seen.has(inner)) continue;
     seen.add(inner);
-    const further = wayTo(groups, [...way, inner], goal, seen);
+    const further = findPath(groups, [...path, inner], goal, seen);
     if (further !== null) return further;
   }
   return null;

@@ -6,35 +6,35 @@ import type { Place, Question } from "./policy.ts";
 
 export interface PolicyCase {
   readonly name: string;
-  readonly given: Supposition;
+  readonly given: SimulatedRequest;
   readonly expect: Expectation;
 }
 
 /**
  * A simulated request, as people describe it. Dispatch turns it into the question that the bot would ask the policy.
  */
-export interface Supposition extends Omit<Question, "verbKind" | "who" | "beneficiary" | "incidents"> {
+export interface SimulatedRequest extends Omit<Question, "verbKind" | "who" | "beneficiary" | "incidents"> {
   /** Absent: none is open. */
-  readonly incident?: SupposedIncident;
-  readonly who: SupposedPerson;
+  readonly incident?: SimulatedIncident;
+  readonly who: SimulatedPerson;
   /** The client id of the agent that asks for them. */
   readonly agent?: string;
   /** Absent: the person whom the arguments name, as in a grant, or else the requester. */
-  readonly beneficiary?: SupposedPerson;
+  readonly beneficiary?: SimulatedPerson;
 }
 
-export interface SupposedIncident {
+export interface SimulatedIncident {
   readonly severity: Severity;
   /** Absent: the first place of the question. */
   readonly on?: Place;
-  readonly setBy?: SupposedPerson;
+  readonly setBy?: SimulatedPerson;
   readonly alert?: string;
   readonly drill?: boolean;
   /** The command is typed outside its channel. */
   readonly elsewhere?: boolean;
 }
 
-export interface SupposedPerson {
+export interface SimulatedPerson {
   readonly userId?: string;
   readonly subject?: string;
   /** Absent: the policy's groups that list the member id. */

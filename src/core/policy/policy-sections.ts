@@ -17,7 +17,7 @@ function isSame(a: JsonObject[string] | undefined, b: JsonObject[string] | undef
 }
 
 /** Returns the settings that the bot reads at start-up. It restarts by itself when a change to them is accepted. */
-export function startParts(source: JsonObject): JsonObject {
+export function startupSettingsOf(source: JsonObject): JsonObject {
   const whole = Object.entries(source).filter(([name]) => name === "clusters" || name === "identity");
   // In Socket Mode the webhook may be the only reason to open a port.
   return {

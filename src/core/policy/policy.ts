@@ -4,14 +4,14 @@ import type { GroupName } from "../ids.ts";
 import type { Digest } from "../json/digest.ts";
 import type { Assurance } from "../person.ts";
 import type { BreakGlass } from "../records/break-glass.ts";
-import type { WindowPlace } from "../records/freezes.ts";
-import type { Powers } from "../records/incident-powers.ts";
+import type { WindowScope } from "../records/freezes.ts";
+import type { IncidentPowers } from "../records/incident-powers.ts";
 import type { TraitsByVerb } from "../verbs/verb-traits.ts";
 import type { Match, ReasonRule } from "./match.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 
-export { asDiff, askerOf, type Implied, type Place, type Question, type StepQuestion } from "./question.ts";
-export type { Asker } from "./requester.ts";
+export { asDiff, policyRequesterOf, type Implied, type Place, type Question, type StepQuestion } from "./question.ts";
+export type { PolicyRequester } from "./requester.ts";
 export type { Calendar, WeeklyWindow };
 
 /** A tree of needed approvals. */
@@ -23,7 +23,7 @@ export type Need =
       /** The votes must come from at least so many different ones of `groups`. Absent: 1. */
       readonly distinctGroups?: number;
       /** The conditions under which these votes must be cast. Absent: those of the whole requirement. */
-      readonly cast?: Casting;
+      readonly cast?: VoteConditions;
     }
   | { readonly kind: "all"; readonly of: readonly Need[] }
   | { readonly kind: "any"; readonly of: readonly Need[] }
@@ -33,7 +33,7 @@ export type Need =
   | { readonly kind: "each"; readonly of: readonly Need[] };
 
 /** The conditions on a vote besides who casts it. */
-export type Casting = Pick<Requirement, "assurance" | "stepUp" | "hours">;
+export type VoteConditions = Pick<Requirement, "assurance" | "stepUp" | "hours">;
 
 /** Fields that a rule may leave to the policy's `defaults`. */
 export type Defaulted = "denyThreshold" | "expiresInMs" | "startWithinMs";
@@ -148,7 +148,7 @@ export type Decision =
       readonly kind: "approvals";
       readonly rules: readonly string[];
       /** Absent where no incident could relax it. */
-      readonly powers?: Powers;
+      readonly powers?: IncidentPowers;
       readonly requirement: Requirement;
       readonly because: readonly Because[];
       readonly policy: Digest;
@@ -216,7 +216,7 @@ export interface Limits {
 export interface Freeze {
   readonly name: string;
   /** What this freeze leaves out. Other freezes still hold there. */
-  readonly except?: WindowPlace;
+  readonly except?: WindowScope;
   readonly match: Match;
   /** Absolute, in ms; weekly hours in a zone; or the days of calendars. */
   readonly window:

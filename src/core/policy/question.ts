@@ -4,7 +4,7 @@ import type { Person } from "../person.ts";
 import type { CiResult, Commit } from "../records/ci.ts";
 import type { IncidentFacts } from "../records/incident-powers.ts";
 import type { GateResult } from "../records/quality.ts";
-import type { Asker } from "./requester.ts";
+import type { PolicyRequester } from "./requester.ts";
 import type { RiskKind } from "./risk.ts";
 
 /** What is being decided: everything a rule may look at, and nothing else. */
@@ -12,9 +12,9 @@ export interface Question {
   readonly verb: string;
   readonly verbKind: "read" | "change" | "own";
   readonly args: Readonly<Record<string, string>>;
-  readonly who: Asker;
+  readonly who: PolicyRequester;
   /** The person who gains access. Absent if nobody but the requester does. */
-  readonly beneficiary?: Asker;
+  readonly beneficiary?: PolicyRequester;
   /**
    * One per object that the plan changes, or one per scope that a read covers. Some rule must allow each, and a
    * restriction on one applies to the whole. Empty for verbs about the bot itself.
@@ -68,7 +68,7 @@ export interface StepQuestion
   readonly at?: number;
 }
 
-export function askerOf(person: Person): Asker {
+export function policyRequesterOf(person: Person): PolicyRequester {
   const { account, groups, unknownGroups, weakGroups, assurance, subject, onCall, unknownSchedules } = person;
   return {
     userId: account.userId,

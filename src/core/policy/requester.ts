@@ -2,7 +2,7 @@
 import type { GroupName } from "../ids.ts";
 import type { Assurance } from "../person.ts";
 
-export interface Asker {
+export interface PolicyRequester {
   readonly userId: string;
   readonly groups: readonly GroupName[];
   readonly assurance: Assurance;

@@ -1,10 +1,10 @@
 // Keeps older rules about grants in a system (DataOS) from also allowing that system's verbs.
 // Rules could name these systems before they had verbs.
 
-const grantedFirst: readonly string[] = ["dataos"];
+const systemsWithOlderGrantRules: readonly string[] = ["dataos"];
 
 /** What a rule must have under `verbs` to allow the verbs of this system; null where naming the system is enough. */
-export const verbsToName = (system: string): string | null => (grantedFirst.includes(system) ? `${system} *` : null);
+export const verbsToName = (system: string): string | null => (systemsWithOlderGrantRules.includes(system) ? `${system} *` : null);
 
 /** No rule from before the verbs has one that begins with the system's name and a space; `*` does not count. */
 export function namesVerbsOf(system: string, verbs: readonly string[]): boolean {
@@ -15,7 +15,7 @@ export function namesVerbsOf(system: string, verbs: readonly string[]): boolean 
  * Formats the rule conditions that allow the system's verbs. `verb` is included if it is not the system's own, such as
  * `schedule`.
  */
-export function openingWords(system: string, verb = `${system} `): string {
+export function formatAllowingConditions(system: string, verb = `${system} `): string {
   const verbs = verbsToName(system);
   const other = verb.startsWith(`${system} `) ? "" : `, ${verb}`;
   return `system: ${system}${verbs === null ? "" : `, verbs: ["${verbs}"${other}]`}`;

@@ -81,7 +81,7 @@ export interface Wait {
 }
 
 /** Each call counts against the limits, needs its scope, and refuses a person whose Slack account is not linked. */
-export interface AgentDesk {
+export interface AgentService {
   /** `command` begins with one of `agentReads`, and is plain text. The answer is the person's own in Slack. */
   read(call: AgentCall, command: string, manifest: string | null): Promise<Message | Refusal>;
   /** Durable when it resolves. It does not wait for votes. */

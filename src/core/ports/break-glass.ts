@@ -7,7 +7,7 @@ import type { Review } from "../records/break-glass.ts";
 import type { Request } from "../records/request.ts";
 import type { Refusal } from "../refusal.ts";
 
-export interface Offer {
+export interface BreakGlassOffer {
   readonly request: Request;
   /** What would run and what is skipped, built from the stored request. */
   readonly body: Message;
@@ -17,7 +17,7 @@ export interface Offer {
   readonly token: string;
 }
 
-export interface Use {
+export interface BreakGlassAttempt {
   readonly id: RequestId;
   readonly by: Person;
   /** As typed into the form. */
@@ -26,19 +26,19 @@ export interface Use {
   readonly reason: string;
 }
 
-export interface Used {
+export interface BreakGlassResult {
   readonly request: Request;
   /** The policy's channels and groups that could not be notified, because they were not found. */
   readonly untold: readonly string[];
 }
 
-export interface BreakGlasses {
+export interface BreakGlassPort {
   /** Changes nothing. Refuses with the reason if this person can't use break-glass on this request now. */
-  offer(id: RequestId, by: Person): Promise<Offer | Refusal>;
+  offer(id: RequestId, by: Person): Promise<BreakGlassOffer | Refusal>;
   /**
    * Records the use, notifies people and opens the review in one transaction. A second use refuses with `already-so`.
    */
-  use(use: Use): Promise<Used | Refusal>;
+  use(use: BreakGlassAttempt): Promise<BreakGlassResult | Refusal>;
   /** Adds a verdict to the oldest open review of the request; one per human. */
   review(id: RequestId, verdict: GivenVerdict): Promise<Review | Refusal>;
   /** Open ones first, then those that were done last; at most `limit`. */

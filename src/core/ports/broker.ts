@@ -37,7 +37,7 @@ export interface Entry {
 
 export interface StreamLimits {
   /** A full stream refuses new messages. It never drops old ones for them. */
-  readonly mostMessages: number;
+  readonly maxMessages: number;
   readonly duplicateWindowMs: number;
 }
 

@@ -2,7 +2,7 @@
 import type { RequestId } from "../ids.ts";
 import type { Refusal } from "../refusal.ts";
 
-export interface RanChange {
+export interface ExecutedChange {
   readonly request: RequestId;
   readonly verb: string;
   readonly title: string;
@@ -16,5 +16,5 @@ export interface RanChange {
 
 export interface ChangeMarks {
   /** Idempotent. Returns null once the mark exists. After a refusal it may exist too; calling again finds out. */
-  mark(change: RanChange, signal: AbortSignal): Promise<Refusal | null>;
+  mark(change: ExecutedChange, signal: AbortSignal): Promise<Refusal | null>;
 }

@@ -3,7 +3,7 @@
 import type { KubeObject, ObjectRef } from "../kube/kube.ts";
 import type { RiskFact } from "../policy/risk.ts";
 import type { CheckMemory } from "../records/check-memory.ts";
-import type { SystemPlace, Typed } from "../verbs/context.ts";
+import type { SystemPlace, TypedArgs } from "../verbs/context.ts";
 import type { Target } from "../verbs/params.ts";
 
 export interface Checks {
@@ -11,7 +11,7 @@ export interface Checks {
    * Returns null if the policy lets the reader run this read in these scopes. Otherwise a sentence that names no
    * object.
    */
-  denies(verb: string, places: readonly (Target | SystemPlace)[], args?: Typed): string | null;
+  denies(verb: string, places: readonly (Target | SystemPlace)[], args?: TypedArgs): string | null;
   /** The facts about pods and rights that a plan would show if it created the object. */
   risksOf(ref: ObjectRef, object: KubeObject): readonly RiskFact[];
   /** Null for a digest that never ran. It is written by `Message.remember`. */

@@ -3,10 +3,10 @@
 import type { ClusterName } from "../ids.ts";
 import type { Json } from "../json/json.ts";
 import type { Access, ClusterNames } from "../kube/access.ts";
-import type { AppRow } from "../kube/app.ts";
+import type { AppRow } from "../kube/gitops-app.ts";
 import type { Call, Kind, KubeObject, Locator, ObjectRef } from "../kube/kube.ts";
 import type { Person } from "../person.ts";
-import type { FollowedGoal } from "../records/plan.ts";
+import type { WatchedGoal } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { OpenHelm } from "./helm.ts";
 import type { ChangesQuery, SeenChanges } from "./recent-changes.ts";
@@ -40,7 +40,7 @@ export interface Clusters {
 }
 
 /** The parts of a typed target. Each may be missing. */
-export interface TargetWords {
+export interface TargetQuery {
   readonly namespace?: string;
   readonly kind?: string;
   readonly name?: string;
@@ -64,7 +64,7 @@ export interface Cluster {
    * What matches the words among the resources given (`deployments.apps`, …) and the caller may list: from the watch caches for
    * workloads, from the server otherwise. At most 50, exact names before prefixes. Refused when nothing of it may be listed.
    */
-  find(words: TargetWords, resources: readonly string[]): Promise<readonly ObjectRef[] | Refusal>;
+  find(query: TargetQuery, resources: readonly string[]): Promise<readonly ObjectRef[] | Refusal>;
   /** Those that the caller may get. */
   namespaces(): Promise<readonly string[] | Refusal>;
 
@@ -117,7 +117,7 @@ export interface Cluster {
    * it is bound to. Each call issues a new one. It goes only to its holder, is stored only encrypted, and is never
    * logged.
    */
-  tokenFor(wanted: TokenWanted): Promise<IssuedToken | Refusal>;
+  tokenFor(wanted: TokenSpec): Promise<IssuedToken | Refusal>;
 
   /**
    * Returns the cached workloads and pods that the caller may list, without waiting. Returns null while no cache is
@@ -152,7 +152,7 @@ export interface Cluster {
    * Watches a goal with the caller's role until it is reached, it fails or the signal aborts. Reports progress as it
    * changes. An object that was deleted and recreated is never watched.
    */
-  follow(goal: FollowedGoal, signal: AbortSignal, progress: (step: Progress) => void): Promise<GoalOutcome>;
+  follow(goal: WatchedGoal, signal: AbortSignal, progress: (step: Progress) => void): Promise<GoalOutcome>;
   /**
    * Identifies the cluster whatever its address, by the uid of its kube-system namespace. Once known, it is cached for
    * the life of the process.
@@ -243,7 +243,7 @@ export interface Allowed {
   readonly reason: string;
 }
 
-export interface TokenWanted {
+export interface TokenSpec {
   readonly namespace: string;
   readonly serviceAccount: string;
   readonly secret: { readonly name: string; readonly uid: string };
@@ -280,7 +280,7 @@ export interface Overview {
   readonly workloads: readonly WorkloadRow[];
   readonly pods: PodCounts;
   /** Unhealthy pods, worst first. */
-  readonly troubled: readonly TroubledPod[];
+  readonly troubled: readonly UnhealthyPod[];
   /** The namespaces in which Argo Rollouts runs pods. Never shown: the caller may not see them all. */
   readonly rolloutNamespaces?: readonly string[];
   /** The soonest first. Absent where there is none that the caller may list. */
@@ -309,7 +309,7 @@ export interface PodCounts {
   readonly failed: number;
 }
 
-export interface TroubledPod {
+export interface UnhealthyPod {
   readonly namespace: string;
   readonly name: string;
   /** `Deployment/checkout`; "" without a controller. */
@@ -327,7 +327,7 @@ export interface WriteOptions {
   /** The call is abandoned after this. */
   readonly deadlineMs: number;
   /** Checked again right before the call goes out, if something else had to be sent first. */
-  readonly whyNotSend?: () => Promise<Refusal | "late" | null>;
+  readonly checkBeforeSend?: () => Promise<Refusal | "late" | null>;
 }
 
 export type WriteOutcome =

@@ -5,7 +5,7 @@ import type { Person } from "../person.ts";
 import type { Delegation } from "../records/delegation.ts";
 import type { Refusal } from "../refusal.ts";
 
-export interface Lend {
+export interface DelegationRequest {
   readonly from: Person;
   /** Slack's member id of the delegate. */
   readonly toUserId: string;
@@ -21,7 +21,7 @@ export interface Delegations {
    * Records the delegation and notifies both people. Refuses with `cannot-lend` for a group that the person is not in,
    * too long a time or themselves; with `not-a-member` for a non-member; and with `already-so` for a duplicate.
    */
-  lend(lend: Lend): Promise<Delegation | Refusal>;
+  lend(lend: DelegationRequest): Promise<Delegation | Refusal>;
   /** By the delegator or the delegate. Refuses with `no-delegation` when it has ended, and with `not-yours` for anybody else. */
   takeBack(id: DelegationId, by: Person): Promise<Delegation | Refusal>;
   /** The longest time that may be lent for. */

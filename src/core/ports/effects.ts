@@ -49,9 +49,9 @@ export interface AfterSending {
 
 export interface Effect {
   /** Reads the state from the system itself: before sending, after an unknown outcome, and to read back. */
-  look(): Promise<Look | Refusal>;
+  look(): Promise<EffectState | Refusal>;
   /** Sent once for each recorded intent, at `now`; an `unknown` outcome is looked up by `look`. */
-  send(deadlineMs: number, now: number): Promise<Sent>;
+  send(deadlineMs: number, now: number): Promise<SendOutcome>;
   /** Watches an effect that takes minutes, so that starting is not yet success. Absent: `look` confirms it. */
   follow?(signal: AbortSignal, progress: (step: Progress) => void, after: AfterSending): Promise<GoalOutcome>;
   /**
@@ -75,9 +75,9 @@ export interface Effect {
  * `undone`: as it was at approval. `done`: as planned. `stays`: already so by other means, so nothing is sent; the
  * object form says why. `other`: a state that nobody approved.
  */
-export type Look = "undone" | "done" | "stays" | "other" | { readonly stays: string };
+export type EffectState = "undone" | "done" | "stays" | "other" | { readonly stays: string };
 
-export type Sent =
+export type SendOutcome =
   /** `says`: what it answered, redacted, for the step's record. */
   | { readonly kind: "done"; readonly says?: string }
   /** Surely not done. */

@@ -1,16 +1,16 @@
 // The port through which verbs list freezes, from the configuration and from chat, with their times.
 
 import type { Person } from "../person.ts";
-import type { FreezesSeen, SetFreeze } from "../records/freezes.ts";
+import type { FreezesSnapshot, StoredFreeze } from "../records/freezes.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Target } from "../verbs/params.ts";
 
 /** The freezes that people set, read from the store when asked. Throws when the store does not answer. */
-export type FreezesNow = () => Promise<FreezesSeen>;
+export type FreezesNow = () => Promise<FreezesSnapshot>;
 
 export interface Freezes {
   /** Refuses with `freezes-unknown` when the list cannot be read or is too old. */
-  set(): Promise<readonly SetFreeze[] | Refusal>;
+  set(): Promise<readonly StoredFreeze[] | Refusal>;
   /** The window of a calendar of the policy that is in force at that moment, or the next one; refused by name. */
   calendar(name: string, now: number): CalendarWindow | Refusal;
   /**
@@ -19,10 +19,10 @@ export interface Freezes {
    */
   overview(now: number): Promise<readonly FreezeTimes[] | Refusal>;
   /** Lists only the freezes that, while in force, block something for this person at this target. */
-  overviewOf(now: number, there: FrozenThere): Promise<readonly FreezeTimes[] | Refusal>;
+  overviewOf(now: number, query: FreezeQuery): Promise<readonly FreezeTimes[] | Refusal>;
 }
 
-export interface FrozenThere {
+export interface FreezeQuery {
   readonly target: Target;
   readonly person: Person;
 }

@@ -1,7 +1,7 @@
 // The port that reports the health of the bot's components to people, supervisors and operators.
 
 /** A `cluster` component carries the cluster's name. There is one of each other kind. */
-export type PartKind =
+export type ComponentKind =
   | "store"
   | "jobs"
   | "queue"
@@ -18,8 +18,8 @@ export type PartKind =
   | "systems"
   | "cluster";
 
-export interface PartHealth {
-  readonly kind: PartKind;
+export interface ComponentHealth {
+  readonly kind: ComponentKind;
   /** The cluster's name; "" for the other kinds. */
   readonly name: string;
   /** What people call it: `The store`, `Cluster production`. */
@@ -36,10 +36,10 @@ export interface PartHealth {
 
 export interface Health {
   /** Returns every checked component as of the last check, a few seconds ago. Cheap: it makes no call. */
-  parts(): readonly PartHealth[];
+  parts(): readonly ComponentHealth[];
 }
 
 /** As people and queries name it: `store`, `cluster:production`. */
-export function partName({ kind, name }: Pick<PartHealth, "kind" | "name">): string {
+export function componentName({ kind, name }: Pick<ComponentHealth, "kind" | "name">): string {
   return name === "" ? kind : `${kind}:${name}`;
 }

@@ -55,7 +55,7 @@ export interface HelmRun {
   readonly requestId: string;
   readonly requester: string;
   /** Checked before the revision is stored and before each object is written. */
-  readonly whyNotSend: () => Promise<string | null>;
+  readonly checkBeforeSend: () => Promise<string | null>;
 }
 
 export interface Helm {
@@ -68,7 +68,7 @@ export interface Helm {
   /** Both hide the secrets of every revision that was read until now. */
   show(object: KubeObject): KubeObject;
   showValues(values: JsonObject): Promise<JsonObject>;
-  whyNoProgram(): Refusal | null;
+  checkProgram(): Refusal | null;
   /**
    * The stored chart with these values changed. Writes nothing. Refuses if the unchanged values do not give the stored manifest,
    * or if two renders differ.

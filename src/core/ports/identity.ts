@@ -17,7 +17,7 @@ export interface Identity {
    */
   handOver(person: Person, grant: RequestId): Promise<SignInOffer | Refusal>;
   /** Returns where each of the person's groups comes from and which are weak, without waiting. */
-  standing(person: Person): IdentityStanding;
+  standing(person: Person): IdentityStatus;
   /** Ends the person's own link. Recorded; twice refuses with `not-linked`. */
   logOut(person: Person): Promise<EndedLink | Refusal>;
   /** Ends somebody's link and tells them. Recorded; twice refuses with `not-linked`. */
@@ -35,13 +35,13 @@ export interface EndedLink {
   readonly linkedAt: number;
 }
 
-export interface IdentityStanding {
-  readonly groups: readonly GroupStanding[];
+export interface IdentityStatus {
+  readonly groups: readonly GroupMembershipStatus[];
   /** A sentence with the command to type if the sign-in is outdated. Otherwise null. */
   readonly tooOld: string | null;
 }
 
-export interface GroupStanding {
+export interface GroupMembershipStatus {
   readonly group: GroupName;
   /** "by the configuration", "by Slack's user group @platform", "by “sre” of Example Corp sign-in", "through platform" */
   readonly from: readonly string[];

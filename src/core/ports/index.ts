@@ -1,7 +1,7 @@
 // Lists, by name, the ports that a verb can declare in `needs`.
 
 import type { PriceList } from "../config/prices.ts";
-import type { BreakGlasses } from "./break-glass.ts";
+import type { BreakGlassPort } from "./break-glass.ts";
 import type { Checks } from "./checks.ts";
 import type { Clock } from "./clock.ts";
 import type { Clusters } from "./clusters.ts";
@@ -29,7 +29,7 @@ export interface Ports {
   readonly requests: Requests;
   readonly pastChanges: PastChanges;
   readonly freezes: Freezes;
-  readonly breakGlass: BreakGlasses;
+  readonly breakGlass: BreakGlassPort;
   readonly policy: PolicyView;
   readonly policyFile: PolicyFile;
   readonly audit: AuditView;

@@ -23,7 +23,7 @@ export interface JobLimits {
 }
 
 /** Why a due job has not started: another job is ahead of it on the same target, or its cluster is busy. */
-export type Behind =
+export type JobWaitReason =
   | { readonly kind: "job"; readonly before: Job; readonly isUnderWay: boolean }
   | { readonly kind: "cluster"; readonly cluster: string; readonly underWay: number };
 
@@ -38,7 +38,7 @@ export interface JobsOptions {
   /** No other process can be running this store's jobs, so any claim that exists at start-up is stale. */
   readonly isAlone: boolean;
   /** Called whenever the reason changes for which a job at the head of a queue waits. */
-  readonly waits?: (job: Job, behind: Behind) => Promise<void>;
+  readonly waits?: (job: Job, behind: JobWaitReason) => Promise<void>;
 }
 
 export interface Jobs {
@@ -48,14 +48,14 @@ export interface Jobs {
    */
   nudge(put: readonly Job[]): void;
   /** Counts the jobs that wait for any process and those that run here. Throws the store's errors. */
-  standing(): Promise<JobsStanding>;
+  standing(): Promise<JobsStatus>;
   /** Returns the state of the queue. Without one, or while it is down, due jobs are found in the store. */
   queue(): QueueState;
   /** Takes nothing new, aborts the handlers' signal, and resolves when those under way have ended. */
   stop(): Promise<void>;
 }
 
-export interface JobsStanding {
+export interface JobsStatus {
   readonly all: number;
   /** Due and not claimed. */
   readonly due: number;

@@ -5,7 +5,7 @@ import type { Refusal } from "../refusal.ts";
 export const logLevels = ["error", "warn", "info"] as const;
 export type LogLevel = (typeof logLevels)[number];
 
-export interface Sought {
+export interface LogSearchQuery {
   /** A phrase, matched case-insensitively. "" matches every line. It is never read as a query. */
   readonly text: string;
   /** This level or a more severe one. */
@@ -36,7 +36,7 @@ export interface LogPattern {
 }
 
 /** A server's result, with warnings about why it may be incomplete. */
-export interface Kept<Of> {
+export interface LogSearchResult<Of> {
   readonly found: Of;
   readonly warnings: readonly string[];
 }
@@ -47,9 +47,9 @@ export interface Kept<Of> {
  */
 export interface LogSearch {
   /** The newest first. */
-  lines(sought: Sought, most: number): Promise<Kept<readonly LogLine[]> | Refusal>;
+  lines(query: LogSearchQuery, limit: number): Promise<LogSearchResult<readonly LogLine[]> | Refusal>;
   /** How many lines there are in each minute since `fromMs`. */
-  perMinute(sought: Sought): Promise<Kept<readonly number[]> | Refusal>;
+  perMinute(query: LogSearchQuery): Promise<LogSearchResult<readonly number[]> | Refusal>;
   /** The most frequent first. null if the server can't detect patterns itself. */
-  patterns(sought: Sought, most: number): Promise<Kept<readonly LogPattern[]> | null | Refusal>;
+  patterns(query: LogSearchQuery, limit: number): Promise<LogSearchResult<readonly LogPattern[]> | null | Refusal>;
 }

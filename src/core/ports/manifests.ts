@@ -9,18 +9,18 @@ export interface ManifestDocument {
   readonly line: number;
   readonly content: JsonObject;
   /** The first fifty values that YAML read differently from how they were typed. Absent if there are none. */
-  readonly readAs?: readonly ReadAs[];
+  readonly readAs?: readonly ReinterpretedValue[];
 }
 
 /** A value that YAML reinterpreted: `0400`, for example, is 256. */
-export interface ReadAs {
+export interface ReinterpretedValue {
   readonly field: string;
   readonly typed: string;
   readonly value: number | boolean;
 }
 
 /** `objects` is the default. `maps` is for an outside system, whose documents need no apiVersion, kind or metadata. */
-export type ReadWay = "objects" | "maps";
+export type ManifestReadMode = "objects" | "maps";
 
 export interface Manifests {
   /**
@@ -28,7 +28,7 @@ export interface Manifests {
    * takes otherwise (a key with two values), integers that would be rounded, aliases, depth and size beyond the limits, and what
    * takes too long; with line and path. `List` kinds are taken apart. The same text twice gives the same documents.
    */
-  read(text: string, as?: ReadWay): Promise<readonly ManifestDocument[] | Refusal>;
+  read(text: string, as?: ManifestReadMode): Promise<readonly ManifestDocument[] | Refusal>;
   /**
    * The lines of fields that the API server names, `.spec.containers[name="app"].image` or `spec.ports[0].port`, in the document
    * of that index; null for one that is not written there.

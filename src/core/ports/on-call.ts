@@ -14,7 +14,7 @@ export interface Shift {
 }
 
 /** Who is on a schedule now, and who begins next. */
-export interface OnShift {
+export interface OnCallShifts {
   /** Several where shifts overlap, none in a gap. */
   readonly now: readonly Shift[];
   /** Those that begin next, all at one moment; empty when nothing is known to begin. */
@@ -28,7 +28,7 @@ export interface OnCall {
    * Refuses with `no-such-schedule` for an unknown name. Refuses with `schedule-unknown` if the provider has not
    * answered within the schedule's maximum age; then nobody counts as on call.
    */
-  onShift(schedule: string, at: number): Promise<OnShift | Refusal>;
+  onShift(schedule: string, at: number): Promise<OnCallShifts | Refusal>;
 }
 
 /** The provider of one schedule: a rotation in the configuration, a calendar or an on-call service. */

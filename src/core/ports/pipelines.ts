@@ -1,7 +1,7 @@
 // The port to a CI system: workflow results for the policy, and deployments that wait for approval.
 import type { CiCondition, CiResult, Commit, TriggeredBy } from "../records/ci.ts";
 import type { Refusal } from "../refusal.ts";
-import type { Sent } from "./effects.ts";
+import type { SendOutcome } from "./effects.ts";
 
 export interface Pipelines {
   /** Asked of the system each time. null: it can't be known, or the repository is not configured here. */
@@ -25,7 +25,7 @@ export interface Gate {
    */
   waiting(repository: string, run?: number): Promise<readonly (WaitingDeployment | Refusal)[]>;
   /** Sends nothing if this very deployment no longer waits. */
-  reject(deployment: WaitingDeployment, why: string): Promise<Sent>;
+  reject(deployment: WaitingDeployment, why: string): Promise<SendOutcome>;
 }
 
 export interface WaitingDeployment {

@@ -1,9 +1,9 @@
 // Types for the changes that the bot's watches saw in a cluster in the last day.
 
 /** How long changes are kept. */
-export const changesKeptMs = 24 * 60 * 60_000;
+export const recentChangesRetentionMs = 24 * 60 * 60_000;
 
-export const deeds = [
+export const recentChangeKinds = [
   "created",
   "deleted",
   "changed",
@@ -25,7 +25,7 @@ export const deeds = [
   "failed",
   "uninstalled",
 ] as const;
-export type Deed = (typeof deeds)[number];
+export type RecentChangeKind = (typeof recentChangeKinds)[number];
 
 export interface ChangedObject {
   /** As manifests say it; `HelmRelease` for what Helm keeps in Secrets or ConfigMaps. */
@@ -36,7 +36,7 @@ export interface ChangedObject {
 }
 
 export interface RecentChange extends ChangedObject {
-  readonly what: Deed;
+  readonly what: RecentChangeKind;
   readonly from?: string;
   readonly to?: string;
   /** The last time, in ms. */

@@ -8,7 +8,7 @@ import type { AuditRecord } from "../records/audit.ts";
 import type { Halt, HaltSetting } from "../records/halt.ts";
 import type { Request } from "../records/request.ts";
 import type { Refusal } from "../refusal.ts";
-import type { Asking } from "../verbs/context.ts";
+import type { CommandContext } from "../verbs/context.ts";
 import type { Target } from "../verbs/params.ts";
 import type { PrunedRequest } from "./pruning.ts";
 import type { RequestFilter } from "./store.ts";
@@ -19,13 +19,13 @@ export interface Requests {
   pruned(id: RequestId): Promise<PrunedRequest | null>;
   list(filter: RequestFilter): Promise<readonly Request[]>;
   /** Returns who could still approve it now, and which approvals are missing. */
-  standing(request: Request): Promise<Standing | Refusal>;
+  standing(request: Request): Promise<ApprovalStatus | Refusal>;
   /** Takes the request back before it starts, or ends its watching. Recorded; doing it twice refuses with `request-over`. */
   cancel(id: RequestId, by: Person, reason: string | null): Promise<Request | Refusal>;
   halted(which: HaltSetting): Promise<Halt | null>;
 }
 
-export interface Standing {
+export interface ApprovalStatus {
   /** "1 of payments-leads; 4 people can" */
   readonly missing: string;
   readonly eligible: readonly { readonly userId: string; readonly name: string }[];
@@ -33,14 +33,14 @@ export interface Standing {
 }
 
 /** The people whose own votes never count for a request. */
-export interface Concerned {
+export interface InvolvedPeople {
   readonly asker: Person;
   /** The beneficiary's member id. null if that is the requester, or nobody. */
   readonly gains: string | null;
 }
 
 /** A command to simulate, as far as the person specified it. */
-export interface Wondered {
+export interface SimulatedCommand {
   readonly verb: string;
   readonly target: Target;
   readonly args: Readonly<Record<string, string>>;
@@ -55,7 +55,7 @@ export interface PolicyView {
    * Builds the question that the policy would get if this person typed the command. Refuses if it can't be known who
    * gains access.
    */
-  suppose(command: Wondered, person: Person, asking?: Asking): Promise<Question | Refusal>;
+  suppose(command: SimulatedCommand, person: Person, asking?: CommandContext): Promise<Question | Refusal>;
   /**
    * Decides the question, including the freezes that people have set. Refuses a change with `freezes-unknown` if those
    * can't be read.
@@ -69,7 +69,7 @@ export interface PolicyView {
    * Lists who could approve this person's request now, from the policy's groups only. Empty if anybody could, or if the
    * directory is unavailable. People who must sign in first are left out.
    */
-  couldCountersign(requirement: Requirement, concerned: Concerned): Promise<Standing["eligible"]>;
+  eligibleApproversFor(requirement: Requirement, involved: InvolvedPeople): Promise<ApprovalStatus["eligible"]>;
   /** Whether any rule could let this person use the verb, so that help lists only usable verbs. */
   mayEver(verb: string, verbKind: Question["verbKind"], person: Person): boolean;
 }

@@ -13,12 +13,12 @@ import type { QualityHistory } from "../records/quality.ts";
 import type { Request, RequestState } from "../records/request.ts";
 import type { Schedule } from "../records/run.ts";
 import type { AccountLink, SignIn } from "../records/sign-in.ts";
-import type { TimedReads, TimedWrites } from "../records/timed.ts";
+import type { TemporaryChangeReads, TemporaryChangeWrites } from "../records/temporary-change.ts";
 import type { IssuedToken } from "./clusters.ts";
 import type { IncidentReads, IncidentWrites } from "./incidents.ts";
-import type { RunReads, RunWrites, ScheduleReads } from "./procedures.ts";
+import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
 import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } from "./pruning.ts";
-import type { Again, Claim, Job, JobReads } from "./stored-jobs.ts";
+import type { JobRetry, Claim, Job, JobReads } from "./stored-jobs.ts";
 
 /**
  * Transactions run one after another and are durable when `transact` resolves (synchronous=FULL): a kill at any moment
@@ -44,14 +44,14 @@ export interface Store {
   readonly reviews: ReviewReads;
   readonly runs: RunReads;
   readonly incidents: IncidentReads;
-  readonly timed: TimedReads;
+  readonly timed: TemporaryChangeReads;
   readonly schedules: ScheduleReads;
   readonly links: LinkReads;
   readonly signIns: SignInReads;
   readonly delegations: DelegationReads;
   readonly digests: DigestReads;
   /** Returns counters that move whenever any process changes data that processes cache. */
-  changes(): Promise<Changes>;
+  changes(): Promise<ChangeCounters>;
   /**
    * Erases pruned data from the database's files, as far as this process can: a database server overwrites freed space
    * in its own time. Throws if it could not be done now.
@@ -104,7 +104,7 @@ export interface Tx {
     /** Marks the jobs as done, except those that another runner has claimed since. */
     end(ids: readonly string[], by: string): Promise<void>;
     /** Releases the job and makes it due again at that time, unless another runner has claimed it since. */
-    postpone(id: string, by: string, again: Again): Promise<void>;
+    postpone(id: string, by: string, again: JobRetry): Promise<void>;
     /** Releases all claims. Safe only if no other process can be running. */
     release(): Promise<void>;
   };
@@ -131,7 +131,7 @@ export interface Tx {
   };
   readonly runs: Pick<RunReads, "get" | "list"> & RunWrites;
   readonly incidents: IncidentReads & IncidentWrites;
-  readonly timed: TimedReads & TimedWrites;
+  readonly timed: TemporaryChangeReads & TemporaryChangeWrites;
   readonly schedules: Pick<ScheduleReads, "get"> & { put(schedule: Schedule): Promise<void> };
   readonly links: LinkReads & {
     /** False, and nothing changed, when the account or the subject has a link that has not ended. */
@@ -151,9 +151,9 @@ export interface Tx {
     end(id: DelegationId, at: number): Promise<boolean>;
   };
   readonly digests: {
-    get(userId: string): Promise<Digested | null>;
+    get(userId: string): Promise<SentDigest | null>;
     /** Compare-and-set: `revision` is one more than what was read, 1 for a person without one; false changes nothing. */
-    put(next: Digested): Promise<boolean>;
+    put(next: SentDigest): Promise<boolean>;
   };
   readonly leases: {
     /** True if this process holds the lease until then. Taking a lease again extends it. */
@@ -172,7 +172,7 @@ export interface Tx {
 }
 
 /** Counters of the changes to account links and to settings. */
-export interface Changes {
+export interface ChangeCounters {
   readonly links: number;
   readonly settings: number;
 }
@@ -286,7 +286,7 @@ export interface StoredLine {
 
 export type OutboxClaim = "refused" | "claimed" | "taken-over";
 
-export interface SentHow {
+export interface MarkSentOptions {
   /** For a living message: updates that were queued meanwhile may now be sent. */
   readonly living: boolean;
   /** It was posted where no message of its key was before. */
@@ -316,7 +316,7 @@ export interface OutboxReads {
    */
   claim(ids: readonly number[], until: number): Promise<OutboxClaim>;
   /** All these rows went out as the one message, which is remembered under each one's key. */
-  markSent(ids: readonly number[], sent: SentMessage, how: SentHow): Promise<void>;
+  markSent(ids: readonly number[], sent: SentMessage, how: MarkSentOptions): Promise<void>;
   /** Retries at that time. A newer row of the same living message waits as long, and shares its `doubtUntil`. */
   markLater(
     row: Pick<OutboxRow, "id" | "key" | "living">,
@@ -337,13 +337,13 @@ export interface DelegationReads {
 }
 
 export interface DigestReads {
-  get(userId: string): Promise<Digested | null>;
+  get(userId: string): Promise<SentDigest | null>;
   /** Returns the digests of everybody who was notified of a request that may still wait. */
-  loud(): Promise<readonly Digested[]>;
+  loud(): Promise<readonly SentDigest[]>;
 }
 
 /** The last direct message that told a person which requests wait for them. */
-export interface Digested {
+export interface SentDigest {
   readonly userId: string;
   readonly revision: number;
   /** The outbox key of the message; null before the first. */

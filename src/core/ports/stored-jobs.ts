@@ -43,7 +43,7 @@ export interface Job {
 }
 
 /** A job with its queue state. */
-export interface StandingJob extends Job {
+export interface QueuedJob extends Job {
   /** When it was first due, which sets its queue position. */
   readonly since: number;
   /** How often in a row it failed. */
@@ -57,7 +57,7 @@ export interface Claim {
   readonly until: number;
 }
 
-export interface Again {
+export interface JobRetry {
   readonly at: number;
   readonly failures: number;
 }
@@ -72,9 +72,9 @@ export interface JobFilter {
 export interface JobReads {
   due(now: number, limit: number): Promise<readonly Job[]>;
   /** Soonest due first. */
-  standing(filter: JobFilter): Promise<readonly StandingJob[]>;
+  standing(filter: JobFilter): Promise<readonly QueuedJob[]>;
   /** Returns those of the jobs that are held by exactly this claim. */
-  claimed(ids: readonly string[], claim: Claim): Promise<readonly StandingJob[]>;
+  claimed(ids: readonly string[], claim: Claim): Promise<readonly QueuedJob[]>;
   /** When the next one is due, or null. */
   next(): Promise<number | null>;
   /** How many there are, and how many of them are due. */

@@ -5,7 +5,7 @@ import type { Message } from "../messages/message.ts";
 import type { SlackAccount } from "../person.ts";
 import type { Proposing } from "../records/agent.ts";
 import type { Refusal } from "../refusal.ts";
-import type { ChatMessage, RoomListener } from "./rooms.ts";
+import type { ChatMessage, IncidentChannelListener } from "./incident-channels.ts";
 
 export interface Origin {
   readonly account: SlackAccount;
@@ -114,7 +114,7 @@ export interface CardOrigin {
 
 export interface Surface {
   /** Absent where there are no channels. */
-  readonly rooms?: RoomListener;
+  readonly rooms?: IncidentChannelListener;
   /**
    * The answer of a read that comes from caches, so that it can travel in the acknowledgement; null for any other command. It
    * is usually there at once; the surface waits for it within its own bound and then answers as for `command`.

@@ -2,7 +2,7 @@
 import type { ClusterMatcher } from "../config/cluster-scope.ts";
 import type { Refusal } from "../refusal.ts";
 
-export interface SoughtTraces {
+export interface TraceSearchQuery {
   /** As the system names it. */
   readonly service: string;
   /** null: any. */
@@ -53,5 +53,5 @@ export interface FoundTraces {
 export interface TraceSearch {
   services(): Promise<readonly string[] | Refusal>;
   /** Returns at most `limit` failed and `limit` slow traces. */
-  find(sought: SoughtTraces, most: number): Promise<FoundTraces | Refusal>;
+  find(query: TraceSearchQuery, limit: number): Promise<FoundTraces | Refusal>;
 }

@@ -55,8 +55,8 @@ export const grantedToAnnotation = "countersign.dev/granted-to";
 export const grantReasonAnnotation = "countersign.dev/grant-reason";
 
 /** Kubernetes issues no shorter tokens. Source: kubernetes pkg/apis/authentication/validation, MinTokenAgeSec. */
-export const leastTokenMs = 10 * 60_000;
-export const leastGrantMs = 60_000;
+export const minTokenMs = 10 * 60_000;
+export const minGrantMs = 60_000;
 
 /**
  * One permission that the holder lacked before. The cluster is asked about it to confirm that a grant is active or has
@@ -103,7 +103,7 @@ export const grantStates = ["planned", "active", "ending", "ended"] as const;
  */
 export type GrantState = (typeof grantStates)[number];
 
-export type EndedHow = "expired" | "revoked" | "done" | "removed" | "not-confirmed" | "not-begun" | "incident";
+export type GrantEndCause = "expired" | "revoked" | "done" | "removed" | "not-confirmed" | "not-begun" | "incident";
 
 export interface Grant {
   readonly id: RequestId;
@@ -133,7 +133,7 @@ export interface Grant {
   readonly endsAt: number | null;
   /** How, by whom and when it was ended, or null until then. `by` is null if it ended by itself. */
   readonly ending: {
-    readonly how: EndedHow;
+    readonly how: GrantEndCause;
     readonly by: PersonRef | null;
     readonly reason: string | null;
     readonly at: number;

@@ -77,22 +77,22 @@ export interface Proposing {
 export const proposalsOf = (userId: string): string => `agents-of:${userId}`;
 
 /** Returns the suffix for a person's name, such as "'s agent (Claude Code)", or "" if they acted themselves. */
-export function agentWords({ agent }: { readonly agent?: Agent }): string {
+export function formatAgentSuffix({ agent }: { readonly agent?: Agent }): string {
   return agent === undefined ? "" : `'s agent (${agent.title})`;
 }
 
-interface Asker {
+interface NamedRequester {
   readonly name: string;
   readonly agent?: Agent;
 }
 
 /** "ana", or "ana's agent (Claude Code)". */
-export const askerName = (asker: Asker): string => asker.name + agentWords(asker);
+export const formatRequester = (requester: NamedRequester): string => requester.name + formatAgentSuffix(requester);
 
 /** Attributes an agent's reason to it, for a cluster or an outside system, where no card shows who wrote it. */
-export function reasonOf(asker: Asker, reason: string | null | undefined): string | null {
+export function reasonOf(requester: NamedRequester, reason: string | null | undefined): string | null {
   if (reason === null || reason === undefined) return null;
-  return asker.agent === undefined ? reason : `${askerName(asker)} wrote: ${reason}`;
+  return requester.agent === undefined ? reason : `${formatRequester(requester)} wrote: ${reason}`;
 }
 
 export function agentsOff(): Refusal {

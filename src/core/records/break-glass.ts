@@ -38,7 +38,7 @@ export interface ReviewRule {
 }
 
 /** One use of break-glass, stored with its request. It is bound to the version and digest that were confirmed. */
-export interface BrokenGlass {
+export interface BreakGlassUse {
   readonly by: PersonRef;
   readonly at: number;
   readonly reason: string;

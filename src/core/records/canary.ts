@@ -20,7 +20,7 @@ export type PlannedCanary = {
   readonly minRequests: number;
 };
 
-export interface CanaryCourse {
+export interface CanaryProgress {
   /** An index of `steps`. */
   readonly step: number;
   readonly writtenAt: number;
@@ -40,7 +40,7 @@ export interface CanaryReading {
 }
 
 /** How long a step waits for missing data after its time. That covers two scrapes at Prometheus's default interval. */
-export const patienceMs = 120_000;
+export const missingDataTimeoutMs = 120_000;
 
 export const stepsText = ({ steps, everyMs }: PlannedCanary): string =>
   `${steps.map((step) => `${step}%`).join(" → ")}, ${durationText(everyMs)} each`;

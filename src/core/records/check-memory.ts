@@ -1,9 +1,9 @@
 // Remembers which findings a digest of routine checks has reported. It holds only hashes and times.
 
 /** After this long, a digest that did not run is forgotten, and so is a finding that nobody could check. */
-export const rememberedForMs = 100 * 86_400_000;
+export const checkMemoryTtlMs = 100 * 86_400_000;
 
-export type Remembered = readonly [key: string, how: string, since: number, seenAt: number];
+export type RememberedFinding = readonly [key: string, how: string, since: number, seenAt: number];
 
 export interface CheckMemory {
   /** Identifies the reader, the set and the target. */
@@ -12,5 +12,5 @@ export interface CheckMemory {
   /** When it last ran, in ms. */
   readonly at: number;
   /** By the name of the check. */
-  readonly findings: Readonly<Record<string, readonly Remembered[]>>;
+  readonly findings: Readonly<Record<string, readonly RememberedFinding[]>>;
 }

@@ -3,7 +3,7 @@
 import type { FollowUp } from "./follow-up.ts";
 import type { Incident } from "./incident.ts";
 
-export interface PlacedFollowUp {
+export interface IncidentFollowUp {
   readonly incident: Incident;
   readonly followUp: FollowUp;
 }

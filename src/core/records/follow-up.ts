@@ -18,11 +18,11 @@ export interface FollowUp {
   readonly ticket: { readonly id: string; readonly url: string } | null;
   readonly remindedAt?: number | null;
   /** Absent: no ticket is wanted. */
-  readonly filing?: Filing;
+  readonly filing?: TicketFiling;
 }
 
 /** The progress of creating a follow-up's ticket. */
-export interface Filing {
+export interface TicketFiling {
   /** Counts how often people asked for the ticket. The job of an earlier round ends. */
   readonly round: number;
   /** Stored before the call. null: no call can have created a ticket. */

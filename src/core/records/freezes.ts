@@ -13,14 +13,14 @@ export interface FreezeScope {
 }
 
 /** The scope of an upgrade window. */
-export type WindowPlace = Pick<FreezeScope, "environments" | "clusters" | "namespaces">;
+export type WindowScope = Pick<FreezeScope, "environments" | "clusters" | "namespaces">;
 
-export interface SetFreeze {
+export interface StoredFreeze {
   /** `fz-4k7m`, or the word that was given for it. */
   readonly name: string;
   readonly scope: FreezeScope;
   /** Set for an upgrade window. An older release ignores this and freezes the window's scope too, which is safe. */
-  readonly window?: { readonly scope: WindowPlace; readonly channelId: string };
+  readonly window?: { readonly scope: WindowScope; readonly channelId: string };
   /** In ms. `from` is inclusive and `until` is exclusive. */
   readonly from: number;
   readonly until: number;
@@ -29,8 +29,8 @@ export interface SetFreeze {
 }
 
 /** The stored freezes and the time at which they were read. Their age decides whether they are still trusted. */
-export interface FreezesSeen {
-  readonly freezes: readonly SetFreeze[];
+export interface FreezesSnapshot {
+  readonly freezes: readonly StoredFreeze[];
   readonly asOf: number;
 }
 
@@ -38,20 +38,20 @@ export interface FreezesSeen {
 export const freezesMaxAgeMs = 10_000;
 
 /** Parses the stored setting. Returns null, meaning unreadable, for anything but a valid list of freezes. */
-export function readSetFreezes(value: Json | null): readonly SetFreeze[] | null {
+export function readStoredFreezes(value: Json | null): readonly StoredFreeze[] | null {
   if (value === null) return [];
   if (!Array.isArray(value)) return null;
   const read = (value as readonly Json[]).map(readOne);
   return read.every((one) => one !== null) ? read : null;
 }
 
-function readOne(value: Json): SetFreeze | null {
+function readOne(value: Json): StoredFreeze | null {
   const scope = {
-    environments: wordsAt(value, "environments"),
-    clusters: wordsAt(value, "clusters"),
-    namespaces: wordsAt(value, "namespaces"),
-    kinds: wordsAt(value, "kinds"),
-    verbs: wordsAt(value, "verbs"),
+    environments: scopeNamesAt(value, "environments"),
+    clusters: scopeNamesAt(value, "clusters"),
+    namespaces: scopeNamesAt(value, "namespaces"),
+    kinds: scopeNamesAt(value, "kinds"),
+    verbs: scopeNamesAt(value, "verbs"),
   };
   const [from, until] = [numberAt(value, Number.NaN, "from"), numberAt(value, Number.NaN, "until")];
   const name = textAt(value, "name");
@@ -62,9 +62,9 @@ function readOne(value: Json): SetFreeze | null {
   const window = at(value, "window");
   if (window === undefined) return freeze;
   const [environments, clusters, namespaces] = [
-    wordsAt(window, "environments"),
-    wordsAt(window, "clusters"),
-    wordsAt(window, "namespaces"),
+    scopeNamesAt(window, "environments"),
+    scopeNamesAt(window, "clusters"),
+    scopeNamesAt(window, "namespaces"),
   ];
   if (environments === null || clusters === null || namespaces === null) return null;
   return {
@@ -73,15 +73,15 @@ function readOne(value: Json): SetFreeze | null {
   };
 }
 
-export const windowPlaceWords = (place: WindowPlace): string => scopeWords({ ...place, kinds: [], verbs: [] });
+export const formatWindowScope = (place: WindowScope): string => formatFreezeScope({ ...place, kinds: [], verbs: [] });
 
-export function frozenWords({ scope, window }: SetFreeze): string {
-  return `${scopeWords(scope)}${window === undefined ? "" : ` but ${windowPlaceWords(window.scope)}`}`;
+export function formatFrozenScope({ scope, window }: StoredFreeze): string {
+  return `${formatFreezeScope(scope)}${window === undefined ? "" : ` but ${formatWindowScope(window.scope)}`}`;
 }
 
 /** An object that is in no namespace is outside a window on a namespace. */
 export function isInWindow(
-  place: WindowPlace,
+  place: WindowScope,
   of: { readonly environment: string; readonly cluster: string; readonly namespace: string | null },
 ): boolean {
   const has = (names: readonly string[], name: string | null): boolean =>
@@ -96,7 +96,7 @@ function hasNoNull(scope: Readonly<Record<keyof FreezeScope, readonly string[] |
 }
 
 /** Returns null if the list is missing or malformed, because a half-read freeze would freeze something else. */
-function wordsAt(value: Json, part: keyof FreezeScope): readonly string[] | null {
+function scopeNamesAt(value: Json, part: keyof FreezeScope): readonly string[] | null {
   const list = at(value, "scope", part);
   if (!Array.isArray(list)) return null;
   const words = (list as readonly Json[]).filter((one): one is string => typeof one === "string" && one !== "");
@@ -104,7 +104,7 @@ function wordsAt(value: Json, part: keyof FreezeScope): readonly string[] | null
 }
 
 /** Formats a freeze's scope for people, such as "production/payments: only apply, set image". */
-export function scopeWords(scope: FreezeScope): string {
+export function formatFreezeScope(scope: FreezeScope): string {
   const wide = [...scope.environments, ...scope.clusters.map((cluster) => `cluster ${cluster}`)];
   const where = wide.length === 0 ? ["everything"] : wide;
   const places = scope.namespaces.length === 0 ? where : placesOf(where, scope.namespaces);

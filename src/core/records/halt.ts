@@ -14,7 +14,7 @@ export interface Halt {
 }
 
 /** `what` is followed by “are halted”; `unhalt` is the command that ends it. */
-export const haltWords = {
+export const haltTexts = {
   halted: { what: "All changes", unhalt: "unhalt" },
   "agents-halted": { what: "Agents", unhalt: "unhalt agents" },
 } as const;

@@ -68,7 +68,7 @@ export const revisionAfter = ({ action, from }: ReleaseChange): number => from.r
 export const releaseSecretName = (name: string, revision: number): string => `sh.helm.release.v1.${name}.v${revision}`;
 
 /** Formats the release as command arguments. */
-export function releaseWords({ name, namespace, cluster }: ReleaseName & { readonly cluster: string }): string {
+export function formatReleaseArgs({ name, namespace, cluster }: ReleaseName & { readonly cluster: string }): string {
   return `${name} -n ${namespace} --cluster ${cluster}`;
 }
 

@@ -1,6 +1,6 @@
 // The incident facts that the policy sees, and the record of whether an incident relaxed a request.
 
-import type { Asker } from "../policy/requester.ts";
+import type { PolicyRequester } from "../policy/requester.ts";
 import type { IncidentState, Service, Severity } from "./incident.ts";
 
 export interface IncidentFacts {
@@ -22,13 +22,13 @@ export interface OpenIncident {
 export interface ChannelIncident extends OpenIncident {
   readonly state: IncidentState;
   readonly isDrill: boolean;
-  readonly setBy: SetBy;
+  readonly setBy: SeveritySetter;
   /** The verb as typed. The policy is asked about `extend` as `grant`, and about a schedule step by step. */
   readonly verb: string;
 }
 
 /** Who set the severity, with their current status. */
-export type SetBy =
+export type SeveritySetter =
   | { readonly kind: "proposed" }
   | {
       readonly kind: "alert";
@@ -40,10 +40,10 @@ export type SetBy =
     }
   /** `involved`: the requester, an author or the beneficiary. `gone`: no longer a member, or an account. */
   | { readonly kind: "involved" | "gone"; readonly name: string }
-  | { readonly kind: "person"; readonly name: string; readonly who: Asker };
+  | { readonly kind: "person"; readonly name: string; readonly who: PolicyRequester };
 
 /** Whether an incident relaxed or permitted a request. */
-export interface Powers {
+export interface IncidentPowers {
   readonly incident: string;
   readonly isUsed: boolean;
   /** Whole sentences of plain text. */

@@ -3,9 +3,9 @@
 import type { Picture } from "../messages/picture.ts";
 import type { PersonRef } from "../person.ts";
 
-export const versionsMost = 100;
+export const maxReportVersions = 100;
 /** The limit for an uploaded report file. */
-export const reportCharactersMost = 500_000;
+export const maxReportCharacters = 500_000;
 
 export interface Plot {
   readonly picture: Picture;

@@ -23,7 +23,7 @@ export type IncidentState = "open" | "mitigated" | "resolved" | "merged";
 export const ongoingStates: readonly IncidentState[] = ["open", "mitigated"];
 
 /** The maximum length of a note or an update, in characters. */
-export const noteMost = 2_500;
+export const maxNoteLength = 2_500;
 
 export const incidentIdPattern = /^#?inc-[1-9]\d{0,8}$/i;
 
@@ -41,7 +41,7 @@ export type SeveritySource =
   /** Listed in `incidents.alerts.trusted`, and sent to the webhook. Once it has stopped firing it gives no powers. */
   | { readonly kind: "alert"; readonly name: string; readonly hasStopped?: true };
 
-export interface Room {
+export interface IncidentChannel {
   readonly wantedAt: number;
   /** The first name to try. */
   readonly name: string;
@@ -99,7 +99,7 @@ export interface Incident {
    * one.
    */
   readonly people: readonly string[];
-  readonly room: Room;
+  readonly room: IncidentChannel;
   /** Oldest first. */
   readonly formerChannels: readonly string[];
   /** The worst alert about it. */
@@ -207,7 +207,7 @@ export function channelOf({ room }: Incident): string | null {
 }
 
 /** How many incidents can be open at once. Each duplicate check reads all of them. */
-export const mostOngoing = 200;
+export const maxOngoingIncidents = 200;
 
 export function readIncidentId(text: string): string | Refusal {
   const id = /^\d+$/.test(text) ? `inc-${text}` : text.toLowerCase().replace(/^#/, "");

@@ -7,12 +7,12 @@ import type { Change, EffectChange, Goal, Plan } from "./plan.ts";
 export const membershipEffect = "membership";
 
 /** Whether the person is a member before and after the change. */
-export interface Becoming {
+export interface MembershipTransition {
   readonly before: boolean;
   readonly after: boolean;
 }
 
-export function membershipChange({ target, role, member }: HeldMembership, { before, after }: Becoming): EffectChange {
+export function membershipChange({ target, role, member }: HeldMembership, { before, after }: MembershipTransition): EffectChange {
   const { id, name } = member;
   return {
     ...{ kind: "effect", system: target, effect: membershipEffect, on: role },
@@ -21,7 +21,7 @@ export function membershipChange({ target, role, member }: HeldMembership, { bef
 }
 
 /** Returns null if the change is not a membership. */
-export function membershipIn(change: Change): (HeldMembership & Becoming) | null {
+export function membershipIn(change: Change): (HeldMembership & MembershipTransition) | null {
   if (change.kind !== "effect" || change.effect !== membershipEffect) return null;
   const { system: target, on: role, input } = change;
   const member = { id: textAt(input, "member", "id"), name: textAt(input, "member", "name") };
@@ -29,7 +29,7 @@ export function membershipIn(change: Change): (HeldMembership & Becoming) | null
 }
 
 /** A membership change as it appears in files, machine-readable records and digests. */
-export interface NamedMembership extends HeldMembership, Becoming {
+export interface NamedMembership extends HeldMembership, MembershipTransition {
   readonly kind: "membership";
 }
 
@@ -56,16 +56,16 @@ export function namedGoal(goal: Goal, changes: readonly Change[]): MembershipGoa
   return { kind: "membership", target, role, member, isMember: after };
 }
 
-export function asStored(plan: Plan): StoredPlan {
+export function toStoredPlan(plan: Plan): StoredPlan {
   const goals = plan.goals.map((goal) => namedGoal(goal, plan.changes) ?? goal);
   return { ...plan, changes: plan.changes.map((change) => namedMembership(change) ?? change), goals };
 }
 
-export function asRead(plan: StoredPlan): Plan {
+export function fromStoredPlan(plan: StoredPlan): Plan {
   const changes = plan.changes.map((change) =>
     change.kind === "membership" ? membershipChange(change, change) : change,
   );
-  const placeOf = (goal: MembershipGoal): number =>
+  const changeIndexOf = (goal: MembershipGoal): number =>
     plan.changes.findIndex(
       (change) =>
         change.kind === "membership" &&
@@ -74,7 +74,7 @@ export function asRead(plan: StoredPlan): Plan {
         change.member.id === goal.member.id,
     );
   const goals = plan.goals.map(
-    (goal): Goal => (goal.kind === "membership" ? { kind: "effect", change: placeOf(goal) } : goal),
+    (goal): Goal => (goal.kind === "membership" ? { kind: "effect", change: changeIndexOf(goal) } : goal),
   );
   return { ...plan, changes, goals };
 }

@@ -1,5 +1,5 @@
 // Defines a planned change of one Kubernetes object, before and after its dry run.
-import type { Deployed } from "../kube/app.ts";
+import type { Deployed } from "../kube/gitops-app.ts";
 import type { Call, KubeObject, ObjectRef } from "../kube/kube.ts";
 
 /** One change of one Kubernetes object. */

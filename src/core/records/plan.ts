@@ -12,8 +12,8 @@ import type { PlannedDrill } from "./drill.ts";
 import type { HaltSetting } from "./halt.ts";
 import type { ReleaseChange } from "./helm.ts";
 import type { ObjectChange, PreviewedChange, Shown } from "./object-change.ts";
-import type { ProcedureChange } from "./procedure.ts";
-import type { PlannedEnd } from "./timed.ts";
+import type { RunbookChange } from "./planned-runbook.ts";
+import type { PlannedEnd } from "./temporary-change.ts";
 
 /** A change of the bot's own settings, for verbs such as halt. */
 export interface SettingChange {
@@ -58,14 +58,14 @@ export interface EffectChange {
   readonly foundBy?: string;
 }
 
-export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | ProcedureChange;
+export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | RunbookChange;
 
 /** Returns the `before` and `after` that people may see. */
 export function shownOf(change: PreviewedChange): Shown {
   return change.shown ?? change;
 }
 
-export type PlannedChange = PreviewedChange | SettingChange | EffectChange | ReleaseChange | ProcedureChange;
+export type PlannedChange = PreviewedChange | SettingChange | EffectChange | ReleaseChange | RunbookChange;
 
 type OfKind<C extends Change | PlannedChange, K extends C["kind"]> = Extract<C, { readonly kind: K }>;
 
@@ -89,16 +89,16 @@ export function effectChanges(changes: readonly Change[]): readonly EffectChange
   return changes.filter((change) => change.kind === "effect");
 }
 
-export function procedureIn({ changes }: { readonly changes: readonly Change[] }): ProcedureChange | undefined {
+export function runbookChangeIn({ changes }: { readonly changes: readonly Change[] }): RunbookChange | undefined {
   return changes.find((change) => change.kind === "procedure");
 }
 
 /** Maps the object changes and leaves all other changes as they are. */
 export function withObjects(
   changes: readonly PlannedChange[],
-  anew: (change: PreviewedChange, index: number) => PreviewedChange,
+  mapChange: (change: PreviewedChange, index: number) => PreviewedChange,
 ): readonly PlannedChange[] {
-  return changes.map((change, index) => (change.kind === "object" ? anew(change, index) : change));
+  return changes.map((change, index) => (change.kind === "object" ? mapChange(change, index) : change));
 }
 
 /** Whether nothing but the bot's own settings changes. */
@@ -136,7 +136,7 @@ export type Goal =
   | { readonly kind: "setting"; readonly setting: PlannedSetting; readonly item?: string; readonly value: Json };
 
 /** The goals that a cluster verifies by watching one object. */
-export type FollowedGoal = Exclude<
+export type WatchedGoal = Exclude<
   Goal,
   { readonly kind: "setting" | "access" | "effect" | "drained" | "procedure" | "endpoints" | "canary" }
 >;
@@ -228,7 +228,7 @@ export interface Plan extends Omit<Draft, "changes"> {
 }
 
 /** Copies `typedAs` to a plan that was made again, which does not know what was typed. */
-export function asTyped({ typedAs }: Pick<Plan, "typedAs">, again: Plan): Plan {
+export function withTypedAs({ typedAs }: Pick<Plan, "typedAs">, again: Plan): Plan {
   return typedAs === undefined ? again : { ...again, typedAs };
 }
 

@@ -24,7 +24,7 @@ export interface Validation {
 }
 
 /** How many of the newest validations are stored for each dataset. */
-export const mostValidations = 30;
+export const maxValidations = 30;
 
 export interface QualityHistory {
   /** Identifies the cluster and the uid of the dataset's CronJob. */

@@ -6,8 +6,8 @@ import type { Thread } from "../messages/thread.ts";
 import type { Assurance, Person, PersonRef } from "../person.ts";
 import type { Requirement } from "../policy/policy.ts";
 import type { Proposed } from "./agent.ts";
-import type { BrokenGlass } from "./break-glass.ts";
-import type { Powers } from "./incident-powers.ts";
+import type { BreakGlassUse } from "./break-glass.ts";
+import type { IncidentPowers } from "./incident-powers.ts";
 import type { Invocation, Plan } from "./plan.ts";
 import type { Statement } from "./statement.ts";
 
@@ -68,7 +68,7 @@ export interface Looking {
 }
 
 /** Who was asked to approve the current version, apart from its card. */
-export interface Asked {
+export interface AskedApprovers {
   /** The last escalation level that was reached. 0 before the first. */
   readonly rung: 0 | 1 | 2 | 3;
   /** Everybody who was asked, by user id. */
@@ -103,7 +103,7 @@ export interface Execution {
 }
 
 /** Ties a request to the run that it is a step of. */
-export interface Under {
+export interface ParentRun {
   /** The request in which the whole run was approved and, below, the requirement that its votes met. */
   readonly request: RequestId;
   readonly met: Requirement | null;
@@ -131,7 +131,7 @@ export interface Request {
   /** The person who benefits, whose vote never counts. Absent: nobody in particular. */
   readonly beneficiary?: PersonRef;
   /** Absent if a person typed the command. */
-  readonly under?: Under;
+  readonly under?: ParentRun;
   /**
    * Set if an agent proposed this request itself. `requester.agent` is also set in the steps and stages that follow
    * from it.
@@ -147,7 +147,7 @@ export interface Request {
   readonly moves?: number;
   /** Of a private incident: what its plan has in place of the reason. */
   readonly reasonInPlan?: string;
-  readonly powers?: Powers;
+  readonly powers?: IncidentPowers;
   /** The incident with which its grant or silence ends. */
   readonly endsWith?: string;
   readonly reason: string | null;
@@ -183,7 +183,7 @@ export interface Request {
   /** Of a request of the approval service, once it is decided. */
   readonly statement?: Statement;
   /** Absent until somebody is asked. */
-  readonly asked?: Asked;
+  readonly asked?: AskedApprovers;
   /** Absent while nobody looks. */
   readonly looking?: readonly Looking[];
   /** When the plan's next stage was asked for, or refused; absent until then, and where nothing follows. */
@@ -191,7 +191,7 @@ export interface Request {
   /** The request of that stage. */
   readonly followUpId?: RequestId;
   /** The last use of break-glass on it. Absent if there was none. */
-  readonly brokenGlass?: BrokenGlass;
+  readonly brokenGlass?: BreakGlassUse;
   /** It ended as done without running, since its goal was reached. `by` is null where no request may be named. */
   readonly alreadyDone?: { readonly by: RequestId | null };
   /** Whether something keeps it from starting; `says` names that. Only meaningful while it is approved. */
@@ -203,7 +203,7 @@ export interface Request {
 }
 
 /** Whether this step was approved with its run. It has no card; the run's message reports it. */
-export function isCovered(request: Request): request is Request & { readonly under: Under } {
+export function isApprovedWithRun(request: Request): request is Request & { readonly under: ParentRun } {
   return request.under !== undefined && request.requirement === null;
 }
 
@@ -217,14 +217,14 @@ export function awaitsFollowUp(request: Request): boolean {
 }
 
 /** Returns the use of break-glass that counts for the current version and digest and is not void, or null. */
-export function standingGlass(request: Request): BrokenGlass | null {
+export function activeBreakGlassUse(request: Request): BreakGlassUse | null {
   const { brokenGlass: glass } = request;
   if (glass === undefined || glass.voidedAt !== null) return null;
   return glass.version === request.version && glass.digest === request.plan.digest ? glass : null;
 }
 
 /** Returns the request with its use of break-glass voided. */
-export function withoutGlass(request: Request, now: number): Request {
+export function voidBreakGlassUse(request: Request, now: number): Request {
   const { brokenGlass: glass } = request;
   if (glass === undefined || glass.voidedAt !== null) return request;
   return { ...request, brokenGlass: { ...glass, voidedAt: now } };
@@ -244,7 +244,7 @@ export const endStates: ReadonlySet<RequestState> = new Set([
 export const openStates: readonly RequestState[] = requestStates.filter((state) => !endStates.has(state));
 
 /** The votes that count for the current version: neither withdrawn nor voided nor cast on an older one. */
-export function standingVotes(request: Request): readonly Vote[] {
+export function activeVotes(request: Request): readonly Vote[] {
   return request.votes.filter(
     (vote) =>
       vote.withdrawnAt === null &&
@@ -256,5 +256,5 @@ export function standingVotes(request: Request): readonly Vote[] {
 
 /** Returns the Slack ids of the people whose approvals count. */
 export function approvingUsers(request: Request): readonly string[] {
-  return standingVotes(request).flatMap(({ choice, voter }) => (choice === "approve" ? [voter.userId] : []));
+  return activeVotes(request).flatMap(({ choice, voter }) => (choice === "approve" ? [voter.userId] : []));
 }

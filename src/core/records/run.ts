@@ -2,7 +2,7 @@
 import type { RequestId } from "../ids.ts";
 import type { PersonRef } from "../person.ts";
 import type { Invocation } from "./plan.ts";
-import type { Repeat, Step } from "./procedure.ts";
+import type { Repeat, Step } from "./planned-runbook.ts";
 
 export type RunState = "queued" | "running" | "done" | "failed" | "stopped";
 
@@ -30,9 +30,9 @@ export interface Run {
   readonly backAt: number | null;
   /** How many steps there are, without undos and what always runs. */
   readonly total: number;
-  readonly turn: Turn;
+  readonly turn: CurrentStep;
   /** Set when the run fails or is stopped. After that only undos and `finally` steps run. */
-  readonly trouble: Trouble | null;
+  readonly trouble: RunInterruption | null;
   /**
    * Set once a cleanup step was refused for the requester. Others can take the cleanup over until `until`; `by` is who
    * did.
@@ -50,14 +50,14 @@ export interface Run {
   readonly says: string;
 }
 
-export interface Trouble {
+export interface RunInterruption {
   readonly end: "failed" | "stopped";
   readonly says: string;
   readonly undoes: boolean;
 }
 
 /** The step that is running or waiting. */
-export interface Turn extends Pick<Step, "name" | "role"> {
+export interface CurrentStep extends Pick<Step, "name" | "role"> {
   readonly position: number;
   readonly since: number;
   /** What it does or waits for. */
@@ -84,14 +84,14 @@ export interface StepResult extends Pick<Step, "name" | "role"> {
   readonly says: string;
   readonly request?: RequestId;
   /** Where something was, or may have been, written. */
-  readonly changed?: Changed;
+  readonly changed?: StepChanges;
   /** Nobody has seen its Job end. */
   readonly mayGoOn?: true;
   /** The end of a Job's log, redacted. */
   readonly output?: Output;
 }
 
-export interface Changed {
+export interface StepChanges {
   readonly undo: Invocation | null;
   readonly uids: readonly string[];
   /** What a `scale` has set. */

@@ -60,7 +60,7 @@ export const signInStates = [
 export type SignInState = (typeof signInStates)[number];
 
 /** The state held between two pages. It is encrypted at rest, and erased when the sign-in ends. */
-export interface HalfSignIn {
+export interface SignInProgress {
   /** The secrets of the current provider visit. They are removed before use, so that they are used once. */
   readonly secrets: SignInSecrets | null;
   readonly proven: Authentication | null;
@@ -82,7 +82,7 @@ export interface SignIn {
   /** SHA-256 in hex of the secret in the browser's cookie; null until a browser has taken it up. */
   readonly browserHash: string | null;
   /** null before a browser took it up, and after its end. */
-  readonly half: HalfSignIn | null;
+  readonly half: SignInProgress | null;
   readonly createdAt: number;
   readonly expiresAt: number;
   /** Every change adds one; compare-and-set is on this. */

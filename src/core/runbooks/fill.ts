@@ -4,10 +4,10 @@ import { isJsonObject } from "../json/json.ts";
 const placeholder = /\{\{[ \t]*([A-Za-z_][\w-]*)[ \t]*\}\}/g;
 
 /** Go templates close their blocks with these keywords. Like `{{.Name}}`, they are not runbook placeholders. */
-export const templateWords: readonly string[] = ["else", "end"];
+export const templateKeywords: readonly string[] = ["else", "end"];
 
 /** The built-in values of each run. A parameter named requestedAt is filled in earlier, so it keeps its value. */
-export function ownValues(run: string, requestedAt: number): Readonly<Record<string, string>> {
+export function builtInRunValues(run: string, requestedAt: number): Readonly<Record<string, string>> {
   return { run, requestedAt: new Date(requestedAt).toISOString() };
 }
 
@@ -21,12 +21,12 @@ export function fill<T>(value: T, values: Readonly<Record<string, string>>): T {
 
 /** Rewrites `{{ name }}` as `{{name}}`, so that it is one word of a command. */
 export function normalised<T>(value: T): T {
-  return replaced(value, (whole, name) => (templateWords.includes(name) ? whole : `{{${name}}}`)) as T;
+  return replaced(value, (whole, name) => (templateKeywords.includes(name) ? whole : `{{${name}}}`)) as T;
 }
 
 export function placeholdersIn(text: string): readonly string[] {
   const names = [...text.matchAll(placeholder)].map(([, name = ""]) => name);
-  return [...new Set(names)].filter((name) => !templateWords.includes(name));
+  return [...new Set(names)].filter((name) => !templateKeywords.includes(name));
 }
 
 function replaced(value: unknown, by: (whole: string, name: string) => string): unknown {

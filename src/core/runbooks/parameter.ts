@@ -3,7 +3,7 @@ import { RE2JS } from "re2js";
 import type { Parameter } from "./runbook.ts";
 
 /** The limit if the schema has no `maxLength`. */
-const longestText = 1_000;
+const defaultMaxLength = 1_000;
 /**
  * Values end up in shells, paths and PromQL. Without `enum` or `pattern`, no character that is special there is
  * allowed.
@@ -24,15 +24,15 @@ export function canonicalValue({ type }: Parameter, text: string): string {
 }
 
 /** Returns what is wrong with the value, to complete “It …”, or null if it is valid. */
-export function whyWrong(parameter: Parameter, text: string): string | null {
+export function checkParameterValue(parameter: Parameter, text: string): string | null {
   const value = canonicalValue(parameter, text);
   const choices = parameter.enum?.map(String);
   if (choices?.includes(value) === false) return `must be one of ${choices.join(", ")}`;
   if (parameter.type === "boolean") return value === "true" || value === "false" ? null : "must be true or false";
-  return parameter.type === "string" ? whyWrongText(parameter, value) : whyWrongNumber(parameter, value);
+  return parameter.type === "string" ? checkText(parameter, value) : checkNumber(parameter, value);
 }
 
-function whyWrongNumber({ type, minimum, maximum }: Parameter, text: string): string | null {
+function checkNumber({ type, minimum, maximum }: Parameter, text: string): string | null {
   const value = decimal.test(text) ? Number(text) : Number.NaN;
   if (type === "integer" && !Number.isSafeInteger(value)) return "must be a whole number";
   if (!Number.isFinite(value)) return "must be a number";
@@ -40,8 +40,8 @@ function whyWrongNumber({ type, minimum, maximum }: Parameter, text: string): st
   return maximum !== undefined && value > maximum ? `must be at most ${maximum}` : null;
 }
 
-function whyWrongText(parameter: Parameter, text: string): string | null {
-  const { pattern, minLength = 0, maxLength = longestText } = parameter;
+function checkText(parameter: Parameter, text: string): string | null {
+  const { pattern, minLength = 0, maxLength = defaultMaxLength } = parameter;
   const { length } = [...text];
   if (neverInText.test(text)) return "can't hold {{, double quotes or control characters";
   if (length < minLength) return `must have at least ${minLength} characters`;
@@ -52,7 +52,7 @@ function whyWrongText(parameter: Parameter, text: string): string | null {
 }
 
 /** Returns RE2's error for an invalid pattern, or null. */
-export function whyNoPattern(pattern: string): string | null {
+export function checkPatternSyntax(pattern: string): string | null {
   try {
     RE2JS.compile(pattern);
     return null;

@@ -1,7 +1,7 @@
 // Matches names against `*` patterns in linear time, without regular expressions.
 
 /** Whether the value matches the pattern, in which each `*` matches any text, even none. Case-sensitive. */
-export function fits(pattern: string, value: string): boolean {
+export function matchesWildcard(pattern: string, value: string): boolean {
   if (!pattern.includes("*")) return pattern === value;
   const [first = "", ...parts] = pattern.split("*");
   const last = parts.pop() ?? "";
@@ -16,14 +16,14 @@ export function fits(pattern: string, value: string): boolean {
   return true;
 }
 
-export function fitsAny(patterns: readonly string[], value: string): boolean {
-  return patterns.some((pattern) => fits(pattern, value));
+export function matchesAnyWildcard(patterns: readonly string[], value: string): boolean {
+  return patterns.some((pattern) => matchesWildcard(pattern, value));
 }
 
 /** Whether every value that matches `inner` also matches `outer`. False if that is not easy to prove. */
-export function covers(outer: string, inner: string): boolean {
+export function wildcardCovers(outer: string, inner: string): boolean {
   if (outer === inner || outer === "*") return true;
-  return inner.includes("*") ? prefixCovers(outer, inner) : fits(outer, inner);
+  return inner.includes("*") ? prefixCovers(outer, inner) : matchesWildcard(outer, inner);
 }
 
 function prefixCovers(outer: string, inner: string): boolean {

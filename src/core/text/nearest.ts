@@ -1,13 +1,13 @@
 // Finds the names closest to what was typed, for "did you mean".
 
 /** Returns up to `limit` names within a third of their length in edits (a swap counts as one), nearest first. */
-export function nearest(typed: string, names: readonly string[], most = 3): readonly string[] {
+export function nearest(typed: string, names: readonly string[], limit = 3): readonly string[] {
   const wanted = typed.toLowerCase();
   return names
     .map((name) => ({ name, far: distance(wanted, name.toLowerCase()) }))
     .filter(({ name, far }) => far <= Math.max(1, Math.ceil(name.length / 3)) || name.toLowerCase().startsWith(wanted))
     .toSorted((a, b) => a.far - b.far || a.name.localeCompare(b.name))
-    .slice(0, most)
+    .slice(0, limit)
     .map(({ name }) => name);
 }
 

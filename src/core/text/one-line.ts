@@ -2,9 +2,9 @@
 import { redactedStart } from "../secrets/redacted-start.ts";
 import { redact } from "../secrets/secrets.ts";
 
-export function oneLine(text: string, most: number): string {
-  const { start, isWhole } = redactedStart(text, most, flatten);
-  return (isWhole && start.length <= most ? start : `${start.slice(0, most - 1)}…`).toWellFormed();
+export function oneLine(text: string, maxLength: number): string {
+  const { start, isWhole } = redactedStart(text, maxLength, flatten);
+  return (isWhole && start.length <= maxLength ? start : `${start.slice(0, maxLength - 1)}…`).toWellFormed();
 }
 
 function flatten(text: string): string {

@@ -8,29 +8,29 @@ export interface Cause {
   readonly hint: string;
 }
 
-export type Found = Omit<Cause, "line">;
+export type YamlMistake = Omit<Cause, "line">;
 /** Detects one kind of mistake in a line, given the lines above it. */
-export type Look = (text: string, above: readonly string[]) => Found | null;
+export type YamlMistakeDetector = (text: string, above: readonly string[]) => YamlMistake | null;
 
 /** Spaces that look like one and are none to YAML, where it looks for one. */
 const otherSpace = /^\s*[^\S\t\n\r ]|:[^\S\t\n\r ]|[^\S\t\n\r ]:/;
 
 /** Checks the line itself, then the next, then the one before. `more` adds detectors for particular files. */
-export function causeNear(lines: readonly string[], line: number, more: readonly Look[] = []): Cause | null {
-  for (const look of [tabs, otherSpaces, ...more, indentation, colons, reserved])
+export function causeNear(lines: readonly string[], line: number, more: readonly YamlMistakeDetector[] = []): Cause | null {
+  for (const detect of [tabs, otherSpaces, ...more, indentation, colons, reserved])
     for (const near of [line, line + 1, line - 1]) {
-      const found = look(lines[near] ?? "", lines.slice(0, Math.max(near, 0)));
+      const found = detect(lines[near] ?? "", lines.slice(0, Math.max(near, 0)));
       if (found !== null) return { line: near, ...found };
     }
   return null;
 }
 
-function tabs(text: string): Found | null {
+function tabs(text: string): YamlMistake | null {
   if (!/^ *\t\s*\S/.test(text)) return null;
   return { says: "it is indented with a tab, and YAML knows only spaces there", hint: "Put spaces for the tab." };
 }
 
-function otherSpaces(text: string): Found | null {
+function otherSpaces(text: string): YamlMistake | null {
   const found = otherSpace.exec(text)?.[0].at(-1);
   if (found === undefined) return null;
   const code = found.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0");
@@ -42,7 +42,7 @@ function otherSpaces(text: string): Found | null {
 }
 
 /** A line begins where one above it does that is still open, or deeper than a key without a value. */
-function indentation(text: string, above: readonly string[]): Found | null {
+function indentation(text: string, above: readonly string[]): YamlMistake | null {
   const column = text.search(/\S/);
   if (column <= 0 || text[column] === "#") return null;
   const hint = "Indent it like the lines that it belongs with.";
@@ -70,14 +70,14 @@ function openColumns(above: readonly string[], column: number): ReadonlySet<numb
   return open.size === 0 ? null : open;
 }
 
-function colons(text: string): Found | null {
+function colons(text: string): YamlMistake | null {
   const [, key = "", rest = ""] = /^\s*(?:- +)*([\w./-]+):(.*)$/.exec(text) ?? [];
   if (/^[^\s/]/.test(rest)) return { says: "a space is missing after the colon", hint: `Write “${key}: ”.` };
   if (!/^\s+[^\s"'|>{[&*#].*:(\s|$)/.test(rest)) return null;
   return { says: "its text holds a colon and a space, as keys do", hint: `Quote the text: ${key}: "…".` };
 }
 
-function reserved(text: string): Found | null {
+function reserved(text: string): YamlMistake | null {
   const [, value = "", mark = ""] = /^\s*(?:- +)*(?:[\w./-]+: +)?(([@`%]).*)$/.exec(text) ?? [];
   if (value.startsWith("```"))
     return { says: "it is the mark of a code block, and no YAML", hint: "Delete the lines with ```." };

@@ -68,7 +68,7 @@ interface Change {
 
 /** Each day is looked up once: hours are asked about at every decision. */
 const changes = new Map<string, Change>();
-const changesMost = 20_000;
+const maxCachedChanges = 20_000;
 
 /** The change of the clocks near that day; without one both offsets are the same. */
 function changeNear(wall: number, zone: string): Change {
@@ -76,7 +76,7 @@ function changeNear(wall: number, zone: string): Change {
   const key = `${zone} ${day}`;
   const known = changes.get(key);
   if (known !== undefined) return known;
-  if (changes.size >= changesMost) changes.clear();
+  if (changes.size >= maxCachedChanges) changes.clear();
   const found = findChange(zone, day - 2 * dayMs, day + 3 * dayMs);
   changes.set(key, found);
   return found;

@@ -5,7 +5,7 @@ import type { Ports } from "../ports/index.ts";
 import type { Form } from "../ports/surface.ts";
 import type { Draft } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
-import type { Asking, SystemPlace, Typed } from "./context.ts";
+import type { CommandContext, SystemPlace, TypedArgs } from "./context.ts";
 import type { ArgsOf, Params, Target } from "./params.ts";
 import type { ChangeTraits, OwnTraits, ReadTraits, VerbTraits } from "./verb-traits.ts";
 
@@ -31,7 +31,7 @@ export type AccessRule =
   /** The catalogue's roles, by name. To bind a role, the caller must hold it or have the right to `bind` it. */
   | { readonly granted: true; readonly verbs: readonly string[] };
 
-interface Described<P extends Params, N extends PortName> {
+interface ActionBase<P extends Params, N extends PortName> {
   /** What people type; may hold a space: "set image". */
   readonly name: string;
   /** One line for help, in the imperative, without a full stop. */
@@ -43,27 +43,27 @@ interface Described<P extends Params, N extends PortName> {
   readonly needs: readonly N[];
 }
 
-export interface ReadAction<P extends Params, N extends PortName, F> extends Described<P, N>, ReadTraits {
+export interface ReadAction<P extends Params, N extends PortName, F> extends ActionBase<P, N>, ReadTraits {
   readonly kind: "read";
   /** Reads the world, changes nothing. */
-  readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Promise<F | Refusal>;
+  readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Promise<F | Refusal>;
   /**
    * Lists what the verb reads, if its targets, `cluster` and `namespace` don't show that. The policy is asked about
    * these. Until then the verb may read only its input and the lists of clusters and kinds.
    */
   readonly looksAt?: (ports: Pick<Ports, N>, args: ArgsOf<P>) => Promise<readonly (Target | SystemPlace)[] | Refusal>;
   /** Pure. */
-  readonly answer: (facts: F, args: ArgsOf<P>, asking: Asking) => Message | Refusal;
+  readonly answer: (facts: F, args: ArgsOf<P>, context: CommandContext) => Message | Refusal;
   /**
    * Returns the answer from caches, so that it can be sent in the acknowledgement itself. null if that would need
    * waiting.
    */
-  readonly ready?: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Message | Refusal | null;
+  readonly ready?: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Message | Refusal | null;
   /** See `ChangeAction.settle`. */
-  readonly settle?: (typed: Typed, said: Said) => Typed | Refusal;
+  readonly settle?: (typed: TypedArgs, context: SettleContext) => TypedArgs | Refusal;
 }
 
-export interface ChangeAction<P extends Params, N extends PortName, F> extends Described<P, N>, ChangeTraits {
+export interface ChangeAction<P extends Params, N extends PortName, F> extends ActionBase<P, N>, ChangeTraits {
   readonly kind: "change";
   /** The version of the verb's meaning. It is part of the digest. */
   readonly schema: number;
@@ -72,23 +72,23 @@ export interface ChangeAction<P extends Params, N extends PortName, F> extends D
    * `countersign rbac` binds them to the verb's approved group. None: it writes to no cluster.
    */
   readonly access?: readonly AccessRule[];
-  readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Promise<F | Refusal>;
+  readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Promise<F | Refusal>;
   /**
    * Pure: the same facts, arguments and request time give the same draft. No verb writes by itself. Dispatch sends the
    * draft's calls unchanged, guards them with the versions that were read, and verifies the goals.
    */
-  readonly decide: (facts: F, args: ArgsOf<P>, asking: Asking) => Draft | Refusal;
+  readonly decide: (facts: F, args: ArgsOf<P>, context: CommandContext) => Draft | Refusal;
   /**
    * Pure. Normalizes the typed arguments so that they mean the same at any time and for anybody: “18:00” becomes a
    * timestamp. The result is stored and planned from. Absent: they stay as typed.
    */
-  readonly settle?: (typed: Typed, said: Said) => Typed | Refusal;
+  readonly settle?: (typed: TypedArgs, context: SettleContext) => TypedArgs | Refusal;
   /** Opened where `observe` refuses with `missing-argument`. */
   readonly form?: OwnAction<P, N>["form"];
 }
 
 /** The context that a command's arguments may depend on. */
-export interface Said {
+export interface SettleContext {
   readonly now: number;
   /** IANA zone of the person. */
   readonly zone: string;
@@ -98,7 +98,7 @@ export interface Said {
 }
 
 /** A verb about the bot's own requests. It needs no plan: it is audited and runs at once. */
-export interface OwnAction<P extends Params, N extends PortName> extends Described<P, N>, OwnTraits {
+export interface OwnAction<P extends Params, N extends PortName> extends ActionBase<P, N>, OwnTraits {
   readonly kind: "own";
   /**
    * The verb gives somebody a right, so a button alone can't run it. Anybody with the bot's token can forge a button's
@@ -107,15 +107,15 @@ export interface OwnAction<P extends Params, N extends PortName> extends Describ
   readonly typedOnly?: true;
   /** The form that asks for the `document` parameter if the command came without one. */
   readonly documentForm?: Omit<OwnForm, "text">;
-  readonly run: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Promise<Message | Refusal>;
+  readonly run: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Promise<Message | Refusal>;
   /**
    * Returns the form that must be submitted before `run`; the submission supplies the `field` parameters. Changes
    * nothing. Absent or null: the verb runs as typed.
    */
-  readonly form?: (ports: Pick<Ports, N>, args: ArgsOf<P>, asking: Asking) => Promise<OwnForm | Refusal | null>;
+  readonly form?: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Promise<OwnForm | Refusal | null>;
 }
 
-export interface AlsoTyped {
+export interface VerbAliases {
   /** In lower case: `get operator`. */
   readonly words?: readonly string[];
   /** `apply`, with a manifest that has this `type` and no `kind`. */
@@ -139,7 +139,7 @@ export interface AnyAction extends VerbTraits {
    */
   readonly asks?: readonly string[];
   /** Aliases that apply if its system is configured. Rules and the audit log use only its name. */
-  readonly alsoTyped?: AlsoTyped;
+  readonly alsoTyped?: VerbAliases;
   /** The title of its group. */
   readonly group?: string;
   readonly name: string;
@@ -152,13 +152,13 @@ export interface AnyAction extends VerbTraits {
   readonly typedOnly?: true;
   readonly documentForm?: Omit<OwnForm, "text">;
   looksAt?(ports: Partial<Ports>, args: unknown): Promise<readonly (Target | SystemPlace)[] | Refusal>;
-  observe?(ports: Partial<Ports>, args: unknown, asking: Asking): Promise<unknown>;
-  answer?(facts: unknown, args: unknown, asking: Asking): Message | Refusal;
-  ready?(ports: Partial<Ports>, args: unknown, asking: Asking): Message | Refusal | null;
-  decide?(facts: unknown, args: unknown, asking: Asking): Draft | Refusal;
-  settle?(typed: Typed, said: Said): Typed | Refusal;
-  run?(ports: Partial<Ports>, args: unknown, asking: Asking): Promise<Message | Refusal>;
-  form?(ports: Partial<Ports>, args: unknown, asking: Asking): Promise<OwnForm | Refusal | null>;
+  observe?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<unknown>;
+  answer?(facts: unknown, args: unknown, context: CommandContext): Message | Refusal;
+  ready?(ports: Partial<Ports>, args: unknown, context: CommandContext): Message | Refusal | null;
+  decide?(facts: unknown, args: unknown, context: CommandContext): Draft | Refusal;
+  settle?(typed: TypedArgs, context: SettleContext): TypedArgs | Refusal;
+  run?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<Message | Refusal>;
+  form?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<OwnForm | Refusal | null>;
 }
 
 export function defineRead<P extends Params, N extends PortName, F>(

@@ -19,7 +19,7 @@ export const checkNeeds = [
   "manifests",
 ] as const;
 
-export interface Checking {
+export interface CheckContext {
   /** These act with the requester's rights. The check itself asks the policy, with `checks.denies`. */
   readonly ports: Pick<Ports, (typeof checkNeeds)[number]>;
   readonly target: Exclude<Target, { readonly kind: "object" }>;
@@ -27,13 +27,13 @@ export interface Checking {
   readonly now: number;
 }
 
-export interface Mend {
+export interface SuggestedFix {
   readonly label: string;
   /** Without the slash command. It must mean the same in every channel. */
   readonly command: string;
 }
 
-export interface ByHand {
+export interface ManualFix {
   readonly says: string;
   readonly paste?: string;
 }
@@ -46,9 +46,9 @@ export interface Problem {
   /** The kind of problem, without figures. A known finding counts as new when this changes. */
   readonly how?: string;
   /** The command that fixes it, or the most useful read if no change does. */
-  readonly mend: Mend;
+  readonly mend: SuggestedFix;
   /** If no verb fixes it: what to do by hand, and the command for that if there is one. */
-  readonly byHand?: ByHand;
+  readonly byHand?: ManualFix;
 }
 
 export type Verdict =
@@ -61,5 +61,5 @@ export interface Check {
   /** One word, which people type to run it alone. */
   readonly name: string;
   readonly set: (typeof checkSets)[number];
-  readonly run: (checking: Checking) => Promise<readonly Verdict[]>;
+  readonly run: (checking: CheckContext) => Promise<readonly Verdict[]>;
 }

@@ -19,11 +19,11 @@ export function orCommands(commands: readonly string[]): string {
 }
 
 /** In backticks, or the whole text of a code span. */
-const ours = /(^|`)\/ops (?=[a-z])/gu;
+const commandPrefixPattern = /(^|`)\/ops (?=[a-z])/gu;
 
 /** Replaces `/ops` with the prefix that people type there: `/deploy restart …`, or `!restart …` in a thread. */
 export function commandsAs(text: string, start: string): string {
-  return text.includes("/ops ") ? text.replace(ours, (_, before: string) => `${before}${start}`) : text;
+  return text.includes("/ops ") ? text.replace(commandPrefixPattern, (_, before: string) => `${before}${start}`) : text;
 }
 
 /** Escapes one of the bot's own commands as Slack would, so that `a < b > c` is not read as a link. */

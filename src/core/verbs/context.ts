@@ -1,7 +1,7 @@
 // Defines what a verb knows about its command: who typed what, where and when.
 import type { RequestId } from "../ids.ts";
 import type { Person } from "../person.ts";
-import type { ChatMessage } from "../ports/rooms.ts";
+import type { ChatMessage } from "../ports/incident-channels.ts";
 import type { Incident } from "../records/incident.ts";
 import type { Change } from "../records/plan.ts";
 import type { Target } from "./params.ts";
@@ -16,7 +16,7 @@ export interface SystemPlace {
 }
 
 /** Who runs a command, when and where. It is the same at planning and at execution. */
-export interface Asking {
+export interface CommandContext {
   readonly person: Person;
   /** When the request was made, in ms: the only time that may enter a plan. */
   readonly requestedAt: number;
@@ -46,4 +46,4 @@ export interface Asking {
 }
 
 /** Parameter name → the text that was typed. */
-export type Typed = Readonly<Record<string, string>>;
+export type TypedArgs = Readonly<Record<string, string>>;

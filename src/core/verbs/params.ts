@@ -78,44 +78,44 @@ export type Params = Readonly<Record<string, Param<unknown>>>;
 
 export type ArgsOf<P extends Params> = { readonly [K in keyof P]: P[K] extends Param<infer T> ? T : never };
 
-interface Words {
+interface ParamHelp {
   readonly usage: string;
   readonly summary: string;
 }
 
 type Reader<T> = (text: string) => T | Refusal;
 
-function needed<T>(place: Param<T>["place"], words: Words, reader: Reader<T>): Param<T> {
+function required<T>(place: Param<T>["place"], help: ParamHelp, reader: Reader<T>): Param<T> {
   return {
     place,
     optional: false,
-    ...words,
+    ...help,
     read: (text) =>
       text === undefined || text === ""
-        ? refuse("missing-argument", `${words.usage} is missing (${words.summary}).`, "Add it to the command.")
+        ? refuse("missing-argument", `${help.usage} is missing (${help.summary}).`, "Add it to the command.")
         : reader(text),
   };
 }
 
-function optional<T>(place: Param<T>["place"], words: Words, reader: Reader<T>): Param<T | undefined> {
-  return { place, optional: true, ...words, read: (text) => (text === undefined ? undefined : reader(text)) };
+function optional<T>(place: Param<T>["place"], help: ParamHelp, reader: Reader<T>): Param<T | undefined> {
+  return { place, optional: true, ...help, read: (text) => (text === undefined ? undefined : reader(text)) };
 }
 
 const asIs: Reader<string> = (text) => text;
 
-export const word = (words: Words): Param<string> => needed("word", words, asIs);
-export const optionalWord = (words: Words): Param<string | undefined> => optional("word", words, asIs);
-export const optionalWordOf = <T>(words: Words, reader: Reader<T>): Param<T | undefined> =>
-  optional("word", words, reader);
-export const rest = (words: Words): Param<string> => needed("rest", words, asIs);
-export const optionalRest = (words: Words): Param<string | undefined> => optional("rest", words, asIs);
+export const word = (help: ParamHelp): Param<string> => required("word", help, asIs);
+export const optionalWord = (help: ParamHelp): Param<string | undefined> => optional("word", help, asIs);
+export const optionalWordOf = <T>(help: ParamHelp, reader: Reader<T>): Param<T | undefined> =>
+  optional("word", help, reader);
+export const rest = (help: ParamHelp): Param<string> => required("rest", help, asIs);
+export const optionalRest = (help: ParamHelp): Param<string | undefined> => optional("rest", help, asIs);
 /** Takes the rest of the command as typed. Only the verb's own `--flags` are removed. */
-export const asTyped = (words: Words): Param<string> => ({ ...needed("rest", words, asIs), isAsTyped: true });
-export const optionalAsTyped = (words: Words): Param<string | undefined> => ({
-  ...optionalRest(words),
+export const asTyped = (help: ParamHelp): Param<string> => ({ ...required("rest", help, asIs), isAsTyped: true });
+export const optionalAsTyped = (help: ParamHelp): Param<string | undefined> => ({
+  ...optionalRest(help),
   isAsTyped: true,
 });
-export const flag = (words: Words): Param<string | undefined> => optional("flag", words, asIs);
+export const flag = (help: ParamHelp): Param<string | undefined> => optional("flag", help, asIs);
 
 /** `--name`: true when given. */
 export function onOff(summary: string): Param<boolean> {
@@ -123,35 +123,35 @@ export function onOff(summary: string): Param<boolean> {
 }
 
 /** A whole number within bounds, both included. */
-export function wholeNumber(words: Words & { readonly min: number; readonly max: number }): Reader<number> {
+export function wholeNumber(help: ParamHelp & { readonly min: number; readonly max: number }): Reader<number> {
   return (text) => {
     // One spelling each: a rule about “0” must not be passed by “00”.
     const value = /^(0|[1-9]\d{0,8})$/.test(text) ? Number(text) : Number.NaN;
-    if (value >= words.min && value <= words.max) return value;
+    if (value >= help.min && value <= help.max) return value;
     return refuse(
       "bad-argument",
-      `${words.usage} must be a whole number from ${words.min} to ${words.max}, not “${text}”.`,
-      `For example ${Math.max(words.min, 1)}.`,
+      `${help.usage} must be a whole number from ${help.min} to ${help.max}, not “${text}”.`,
+      `For example ${Math.max(help.min, 1)}.`,
     );
   };
 }
 
-export function wordOf<T>(words: Words, reader: Reader<T>): Param<T> {
-  return needed("word", words, reader);
+export function wordOf<T>(help: ParamHelp, reader: Reader<T>): Param<T> {
+  return required("word", help, reader);
 }
 
-export function flagOf<T>(words: Words, reader: Reader<T>): Param<T | undefined> {
-  return optional("flag", words, reader);
+export function flagOf<T>(help: ParamHelp, reader: Reader<T>): Param<T | undefined> {
+  return optional("flag", help, reader);
 }
 
 /** `--name a --name b` is `--name a,b`. */
-export function listFlagOf<T>(words: Words, reader: Reader<T>): Param<T | undefined> {
-  return { ...flagOf(words, reader), isList: true };
+export function listFlagOf<T>(help: ParamHelp, reader: Reader<T>): Param<T | undefined> {
+  return { ...flagOf(help, reader), isList: true };
 }
 
 /** The text of a manifest: typed in a form, uploaded, or taken from a message. */
 export function document(summary: string): Param<string> {
-  return needed("document", { usage: "MANIFEST", summary }, asIs);
+  return required("document", { usage: "MANIFEST", summary }, asIs);
 }
 
 /** Asked for by the verb's own form. */
@@ -166,12 +166,12 @@ export function target(spec: TargetSpec & { readonly summary: string }): Param<O
 
 /** One object, a namespace, a cluster or everything. */
 export function scope(
-  spec: Pick<TargetSpec, "isTypedOnly" | "endsText" | "otherwise" | "afterName"> & ScopeWords,
+  spec: Pick<TargetSpec, "isTypedOnly" | "endsText" | "otherwise" | "afterName"> & ScopeHelp,
 ): Param<Target> {
   return resolved<Target>({ ...spec, kinds: spec.kinds ?? [], scope: "object-or-scope" }, true);
 }
 
-interface ScopeWords {
+interface ScopeHelp {
   readonly summary: string;
   readonly kinds?: readonly string[];
 }
@@ -203,7 +203,7 @@ function resolved<T>(spec: TargetSpec & { readonly summary: string }, isOptional
 }
 
 /** Adds a keyword before the parameter: `withKeyword("for", …)` is read from `for 2h`. */
-export function said<T>(word: string, param: Param<T>): Param<T> {
+export function withKeyword<T>(word: string, param: Param<T>): Param<T> {
   return { ...param, after: word };
 }
 
@@ -231,7 +231,7 @@ export function withExample<T>(command: string, read: (text: string) => T | Refu
 /**
  * Formats a duration as one argument that `readDuration` parses back: whole hours, else whole minutes, else seconds.
  */
-export function durationWord(ms: number): string {
+export function formatDurationArg(ms: number): string {
   const unit = (["h", "m"] as const).find((one) => ms % unitMs[one] === 0) ?? "s";
   return `${Math.floor(ms / unitMs[unit])}${unit}`;
 }

@@ -16,7 +16,7 @@ export function alertSources({ systems }: Pick<Deps, "systems">): readonly (Aler
 }
 
 /** Returns why this alert is not known to be firing, as a clause to follow "but". Null while it fires. */
-export async function whyNotFiring(
+export async function firingDoubt(
   deps: Pick<Deps, "systems" | "clock" | "store">,
   { id, truncatedGroups = [] }: Incident,
   name: string,

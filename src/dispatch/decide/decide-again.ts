@@ -2,15 +2,15 @@
 
 import { withVotesOf } from "../../approvals/policy/steps.ts";
 import type { Decision } from "../../core/policy/policy.ts";
-import { asTyped, type Plan } from "../../core/records/plan.ts";
+import { withTypedAs, type Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
-import { isCovered } from "../../core/records/request.ts";
+import { isApprovedWithRun } from "../../core/records/request.ts";
 import { approvalStepVerb } from "../../core/records/run.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { verbOf } from "../hooks.ts";
 import { questionAbout } from "../plan/question.ts";
-import { decideNow, type Through } from "./decide-now.ts";
+import { decideNow, type FreezeOptions } from "./decide-now.ts";
 import { requesterOf } from "./requester.ts";
 import { requestedIn, withIncidents } from "./with-incidents.ts";
 
@@ -21,7 +21,7 @@ export async function decideAgain(
   deps: Deps,
   request: Request,
   plan: Plan,
-  how: Through = {},
+  how: FreezeOptions = {},
 ): Promise<Decision | Refusal> {
   const action = verbOf(deps, request.invocation.verb);
   const person = await requesterOf(deps, request);
@@ -34,7 +34,7 @@ export async function decideAgain(
     );
   // It changes nothing, and the runbook says who approves it.
   if (action.name === approvalStepVerb) return { kind: "allow", rules: [], because: [], policy: deps.policy().digest };
-  const whole = asTyped(request.plan, plan);
+  const whole = withTypedAs(request.plan, plan);
   const about = await questionAbout(deps, { action, invocation: request.invocation }, whole, {
     person,
     now: deps.clock.now(),
@@ -44,5 +44,5 @@ export async function decideAgain(
   });
   const question = await withIncidents(deps, about, requestedIn(request));
   const decision = isRefusal(question) ? question : await decideNow(deps, question, how);
-  return !isRefusal(decision) && isCovered(request) ? withVotesOf(request.under, decision) : decision;
+  return !isRefusal(decision) && isApprovedWithRun(request) ? withVotesOf(request.under, decision) : decision;
 }

@@ -1,6 +1,6 @@
 // Asks the current policy, including the freezes that people set. All changes are decided this way.
 
-import { withFreezes } from "../../approvals/freezes/set-freezes.ts";
+import { withFreezes } from "../../approvals/freezes/manual-freezes.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -9,12 +9,12 @@ import { freezesOrRefusal } from "../emergencies/read-freezes.ts";
 import { withIncidents } from "./with-incidents.ts";
 
 /** Only break-glass goes through freezes, and only where the policy says so. */
-export interface Through {
+export interface FreezeOptions {
   readonly throughFreezes?: boolean;
 }
 
 /** Refuses with `freezes-unknown` if the freezes can't be read. They are not read for what no freeze can stop. */
-export async function decideNow(deps: Deps, question: Question, how: Through = {}): Promise<Decision | Refusal> {
+export async function decideNow(deps: Deps, question: Question, how: FreezeOptions = {}): Promise<Decision | Refusal> {
   const asked = question.incidents === undefined ? await withIncidents(deps, question) : question;
   if (isRefusal(asked)) return asked;
   const policy = await policyWithFreezes(deps, question, how);
@@ -24,7 +24,7 @@ export async function decideNow(deps: Deps, question: Question, how: Through = {
 export async function policyWithFreezes(
   deps: Pick<Deps, "policy" | "freezesNow" | "clock" | "log">,
   question: Pick<Question, "verbKind" | "places">,
-  how: Through = {},
+  how: FreezeOptions = {},
 ): Promise<Policy | Refusal> {
   if (how.throughFreezes === true) return { ...deps.policy(), freezes: [] };
   if (question.verbKind !== "change" || question.places.length === 0) return deps.policy();

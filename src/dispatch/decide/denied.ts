@@ -2,7 +2,7 @@
 import type { Decision } from "../../core/policy/policy.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
-export interface Of {
+export interface DenialContext {
   /** The verb to pass to `can-i`. */
   readonly verb: string;
   /** The target in full, for can-i. */
@@ -19,7 +19,7 @@ export interface Of {
 
 export type Denial = Extract<Decision, { kind: "deny" }>;
 
-export function denied(decision: Denial, of: Of): Refusal {
+export function denied(decision: Denial, of: DenialContext): Refusal {
   const message = of.about === undefined ? decision.reason : `${of.about}: ${decision.reason}`;
   if (decision.code === "frozen")
     return refuse(

@@ -3,7 +3,7 @@
 import { asksAboutIncidents } from "../../approvals/policy/match-incident.ts";
 import type { IncidentReads } from "../../core/ports/incidents.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { isOngoing, mostOngoing, ongoingStates } from "../../core/records/incident.ts";
+import { isOngoing, maxOngoingIncidents, ongoingStates } from "../../core/records/incident.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
@@ -12,7 +12,7 @@ import type { Deps } from "../deps.ts";
 
 export function ongoingIncidents({ incidents }: { readonly incidents: IncidentReads }): Promise<readonly Incident[]> {
   // Reopened ones can exceed the limit for new ones.
-  return incidents.list({ states: ongoingStates, limit: 5 * mostOngoing });
+  return incidents.list({ states: ongoingStates, limit: 5 * maxOngoingIncidents });
 }
 
 type Reading = { readonly incidents: IncidentReads };

@@ -1,11 +1,11 @@
 // Wraps clusters so that no read returns what a policy rule denies to `get`, `describe` or `events`.
-import { fitsAny } from "../../approvals/policy/glob.ts";
+import { matchesAnyWildcard } from "../../approvals/policy/glob.ts";
 import { asGet } from "../../approvals/policy/implied.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { placeOf } from "../../changes/object-places.ts";
 import { type Kind, resourceName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import { askerOf, type Implied, type Place, type Policy } from "../../core/policy/policy.ts";
+import { policyRequesterOf, type Implied, type Place, type Policy } from "../../core/policy/policy.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { RecentChange } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -16,7 +16,7 @@ type Deciding = Pick<Deps, "policy" | "clock">;
 /** Refuses if a rule denies one of these reads. A missing rule denies nothing: the calling verb has its own rule. */
 export function deniedRead({ policy, clock }: Deciding, person: Person, reads: readonly Implied[]): Refusal | null {
   for (const read of reads) {
-    const asked = { who: askerOf(person), risks: [], dryRun: false, now: clock.now() };
+    const asked = { who: policyRequesterOf(person), risks: [], dryRun: false, now: clock.now() };
     const decision = decidePolicy(policy(), { ...read, ...asked, verbKind: "read" });
     if (decision.kind === "deny" && decision.code === "denied-by-policy")
       return refuse(
@@ -44,7 +44,7 @@ function mayDenyReads({ rules }: Policy): boolean {
     ({ effect, match: { verbs, verbKinds } }) =>
       effect.kind === "deny" &&
       (verbKinds.length === 0 || verbKinds.includes("read")) &&
-      (verbs.length === 0 || ["get", "describe", "events"].some((verb) => fitsAny(verbs, verb))),
+      (verbs.length === 0 || ["get", "describe", "events"].some((verb) => matchesAnyWildcard(verbs, verb))),
   );
 }
 

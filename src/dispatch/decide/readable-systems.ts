@@ -2,7 +2,7 @@
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { questionOf } from "../../approvals/policy/question.ts";
 import type { Person } from "../../core/person.ts";
-import { askerOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/policy.ts";
 import type { PageServer, SignalServer, Systems } from "../../core/ports/systems.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";
@@ -21,7 +21,7 @@ export function readableSystems(
       inSystem(server.system, { cluster: info?.name ?? "", environment: info?.environment ?? "" }),
     );
     const question = questionOf({
-      ...{ verb: name, verbKind: kind, args: {}, who: askerOf(person), beneficiary: null },
+      ...{ verb: name, verbKind: kind, args: {}, who: policyRequesterOf(person), beneficiary: null },
       ...{ dryRun: false, now: deps.clock.now(), places, risks: [] },
     });
     return decidePolicy(deps.policy(), question).kind !== "deny";

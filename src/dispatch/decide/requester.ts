@@ -1,30 +1,30 @@
 // Looks up the current identity of a requester, for policy decisions and for calls to clusters.
 
 import { agentIn, type Person, type PersonRef } from "../../core/person.ts";
-import type { Under } from "../../core/records/request.ts";
+import type { ParentRun } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
-type Knowing = Pick<Deps, "people" | "inForce">;
+type RequesterDeps = Pick<Deps, "people" | "inForce">;
 
 /**
  * For a step, the policy sees the requester and clusters see the account. A sign-in expires overnight, so the groups of
  * the last one count. A person who has left or signed out is still refused. An agent's proposal stays the agent's.
  */
 export async function requesterOf(
-  deps: Knowing,
-  { requester, under }: { readonly requester: PersonRef; readonly under?: Pick<Under, "account"> },
+  deps: RequesterDeps,
+  { requester, under }: { readonly requester: PersonRef; readonly under?: Pick<ParentRun, "account"> },
 ): Promise<Person | Refusal> {
   const self = await deps.people.person(requester.userId);
   const found = isRefusal(self) ? self : { ...self, ...agentIn(requester) };
   if (isRefusal(found) || under === undefined) return found;
   const { isLapsed, lapsedGroups = [], unknownGroups: _, ...known } = found;
   const person = isLapsed === true ? { ...known, groups: [...known.groups, ...lapsedGroups] } : found;
-  return whyAnother(requester, found) ?? asAccount(deps, person, under.account);
+  return checkSamePerson(requester, found) ?? asAccount(deps, person, under.account);
 }
 
-export function whyAnother(requester: PersonRef, now: Person): Refusal | null {
+export function checkSamePerson(requester: PersonRef, now: Person): Refusal | null {
   if (!requester.human.startsWith("oidc:") || now.subject === null || now.human === requester.human) return null;
   return refuse(
     "not-linked",

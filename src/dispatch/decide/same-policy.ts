@@ -7,7 +7,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
  * `since` identifies the policy that was in force before the decision. Replicas learn of an accepted policy a moment
  * after it is stored. A request decided in that moment is decided again, so nothing starts under a replaced policy.
  */
-export async function whyNotUnder(since: number | null, tx: Pick<Tx, "settings">): Promise<Refusal | null> {
+export async function checkSamePolicy(since: number | null, tx: Pick<Tx, "settings">): Promise<Refusal | null> {
   const stored = await tx.settings.get("policy");
   if (!isJsonObject(stored)) return null;
   const at = numberAt(stored, Number.NaN, "at");

@@ -6,7 +6,7 @@ import type { Deps } from "../deps.ts";
 import { requesterOf } from "./requester.ts";
 
 /** The policy sees the requester. Clusters see the account of schedules. */
-export async function unattended(deps: Deps, requester: PersonRef): Promise<Person | Refusal> {
+export async function unattendedIdentity(deps: Deps, requester: PersonRef): Promise<Person | Refusal> {
   const account = deps.inForce().schedules?.account;
   if (account === undefined)
     return refuse(

@@ -4,18 +4,18 @@ import { asksAboutIncidents, mayBeAbout } from "../../approvals/policy/match-inc
 import type { PersonRef } from "../../core/person.ts";
 import { isHuman, refOf } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
-import { askerOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/policy.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import type { OpenIncident, SetBy } from "../../core/records/incident-powers.ts";
+import type { OpenIncident, SeveritySetter } from "../../core/records/incident-powers.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
 import { withFacts } from "../hooks.ts";
-import { whyNotFiring } from "./alert-firing.ts";
+import { firingDoubt } from "./alert-firing.ts";
 import { ongoingIncidents } from "./incident-guard.ts";
-import { whyAnother } from "./requester.ts";
+import { checkSamePerson } from "./requester.ts";
 import { withCi } from "./with-ci.ts";
 
 export interface RequestedIn extends Pick<Request, "requester" | "authors"> {
@@ -26,7 +26,7 @@ export interface RequestedIn extends Pick<Request, "requester" | "authors"> {
 
 /** The channel that a private incident has left gives no powers: outsiders are still in it. */
 export function typedIn(
-  { incident, channelId, person }: Asking,
+  { incident, channelId, person }: CommandContext,
   verb: string,
   authors: readonly PersonRef[] = [],
 ): RequestedIn {
@@ -69,9 +69,9 @@ export async function withIncidents(
 }
 
 /** Asked at every decision, so also right before a relaxed request runs. */
-async function withDoubt(deps: Deps, incident: Incident, setBy: SetBy): Promise<SetBy> {
+async function withDoubt(deps: Deps, incident: Incident, setBy: SeveritySetter): Promise<SeveritySetter> {
   if (setBy.kind !== "alert" || !setBy.isTrusted || setBy.hasStopped === true) return setBy;
-  const doubt = await whyNotFiring(deps, incident, setBy.name);
+  const doubt = await firingDoubt(deps, incident, setBy.name);
   return doubt === null ? setBy : { ...setBy, doubt };
 }
 
@@ -83,17 +83,17 @@ async function setterOf(
   deps: Deps,
   { severity, severityBy: by }: Incident,
   { origin, gains }: { readonly origin: RequestedIn; readonly gains: string | undefined },
-): Promise<SetBy | Refusal> {
+): Promise<SeveritySetter | Refusal> {
   if (by.kind === "proposed") return by;
   if (by.kind === "alert") return { ...by, isTrusted: deps.inForce().incidents.alerts?.trusted[by.name] === severity };
   const { name, userId, human } = by.person;
   const setter = await deps.people.person(userId);
   // A directory that is away for a moment must not take the powers away for good.
   if (isRefusal(setter)) return setter.code === "identity-unknown" ? setter : { kind: "gone", name };
-  if (setter.runsAs !== undefined || whyAnother(by.person, setter) !== null) return { kind: "gone", name };
+  if (setter.runsAs !== undefined || checkSamePerson(by.person, setter) !== null) return { kind: "gone", name };
   const gainer = gains === undefined ? null : await deps.people.person(gains);
   if (isRefusal(gainer)) return gainer;
   const involved = [origin.requester, ...origin.authors, ...(gainer === null ? [] : [refOf(gainer)])];
   const isInvolved = involved.some((one) => one.userId === userId || one.human === human || isHuman(setter, one.human));
-  return isInvolved ? { kind: "involved", name } : { kind: "person", name, who: askerOf(setter) };
+  return isInvolved ? { kind: "involved", name } : { kind: "person", name, who: policyRequesterOf(setter) };
 }

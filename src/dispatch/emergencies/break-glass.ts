@@ -1,34 +1,34 @@
 // Lets a waiting request run without its missing approvals (break-glass).
 // The use, its notifications and its review are stored together or not at all.
 
-import { unreviewed } from "../../approvals/lifecycle/review.ts";
-import { againWords, endWords } from "../../approvals/lifecycle/words.ts";
-import { checkGlassReason, mayBreak, notSetUp, tooLong } from "../../approvals/policy/break-glass.ts";
+import { checkUnreviewedUses } from "../../approvals/lifecycle/break-glass-review.ts";
+import { requestAgainHint, formatRequestEnd } from "../../approvals/lifecycle/messages.ts";
+import { checkBreakGlassReason, checkBreakGlass, breakGlassNotSetUp, checkBreakGlassDuration as tooLong } from "../../approvals/policy/break-glass.ts";
 import { changeView } from "../../changes/view.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
-import type { BreakGlasses, Offer, Use, Used } from "../../core/ports/break-glass.ts";
+import type { BreakGlassPort, BreakGlassOffer, BreakGlassAttempt, BreakGlassResult } from "../../core/ports/break-glass.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
 import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
-import { isOver, type Request, standingGlass } from "../../core/records/request.ts";
+import { isOver, type Request, activeBreakGlassUse } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import type { Deps } from "../deps.ts";
-import { mayWrite } from "../execute/may-write.ts";
+import { checkMayWrite } from "../execute/may-write.ts";
 import { questionAbout } from "../plan/question.ts";
 import { offerMessage } from "../render/break-glass.ts";
 import { transition } from "../request/transition.ts";
 import { isVoteToken, voteToken } from "../vote/vote-token.ts";
-import { toldOf } from "./glass-told.ts";
-import { giveReview, openReview, tellBroken } from "./reviews.ts";
+import { breakGlassRecipients } from "./break-glass-recipients.ts";
+import { giveReview, openReview, notifyBreakGlassUsed } from "./reviews.ts";
 
-export function breakGlassPort(deps: Deps): BreakGlasses {
+export function breakGlassPort(deps: Deps): BreakGlassPort {
   return {
     offer: (id, by) => offer(deps, id, by),
-    use: (use) => breakOpen(deps, use),
+    use: (use) => useBreakGlass(deps, use),
     review: (id, verdict) => giveReview(deps, id, verdict),
     async reviews(limit) {
       const open = await deps.store.reviews.list({ state: "open", limit });
@@ -39,7 +39,7 @@ export function breakGlassPort(deps: Deps): BreakGlasses {
   };
 }
 
-async function offer(deps: Deps, id: RequestId, by: Person): Promise<Offer | Refusal> {
+async function offer(deps: Deps, id: RequestId, by: Person): Promise<BreakGlassOffer | Refusal> {
   const found = await breakable(deps, id, by);
   if (isRefusal(found)) return found;
   const { request } = found;
@@ -59,22 +59,22 @@ interface Breakable {
 
 /** Checks all that can be known before the confirmation is typed. The use repeats these checks. */
 async function breakable(deps: Deps, id: RequestId, by: Person): Promise<Breakable | Refusal> {
-  const sealed = deps.sealedBecause();
-  if (sealed !== null) return sealed;
+  const locked = deps.checkChangesAllowed();
+  if (locked !== null) return locked;
   const request = await deps.store.requests.get(id);
   if (request === null)
     return refuse("no-such-request", `There is no request ${id}.`, "See the open ones: `/ops approvals`");
   if (isOver(request))
-    return refuse("request-over", `${id} has already ended: ${endWords(request)}.`, againWords(request));
+    return refuse("request-over", `${id} has already ended: ${formatRequestEnd(request)}.`, requestAgainHint(request));
   const rule = deps.policy().breakGlass;
   const question = await questionFor(deps, request, by);
   if (isRefusal(question)) return question;
-  const refusal = mayBreak(rule, { request, by, question });
-  if (refusal !== null || rule === undefined) return refusal ?? notSetUp();
-  const held = tooLongFor(rule, request) ?? (await heldBack(deps, request, rule));
+  const refusal = checkBreakGlass(rule, { request, by, question });
+  if (refusal !== null || rule === undefined) return refusal ?? breakGlassNotSetUp();
+  const held = checkBreakGlassDuration(rule, request) ?? (await checkNotBlocked(deps, request, rule));
   if (held !== null) return held;
   const open = await openUses(deps.store, by);
-  return unreviewed(open, rule.openUses, deps.clock.now()) ?? { request, rule };
+  return checkUnreviewedUses(open, rule.openUses, deps.clock.now()) ?? { request, rule };
 }
 
 /** Includes uses from before this person linked their account. */
@@ -83,7 +83,7 @@ async function openUses(store: Pick<Tx, "reviews"> | Pick<Store, "reviews">, by:
   return open.filter((review) => isHuman(by, review.by.human));
 }
 
-export function tooLongFor(
+export function checkBreakGlassDuration(
   rule: Pick<BreakGlass, "maxForMs">,
   { id, plan }: Pick<Request, "id" | "plan">,
 ): Refusal | null {
@@ -93,7 +93,7 @@ export function tooLongFor(
 }
 
 /** Denying rules, freezes and halts still apply: break-glass only replaces missing approvals. */
-async function heldBack(deps: Deps, request: Request, rule: BreakGlass): Promise<Refusal | null> {
+async function checkNotBlocked(deps: Deps, request: Request, rule: BreakGlass): Promise<Refusal | null> {
   const decision = await decideAgain(deps, request, request.plan, { throughFreezes: rule.throughFreezes });
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny")
@@ -102,7 +102,7 @@ async function heldBack(deps: Deps, request: Request, rule: BreakGlass): Promise
       decision.reason,
       `Break-glass only replaces missing approvals. See why it is refused: \`/ops why ${request.id}\``,
     );
-  return mayWrite(deps, request, { throughFreezes: rule.throughFreezes });
+  return checkMayWrite(deps, request, { throughFreezes: rule.throughFreezes });
 }
 
 function questionFor(deps: Deps, request: Request, person: Person): Promise<Question | Refusal> {
@@ -120,13 +120,13 @@ export function targetOf({ changes }: Pick<Plan, "changes">): string {
   return only !== undefined && more.length === 0 ? only : (clusters[0] ?? only ?? "");
 }
 
-async function breakOpen(deps: Deps, use: Use): Promise<Used | Refusal> {
+async function useBreakGlass(deps: Deps, use: BreakGlassAttempt): Promise<BreakGlassResult | Refusal> {
   const found = await breakable(deps, use.id, use.by);
   if (isRefusal(found)) return found;
   const { request, rule } = found;
-  const wrong = notConfirmed(deps, request, use) ?? checkGlassReason(rule, use.reason);
+  const wrong = notConfirmed(deps, request, use) ?? checkBreakGlassReason(rule, use.reason);
   if (wrong !== null) return wrong;
-  const told = await toldOf(deps, rule, request, use.by);
+  const told = await breakGlassRecipients(deps, rule, request, use.by);
   const { throughFreezes, startWithinMs } = rule;
   const shown = { version: request.version, digest: request.plan.digest };
   const opened = await transition(
@@ -137,9 +137,9 @@ async function breakOpen(deps: Deps, use: Use): Promise<Used | Refusal> {
       byUserId: use.by.account.userId,
       also: async (tx, next) => {
         const open = await openUses(tx, use.by);
-        const missing = unreviewed(open, rule.openUses, deps.clock.now());
+        const missing = checkUnreviewedUses(open, rule.openUses, deps.clock.now());
         if (missing !== null) return missing;
-        await tellBroken(tx, next, { review: await openReview(tx, next, rule), ...told });
+        await notifyBreakGlassUsed(tx, next, { review: await openReview(tx, next, rule), ...told });
         return null;
       },
     },
@@ -148,7 +148,7 @@ async function breakOpen(deps: Deps, use: Use): Promise<Used | Refusal> {
 }
 
 /** Checks that this person typed the confirmation into their own form, for exactly this version and digest. */
-function notConfirmed(deps: Deps, request: Request, { by, token, typed }: Use): Refusal | null {
+function notConfirmed(deps: Deps, request: Request, { by, token, typed }: BreakGlassAttempt): Refusal | null {
   const again = `Try again: \`/ops breakglass ${request.id} because …\``;
   const subject = { request, choice: "break-glass", userId: by.account.userId } as const;
   if (!isVoteToken(token, subject, deps.clock.now()))
@@ -167,8 +167,8 @@ function notConfirmed(deps: Deps, request: Request, { by, token, typed }: Use): 
 }
 
 /** Checks at execution that the person who used break-glass still may, under the current policy. */
-export async function glassNow(deps: Deps, request: Request, plan: Plan): Promise<Refusal | null> {
-  const glass = standingGlass(request);
+export async function recheckBreakGlass(deps: Deps, request: Request, plan: Plan): Promise<Refusal | null> {
+  const glass = activeBreakGlassUse(request);
   const none = refuse(
     "breakglass-forbidden",
     `${request.id} changed after break-glass was used on it.`,
@@ -180,10 +180,10 @@ export async function glassNow(deps: Deps, request: Request, plan: Plan): Promis
   if (!isHuman(by, glass.by.human)) return none;
   const planned = { ...request, plan };
   const question = await questionFor(deps, planned, by);
-  return isRefusal(question) ? question : mayBreak(deps.policy().breakGlass, { request: planned, by, question });
+  return isRefusal(question) ? question : checkBreakGlass(deps.policy().breakGlass, { request: planned, by, question });
 }
 
 /** True only if the policy allowed it at the time of the use, and still does. */
 export function goesThroughFreezes(deps: Pick<Deps, "policy">, request: Request): boolean {
-  return standingGlass(request)?.throughFreezes === true && deps.policy().breakGlass?.throughFreezes === true;
+  return activeBreakGlassUse(request)?.throughFreezes === true && deps.policy().breakGlass?.throughFreezes === true;
 }

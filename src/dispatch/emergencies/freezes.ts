@@ -7,20 +7,20 @@ import type { Calendar } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { CalendarWindow, Freezes, FreezesNow } from "../../core/ports/freezes.ts";
 import type { Job, Store } from "../../core/ports/store.ts";
-import { readSetFreezes } from "../../core/records/freezes.ts";
+import { readStoredFreezes } from "../../core/records/freezes.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { append } from "../append.ts";
-import { frozenThere } from "../decide/frozen-there.ts";
+import { appendAudit } from "../append-audit.ts";
+import { freezesAtTarget } from "../decide/freezes-at-target.ts";
 import type { Deps } from "../deps.ts";
 import { entryOf, withEntry } from "../execute/setting-entry.ts";
-import { plainEvent } from "../record.ts";
+import { plainEvent } from "../audit-events.ts";
 import { freezesKnown, freezesOrRefusal } from "./read-freezes.ts";
 
 /** Reads the store on each call, so every process sees a new freeze with its next question. */
 export function freezesInStore(store: Pick<Store, "settings">, clock: Pick<Clock, "now">): FreezesNow {
   return async () => {
     const asOf = clock.now();
-    const freezes = readSetFreezes(await store.settings.get("freezes"));
+    const freezes = readStoredFreezes(await store.settings.get("freezes"));
     if (freezes === null) throw new Error("the stored freezes are not a list of freezes");
     return { freezes, asOf };
   };
@@ -31,7 +31,7 @@ export function freezesPort(deps: Deps): Freezes {
     set: () => freezesOrRefusal(deps),
     calendar: (name, now) => windowOfCalendar(deps.policy().calendars ?? [], name, now),
     overview: (now) => freezesKnown(deps, now),
-    overviewOf: (now, there) => frozenThere(deps, now, there),
+    overviewOf: (now, there) => freezesAtTarget(deps, now, there),
   };
 }
 
@@ -66,7 +66,7 @@ export function freezeJob(request: RequestId, freeze: { readonly name: string; r
 }
 
 /** Announces the end once: the entry is removed with the audit record, so a second job finds nothing. */
-export async function freezeOver(deps: Deps, job: Job): Promise<void> {
+export async function recordFreezeEnd(deps: Deps, job: Job): Promise<void> {
   const [, name = "", until = ""] = job.id.split(":");
   await deps.store.transact(async (tx) => {
     const list = await tx.settings.get("freezes");
@@ -75,7 +75,7 @@ export async function freezeOver(deps: Deps, job: Job): Promise<void> {
     await tx.settings.set("freezes", withEntry(list, name, null));
     const says = `Freeze ${name} ended as planned.`;
     const details = { freeze: name, until: Number(until), reason: textAt(entry, "reason"), says };
-    await append(tx, plainEvent("freeze.ended", { actor: null, details }), deps.channels.audit);
+    await appendAudit(tx, plainEvent("freeze.ended", { actor: null, details }), deps.channels.audit);
   });
   deps.nudge();
 }

@@ -1,16 +1,16 @@
 // Reads the freezes that people have set, and refuses when they can't be read.
-import { asksForTime, courseOf } from "../../approvals/freezes/freeze-course.ts";
-import { windowsToCome, zoneOf } from "../../approvals/freezes/freeze-times.ts";
-import { asFreeze } from "../../approvals/freezes/set-freezes.ts";
+import { hasTimeConditions, freezeScheduleOf } from "../../approvals/freezes/freeze-schedule.ts";
+import { upcomingWindows, zoneOf } from "../../approvals/freezes/freeze-times.ts";
+import { asFreeze } from "../../approvals/freezes/manual-freezes.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Freeze } from "../../core/policy/policy.ts";
 import type { FreezeTimes } from "../../core/ports/freezes.ts";
 import {
-  type FreezesSeen,
+  type FreezesSnapshot,
   freezesMaxAgeMs,
-  frozenWords,
-  type SetFreeze,
-  scopeWords,
+  formatFrozenScope,
+  type StoredFreeze,
+  formatFreezeScope,
 } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
@@ -18,8 +18,8 @@ import type { Deps } from "../deps.ts";
 type View = Pick<Deps, "freezesNow" | "clock" | "log">;
 
 /** Fail closed: without a fresh view nothing is changed, and the refusal says so. */
-export async function freezesOrRefusal(deps: View): Promise<readonly SetFreeze[] | Refusal> {
-  let seen: FreezesSeen;
+export async function freezesOrRefusal(deps: View): Promise<readonly StoredFreeze[] | Refusal> {
+  let seen: FreezesSnapshot;
   try {
     seen = await deps.freezesNow();
   } catch (error) {
@@ -49,24 +49,24 @@ export async function freezesKnown(
   const configured = deps.policy().freezes.map((freeze) => timesOfConfigured(freeze, now));
   const persons = set.map((freeze): FreezeTimes => {
     const { name, reason, by } = freeze;
-    return { name, reason, by, scope: frozenWords(freeze), ...allTimesOf(asFreeze(freeze), now) };
+    return { name, reason, by, scope: formatFrozenScope(freeze), ...allTimesOf(asFreeze(freeze), now) };
   });
   return [...configured, ...persons].filter((one) => one.inForce || one.begins !== null).sort(soonest);
 }
 
 function timesOfConfigured(freeze: Freeze, now: number): FreezeTimes {
   const { name, reason, match } = freeze;
-  return { name, reason, by: null, scope: matchWords(match), ...allTimesOf(freeze, now) };
+  return { name, reason, by: null, scope: formatMatch(match), ...allTimesOf(freeze, now) };
 }
 
 function allTimesOf(freeze: Freeze, now: number) {
   const { match, window } = freeze;
-  const windows = asksForTime(match) ? [] : windowsToCome(window, now);
-  return { ...courseOf(freeze, now), zone: zoneOf(window) ?? match.if?.zone ?? "UTC", windows };
+  const windows = hasTimeConditions(match) ? [] : upcomingWindows(window, now);
+  return { ...freezeScheduleOf(freeze, now), zone: zoneOf(window) ?? match.if?.zone ?? "UTC", windows };
 }
 
-function matchWords(match: Match): string {
-  const words = scopeWords(match);
+function formatMatch(match: Match): string {
+  const words = formatFreezeScope(match);
   const more = [
     ...(match.groups.length === 0 ? [] : [`asked by ${match.groups.join(", ")}`]),
     ...(match.names.length === 0 ? [] : [`named ${match.names.join(", ")}`]),

@@ -1,23 +1,23 @@
 // Opens the review of a break-glass use, reminds reviewers, escalates when overdue, and records verdicts.
-import { reviewed } from "../../approvals/lifecycle/review.ts";
+import { addVerdict } from "../../approvals/lifecycle/break-glass-review.ts";
 import type { GroupName, RequestId } from "../../core/ids.ts";
 import type { Message } from "../../core/messages/message.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { GivenVerdict } from "../../core/ports/break-glass.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
-import { type Request, standingGlass } from "../../core/records/request.ts";
+import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { append } from "../append.ts";
+import { appendAudit } from "../append-audit.ts";
 import type { Deps } from "../deps.ts";
-import { plainEvent } from "../record.ts";
+import { plainEvent } from "../audit-events.ts";
 import { alarmMessage, dueMessage, reviewedMessage } from "../render/break-glass.ts";
 import { cardKey } from "../request/messages.ts";
-import type { Told } from "./glass-told.ts";
+import type { BreakGlassRecipients } from "./break-glass-recipients.ts";
 
 /** Runs in the transaction of the use. The jobs only remind; the review holds the deadline. */
 export async function openReview(tx: Tx, request: Request, rule: BreakGlass): Promise<Review> {
-  const glass = standingGlass(request);
+  const glass = activeBreakGlassUse(request);
   if (glass === null) throw new Error(`${request.id} was not opened by break-glass`);
   const review: Review = {
     ...{ id: `${request.id}:${glass.at}`, revision: 1, request: request.id, title: request.plan.title },
@@ -38,22 +38,22 @@ function concernedBy({ requester, beneficiary, authors }: Request): readonly Per
 }
 
 /** One message each, at once, to channels and people alike. */
-export async function tellBroken(
+export async function notifyBreakGlassUsed(
   tx: Tx,
   request: Request,
-  { review, to, untold }: Told & { readonly review: Review },
+  { review, to, untold }: BreakGlassRecipients & { readonly review: Review },
 ): Promise<void> {
-  await tellEach(tx, review, { to, about: "used", message: alarmMessage(request, review, untold) });
+  await notifyEach(tx, review, { to, about: "used", message: alarmMessage(request, review, untold) });
 }
 
-interface Telling {
+interface ReviewNotification {
   readonly to: readonly string[];
   readonly about: string;
   readonly message: Message;
 }
 
 /** A person's id as the channel reaches them directly: docs.slack.dev/reference/methods/chat.postMessage, "Channels". */
-async function tellEach(tx: Tx, review: Review, { to, about, message }: Telling): Promise<void> {
+async function notifyEach(tx: Tx, review: Review, { to, about, message }: ReviewNotification): Promise<void> {
   for (const channelId of new Set(to)) {
     const key = `break-glass:${about}:${review.id}:${channelId}`;
     await tx.outbox.put({
@@ -76,7 +76,7 @@ export async function giveReview(deps: Deps, id: RequestId, given: GivenVerdict)
         `There is no break-glass on ${id} that needs a review.`,
         "See those that do: `/ops reviews`",
       );
-    const next = reviewed(open, given, deps.clock.now());
+    const next = addVerdict(open, given, deps.clock.now());
     if (isRefusal(next)) return next;
     if (!(await tx.reviews.replace(next, open.revision)))
       throw new Error(`review ${open.id} changed within its transaction`);
@@ -91,12 +91,12 @@ async function recordVerdict(deps: Deps, tx: Tx, review: Review, given: GivenVer
   const choice = given.ok ? "ok" : "not-ok";
   const details = { review: review.id, choice, reason: given.reason };
   const event = { ...plainEvent("review.given", { actor: given.by, details }), request: review.request };
-  await append(tx, event, deps.channels.audit);
+  await appendAudit(tx, event, deps.channels.audit);
   if (review.state === "open") return;
   const reviewers = review.verdicts.map((verdict) => verdict.by.userId);
   const ended = { review: review.id, state: review.state, reviewers, usedBy: review.by.userId };
   const done = { ...plainEvent("review.done", { actor: null, details: ended }), request: review.request };
-  await append(tx, done, deps.channels.audit);
+  await appendAudit(tx, done, deps.channels.audit);
   const request = await tx.requests.get(review.request);
   if (request === null) return;
   const thread = { key: cardKey(request) };
@@ -128,13 +128,13 @@ export async function reviewDue(deps: Deps, job: Job): Promise<void> {
     if (!(await tx.reviews.replace(next, now.revision))) throw new Error(`review ${id} changed within its transaction`);
     const about = isOverdue ? "overdue" : "reminder";
     const to = [...channels, ...people.filter((userId) => !isConcerned(review, userId))];
-    await tellEach(tx, review, { to, about, message: dueMessage(review, about) });
+    await notifyEach(tx, review, { to, about, message: dueMessage(review, about) });
     if (!isOverdue) return;
     const missing = review.rule.count - review.verdicts.length;
     const says = `It still needs ${missing} ${missing === 1 ? "review" : "reviews"}. Until then ${review.by.name} can't use break-glass.`;
     const details = { review: id, usedBy: review.by.userId, missing, escalatedTo: escalateTo ?? group, says };
     const event = { ...plainEvent("review.overdue", { actor: null, details }), request: review.request };
-    await append(tx, event, deps.channels.audit);
+    await appendAudit(tx, event, deps.channels.audit);
   });
   deps.nudge();
 }

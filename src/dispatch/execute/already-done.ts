@@ -10,15 +10,15 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { meaningFor } from "../../kubernetes/normalise.ts";
+import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import type { Deps } from "../deps.ts";
-import type { Acting, Executing } from "../handling.ts";
+import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
-import { waiting } from "../request/asked-before.ts";
+import { waitingStates } from "../request/repeated-command.ts";
 import { requestsLike } from "../request/duplicates.ts";
 import { isMadeIn, isRepeatable, isSameChange, reachesGoalOf } from "../request/same-change.ts";
 import { transition } from "../request/transition.ts";
-import { actAs, planAgain } from "./executing.ts";
+import { actAs, planAgain } from "./context.ts";
 
 /** Grants and later stages are recorded under their own request, so no other one can stand for it. */
 const canBeDoneByAnother = (request: Request): boolean =>
@@ -29,7 +29,7 @@ const canBeDoneByAnother = (request: Request): boolean =>
  * `busy` while the other request's result is still being checked.
  */
 export async function endIfAlreadyDone(
-  acting: Acting,
+  acting: ExecutionContext,
   request: Request,
   again: Plan | Refusal,
 ): Promise<Request | Refusal | null> {
@@ -43,7 +43,7 @@ export async function endIfAlreadyDone(
   const isReached =
     other === undefined
       ? await isReachedOutside(acting, request, again)
-      : leavesNothingToDo(request, again) || (await areObjectsSo(acting, request));
+      : leavesNothingToDo(request, again) || (await areObjectsAsPlanned(acting, request));
   if (!isReached) return null;
   const by = other === undefined ? null : await idToShow(deps, other, request);
   if (other?.state === "verifying")
@@ -87,28 +87,28 @@ function leavesNothingToDo({ plan }: Request, again: Plan | Refusal): boolean {
 }
 
 /** `already-so` alone is not enough, except from Helm's verbs, which say it only of equal manifests and values. */
-async function isReachedOutside(acting: Acting, request: Request, again: Plan | Refusal): Promise<boolean> {
+async function isReachedOutside(acting: ExecutionContext, request: Request, again: Plan | Refusal): Promise<boolean> {
   if (!isRefusal(again) || again.code !== "already-so") return isRefusal(again) && again.code === "already-done";
-  return releaseIn(request.plan.changes) !== undefined || areObjectsSo(acting, request);
+  return releaseIn(request.plan.changes) !== undefined || areObjectsAsPlanned(acting, request);
 }
 
-async function areObjectsSo(acting: Acting, { plan }: Request): Promise<boolean> {
+async function areObjectsAsPlanned(acting: ExecutionContext, { plan }: Request): Promise<boolean> {
   const changes = objectChanges(plan.changes);
   if (changes.length === 0 || changes.length < plan.changes.length) return false;
-  for (const change of changes) if (!(await isObjectSo(acting, change))) return false;
+  for (const change of changes) if (!(await isObjectAsPlanned(acting, change))) return false;
   return true;
 }
 
-async function isObjectSo({ clusters }: Acting, change: PreviewedChange): Promise<boolean> {
+async function isObjectAsPlanned({ clusters }: ExecutionContext, change: PreviewedChange): Promise<boolean> {
   const { object } = change;
   const live = await clusters.get(object.cluster)?.read(object);
   if (live === undefined || isRefusal(live)) return false;
   const isThere = live !== null && (object.uid === "" || textAt(live, "metadata", "uid") === object.uid);
-  return isMadeIn(change, isThere ? meaningFor(change, live) : null);
+  return isMadeIn(change, isThere ? normalizeForChange(change, live) : null);
 }
 
 async function waitingDuplicates(from: Pick<Tx, "requests"> | Deps["store"], done: Request) {
-  const open = await requestsLike(from.requests, done, [...waiting, "approved"]);
+  const open = await requestsLike(from.requests, done, [...waitingStates, "approved"]);
   return open.filter((one) => one.isUnreadable !== true && canBeDoneByAnother(one) && reachesGoalOf(done, one));
 }
 
@@ -119,7 +119,7 @@ export async function endDuplicatesLater({ clock }: Deps, tx: Tx, done: Request)
 }
 
 /** One that can't be checked now keeps waiting, and is checked again before it runs. */
-export async function endDuplicates(executing: Executing, id: RequestId): Promise<undefined> {
+export async function endDuplicates(executing: ExecutionDeps, id: RequestId): Promise<undefined> {
   const { store } = executing.deps;
   const done = await store.requests.get(id);
   for (const request of done === null ? [] : await waitingDuplicates(store, done)) {

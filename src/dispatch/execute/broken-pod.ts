@@ -7,12 +7,12 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isControlledBy } from "../../kubernetes/history.ts";
-import { podState } from "../../kubernetes/pod-trouble.ts";
+import { podState } from "../../kubernetes/pod-state.ts";
 import { selectorText } from "../../kubernetes/selector.ts";
 
-const lookEveryMs = 5_000;
+const pollIntervalMs = 5_000;
 
-export interface Looking {
+export interface BrokenPodWatch {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Called with each blocking pod, and with null once none is left. */
@@ -20,18 +20,18 @@ export interface Looking {
 }
 
 /** Polls until the signal aborts. Pods that can't be listed do not count as blocking. */
-export async function watchForBroken(
+export async function watchForBrokenPod(
   cluster: Cluster,
   set: ObjectRef,
-  { clock, signal, found }: Looking,
+  { clock, signal, found }: BrokenPodWatch,
 ): Promise<void> {
-  let told: string | null = null;
+  let reported: string | null = null;
   while (!signal.aborted) {
     const pod = await brokenPod(cluster, set);
     if (signal.aborted) return;
-    if ((pod?.uid ?? null) !== told) found(pod);
-    told = pod?.uid ?? null;
-    await clock.wait(lookEveryMs, signal);
+    if ((pod?.uid ?? null) !== reported) found(pod);
+    reported = pod?.uid ?? null;
+    await clock.wait(pollIntervalMs, signal);
   }
 }
 

@@ -4,52 +4,52 @@ import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { newNonce, type RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { asTyped, changedObjects, changesOnlySettings, markedAsInDrill } from "../../core/records/plan.ts";
-import { type Request, standingGlass } from "../../core/records/request.ts";
+import { withTypedAs, changedObjects, changesOnlySettings, markedAsInDrill } from "../../core/records/plan.ts";
+import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { append } from "../append.ts";
+import { appendAudit } from "../append-audit.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { denied } from "../decide/denied.ts";
 import { incidentGuard } from "../decide/incident-guard.ts";
-import { lookAfresh } from "../decide/look-afresh.ts";
-import { whyNotUnder } from "../decide/same-policy.ts";
+import { refreshIdentities } from "../decide/refresh-identities.ts";
+import { checkSamePolicy } from "../decide/same-policy.ts";
 import type { Deps } from "../deps.ts";
-import { glassNow, goesThroughFreezes } from "../emergencies/break-glass.ts";
-import type { Acting, Carried, Executing } from "../handling.ts";
+import { recheckBreakGlass, goesThroughFreezes } from "../emergencies/break-glass.ts";
+import type { ExecutionContext, ApplyOutcome, ExecutionDeps } from "../handling.ts";
 import { checkStart } from "../hooks.ts";
-import { notKnownHere } from "../known-here.ts";
+import { versionMismatch } from "../known-version.ts";
 import { planChanges, planDrift } from "../plan/drift.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
-import { requestEvent } from "../record.ts";
+import { requestEvent } from "../audit-events.ts";
 import { haltNow } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { syncOf } from "../syncs/started.ts";
-import { promiseEnd } from "../timed/record.ts";
+import { storeTemporaryChange } from "../temporary/record.ts";
 import { endIfAlreadyDone } from "./already-done.ts";
-import { carryOut } from "./carry-out.ts";
-import { actAs, type JobOutcome, leaseMs, planAgain } from "./executing.ts";
-import type { MustLeave } from "./leaving.ts";
-import { mayWrite } from "./may-write.ts";
-import { handOver, supersedeWatchers, watch } from "./verify.ts";
+import { applyChanges } from "./apply-changes.ts";
+import { actAs, type JobOutcome, leaseMs, planAgain } from "./context.ts";
+import type { MustLeave } from "./shutdown.ts";
+import { checkMayWrite } from "./may-write.ts";
+import { handOver, supersedeWatchers, startVerification } from "./verify.ts";
 
 /** How long a request that can't start now waits before it is tried again. */
-const againMs = 3_000;
+const retryDelayMs = 3_000;
 
-export async function execute(executing: Executing, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
+export async function execute(executing: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
   const { deps } = executing;
   const request = await deps.store.requests.get(id);
   if (request === null || request.state !== "approved") return { kind: "done" };
   const { notBefore } = request.plan;
   if (notBefore !== undefined && deps.clock.now() < notBefore) return { kind: "later", at: notBefore };
-  const waits = await notNow(deps, request);
+  const waits = await reasonToWait(deps, request);
   if (waits !== null) return later(deps, request, waits);
   const held = await takeLocks(deps, request);
   if (held === "not-approved") return { kind: "done" };
   if (held !== null) return later(deps, request, `waiting for ${held}, which is changing the same target`);
-  lookAfresh(deps, request);
+  refreshIdentities(deps, request);
   const acting = await actAs(executing, request);
   if (isRefusal(acting)) return giveUp(deps, request, acting);
-  const claimed = await claimAfterLook(acting, request);
+  const claimed = await replanAndClaim(acting, request);
   if (isRefusal(claimed)) return giveUp(deps, request, claimed);
   if (claimed === "replanned") {
     await freeUnlessClaimed(deps, id);
@@ -61,12 +61,12 @@ export async function execute(executing: Executing, id: RequestId, mustLeave: Mu
   }
   await interrupt(executing, claimed);
   const holder: Holder = { runner: deps.runner, fence: claimed.execution.fence };
-  const carried = await carryOut(acting, claimed, {
+  const carried = await applyChanges(acting, claimed, {
     holder,
     mustLeave,
-    maySend: (now) => mayWrite(deps, now, { throughFreezes: goesThroughFreezes(deps, now) }),
+    maySend: (now) => checkMayWrite(deps, now, { throughFreezes: goesThroughFreezes(deps, now) }),
   });
-  await finish(acting, claimed, { holder, carried });
+  await finishExecution(acting, claimed, { holder, carried });
   return { kind: "done" };
 }
 
@@ -79,12 +79,12 @@ async function takeLocks(deps: Deps, request: Request): Promise<RequestId | "not
 }
 
 /** A halt stops everything except changes to the bot's own settings, or nobody could lift it. */
-async function notNow(deps: Deps, request: Request): Promise<string | null> {
+async function reasonToWait(deps: Deps, request: Request): Promise<string | null> {
   if (request.isUnreadable === true) return unreadable(request).message;
-  const unknown = notKnownHere(deps, request);
+  const unknown = versionMismatch(deps, request);
   if (unknown !== null) return unknown;
-  const sealed = deps.sealedBecause();
-  if (sealed !== null) return sealed.message;
+  const locked = deps.checkChangesAllowed();
+  if (locked !== null) return locked.message;
   return changesOnlySettings(request.plan) ? null : haltNow(deps, request.requester);
 }
 
@@ -96,11 +96,11 @@ async function later(deps: Deps, request: Request, says: string): Promise<JobOut
     return { kind: "done" };
   }
   await transition(deps, request.id, { kind: "waits", says });
-  return { kind: "later", at: now + againMs };
+  return { kind: "later", at: now + retryDelayMs };
 }
 
 /** Verbs that stop a release end the watching of an earlier result on the same object. */
-async function interrupt(executing: Executing, request: Request): Promise<void> {
+async function interrupt(executing: ExecutionDeps, request: Request): Promise<void> {
   const { verb } = request.plan.typedAs ?? request.invocation;
   if (executing.deps.verbs.get(verb)?.stops !== true) return;
   for (const key of changedObjects(request.plan.changes).map(fullName)) {
@@ -117,14 +117,14 @@ async function interrupt(executing: Executing, request: Request): Promise<void> 
  * Replans and decides again under the lock. Only an unchanged digest is claimed; another plan is put up for approval
  * again.
  */
-async function claimAfterLook(acting: Acting, request: Request): Promise<Request | "replanned" | Refusal> {
+async function replanAndClaim(acting: ExecutionContext, request: Request): Promise<Request | "replanned" | Refusal> {
   const { deps, requester } = acting;
   if (isRefusal(requester)) return requester;
   const fresh = await planAgain(acting, request);
   const ended = await endIfAlreadyDone(acting, request, fresh);
   if (ended !== null) return ended;
   if (isRefusal(fresh)) return fresh;
-  const plan = asTyped(request.plan, fresh);
+  const plan = withTypedAs(request.plan, fresh);
   const { since } = deps.policyFile.inForce();
   const guard = await incidentGuard(deps, request);
   const decision = await decideAgain(deps, request, plan, { throughFreezes: goesThroughFreezes(deps, request) });
@@ -145,7 +145,7 @@ async function claimAfterLook(acting: Acting, request: Request): Promise<Request
     });
     return isRefusal(replanned) ? replanned : "replanned";
   }
-  const glass = standingGlass(request) === null ? undefined : await glassNow(deps, request, plan);
+  const glass = activeBreakGlassUse(request) === null ? undefined : await recheckBreakGlass(deps, request, plan);
   if (glass?.code === "identity-unknown") return glass;
   return transition(
     deps,
@@ -163,33 +163,33 @@ async function claimAfterLook(acting: Acting, request: Request): Promise<Request
     {
       byUserId: request.requester.userId,
       also: async (tx, next) =>
-        (await whyNotUnder(since, tx)) ??
+        (await checkSamePolicy(since, tx)) ??
         (await guard(tx)) ??
-        (next.state === "executing" ? promiseEnd(deps, tx, next, requester) : null),
+        (next.state === "executing" ? storeTemporaryChange(deps, tx, next, requester) : null),
     },
   );
 }
 
-const passing: ReadonlySet<string> = new Set([
+const transientCodes: ReadonlySet<string> = new Set([
   ...["cluster-unreachable", "identity-unknown", "groups-too-old", "frozen", "freezes-unknown", "halted", "busy"],
   "gate-closed",
 ]);
 
-export const isPassing = ({ code }: Refusal): boolean => passing.has(code);
+export const isTransient = ({ code }: Refusal): boolean => transientCodes.has(code);
 
 /** A transient problem is retried until the approval expires. Any other ends the request, with nothing written. */
 async function giveUp(deps: Deps, request: Request, refusal: Refusal): Promise<JobOutcome> {
   await freeUnlessClaimed(deps, request.id);
-  if (isPassing(refusal)) return later(deps, request, refusal.message);
+  if (isTransient(refusal)) return later(deps, request, refusal.message);
   if (refusal.code === "expired") {
     await transition(deps, request.id, { kind: "tick" });
     return { kind: "done" };
   }
   // The clock went back between two readings. Nothing may start before its time.
-  if (refusal.code === "too-early") return { kind: "later", at: request.plan.notBefore ?? deps.clock.now() + againMs };
+  if (refusal.code === "too-early") return { kind: "later", at: request.plan.notBefore ?? deps.clock.now() + retryDelayMs };
   if (refusal.code === "execution-started" || refusal.code === "request-over") return { kind: "done" };
   await deps.store.transact((tx) =>
-    append(
+    appendAudit(
       tx,
       requestEvent("execution.refused", request, {
         actor: null,
@@ -214,10 +214,10 @@ export async function freeUnlessClaimed(deps: Pick<Deps, "store">, id: RequestId
 }
 
 /** If everything is written, starts watching the result. Otherwise ends the request with what is known per object. */
-export async function finish(
-  acting: Acting,
+export async function finishExecution(
+  acting: ExecutionContext,
   request: Request,
-  end: { readonly holder: Holder; readonly carried: Carried },
+  end: { readonly holder: Holder; readonly carried: ApplyOutcome },
 ): Promise<void> {
   const { deps } = acting;
   const { holder, carried } = end;
@@ -235,5 +235,5 @@ export async function finish(
     deps.log.error("written but not recorded as such", { request: request.id, says: written.message });
     return;
   }
-  watch(acting, written, holder);
+  startVerification(acting, written, holder);
 }

@@ -1,11 +1,11 @@
 // Lets the cluster adapter clean up after a write has succeeded and is recorded.
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
-import type { Acting } from "../handling.ts";
-import { finishDeadlineMs } from "./executing.ts";
+import type { ExecutionContext } from "../handling.ts";
+import { finishDeadlineMs } from "./context.ts";
 
 export async function finishChange(
-  { clusters }: Pick<Acting, "clusters">,
+  { clusters }: Pick<ExecutionContext, "clusters">,
   request: Request,
   { change }: { readonly change: PreviewedChange },
 ): Promise<void> {

@@ -10,35 +10,35 @@ import { decideNow } from "../decide/decide-now.ts";
 import { denied } from "../decide/denied.ts";
 import { requesterOf } from "../decide/requester.ts";
 import { requestedIn, withIncidents } from "../decide/with-incidents.ts";
-import type { Handling } from "../handling.ts";
+import type { CommandDeps } from "../handling.ts";
 import { invokeAgain } from "../parse/invoke.ts";
-import { prepare } from "../plan/prepare.ts";
+import { preparePlan } from "../plan/prepare.ts";
 import { questionAbout } from "../plan/question.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
-import { reasonOutside } from "../privacy/words.ts";
-import { ask } from "../request/ask.ts";
+import { reasonOutside } from "../privacy/messages.ts";
+import { createRequest } from "../request/create.ts";
 import { cardKey } from "../request/messages.ts";
 
 /** An API server serves the kinds of a new definition some seconds after it has established it. */
 const servedWithinMs = 60_000;
-const againMs = 2_000;
+const retryDelayMs = 2_000;
 
 /**
  * Uses the same requester, channel and reason, and is idempotent. Returns when to retry if the cluster is not ready.
  */
-export async function askFollowUp(
-  handling: Handling,
+export async function requestFollowUp(
+  handling: CommandDeps,
   id: RequestId,
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
   const first = await deps.store.requests.get(id);
   if (first === null || !awaitsFollowUp(first)) return undefined;
-  const asked = await askNext(handling, first);
+  const asked = await requestNextStage(handling, first);
   const now = deps.clock.now();
   const isEarly = isRefusal(asked) && asked.code === "no-such-kind" && now - (first.endedAt ?? now) < servedWithinMs;
-  if (isEarly) return { againAt: now + againMs };
+  if (isEarly) return { againAt: now + retryDelayMs };
   await deps.store.transact(async (tx) => {
-    if (isRefusal(asked)) await tellRefused(tx, first, asked);
+    if (isRefusal(asked)) await notifyRefused(tx, first, asked);
     const current = await tx.requests.get(id);
     if (current === null) return;
     // From here on the store keeps nothing of the manifest.
@@ -51,7 +51,7 @@ export async function askFollowUp(
   return undefined;
 }
 
-async function tellRefused(tx: Tx, first: Request, refusal: Refusal): Promise<void> {
+async function notifyRefused(tx: Tx, first: Request, refusal: Refusal): Promise<void> {
   const says = `The second part of ${first.id} could not be requested: ${refusal.message} ${refusal.hint}`;
   await tx.outbox.put({
     key: `follow-up:${first.id}`,
@@ -63,7 +63,7 @@ async function tellRefused(tx: Tx, first: Request, refusal: Refusal): Promise<vo
   });
 }
 
-async function askNext(handling: Handling, first: Request): Promise<RequestId | Refusal | null> {
+async function requestNextStage(handling: CommandDeps, first: Request): Promise<RequestId | Refusal | null> {
   const { deps } = handling;
   if (first.isUnreadable === true) return unreadable(first);
   const { followUp } = first.plan;
@@ -82,7 +82,7 @@ async function askNext(handling: Handling, first: Request): Promise<RequestId | 
     reason: reasonOutside(await privateIncidentOf(deps.store, first), first.reason),
   };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const plan = await prepare(deps, ports, { action, args: invoked.args, asking, digestKey });
+  const plan = await preparePlan(deps, ports, { action, args: invoked.args, asking, digestKey });
   if (isRefusal(plan)) return plan;
   const about = await questionAbout(deps, invoked, plan, {
     person,
@@ -96,7 +96,7 @@ async function askNext(handling: Handling, first: Request): Promise<RequestId | 
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return denied(decision, { verb: action.name });
   const { reason, authors, askedIn } = first;
-  const next = await ask(deps, {
+  const next = await createRequest(deps, {
     invoked,
     plan,
     question,

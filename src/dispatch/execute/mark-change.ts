@@ -2,25 +2,25 @@
 
 import { changeView } from "../../changes/view.ts";
 import { type ClusterScope, labelValues } from "../../core/config/cluster-scope.ts";
-import type { RanChange } from "../../core/ports/change-marks.ts";
+import type { ExecutedChange } from "../../core/ports/change-marks.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { MarkServer } from "../../core/ports/systems.ts";
-import { askerName } from "../../core/records/agent.ts";
-import { type Request, standingGlass, standingVotes } from "../../core/records/request.ts";
+import { formatRequester } from "../../core/records/agent.ts";
+import { type Request, activeBreakGlassUse, activeVotes } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 
 /** A system that is down or refuses is retried for a day. */
-const againMs = 300_000;
-const longestMs = 86_400_000;
+const retryDelayMs = 300_000;
+const maxRetryMs = 86_400_000;
 /** Kept short, because reminders share the same workers. */
 const withinMs = 5_000;
 
 type Marking = Pick<Deps, "store" | "clock" | "log" | "systems" | "effects">;
 
 /** In the transaction that records the end: nothing is marked that is not recorded, and nothing waits for it. */
-export async function markLater(deps: Pick<Deps, "systems" | "clock">, tx: Tx, { id }: Request): Promise<void> {
+export async function scheduleMark(deps: Pick<Deps, "systems" | "clock">, tx: Tx, { id }: Request): Promise<void> {
   if (deps.systems.marks().length === 0) return;
   await tx.jobs.put({ id: `mark:${id}`, kind: "mark", request: id, dueAt: deps.clock.now() });
 }
@@ -51,11 +51,11 @@ export async function markChange(
   if (refused === undefined) return undefined;
   if (signal.aborted) return { againAt: now };
   log.warn("a change is not marked", { request: request.id, says: refused.message });
-  return now - request.endedAt < longestMs ? { againAt: now + againMs } : undefined;
+  return now - request.endedAt < maxRetryMs ? { againAt: now + retryDelayMs } : undefined;
 }
 
 /** A dashboard filters annotations by its own name for the cluster. */
-function withAliases(change: RanChange, scope: ClusterScope, clusters: ReadonlySet<string>): RanChange {
+function withAliases(change: ExecutedChange, scope: ClusterScope, clusters: ReadonlySet<string>): ExecutedChange {
   const aliases = change.places.filter((one) => clusters.has(one)).flatMap((one) => labelValues(scope, one));
   return { ...change, places: [...new Set([...change.places, ...aliases])] };
 }
@@ -64,7 +64,7 @@ function ranOf(
   { effects }: Pick<Deps, "effects">,
   request: Request,
   endedAt: number,
-): { readonly clusters: ReadonlySet<string>; readonly change: RanChange } {
+): { readonly clusters: ReadonlySet<string>; readonly change: ExecutedChange } {
   const { id, plan, execution } = request;
   const where = { environmentOf: () => "", clustersOf: (system: string) => effects.get(system)?.clusters ?? [] };
   const places = plan.changes.flatMap((one) => changeView(one).places(where));
@@ -73,14 +73,14 @@ function ranOf(
     clusters: new Set(places.map(({ cluster }) => cluster).filter((one) => one !== "")),
     change: {
       ...{ request: id, verb: plan.verb, title: plan.title, startedAt: execution?.startedAt ?? endedAt, endedAt },
-      ...{ by: whoDid(request), places: named.filter((one) => one !== "") },
+      ...{ by: formatActors(request), places: named.filter((one) => one !== "") },
     },
   };
 }
 
-function whoDid(request: Request): string {
-  const approvers = standingVotes(request).filter(({ choice }) => choice === "approve");
-  const glass = standingGlass(request);
+function formatActors(request: Request): string {
+  const approvers = activeVotes(request).filter(({ choice }) => choice === "approve");
+  const glass = activeBreakGlassUse(request);
   const approved = approvers.length === 0 ? "" : `, approved by ${approvers.map(({ voter }) => voter.name).join(", ")}`;
-  return `Requested by ${askerName(request.requester)}${approved}${glass === null ? "" : `, break-glass by ${glass.by.name}`}.`;
+  return `Requested by ${formatRequester(request.requester)}${approved}${glass === null ? "" : `, break-glass by ${glass.by.name}`}.`;
 }

@@ -1,33 +1,33 @@
 // Checks whether a request may write right now. Called before each change, and again just before sending it.
 
 import { isInForce } from "../../approvals/freezes/freeze.ts";
-import { frozenBy } from "../../approvals/freezes/set-freezes.ts";
-import { haltedNow } from "../../approvals/lifecycle/words.ts";
-import { changesOnlySettings, procedureIn } from "../../core/records/plan.ts";
+import { frozenBy } from "../../approvals/freezes/manual-freezes.ts";
+import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
+import { changesOnlySettings, runbookChangeIn } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { policyWithFreezes, type Through } from "../decide/decide-now.ts";
+import { policyWithFreezes, type FreezeOptions } from "../decide/decide-now.ts";
 import { requesterOf } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
 import { verbOf } from "../hooks.ts";
 import { questionAbout } from "../plan/question.ts";
-import { haltIn, haltOver } from "../request/on-hold.ts";
-import { whyTimeIsOver } from "../timed/record.ts";
+import { haltKindOf, haltFor } from "../request/on-hold.ts";
+import { checkTimeNotOver } from "../temporary/record.ts";
 
 /** Returns the refusal if changes are locked, halted or frozen, or the request's time is over. Otherwise null. */
-export async function mayWrite(deps: Deps, request: Request, how: Through = {}): Promise<Refusal | null> {
-  const sealed = deps.sealedBecause();
-  if (sealed !== null) return sealed;
+export async function checkMayWrite(deps: Deps, request: Request, how: FreezeOptions = {}): Promise<Refusal | null> {
+  const locked = deps.checkChangesAllowed();
+  if (locked !== null) return locked;
   // Changes to the bot's own settings go on, or nobody could lift a halt or a freeze.
   if (changesOnlySettings(request.plan)) return null;
-  const halted = await haltOver(deps.store, request.requester);
-  if (halted !== null) return haltedNow(haltIn(halted));
-  const over = (await whyStepIsOver(deps, request)) ?? (await whyTimeIsOver(deps, request));
+  const halted = await haltFor(deps.store, request.requester);
+  if (halted !== null) return haltedRefusal(haltKindOf(halted));
+  const over = (await checkStepNotOver(deps, request)) ?? (await checkTimeNotOver(deps, request));
   if (over !== null) return over;
   return how.throughFreezes === true ? null : frozenNow(deps, request);
 }
 
-async function whyStepIsOver({ store, clock }: Deps, { under }: Request): Promise<Refusal | null> {
+async function checkStepNotOver({ store, clock }: Deps, { under }: Request): Promise<Refusal | null> {
   const run = under?.run === undefined ? null : await store.runs.get(under.run);
   if (run === null) return null;
   const hint = `See how it stands: \`/ops runs ${run.id}\``;
@@ -49,7 +49,7 @@ async function frozenNow(deps: Deps, request: Request): Promise<Refusal | null> 
   const question = await questionAbout(deps, { action, invocation: request.invocation }, request.plan, asked);
   if (isRefusal(question)) return question;
   // The steps of a runbook become requests of their own, and meet the freezes then.
-  const own = procedureIn(request.plan) === undefined ? question : { ...question, steps: [] };
+  const own = runbookChangeIn(request.plan) === undefined ? question : { ...question, steps: [] };
   const freeze = frozenBy({ ...policy, freezes: inForce }, own);
   return freeze === null
     ? null

@@ -3,37 +3,37 @@
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { meetingEach } from "../../approvals/policy/strictest.ts";
-import { quorumOf } from "../../approvals/quorum/who-counts.ts";
+import { quorumOf } from "../../approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { changesOnlySettings, objectChanges } from "../../core/records/plan.ts";
-import { type Request, standingGlass } from "../../core/records/request.ts";
+import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { denied } from "../decide/denied.ts";
-import { lookAfresh } from "../decide/look-afresh.ts";
-import { lookAt } from "../decide/standings.ts";
+import { refreshIdentities } from "../decide/refresh-identities.ts";
+import { lookUpVoters } from "../decide/eligibility.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
-import { glassNow, goesThroughFreezes } from "../emergencies/break-glass.ts";
-import type { Acting, Executing } from "../handling.ts";
+import { recheckBreakGlass, goesThroughFreezes } from "../emergencies/break-glass.ts";
+import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { checkStart } from "../hooks.ts";
-import { notKnownHere } from "../known-here.ts";
-import { againText } from "../parse/command-text.ts";
-import { haltOver } from "../request/on-hold.ts";
+import { versionMismatch } from "../known-version.ts";
+import { formatRequestAgainHint } from "../parse/command-text.ts";
+import { haltFor } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
-import { carryOut } from "./carry-out.ts";
-import { finish } from "./execute.ts";
-import { actAs, type JobOutcome, leaseMs } from "./executing.ts";
-import type { MustLeave } from "./leaving.ts";
-import { mayWrite } from "./may-write.ts";
-import { watch } from "./verify.ts";
+import { applyChanges } from "./apply-changes.ts";
+import { finishExecution } from "./execute.ts";
+import { actAs, type JobOutcome, leaseMs } from "./context.ts";
+import type { MustLeave } from "./shutdown.ts";
+import { checkMayWrite } from "./may-write.ts";
+import { startVerification } from "./verify.ts";
 
 const haltedAgainMs = 3_000;
 /** A replica of the version that planned it takes it meanwhile. */
 const newerAgainMs = 3_000;
 
 /** A request whose lease ran out is taken over under the next fence; one that is held goes on by itself. */
-export async function recover(executing: Executing, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
+export async function recover(executing: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
   const { deps } = executing;
   const request = await deps.store.requests.get(id);
   if (
@@ -43,11 +43,11 @@ export async function recover(executing: Executing, id: RequestId, mustLeave: Mu
   )
     return { kind: "done" };
   if (deps.clock.now() < request.execution.leaseUntil) return { kind: "later", at: request.execution.leaseUntil };
-  if (notKnownHere(deps, request) !== null) return { kind: "later", at: deps.clock.now() + newerAgainMs };
+  if (versionMismatch(deps, request) !== null) return { kind: "later", at: deps.clock.now() + newerAgainMs };
   // Recovery bumps resource versions in the cluster, so it waits during a halt too.
-  const isHalted = request.state === "executing" && (await haltOver(deps.store, request.requester)) !== null;
+  const isHalted = request.state === "executing" && (await haltFor(deps.store, request.requester)) !== null;
   if (isHalted && !changesOnlySettings(request.plan)) return { kind: "later", at: deps.clock.now() + haltedAgainMs };
-  const acting = await whoLooks(executing, request);
+  const acting = await recoveryContext(executing, request);
   if (isRefusal(acting) && acting.code === "identity-unknown") return { kind: "later", at: deps.clock.now() + leaseMs };
   const taken = await transition(deps, id, { kind: "recovered", runner: deps.runner, leaseMs });
   // Held again since it was read: its job is this one, which must not be lost.
@@ -59,17 +59,17 @@ export async function recover(executing: Executing, id: RequestId, mustLeave: Mu
     return { kind: "done" };
   }
   if (taken.state === "verifying") {
-    watch(acting, taken, holder);
+    startVerification(acting, taken, holder);
     return { kind: "done" };
   }
-  lookAfresh(deps, taken);
-  const carried = await carryOut(acting, taken, { holder, mustLeave, maySend: (now) => stillMay(deps, now) });
-  await finish(acting, taken, { holder, carried });
+  refreshIdentities(deps, taken);
+  const carried = await applyChanges(acting, taken, { holder, mustLeave, maySend: (now) => checkStillAllowed(deps, now) });
+  await finishExecution(acting, taken, { holder, carried });
   return { kind: "done" };
 }
 
 /** Acts as the requester. If they are gone and no cluster of the plan impersonates, the bot checks as itself. */
-async function whoLooks(executing: Executing, request: Request): Promise<Acting | Refusal> {
+async function recoveryContext(executing: ExecutionDeps, request: Request): Promise<ExecutionContext | Refusal> {
   if (request.isUnreadable === true) return unreadable(request);
   const { deps } = executing;
   const acting = await actAs(executing, request);
@@ -99,12 +99,12 @@ function endUnseen(
  * A change that was not sent before the interruption starts only if it could be claimed now: in time, allowed, not
  * frozen, and with approvals that still count.
  */
-async function stillMay(deps: Deps, request: Request): Promise<Refusal | null> {
+async function checkStillAllowed(deps: Deps, request: Request): Promise<Refusal | null> {
   const through = { throughFreezes: goesThroughFreezes(deps, request) };
-  const forbids = (await mayWrite(deps, request, through)) ?? (await checkStart(deps, request));
+  const forbids = (await checkMayWrite(deps, request, through)) ?? (await checkStart(deps, request));
   if (forbids !== null) return forbids;
   if (request.startBy !== null && deps.clock.now() >= request.startBy) {
-    return refuse("expired", "The approval expired while the bot was down.", againText(deps.verbs, request));
+    return refuse("expired", "The approval expired while the bot was down.", formatRequestAgainHint(deps.verbs, request));
   }
   const decision = await decideAgain(deps, request, request.plan, through);
   if (isRefusal(decision)) return decision;
@@ -112,9 +112,9 @@ async function stillMay(deps: Deps, request: Request): Promise<Refusal | null> {
   const asked = decision.kind === "approvals" ? decision.requirement : null;
   const { requirement } = request;
   const needed = requirement === null || asked === null ? (requirement ?? asked) : meetingEach(requirement, asked);
-  const { standings, unknown } = await lookAt(deps.people, request);
+  const { standings, unknown } = await lookUpVoters(deps.people, request);
   if (unknown !== null) return unknown;
   if (quorumOf({ ...request, requirement: needed }, standings).met) return null;
-  if (standingGlass(request) !== null) return glassNow(deps, request, request.plan);
-  return refuse("not-eligible", "The approvals no longer count.", againText(deps.verbs, request));
+  if (activeBreakGlassUse(request) !== null) return recheckBreakGlass(deps, request, request.plan);
+  return refuse("not-eligible", "The approvals no longer count.", formatRequestAgainHint(deps.verbs, request));
 }

@@ -8,11 +8,11 @@ import { isHalt } from "../../core/records/halt.ts";
 import type { PlannedSetting, SettingChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { append } from "../append.ts";
+import { appendAudit } from "../append-audit.ts";
 import type { Deps } from "../deps.ts";
 import { freezeJob } from "../emergencies/freezes.ts";
-import type { CutShort, Executing, One } from "../handling.ts";
-import { plainEvent, requestEvent } from "../record.ts";
+import type { CutShort, ExecutionDeps, ChangeStep } from "../handling.ts";
+import { plainEvent, requestEvent } from "../audit-events.ts";
 import { transition } from "../request/transition.ts";
 import { entryOf, withEntry } from "./setting-entry.ts";
 import { lostOrHalted } from "./step.ts";
@@ -20,7 +20,7 @@ import { lostOrHalted } from "./step.ts";
 type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShort;
 
 /** The setting and its record are one transaction: there is nothing in between. */
-export async function setSetting(executing: Executing, request: Request, one: One<SettingChange>): Promise<Stepped> {
+export async function setSetting(executing: ExecutionDeps, request: Request, one: ChangeStep<SettingChange>): Promise<Stepped> {
   const { deps } = executing;
   const { index, change, holder } = one;
   const step: StepRecord = {
@@ -66,8 +66,8 @@ async function changeIt(deps: Deps, tx: Tx, request: Request, change: SettingCha
     actor: null,
     details: { ...details, by: request.requester.userId },
   });
-  await append(tx, event, deps.channels.audit);
-  if (setting === "policy") await append(tx, policyLoaded(request, change), deps.channels.audit);
+  await appendAudit(tx, event, deps.channels.audit);
+  if (setting === "policy") await appendAudit(tx, policyLoaded(request, change), deps.channels.audit);
   for (const feature of deps.features) await feature.onSetting?.(deps, tx, request, { setting, before, after });
   if (setting === "freezes" && after !== null)
     await tx.jobs.put(freezeJob(request.id, { name: textAt(after, "name"), until: numberAt(after, 0, "until") }));

@@ -3,13 +3,13 @@ import { changeView } from "../../changes/view.ts";
 import type { PlannedChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import type { CutShort, Executing, One } from "../handling.ts";
+import type { CutShort, ExecutionDeps, ChangeStep } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 
-export async function record(
-  executing: Executing,
+export async function recordChangeStep(
+  executing: ExecutionDeps,
   request: Request,
-  one: Pick<One<PlannedChange>, "index" | "holder"> & { readonly change: PlannedChange },
+  one: Pick<ChangeStep<PlannedChange>, "index" | "holder"> & { readonly change: PlannedChange },
   step: Pick<StepRecord, "state" | "says"> & Partial<StepRecord>,
 ): Promise<Request | Refusal> {
   const whole: StepRecord = {

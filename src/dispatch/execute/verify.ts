@@ -11,22 +11,22 @@ import type { Goal } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
-import type { Acting, Executing, Watchers } from "../handling.ts";
+import type { ExecutionContext, ExecutionDeps, Watchers } from "../handling.ts";
 import { confirmResult, goalWatcher } from "../hooks.ts";
 import type { CardDeps } from "../request/messages.ts";
 import { otherHalt } from "../request/on-hold.ts";
 import { refreshCard } from "../request/refresh-card.ts";
 import { transition } from "../request/transition.ts";
 import { endDuplicatesLater } from "./already-done.ts";
-import { watchForBroken } from "./broken-pod.ts";
-import { followEffect } from "./carry-effect.ts";
-import { followDrain } from "./follow-drain.ts";
-import { followEndpoints } from "./follow-endpoints.ts";
-import { followStatus } from "./follow-status.ts";
-import { followTemplate, isTemplateGoal } from "./follow-template.ts";
-import { markLater } from "./mark-change.ts";
+import { watchForBrokenPod } from "./broken-pod.ts";
+import { watchEffect } from "./apply-effect.ts";
+import { watchDrain } from "./watch-drain.ts";
+import { watchEndpoints } from "./watch-endpoints.ts";
+import { watchStatus } from "./watch-status.ts";
+import { watchTemplate, isTemplateGoal } from "./watch-template.ts";
+import { scheduleMark } from "./mark-change.ts";
 import { entryOf } from "./setting-entry.ts";
-import { stillSo } from "./still-so.ts";
+import { verifyFields } from "./verify-fields.ts";
 
 /** The abort reason at shutdown: another replica must verify the result. */
 const leaving = "leaving";
@@ -34,7 +34,7 @@ const watchLeaseMs = 30_000;
 const heartbeatMs = 10_000;
 
 /** Starts watching. Stops an earlier watch of the same request, whose fence no longer lets it record anything. */
-export function watch(acting: Acting, request: Request, holder: Holder): void {
+export function startVerification(acting: ExecutionContext, request: Request, holder: Holder): void {
   const { watchers, deps } = acting;
   stopWatching(watchers, request.id);
   const abort = new AbortController();
@@ -56,7 +56,7 @@ interface Verifying {
   readonly signal: AbortSignal;
 }
 
-async function verify(acting: Acting, verifying: Verifying): Promise<void> {
+async function verify(acting: ExecutionContext, verifying: Verifying): Promise<void> {
   const { deps } = acting;
   const { request, holder, signal } = verifying;
   const late = new AbortController();
@@ -67,11 +67,11 @@ async function verify(acting: Acting, verifying: Verifying): Promise<void> {
     isAnothers = true;
     late.abort();
   };
-  const beating = beat(deps, request, { holder, signal: stop, lost });
+  const beating = keepLeaseAlive(deps, request, { holder, signal: stop, lost });
   let tookTooLong = false;
   let outcomes: readonly GoalOutcome[] = [];
   try {
-    outcomes = await followAll(acting, { request, holder, signal: stop });
+    outcomes = await watchGoals(acting, { request, holder, signal: stop });
     tookTooLong = late.signal.aborted && !signal.aborted;
   } finally {
     late.abort();
@@ -98,7 +98,7 @@ async function verify(acting: Acting, verifying: Verifying): Promise<void> {
             request: next.id,
             dueAt: deps.clock.now(),
           });
-        if (next.state === "done") await markLater(deps, tx, next);
+        if (next.state === "done") await scheduleMark(deps, tx, next);
         if (next.state === "done") await endDuplicatesLater(deps, tx, next);
         return next.state === "done" && typeof made === "function" ? made(tx, next) : null;
       },
@@ -130,7 +130,7 @@ export async function handOver(deps: Deps, request: Request, holder: Holder): Pr
   if (!isRefusal(handed)) deps.log.info("a request is handed over", { request: request.id, state: handed.state });
 }
 
-interface Beating {
+interface HeartbeatOptions {
   readonly holder: Holder;
   readonly signal: AbortSignal;
   /** Called when the request has ended on any replica, or another replica watches it. */
@@ -138,7 +138,7 @@ interface Beating {
 }
 
 /** A brief store outage must not end the watch. If the lease expires, recovery takes over. */
-async function beat(deps: Deps, request: Request, { holder, signal, lost }: Beating): Promise<void> {
+async function keepLeaseAlive(deps: Deps, request: Request, { holder, signal, lost }: HeartbeatOptions): Promise<void> {
   while (!signal.aborted) {
     try {
       const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: watchLeaseMs });
@@ -153,53 +153,53 @@ async function beat(deps: Deps, request: Request, { holder, signal, lost }: Beat
   }
 }
 
-async function followAll(acting: Acting, { request, signal }: Verifying): Promise<readonly GoalOutcome[]> {
-  const tell = teller(acting.deps, request);
+async function watchGoals(acting: ExecutionContext, { request, signal }: Verifying): Promise<readonly GoalOutcome[]> {
+  const report = progressReporter(acting.deps, request);
   const all: (Progress | null)[] = request.plan.goals.map(() => null);
   return Promise.all(
     request.plan.goals.map((goal, index) =>
-      followOne(acting, goal, {
+      watchGoal(acting, goal, {
         request,
         signal,
         progress: (step) => {
           all[index] = step;
-          tell(sum(all));
+          report(sum(all));
         },
       }),
     ),
   );
 }
 
-interface Following {
+interface GoalWatch {
   readonly request: Request;
   readonly signal: AbortSignal;
   readonly progress: (step: Progress) => void;
 }
 
-async function followOne(acting: Acting, goal: Goal, { request, signal, progress }: Following): Promise<GoalOutcome> {
+async function watchGoal(acting: ExecutionContext, goal: Goal, { request, signal, progress }: GoalWatch): Promise<GoalOutcome> {
   const { deps, clusters } = acting;
   if (goal.kind === "setting") {
     const outcome = settingGoal(goal, await deps.store.settings.get(goal.setting));
     const other = isHalt(goal.setting) && goal.value === false ? await otherHalt(deps, goal.setting) : null;
     return other === null ? outcome : { ...outcome, says: `${outcome.says} ${other}` };
   }
-  if (goal.kind === "effect") return followEffect(deps, request, goal, { signal, progress });
+  if (goal.kind === "effect") return watchEffect(deps, request, goal, { signal, progress });
   if (goal.kind === "procedure") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
   if (goal.kind === "canary") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
   if (goal.kind === "access") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
   const cluster = clusters.get(goal.object.cluster);
   if (cluster === null) return { kind: "aborted", says: `Cluster ${goal.object.cluster} is no longer configured.` };
-  if (goal.kind === "endpoints") return followEndpoints(cluster, goal, { clock: deps.clock, signal });
+  if (goal.kind === "endpoints") return watchEndpoints(cluster, goal, { clock: deps.clock, signal });
   if (goal.kind === "drained")
-    return followDrain(cluster, request.plan, { node: goal.object.name, clock: deps.clock, signal, progress });
+    return watchDrain(cluster, request.plan, { node: goal.object.name, clock: deps.clock, signal, progress });
   if (goal.kind === "status")
-    return (isTemplateGoal(goal) ? followTemplate : followStatus)(cluster, goal, {
+    return (isTemplateGoal(goal) ? watchTemplate : watchStatus)(cluster, goal, {
       clock: deps.clock,
       signal,
       progress,
     });
   const outcome = await (isSet(goal)
-    ? followSet(cluster, goal, { clock: deps.clock, signal, progress })
+    ? watchStatefulSet(cluster, goal, { clock: deps.clock, signal, progress })
     : cluster.follow(goal, signal, progress));
   if (goal.kind === "complete" && goal.validates !== undefined)
     return goalWatcher(deps, "validation")(
@@ -208,7 +208,7 @@ async function followOne(acting: Acting, goal: Goal, { request, signal, progress
       { request, signal },
     );
   if (goal.kind !== "present" || outcome.kind !== "reached") return outcome;
-  return stillSo(cluster, request.plan, goal, clusterConfig(deps, goal.object.cluster)?.unstablePaths ?? []);
+  return verifyFields(cluster, request.plan, goal, clusterConfig(deps, goal.object.cluster)?.unstablePaths ?? []);
 }
 
 type Rollout = Extract<Goal, { kind: "rollout" }>;
@@ -216,27 +216,27 @@ type Rollout = Extract<Goal, { kind: "rollout" }>;
 const isSet = (goal: Goal): goal is Rollout => goal.kind === "rollout" && goal.object.kind.kind === "StatefulSet";
 
 /** Also reports a pod that blocks the rollout for good. */
-async function followSet(
+async function watchStatefulSet(
   cluster: Cluster,
   goal: Rollout,
-  { clock, signal, progress }: Pick<Following, "signal" | "progress"> & Pick<Deps, "clock">,
+  { clock, signal, progress }: Pick<GoalWatch, "signal" | "progress"> & Pick<Deps, "clock">,
 ): Promise<GoalOutcome> {
   const ended = new AbortController();
   let broken: ObjectRef | null = null;
   let last: Progress = { done: 0, total: 1, says: "" };
-  const tell = (): void => progress(broken === null ? last : { ...last, broken });
-  const looking = watchForBroken(cluster, goal.object, {
+  const report = (): void => progress(broken === null ? last : { ...last, broken });
+  const looking = watchForBrokenPod(cluster, goal.object, {
     clock,
     signal: AbortSignal.any([signal, ended.signal]),
     found: (pod) => {
       broken = pod;
-      tell();
+      report();
     },
   });
   try {
     return await cluster.follow(goal, signal, (step) => {
       last = step;
-      tell();
+      report();
     });
   } finally {
     ended.abort();
@@ -274,7 +274,7 @@ function sum(all: readonly (Progress | null)[]): Progress {
  * Returns a function that shows progress on the card. Updates are written one at a time, and the newest wins. A failed
  * update is logged, and the next one is still tried.
  */
-export function teller(
+export function progressReporter(
   deps: Pick<Deps, "store" | "people" | "policy" | "onCall" | "clock" | "log" | "nudge"> & CardDeps,
   request: Pick<Request, "id">,
 ): (progress: Progress) => void {
@@ -308,7 +308,7 @@ export function teller(
 }
 
 /** Ends the watching of these requests for a later one. */
-export async function supersedeWatchers(executing: Executing, by: Request, ids: readonly RequestId[]): Promise<void> {
+export async function supersedeWatchers(executing: ExecutionDeps, by: Request, ids: readonly RequestId[]): Promise<void> {
   for (const id of ids) {
     const ended = await transition(executing.deps, id, { kind: "supersede", verb: by.invocation.verb, request: by.id });
     if (!isRefusal(ended)) stopWatching(executing.watchers, id);
@@ -316,7 +316,7 @@ export async function supersedeWatchers(executing: Executing, by: Request, ids: 
 }
 
 /** Resolves when all that is watched here is handed over. */
-export async function leaveWatchers(watchers: Watchers): Promise<void> {
+export async function handOverWatchers(watchers: Watchers): Promise<void> {
   const watched = [...watchers.values()];
   for (const { abort } of watched) abort.abort(leaving);
   await Promise.all(watched.map(({ ended }) => ended));

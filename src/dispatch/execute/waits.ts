@@ -1,11 +1,11 @@
 // Shows on a card why an approved request is queued: another change on its target, or too many on the cluster.
-import type { Behind } from "../../core/ports/jobs.ts";
+import type { JobWaitReason } from "../../core/ports/jobs.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { Deps } from "../deps.ts";
 import { transition } from "../request/transition.ts";
 
 /** Returns the text for the card. */
-export function waitsFor(behind: Behind): string {
+export function formatQueueReason(behind: JobWaitReason): string {
   if (behind.kind === "cluster") return `waiting: ${behind.underWay} other changes are running on ${behind.cluster}`;
   const { request } = behind.before;
   return behind.isUnderWay
@@ -14,7 +14,7 @@ export function waitsFor(behind: Behind): string {
 }
 
 /** Updates the card. The transition refuses if the request is over or already says so, which is fine. */
-export async function tellWaits(deps: Deps, job: Job, behind: Behind): Promise<void> {
-  await transition(deps, job.request, { kind: "waits", says: waitsFor(behind) });
+export async function reportQueued(deps: Deps, job: Job, behind: JobWaitReason): Promise<void> {
+  await transition(deps, job.request, { kind: "waits", says: formatQueueReason(behind) });
   deps.nudge();
 }

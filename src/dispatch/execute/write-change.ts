@@ -1,6 +1,6 @@
 // Sends one approved Kubernetes write, guarded by the live object, and compares the result with the approved one.
 
-import { boundContent } from "../../changes/bound.ts";
+import { boundContent } from "../../changes/bound-fields.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, isEviction, type KubeObject, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
@@ -10,7 +10,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { withoutAllocated } from "../../kubernetes/allocated.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { withoutLastOperation } from "../../kubernetes/gitops/operation.ts";
-import { meaningFor } from "../../kubernetes/normalise.ts";
+import { normalizeForChange } from "../../kubernetes/normalise.ts";
 
 export type WriteResult =
   | { readonly kind: "written"; readonly resourceVersion: string; readonly auditId: string | null }
@@ -35,21 +35,21 @@ export type WriteResult =
   /** It may or may not have landed. */
   | { readonly kind: "unknown"; readonly says: string };
 
-export interface Writing {
+export interface WriteInput {
   readonly cluster: Cluster;
   readonly change: PreviewedChange;
   readonly requestId: string;
   readonly deadlineMs: number;
   readonly unstablePaths: readonly string[];
   /** Asked after the object was read and right before the call is sent. */
-  readonly whyNotSend: () => Promise<Refusal | "late" | null>;
+  readonly checkBeforeSend: () => Promise<Refusal | "late" | null>;
 }
 
 /**
  * Reads the object, writes once and compares. It never retries. A process that stalled before the read finds here that
  * its lease is over. One that stalled after it is stopped by the versions that guard the call.
  */
-export async function writeChange(writing: Writing): Promise<WriteResult> {
+export async function writeChange(writing: WriteInput): Promise<WriteResult> {
   const { cluster, change } = writing;
   const fresh = await readFresh(cluster, change);
   if (isRefusal(fresh)) return { kind: "refused", refusal: fresh };
@@ -58,18 +58,18 @@ export async function writeChange(writing: Writing): Promise<WriteResult> {
   // Whatever else became of the pod, its uid says that it is the one.
   const moved = isEvicted ? null : movedFrom(change, fresh);
   if (moved !== null) return { kind: "stale", says: moved };
-  const forbids = await writing.whyNotSend();
+  const forbids = await writing.checkBeforeSend();
   if (forbids !== null) return notSent(forbids);
   const outcome = await cluster.write(withoutLastOperation(change), {
     fresh,
     requestId: writing.requestId,
     deadlineMs: writing.deadlineMs,
-    whyNotSend: writing.whyNotSend,
+    checkBeforeSend: writing.checkBeforeSend,
   });
   if (outcome.kind === "not-sent") return notSent(outcome.why);
   if (outcome.kind !== "written") return outcome;
   const resourceVersion = textAt(outcome.stored ?? undefined, "metadata", "resourceVersion");
-  const paths = unlike(change, outcome.stored, writing.unstablePaths);
+  const paths = unapprovedPaths(change, outcome.stored, writing.unstablePaths);
   const stored = { resourceVersion, auditId: outcome.auditId };
   return paths.length === 0 ? { kind: "written", ...stored } : { kind: "changed", paths, ...stored };
 }
@@ -98,7 +98,7 @@ function movedFrom(change: PreviewedChange, fresh: KubeObject | null): string | 
   const uid = textAt(fresh, "metadata", "uid");
   if (uid !== change.object.uid)
     return `${name} was deleted and created again (uid ${uid}, approved ${change.object.uid}).`;
-  const [first] = fieldDifferences(change.before, meaningFor(change, fresh));
+  const [first] = fieldDifferences(change.before, normalizeForChange(change, fresh));
   return first === undefined ? null : `${name} has changed at ${first.path} in the meantime.`;
 }
 
@@ -106,7 +106,7 @@ function movedFrom(change: PreviewedChange, fresh: KubeObject | null): string | 
  * Lists the paths that the call sets and that differ from the approved values. Other fields are ignored, because
  * controllers add their own, such as a rollout's revision.
  */
-export function unlikeSince(
+export function pathsChangedSince(
   change: PreviewedChange,
   live: KubeObject | null,
   unstable: readonly string[],
@@ -122,18 +122,18 @@ export function unlikeSince(
 
 function fromApproved(change: PreviewedChange, object: KubeObject) {
   const given = [change.call.body, change.before];
-  return fieldDifferences(withoutAllocated(change.after, given), withoutAllocated(meaningFor(change, object), given));
+  return fieldDifferences(withoutAllocated(change.after, given), withoutAllocated(normalizeForChange(change, object), given));
 }
 
 /** Where the answer to the call differs from what was approved. */
-function unlike(change: PreviewedChange, stored: KubeObject | null, unstable: readonly string[]): readonly string[] {
+function unapprovedPaths(change: PreviewedChange, stored: KubeObject | null, unstable: readonly string[]): readonly string[] {
   if (change.operation === "delete" || stored === null || change.after === null) return [];
   return fromApproved(change, stored)
     .map((one) => one.path)
     .filter((path) => !unstable.includes(path));
 }
 
-export function changedWords(change: PreviewedChange, paths: readonly string[]): string {
+export function formatChangedPaths(change: PreviewedChange, paths: readonly string[]): string {
   return `${fullName(change.object)} was written, but a webhook or another writer changed ${paths.join(", ")}. The result is not what was approved, so the bot stopped there. Check it: \`/ops describe ${fullName(change.object)}\``;
 }
 
@@ -159,7 +159,7 @@ export function showsDone(change: PreviewedChange, live: KubeObject | null, requ
 /** A patch of the status leaves no annotation, and its controller may have acted on it and overwritten it already. */
 export function mayBeOverwritten(change: PreviewedChange, live: KubeObject | null): boolean {
   if (live === null || !patchesStatus(change)) return false;
-  return digestOf(mapAt(change.before, "status")) !== digestOf(mapAt(meaningFor(change, live), "status"));
+  return digestOf(mapAt(change.before, "status")) !== digestOf(mapAt(normalizeForChange(change, live), "status"));
 }
 
 export const patchesStatus = ({ call, object }: PreviewedChange): boolean => call.path === pathOf(object, "status");

@@ -5,13 +5,13 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Target } from "../../core/verbs/params.ts";
-import { isBuiltInKind, meansNamespace } from "./kind-words.ts";
+import { isBuiltInKind, meansNamespace } from "./kind-names.ts";
 import { noSuchCluster } from "./not-found.ts";
 import { readTarget } from "./target.ts";
-import type { Wanted } from "./target-query.ts";
+import type { TargetQuery } from "./target-query.ts";
 
 /** The typed cluster and namespace; null where none was typed. */
-interface Said {
+interface TypedScope {
   readonly cluster: string | null;
   readonly namespace: string | null;
 }
@@ -20,9 +20,9 @@ interface Said {
  * Never returns an object, and returns `everything` if no scope was given. Whoever types a namespace's full name learns
  * that it exists, or nobody could request access. For a typo, only names that the requester may get are suggested.
  */
-export async function findPlace(clusters: Clusters, wanted: Wanted): Promise<Target | Refusal> {
+export async function findAccessScope(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal> {
   if (wanted.text === undefined && wanted.namespace === null) return fromContext(clusters, wanted);
-  const said = wanted.text === undefined ? wanted : readPlace(clusters, wanted, wanted.text);
+  const said = wanted.text === undefined ? wanted : parseScope(clusters, wanted, wanted.text);
   if (isRefusal(said)) return said;
   const { namespace } = said;
   const cluster = said.cluster ?? wanted.context.cluster;
@@ -33,7 +33,7 @@ export async function findPlace(clusters: Clusters, wanted: Wanted): Promise<Tar
 }
 
 /** Uses the namespace of the thread's objects if they share one, else the channel's. A whole cluster must be named. */
-function fromContext(clusters: Clusters, { cluster: named, context }: Wanted): Target | Refusal {
+function fromContext(clusters: Clusters, { cluster: named, context }: TargetQuery): Target | Refusal {
   const cluster = named ?? context.cluster;
   if (cluster === null) return { kind: "everything" };
   if (clusters.get(cluster) === null) return noSuchCluster(cluster, clusters.all());
@@ -44,7 +44,7 @@ function fromContext(clusters: Clusters, { cluster: named, context }: Wanted): T
 }
 
 /** `shop`, `shop/`, `ns/shop`, `production`, `production:`, `production:shop`, `production/shop`, and the cluster with -n. */
-function readPlace(clusters: Clusters, wanted: Wanted, text: string): Said | Refusal {
+function parseScope(clusters: Clusters, wanted: TargetQuery, text: string): TypedScope | Refusal {
   const read = readTarget(text, isBuiltInKind);
   if (isRefusal(read)) return read;
   const { kind, name } = read;
@@ -61,7 +61,7 @@ function readPlace(clusters: Clusters, wanted: Wanted, text: string): Said | Ref
   return isCluster(name) ? { cluster: name, namespace: wanted.namespace } : { cluster, namespace: name };
 }
 
-function noPlace(wanted: Wanted, namespace: string | null): Refusal {
+function noPlace(wanted: TargetQuery, namespace: string | null): Refusal {
   return refuse(
     "wrong-kind",
     `“${wanted.text}” is one object, and ${wanted.verb} works on a whole namespace or cluster.`,
@@ -73,21 +73,21 @@ function noPlace(wanted: Wanted, namespace: string | null): Refusal {
 
 async function inOneOf(
   clusters: Clusters,
-  wanted: Wanted,
+  wanted: TargetQuery,
   { namespace, among }: { readonly namespace: string; readonly among: readonly string[] },
 ): Promise<Target | Refusal> {
   const asBot = clusters.as({ kind: "bot" });
   const having: string[] = [];
-  let away: Refusal | null = null;
+  let unavailable: Refusal | null = null;
   // Namespace names are lower case, so typed capitals are ignored.
   const name = namespace.toLowerCase();
   for (const cluster of among) {
     const names = await asBot.get(cluster)?.namespaces();
-    if (isRefusal(names)) away = names;
+    if (isRefusal(names)) unavailable = names;
     else if (names?.includes(name) === true) having.push(cluster);
   }
   const [only, ...others] = having;
-  if (only === undefined) return away ?? noSuchNamespace(clusters, wanted, { namespace, among });
+  if (only === undefined) return unavailable ?? noSuchNamespace(clusters, wanted, { namespace, among });
   if (others.length === 0) return { kind: "namespace", cluster: only, namespace: name };
   return refuse(
     "ambiguous-target",
@@ -102,7 +102,7 @@ async function inOneOf(
 
 async function noSuchNamespace(
   clusters: Clusters,
-  wanted: Wanted,
+  wanted: TargetQuery,
   { namespace, among }: { readonly namespace: string; readonly among: readonly string[] },
 ): Promise<Refusal> {
   const near = clusters.get(namespace) === null ? [] : [`${namespace}:`];
@@ -121,6 +121,6 @@ async function noSuchNamespace(
   );
 }
 
-function choices(wanted: Wanted, places: readonly string[]): Refusal["choices"] {
+function choices(wanted: TargetQuery, places: readonly string[]): Refusal["choices"] {
   return places.map((place) => ({ label: place, command: wanted.commandWith(place) }));
 }

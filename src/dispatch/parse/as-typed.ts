@@ -3,7 +3,7 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import { nameAndTarget } from "./name-and-target.ts";
 import { readFlags } from "./read-flags.ts";
 
-export interface Apart {
+export interface FlagsAndText {
   /** The flags with their values, and for a change its reason, as words. */
   readonly flags: readonly string[];
   /** Quotes around it included. */
@@ -16,7 +16,7 @@ export function asTypedParam({ params }: AnyAction): string | null {
 }
 
 /** `--since 1h`, `for 2h` and `because …` are ours wherever they stand outside of quotes; a single dash is a minus. */
-export function flagsApart(action: AnyAction, typed: string): Apart {
+export function splitFlagsFromText(action: AnyAction, typed: string): FlagsAndText {
   const flags: string[] = [];
   let text = "";
   let quote = "";

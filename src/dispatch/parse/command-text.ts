@@ -2,7 +2,7 @@
 
 import type { Request } from "../../core/records/request.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { verbWord } from "../../core/verbs/verb-words.ts";
+import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import { endOf, inQuotes } from "./last-word.ts";
 import { flagName } from "./usage.ts";
 
@@ -37,7 +37,7 @@ export function commandText(action: AnyAction, typed: Readonly<Record<string, st
 }
 
 /** Returns the hint that says how to request the same again. */
-export function againText(
+export function formatRequestAgainHint(
   verbs: ReadonlyMap<string, AnyAction>,
   { invocation, reason, requester }: Pick<Request, "invocation" | "reason" | "requester">,
 ): string {

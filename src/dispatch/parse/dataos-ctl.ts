@@ -1,7 +1,7 @@
 // Translates a `dataos-ctl` command line into the bot's command.
 // Its short flags differ from kubectl's: -n is a name, -w a workspace.
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { flagOf, notHere, switches, verbOf } from "./dataos-ctl-words.ts";
+import { flagOf, unsupportedFlags, switches, verbOf } from "./dataos-ctl-syntax.ts";
 
 interface Line {
   readonly words: readonly string[];
@@ -30,12 +30,12 @@ export function fromDataosCtl(all: readonly string[]): readonly string[] | Refus
   }
   if (isDetailed) for (const ofLists of ["details", "all"]) named.delete(ofLists);
   const rest = placed(meant.rest, verb, named);
-  const words = [...named].flatMap(([name, value]) => (notHere.has(name) ? [] : [flagText(name, value)]));
-  const lacking = [...named.keys()].find((name) => notHere.has(name));
+  const words = [...named].flatMap(([name, value]) => (unsupportedFlags.has(name) ? [] : [flagText(name, value)]));
+  const lacking = [...named.keys()].find((name) => unsupportedFlags.has(name));
   if (lacking === undefined) return ["dataos", verb, ...rest, ...words, ...reason];
   const isRunOfFile = lacking === "manifestfile" && verb === "run";
   const command = ["dataos", isRunOfFile ? "apply" : verb, ...rest, ...words.map(quoted)].join(" ");
-  const why = lacking === "manifestfile" && (verb === "apply" || isRunOfFile) ? byForm : notHere.get(lacking);
+  const why = lacking === "manifestfile" && (verb === "apply" || isRunOfFile) ? byForm : unsupportedFlags.get(lacking);
   const typed = flags.find(([flag]) => flagOf(flag, meant.verb) === lacking)?.[0];
   return refuse("unknown-flag", `dataos ${verb} has no flag ${typed} here. ${why}`, `Type \`/ops ${command}\``);
 }

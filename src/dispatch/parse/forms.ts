@@ -2,18 +2,18 @@
 import { bold, message, type Part } from "../../core/messages/message.ts";
 import type { Form } from "../../core/ports/surface.ts";
 import type { FieldConflict } from "../../core/refusal.ts";
-import { managerWords } from "../../kubernetes/field-managers.ts";
+import { formatFieldManager } from "../../kubernetes/field-managers.ts";
 import type { Deps } from "../deps.ts";
 import { commandText } from "./command-text.ts";
 import type { Parsed } from "./parsed.ts";
-import type { PlaceContext } from "./target-query.ts";
+import type { DefaultScope } from "./target-query.ts";
 
 const reasonField = {
   ...{ name: "reason", label: "Reason", hint: "Approvers read it", optional: true, choices: [] },
   kind: "text",
 } as const;
 
-export function manifestForm(deps: Pick<Deps, "clusters">, parsed: Parsed, context: PlaceContext, text: string): Form {
+export function manifestForm(deps: Pick<Deps, "clusters">, parsed: Parsed, context: DefaultScope, text: string): Form {
   const all = deps.clusters.all();
   const cluster =
     parsed.cluster ?? parsed.typed.cluster ?? context.cluster ?? all.find((info) => info.isDefault)?.name ?? "";
@@ -59,7 +59,7 @@ export function manifestForm(deps: Pick<Deps, "clusters">, parsed: Parsed, conte
 }
 
 /** Nobody reads more rows before deciding. The choice applies to all conflicts. */
-const mostConflicts = 30;
+const maxConflicts = 30;
 
 /** In place of the form that was submitted, with what it said. */
 export function conflictForm(
@@ -88,12 +88,12 @@ export function conflictForm(
 
 function conflictParts(conflicts: readonly FieldConflict[]): readonly Part[] {
   const rows = conflicts
-    .slice(0, mostConflicts)
+    .slice(0, maxConflicts)
     .map(({ object = "", field, owner, values }) => [
       `${object} ${field}`,
       values?.there ?? "hidden",
       values?.wanted ?? "hidden",
-      managerWords(owner),
+      formatFieldManager(owner),
     ]);
   const rest = conflicts.length - rows.length;
   const table: Part = { kind: "table", columns: ["Field", "Now", "In the manifest", "Set by"], rows };

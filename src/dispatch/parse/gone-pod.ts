@@ -4,14 +4,14 @@ import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { isGenerated } from "../../kubernetes/pod-names.ts";
-import { isPodKind } from "./kind-words.ts";
+import { isPodKind } from "./kind-names.ts";
 import type { TargetParts } from "./target.ts";
-import type { Wanted } from "./target-query.ts";
+import type { TargetQuery } from "./target-query.ts";
 
 /** null where the words can't mean exactly one pod, or the verb works on live ones only. */
 export async function gonePod(
   clusters: Clusters,
-  { spec }: Pick<Wanted, "spec">,
+  { spec }: Pick<TargetQuery, "spec">,
   { kind, namespace, name }: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Target | null> {

@@ -1,6 +1,6 @@
 // Maps verbs and flags that people know from kubectl and other tools to the bot's own commands.
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { isBuiltInKind } from "./kind-words.ts";
+import { isBuiltInKind } from "./kind-names.ts";
 
 /** Working inside a container needs the person's own access. */
 const ownAccess = "grant me ROLE on NAMESPACE for 1h";

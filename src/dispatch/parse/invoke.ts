@@ -7,14 +7,14 @@ import type { Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { type Param, readArgs, type Target } from "../../core/verbs/params.ts";
-import { findPlace } from "./access-place.ts";
+import { findAccessScope } from "./access-place.ts";
 import { commandText } from "./command-text.ts";
 import { backToText, isText } from "./last-word.ts";
 import type { Parsed } from "./parsed.ts";
 import { resolveTarget } from "./resolve.ts";
 import { readTarget } from "./target.ts";
-import type { PlaceContext } from "./target-query.ts";
-import { exampleText, type Incomplete, needsTarget, needsWords, withWholeCommand } from "./whole-command.ts";
+import type { DefaultScope } from "./target-query.ts";
+import { exampleText, type Incomplete, needsTarget, formatMissingArgument, withWholeCommand } from "./whole-command.ts";
 
 export interface Invoked {
   readonly action: AnyAction;
@@ -26,7 +26,7 @@ export interface Invoked {
 }
 
 /** Typed words, with targets found by the grammar's rules: given, from the place, or by being unique. */
-export async function invoke(clusters: Clusters, parsed: Parsed, context: PlaceContext): Promise<Invoked | Refusal> {
+export async function invoke(clusters: Clusters, parsed: Parsed, context: DefaultScope): Promise<Invoked | Refusal> {
   const targets: Record<string, Target> = {};
   const typed: Record<string, string> = { ...parsed.typed };
   const said = (): Incomplete => ({ ...parsed, typed });
@@ -37,7 +37,7 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: PlaceC
       if (fromPlace !== null) typed[key] = fromPlace;
     }
     if (param.target === undefined) continue;
-    const find = param.target.scope === "place" ? findPlace : resolveTarget;
+    const find = param.target.scope === "place" ? findAccessScope : resolveTarget;
     const wanted = {
       verb: parsed.action.name,
       text: typed[key],
@@ -64,18 +64,18 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: PlaceC
   const given = Object.entries(typed).filter(([key]) => Object.hasOwn(targets, key));
   const whole = { ...said(), typed: { ...Object.fromEntries(given), ...parsed.typed } };
   if (done.code !== "missing-argument") return withWholeCommand(whole, done);
-  return refuse(done.code, needsWords(whole) ?? done.message, exampleText(whole));
+  return refuse(done.code, formatMissingArgument(whole) ?? done.message, exampleText(whole));
 }
 
 /** The channel's cluster, else the only or default one: filled in before the policy is asked, so that it is asked about it. */
-function clusterHere(clusters: Clusters, context: PlaceContext): string | null {
+function clusterHere(clusters: Clusters, context: DefaultScope): string | null {
   const all = clusters.all();
   const chosen = all.length === 1 ? all[0] : all.find((info) => info.isDefault);
   return context.cluster ?? chosen?.name ?? null;
 }
 
 /** The channel's namespace is one of the channel's cluster, and of no other. */
-function namespaceHere(typed: Readonly<Record<string, string>>, context: PlaceContext): string | null {
+function namespaceHere(typed: Readonly<Record<string, string>>, context: DefaultScope): string | null {
   const isHere = context.cluster === null || typed.cluster === context.cluster;
   return isHere && typed.allNamespaces === undefined ? context.namespace : null;
 }

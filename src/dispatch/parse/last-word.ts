@@ -14,7 +14,7 @@ export function endOf({ params }: AnyAction, text: string): string | null {
 }
 
 /** Parameter → text. What stands in quotes is no target. */
-export function lastWordApart(action: AnyAction, key: string, said: string): Readonly<Record<string, string>> {
+export function splitLastWord(action: AnyAction, key: string, said: string): Readonly<Record<string, string>> {
   const after = Object.entries(action.params).find(([, { target }]) => target?.afterName === key)?.[0];
   const both = after === undefined ? null : nameAndTarget(said);
   if (after !== undefined && both !== null) return { [key]: both.name, [after]: both.target };

@@ -3,14 +3,14 @@
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { commandsIn, orCommands } from "../../core/verbs/command-text.ts";
-import { verbWord } from "../../core/verbs/verb-words.ts";
+import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import { commandText } from "./command-text.ts";
-import { withFlagMended } from "./mended-flag.ts";
-import { isName, longestCommand, withValueMended, withValues, withWrongNamed } from "./mended-value.ts";
+import { withFlagFixed } from "./fix-flag.ts";
+import { isPlaceholder, maxSuggestionLength, withValueFixed, withValues, withInvalidAsPlaceholders } from "./fix-value.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
-import { isRight } from "./place-words.ts";
-import { plainText } from "./words.ts";
+import { hasValidArgs } from "./positional-args.ts";
+import { plainText } from "./tokens.ts";
 
 export interface Typed {
   /** As Slack sent it. */
@@ -20,14 +20,14 @@ export interface Typed {
 }
 
 /** These are about the words of the command. Others are about rights, the state of things, or a manifest. */
-const ofWords: ReadonlySet<RefusalCode> = new Set([
+const syntaxCodes: ReadonlySet<RefusalCode> = new Set([
   ...(["missing-argument", "bad-argument", "unknown-flag", "too-long", "wrong-kind"] as const),
   ...(["no-such-verb", "no-such-cluster", "no-such-kind", "no-such-namespace", "no-such-target"] as const),
   ...(["no-such-role", "no-such-system"] as const),
 ] as const);
 
 export function withNextCommand(typed: Typed, refusal: Refusal): Refusal {
-  const hint = sentences(refusal.hint, nextWords(typed, refusal));
+  const hint = sentences(refusal.hint, formatNextStep(typed, refusal));
   const isDry = isRefusal(typed.parsed) ? / --dry-run\b/i.test(plainText(typed.text)) : typed.parsed.dryRun;
   const kept = (command: string): string => (isDry ? asDryRun(command, typed) : command);
   const said = hint.replace(/`\/ops ([^`\n]+)`/gu, (_, command: string) => `\`/ops ${kept(command)}\``);
@@ -40,27 +40,27 @@ export function withNextCommand(typed: Typed, refusal: Refusal): Refusal {
 const sentences = (first: string, next: string): string =>
   next === "" ? first : `${first}${/(^|[.?])$/.test(first) ? "" : "."} ${next}`.trim();
 
-function nextWords({ text, parsed, verbs }: Typed, refusal: Refusal): string {
+function formatNextStep({ text, parsed, verbs }: Typed, refusal: Refusal): string {
   const { code, message, hint, choices = [], instead, wrongFlag } = refusal;
   if (choices.length > 0 || commandsIn(`${message} ${hint}`).length > 0) return "";
-  const told = (lead: string, all: readonly Parsed[]): string | null => {
-    const commands = all.map(withWrongNamed).filter(isTypable).map(wholeText);
+  const suggest = (lead: string, all: readonly Parsed[]): string | null => {
+    const commands = all.map(withInvalidAsPlaceholders).filter(isTypable).map(wholeText);
     const whole = commands.filter(
-      (one) => !/[`\n]/.test(one) && one.length <= longestCommand && !isRefusal(parse(one, verbs)),
+      (one) => !/[`\n]/.test(one) && one.length <= maxSuggestionLength && !isRefusal(parse(one, verbs)),
     );
     return whole.length === 0 ? null : `${lead} ${orCommands(whole.slice(0, 3))}`;
   };
   if (isRefusal(parsed)) {
-    const { mended, lead, verb } = withFlagMended(text, wrongFlag, verbs);
-    return told(lead, mended) ?? (verb === null ? "" : usage(verb));
+    const { mended, lead, verb } = withFlagFixed(text, wrongFlag, verbs);
+    return suggest(lead, mended) ?? (verb === null ? "" : usage(verb));
   }
-  const asAsked = told("Type", instead?.flatMap((values) => withValues(parsed, values)) ?? []);
+  const asAsked = suggest("Type", instead?.flatMap((values) => withValues(parsed, values)) ?? []);
   if (asAsked !== null) return asAsked;
   // Slack empties the field, so “try again” would mean typing all of it once more.
-  if (/\b(?:Try|Send the command) again(?: in|\.)/.test(hint)) return told("To try again:", [parsed]) ?? "";
-  if (!ofWords.has(code) && !message.startsWith("There is no ")) return "";
+  if (/\b(?:Try|Send the command) again(?: in|\.)/.test(hint)) return suggest("To try again:", [parsed]) ?? "";
+  if (!syntaxCodes.has(code) && !message.startsWith("There is no ")) return "";
   const isForOthers = refusal.byOthers === true || /\badmin\b/i.test(hint);
-  return isForOthers ? "" : (told("Type", withValueMended(parsed, refusal)) ?? usage(parsed.action.name));
+  return isForOthers ? "" : (suggest("Type", withValueFixed(parsed, refusal)) ?? usage(parsed.action.name));
 }
 
 const usage = (verb: string): string => `Usage: \`/ops help ${verbWord(verb)}\``;
@@ -69,8 +69,8 @@ const wholeText = (said: Parsed): string => commandText(said.action, said.typed,
 
 /** Nobody is told to type what is refused next. A word in capitals stands for whatever is right there. */
 function isTypable({ action, typed }: Parsed): boolean {
-  const params = Object.entries(action.params).filter(([key]) => !isName(typed[key] ?? ""));
-  return isRight({ ...action, params: Object.fromEntries(params) }, typed);
+  const params = Object.entries(action.params).filter(([key]) => !isPlaceholder(typed[key] ?? ""));
+  return hasValidArgs({ ...action, params: Object.fromEntries(params) }, typed);
 }
 
 /** A person who asked for a dry run is never offered the real command. */

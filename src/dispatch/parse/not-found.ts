@@ -6,13 +6,13 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { isGenerated } from "../../kubernetes/pod-names.ts";
-import { isPodKind } from "./kind-words.ts";
+import { isPodKind } from "./kind-names.ts";
 import type { TargetParts } from "./target.ts";
-import type { Wanted } from "./target-query.ts";
+import type { TargetQuery } from "./target-query.ts";
 
 /** So many choices fit a menu that somebody reads. */
-const mostChoices = 20;
-const mostNear = 5;
+const maxChoices = 20;
+const maxSuggestions = 5;
 
 export function noSuchCluster(name: string, all: readonly ClusterInfo[]): Refusal {
   const names = all.map((info) => info.name);
@@ -25,7 +25,7 @@ export function noSuchCluster(name: string, all: readonly ClusterInfo[]): Refusa
   );
 }
 
-export function noSuchNamespace(wanted: Wanted, name: string, known: ReadonlyMap<string, readonly string[]>): Refusal {
+export function noSuchNamespace(wanted: TargetQuery, name: string, known: ReadonlyMap<string, readonly string[]>): Refusal {
   const clusters = [...known.keys()];
   const scopes = clusters.flatMap((cluster) =>
     nearest(name, known.get(cluster) ?? [], 3).map((namespace) => `${cluster}:${namespace}/`),
@@ -41,28 +41,28 @@ export function noSuchNamespace(wanted: Wanted, name: string, known: ReadonlyMap
   );
 }
 
-export function wrongKind(wanted: Wanted, resource: string): Refusal {
+export function wrongKind(wanted: TargetQuery, resource: string): Refusal {
   return refuse("wrong-kind", `${wanted.verb} does not support ${resource}.`, `It supports ${kindsOf(wanted)}.`);
 }
 
 /** `what` says what they have in common. */
-export function ambiguous(wanted: Wanted, what: string, found: readonly ObjectRef[]): Refusal {
-  const more = found.length > mostChoices ? ` The first ${mostChoices} are listed.` : "";
+export function ambiguous(wanted: TargetQuery, what: string, found: readonly ObjectRef[]): Refusal {
+  const more = found.length > maxChoices ? ` The first ${maxChoices} are listed.` : "";
   return refuse(
     "ambiguous-target",
     what,
     `Choose one, or type its full name.${more}`,
-    choices(wanted, found.slice(0, mostChoices)),
+    choices(wanted, found.slice(0, maxChoices)),
   );
 }
 
 /** As people type them: `cronjobs`, not `cronjobs.batch`. */
-const kindsOf = ({ spec }: Wanted): string => spec.kinds.map(withoutGroup).join(", ");
+const kindsOf = ({ spec }: TargetQuery): string => spec.kinds.map(withoutGroup).join(", ");
 
 const withoutGroup = (resource: string): string => resource.split(".")[0] ?? resource;
 
 /** Of the right name, and a kind that the verb does not work on. */
-function notOfKind(wanted: Wanted, object: ObjectRef): Refusal {
+function notOfKind(wanted: TargetQuery, object: ObjectRef): Refusal {
   return refuse(
     "wrong-kind",
     `${wanted.verb} does not support ${object.kind.kind} objects such as ${fullName(object)}.`,
@@ -72,7 +72,7 @@ function notOfKind(wanted: Wanted, object: ObjectRef): Refusal {
 
 export async function notFound(
   clusters: Clusters,
-  wanted: Wanted,
+  wanted: TargetQuery,
   parts: TargetParts,
   seen: { readonly near: readonly ObjectRef[]; readonly candidates: readonly ClusterInfo[] },
 ): Promise<Refusal> {
@@ -83,7 +83,7 @@ export async function notFound(
   if (other !== undefined && parts.kind === null) return notOfKind(wanted, other);
   const known = wanted.spec.scope === "object-or-scope" && parts.namespace === null && parts.kind === null;
   const near = seen.near.length > 0 ? seen.near : await similar(clusters, wanted, parts, candidates);
-  const names = near.slice(0, mostNear);
+  const names = near.slice(0, maxSuggestions);
   const where = candidates.map((info) => info.name + (parts.namespace === null ? "" : `:${parts.namespace}/`));
   const [onlyKind, ...otherKinds] = wanted.spec.kinds.map(withoutGroup);
   const kind = parts.kind ?? (otherKinds.length === 0 ? onlyKind?.replace(/s$/, "") : undefined);
@@ -98,7 +98,7 @@ export async function notFound(
   );
 }
 
-function whatToType({ spec, commandWith }: Wanted, { namespace, name }: TargetParts, kind?: string): string {
+function whatToType({ spec, commandWith }: TargetQuery, { namespace, name }: TargetParts, kind?: string): string {
   if (spec.mayBeGone === true && namespace === null && (kind === undefined ? isGenerated(name ?? "") : isPodKind(kind)))
     return `If the pod was deleted, add its namespace: \`/ops ${commandWith(`NAMESPACE/pod/${name}`)}\``;
   if (kind !== undefined) return `List them: \`/ops get ${kind}${namespace === null ? "" : ` -n ${namespace}`}\``;
@@ -108,13 +108,13 @@ function whatToType({ spec, commandWith }: Wanted, { namespace, name }: TargetPa
     : "What runs: `/ops status`";
 }
 
-function choices(wanted: Wanted, objects: readonly ObjectRef[]) {
+function choices(wanted: TargetQuery, objects: readonly ObjectRef[]) {
   return objects.map((object) => ({ label: typedName(object), command: wanted.commandWith(typedName(object)) }));
 }
 
 async function missingNamespace(
   clusters: Clusters,
-  wanted: Wanted,
+  wanted: TargetQuery,
   { namespace }: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Refusal | null> {
@@ -131,7 +131,7 @@ async function missingNamespace(
 /** Workloads of similar names, of those that the asker may see. */
 async function similar(
   clusters: Clusters,
-  wanted: Wanted,
+  wanted: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<readonly ObjectRef[]> {
@@ -139,7 +139,7 @@ async function similar(
   const objects = (await workloadsIn(clusters, parts, candidates)).filter(
     (object) => kinds.length === 0 || kinds.includes(`${object.kind.resource}.${object.kind.group}`),
   );
-  const names = nearest(parts.name ?? "", [...new Set(objects.map((object) => object.name))], mostNear);
+  const names = nearest(parts.name ?? "", [...new Set(objects.map((object) => object.name))], maxSuggestions);
   return names.flatMap((name) => objects.filter((object) => object.name === name));
 }
 

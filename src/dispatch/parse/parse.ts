@@ -6,32 +6,32 @@ import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { reasonAfter } from "../../core/verbs/reason.ts";
-import { toldWords, verbNamed } from "../../core/verbs/verb-words.ts";
-import { asTypedParam, flagsApart } from "./as-typed.ts";
+import { shownVerbWords, verbNamed } from "../../core/verbs/verb-aliases.ts";
+import { asTypedParam, splitFlagsFromText } from "./as-typed.ts";
 import { commandText } from "./command-text.ts";
 import { fromDataosCtl } from "./dataos-ctl.ts";
 import { habitOf } from "./habits.ts";
-import { lastWordApart } from "./last-word.ts";
+import { splitLastWord } from "./last-word.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
-import { isRight, placeWords } from "./place-words.ts";
-import { proseApart, proseParam, withBareFlag } from "./prose.ts";
+import { hasValidArgs, assignPositionalArgs } from "./positional-args.ts";
+import { splitFlagsFromProse, proseParam, withBareFlag } from "./prose.ts";
 import { questionAsCommand } from "./question.ts";
 import { readFlags } from "./read-flags.ts";
 import { checkRepeatedFlags } from "./repeated-flag.ts";
-import { withRunbook } from "./run-words.ts";
-import { plainText, splitWords } from "./words.ts";
+import { withRunbook } from "./run-shorthand.ts";
+import { plainText, tokenize } from "./tokens.ts";
 
 export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
   const text = plainText(slackText);
   const asTyped = parseAsTyped(text, verbs);
   if (asTyped !== null) return asTyped;
-  const words = splitWords(text);
+  const words = tokenize(text);
   if (isRefusal(words)) return words;
   const said = fromDataosCtl(withoutProgram(words));
   if (isRefusal(said)) return said;
   const found = findVerb(withRunbook(questionAsCommand(said)), verbs);
   if (isRefusal(found)) return found;
-  return readWords(found.action, found.rest);
+  return parseArguments(found.action, found.rest);
 }
 
 /** Returns null for a verb that takes neither prose nor text in another language. */
@@ -39,16 +39,16 @@ function parseAsTyped(text: string, verbs: Verbs): Parsed | Refusal | null {
   const found = findVerb(withoutProgram(text.split(" ")), verbs);
   const prose = isRefusal(found) ? null : proseParam(found.action);
   if (!isRefusal(found) && prose !== null) {
-    const apart = proseApart(found.action, found.rest);
-    const read = readWords(found.action, apart.flags);
+    const apart = splitFlagsFromProse(found.action, found.rest);
+    const read = parseArguments(found.action, apart.flags);
     return isRefusal(read) || apart.text === "" ? read : { ...read, typed: { ...read.typed, [prose]: apart.text } };
   }
   const key = isRefusal(found) ? null : asTypedParam(found.action);
   if (isRefusal(found) || key === null) return null;
-  const { flags, text: said } = flagsApart(found.action, found.rest.join(" "));
-  const parsed = readWords(found.action, flags);
+  const { flags, text: said } = splitFlagsFromText(found.action, found.rest.join(" "));
+  const parsed = parseArguments(found.action, flags);
   if (isRefusal(parsed) || said === "") return parsed;
-  return { ...parsed, typed: { ...parsed.typed, ...lastWordApart(found.action, key, said) } };
+  return { ...parsed, typed: { ...parsed.typed, ...splitLastWord(found.action, key, said) } };
 }
 
 /**
@@ -65,7 +65,7 @@ function withoutProgram(words: readonly string[]): readonly string[] {
 }
 
 /** Nobody who asks “what …” means `halt`, and its button would stop all changes. */
-const questionWords: readonly string[] = ["what", "how", "when", "where", "which"];
+const questionKeywords: readonly string[] = ["what", "how", "when", "where", "which"];
 
 function findVerb(words: readonly string[], verbs: Verbs): { action: AnyAction; rest: readonly string[] } | Refusal {
   const first = (words[0] ?? "").toLowerCase();
@@ -98,7 +98,7 @@ function findVerb(words: readonly string[], verbs: Verbs): { action: AnyAction; 
       habit.isWhole ? [{ label: habit.command, command: habit.command }] : undefined,
     );
   }
-  const near = questionWords.includes(first) ? [] : nearest(first, toldWords(verbs.keys()));
+  const near = questionKeywords.includes(first) ? [] : nearest(first, shownVerbWords(verbs.keys()));
   const choices = near.map((verb) => ({ label: verb, command: [verb, ...words.slice(1)].join(" ") }));
   return refuse("no-such-verb", `Unknown command “${first}”.`, meant(near, { verbs, rest: words.slice(1) }), choices);
 }
@@ -111,10 +111,10 @@ function isFollowUpText({ name }: AnyAction, rest: readonly string[]): boolean {
 
 /** A word in capitals stands for whatever is right there. */
 function takes(action: AnyAction, words: readonly string[]): boolean {
-  const read = isRefusal(splitWords(words.join(" "))) ? null : readWords(action, words);
+  const read = isRefusal(tokenize(words.join(" "))) ? null : parseArguments(action, words);
   if (read === null || isRefusal(read)) return false;
   const params = Object.entries(action.params).filter(([key]) => !/^[A-Z=]+$/.test(read.typed[key] ?? ""));
-  return isRight({ ...action, params: Object.fromEntries(params) }, read.typed);
+  return hasValidArgs({ ...action, params: Object.fromEntries(params) }, read.typed);
 }
 
 /** The whole commands, where what follows the verb is right for them. */
@@ -123,11 +123,11 @@ function meant(near: readonly string[], { verbs, rest }: { verbs: Verbs; rest: r
   if (first === undefined) return "List of commands: `/ops help`";
   const commands = near.flatMap((verb) => {
     const action = verbs.get(verbNamed(verb));
-    const said = action === undefined ? null : readWords(action, rest);
-    if (said === null || isRefusal(said) || !isRight(said.action, said.typed)) return [];
+    const said = action === undefined ? null : parseArguments(action, rest);
+    if (said === null || isRefusal(said) || !hasValidArgs(said.action, said.typed)) return [];
     const text = commandText(said.action, said.typed, { ...said, place: said });
     // What holds a quote of its own can't be typed again as it is.
-    return isRefusal(splitWords(text)) ? [] : [text];
+    return isRefusal(tokenize(text)) ? [] : [text];
   });
   return commands.length > 0
     ? `Did you mean ${orCommands(commands)}?`
@@ -143,7 +143,7 @@ function verbCalled(text: string, verbs: Verbs): AnyAction | undefined {
 }
 
 /** What follows `because` is the reason, but a flag of the verb is a flag wherever it stands: nobody's --dry-run is lost. */
-function readWords(action: AnyAction, words: readonly string[]): Parsed | Refusal {
+function parseArguments(action: AnyAction, words: readonly string[]): Parsed | Refusal {
   const because = action.kind === "change" ? words.findIndex((word) => word.toLowerCase() === "because") : -1;
   const flags = readFlags(action, because === -1 ? words : words.slice(0, because), "strict");
   if (isRefusal(flags)) return flags;
@@ -151,7 +151,7 @@ function readWords(action: AnyAction, words: readonly string[]): Parsed | Refusa
   if (isRefusal(after)) return after;
   const { common } = after;
   const place = { cluster: common.get("cluster") ?? null, namespace: common.get("namespace") ?? null };
-  const placed = placeWords(action, after.typed, { words: flags.words, place });
+  const placed = assignPositionalArgs(action, after.typed, { words: flags.words, place });
   if (isRefusal(placed)) return placed;
   const reasons = [common.get("reason") ?? "", reasonAfter(after.words.join(" "))].filter((one) => one !== "");
   const parsed = {

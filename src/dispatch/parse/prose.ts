@@ -2,7 +2,7 @@
 
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import type { Apart } from "./as-typed.ts";
+import type { FlagsAndText } from "./as-typed.ts";
 import { withoutQuotes } from "./as-typed.ts";
 import { flagName } from "./usage.ts";
 
@@ -10,7 +10,7 @@ export function proseParam({ params }: AnyAction): string | null {
   return Object.entries(params).find(([, { isProse }]) => isProse === true)?.[0] ?? null;
 }
 
-export function proseApart({ params }: AnyAction, typed: readonly string[]): Apart {
+export function splitFlagsFromProse({ params }: AnyAction, typed: readonly string[]): FlagsAndText {
   const own = new Map<string, string>(
     Object.entries(params).flatMap(([key, { place }]) =>
       place === "rest" ? [] : [[`--${flagName(key)}`, place] as const],

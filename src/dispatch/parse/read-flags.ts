@@ -4,7 +4,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { flagHabits } from "./habits.ts";
-import { commonFlags, flagName, nameOfWord } from "./usage.ts";
+import { commonFlags, flagName, placeholderOf } from "./usage.ts";
 
 export interface Flags {
   readonly typed: Readonly<Record<string, string>>;
@@ -115,7 +115,7 @@ const isOff = (name: string, value = ""): boolean => name !== "dry-run" && /^(?:
 
 /** `--full=false` must not become `--full`, and `--dry-run=none` stays a dry run. */
 function rightly({ params }: AnyAction, { key, name, takesValue }: Spec, value: string | undefined): string | null {
-  if (takesValue) return `--${name} ${nameOfWord(key ?? name, key === null ? undefined : params[key])}`;
+  if (takesValue) return `--${name} ${placeholderOf(key ?? name, key === null ? undefined : params[key])}`;
   if (isOff(name, value)) return "";
   return name === "dry-run" || /^(?:true|yes)$/i.test(value ?? "") ? `--${name}` : null;
 }

@@ -3,9 +3,9 @@
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { commandText } from "./command-text.ts";
-import { isBuiltInKind } from "./kind-words.ts";
+import { isBuiltInKind } from "./kind-names.ts";
 import type { Parsed } from "./parsed.ts";
-import { isRight } from "./place-words.ts";
+import { hasValidArgs } from "./positional-args.ts";
 import type { Flags } from "./read-flags.ts";
 import { readTarget } from "./target.ts";
 
@@ -14,7 +14,7 @@ export function checkRepeatedFlags(first: Parsed, repeated: Flags["repeated"]): 
   if (repeated.length === 0) return checkTwoPlaces(first);
   const last = repeated.reduce(withValue, first);
   const commands = [first, last]
-    .filter(({ action, typed }) => isRight(action, typed))
+    .filter(({ action, typed }) => hasValidArgs(action, typed))
     .map((one) => commandText(one.action, one.typed, { ...one, place: one }))
     .filter((command) => !command.includes("`"));
   const names = [...new Set(repeated.map(({ name }) => `--${name}`))];

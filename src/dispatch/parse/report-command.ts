@@ -5,27 +5,27 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import { parse } from "./parse.ts";
 import type { Verbs } from "./parsed.ts";
-import { isRight } from "./place-words.ts";
+import { hasValidArgs } from "./positional-args.ts";
 
 /** Null, or why not in a sentence. */
-export function whyNoReport(command: string, verbs: Verbs): string | null {
+export function checkReportCommand(command: string, verbs: Verbs): string | null {
   const parsed = parse(command, verbs);
   if (isRefusal(parsed)) return `${parsed.message} ${parsed.hint}`;
   const { action, typed } = parsed;
   if (action.kind !== "read") return `“${action.name}” does more than read. Reports can only read.`;
   if (Object.values(action.params).some(({ place }) => place === "document"))
     return `“${action.name}” needs a form, and nobody is there to fill it in.`;
-  return isRight(action, typed) ? null : wrongWord(command, action);
+  return hasValidArgs(action, typed) ? null : wrongWord(command, action);
 }
 
 /** The same for an item of a checklist, which may leave out its target. */
-export function whyNoItem(command: string, verbs: Verbs): string | null {
+export function checkChecklistCommand(command: string, verbs: Verbs): string | null {
   const parsed = parse(escapedText(command), verbs);
   if (isRefusal(parsed)) return `${parsed.message} ${parsed.hint}`;
   const { action, typed } = parsed;
   if (action.kind !== "read") return `“${action.name}” does more than read. Items can only read.`;
   const params = Object.entries(action.params).filter(([key, { place }]) => place !== "target" || key in typed);
-  return isRight({ ...action, params: Object.fromEntries(params) }, typed) ? null : wrongWord(command, action);
+  return hasValidArgs({ ...action, params: Object.fromEntries(params) }, typed) ? null : wrongWord(command, action);
 }
 
 const wrongWord = (command: string, { examples }: AnyAction): string =>

@@ -7,23 +7,23 @@ import type { Cluster, ClusterInfo, Clusters } from "../../core/ports/clusters.t
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Target, TargetSpec } from "../../core/verbs/params.ts";
-import { chosenBy } from "../../kubernetes/chosen-by.ts";
+import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { gonePod } from "./gone-pod.ts";
 import { withHabit } from "./habits.ts";
-import { isBuiltInKind } from "./kind-words.ts";
+import { isBuiltInKind } from "./kind-names.ts";
 import { ambiguous, noSuchCluster, notFound, wrongKind } from "./not-found.ts";
 import { findScope, saysCluster, theCluster } from "./scope.ts";
 import { readTarget, type TargetParts } from "./target.ts";
-import type { Wanted } from "./target-query.ts";
+import type { TargetQuery } from "./target-query.ts";
 
-export async function resolveTarget(clusters: Clusters, wanted: Wanted): Promise<Target | Refusal> {
+export async function resolveTarget(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal> {
   if (wanted.text === undefined && wanted.spec.scope !== "object" && wanted.namespace !== null)
     return namespaceAlone(clusters, wanted);
   if (wanted.text === undefined)
     return wanted.spec.isTypedOnly === true
       ? { kind: "everything" }
       : ((await ofIncident(clusters, wanted)) ?? fromContext(clusters, wanted));
-  const known = await kindWordsOf(clusters, wanted.text);
+  const known = await kindNamesOf(clusters, wanted.text);
   const read = readTarget(
     wanted.text,
     (word) => word.includes(".") || known.has(word.toLowerCase()) || isBuiltInKind(word),
@@ -44,7 +44,7 @@ export async function resolveTarget(clusters: Clusters, wanted: Wanted): Promise
 }
 
 /** `-n shop` and no target: the namespace, of the cluster that is named, or the channel's, or the default or only one. */
-async function namespaceAlone(clusters: Clusters, wanted: Wanted): Promise<Target | Refusal> {
+async function namespaceAlone(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal> {
   const byDefault = clusters.all().find((info) => info.isDefault)?.name ?? null;
   const candidates = clustersFor(clusters, wanted.cluster ?? wanted.context.cluster, byDefault);
   if (isRefusal(candidates)) return candidates;
@@ -53,14 +53,14 @@ async function namespaceAlone(clusters: Clusters, wanted: Wanted): Promise<Targe
 }
 
 /** null where there is none, another place is named, or the verb can't work on it. */
-async function ofIncident(clusters: Clusters, wanted: Wanted): Promise<Target | Refusal | null> {
+async function ofIncident(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal | null> {
   const { service: text } = wanted.context;
   if (text === undefined || wanted.cluster !== null || wanted.namespace !== null) return null;
   const found = await resolveTarget(clusters, { ...wanted, text });
   return isRefusal(found) && (found.code === "no-such-target" || found.code === "wrong-kind") ? null : found;
 }
 
-function fromContext(clusters: Clusters, wanted: Wanted): Target | Refusal {
+function fromContext(clusters: Clusters, wanted: TargetQuery): Target | Refusal {
   const { context, spec } = wanted;
   const about = context.objects.filter((object) => fits(object, spec) && isWhere(object, wanted));
   const [first] = about;
@@ -78,7 +78,7 @@ function fromContext(clusters: Clusters, wanted: Wanted): Target | Refusal {
 }
 
 /** A typed cluster or namespace also filters the thread's objects. */
-function isWhere(object: ObjectRef, { cluster, namespace }: Wanted): boolean {
+function isWhere(object: ObjectRef, { cluster, namespace }: TargetQuery): boolean {
   return (cluster === null || object.cluster === cluster) && (namespace === null || object.namespace === namespace);
 }
 
@@ -87,7 +87,7 @@ function fits(object: Pick<ObjectRef, "kind">, spec: TargetSpec): boolean {
 }
 
 /** Returns the clusters' own kind names, if the text's first word is neither a built-in kind nor a namespace. */
-async function kindWordsOf(clusters: Clusters, text: string): Promise<ReadonlySet<string>> {
+async function kindNamesOf(clusters: Clusters, text: string): Promise<ReadonlySet<string>> {
   const [first = "", ...others] = text.slice(text.indexOf(":") + 1).split("/");
   const words = new Set<string>();
   if (others.length !== 1 || isBuiltInKind(first)) return words;
@@ -119,7 +119,7 @@ function clustersFor(
 
 async function findObject(
   clusters: Clusters,
-  wanted: Wanted,
+  wanted: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal> {
@@ -142,7 +142,7 @@ async function findObject(
 /** `staging/checkout` where a cluster is called staging. If a namespace of that name has one too, the person picks. */
 async function inClusterOrNamespace(
   clusters: Clusters,
-  wanted: Wanted,
+  wanted: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal | null> {
@@ -157,7 +157,7 @@ async function inClusterOrNamespace(
   return oneOf(wanted, [...inCluster.exact, ...more]);
 }
 
-function oneOf(wanted: Wanted, exact: readonly ObjectRef[]): Target | Refusal {
+function oneOf(wanted: TargetQuery, exact: readonly ObjectRef[]): Target | Refusal {
   const [first] = exact;
   if (exact.length === 1 && first !== undefined) return { kind: "object", object: first };
   return ambiguous(wanted, `${exact.length} objects are named “${wanted.text}”.`, exact);
@@ -171,7 +171,7 @@ interface Found {
 
 async function search(
   clusters: Clusters,
-  wanted: Wanted,
+  wanted: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Found | Refusal> {
@@ -193,11 +193,11 @@ async function search(
   };
 }
 
-async function findIn(cluster: Cluster, wanted: Wanted, parts: TargetParts): Promise<readonly ObjectRef[] | Refusal> {
+async function findIn(cluster: Cluster, wanted: TargetQuery, parts: TargetParts): Promise<readonly ObjectRef[] | Refusal> {
   let kinds = wanted.spec.kinds;
   if (parts.kind !== null) {
     const kind = await cluster.kindOf(parts.kind);
-    if (isRefusal(kind)) return chosenBy(kind, (word) => wanted.commandWith(inFull(cluster, parts, word)));
+    if (isRefusal(kind)) return withKindChoices(kind, (word) => wanted.commandWith(inFull(cluster, parts, word)));
     const resource = resourceName({ kind });
     if (!fits({ kind }, wanted.spec)) return wrongKind(wanted, resource);
     const isPlain = !parts.kind.includes(".") && kinds.length === 0;

@@ -3,15 +3,15 @@
 import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
-import { meansNamespace } from "./kind-words.ts";
+import { meansNamespace } from "./kind-names.ts";
 import { noSuchNamespace } from "./not-found.ts";
 import type { TargetParts } from "./target.ts";
-import type { Wanted } from "./target-query.ts";
+import type { TargetQuery } from "./target-query.ts";
 
 /** null when the words mean an object. A single word may name a cluster or a namespace: those come before workloads. */
 export async function findScope(
   clusters: Clusters,
-  wanted: Wanted,
+  wanted: TargetQuery,
   parts: TargetParts,
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal | null> {
@@ -36,14 +36,14 @@ export async function findScope(
 }
 
 /** `diagnose cluster`. Where a text ends with the word, as in `search lost cluster`, it stays text. */
-export const saysCluster = ({ text, spec, namespace }: Wanted): boolean =>
+export const saysCluster = ({ text, spec, namespace }: TargetQuery): boolean =>
   text?.toLowerCase() === "cluster" &&
   namespace === null &&
   spec.scope === "object-or-scope" &&
   (spec.endsText ?? spec.afterName) === undefined;
 
 /** The only one, or that of the channel. Of several the person picks one. */
-export function theCluster({ commandWith }: Wanted, candidates: readonly ClusterInfo[]): Target | Refusal {
+export function theCluster({ commandWith }: TargetQuery, candidates: readonly ClusterInfo[]): Target | Refusal {
   const [only] = candidates;
   if (candidates.length === 1 && only !== undefined) return { kind: "cluster", cluster: only.name };
   const choices = candidates.map(({ name }) => ({ label: name, command: commandWith(`${name}:`) }));
@@ -52,7 +52,7 @@ export function theCluster({ commandWith }: Wanted, candidates: readonly Cluster
 
 async function inClusters(
   clusters: Clusters,
-  wanted: Wanted,
+  wanted: TargetQuery,
   namespace: string,
   candidates: readonly ClusterInfo[],
 ): Promise<Target | Refusal> {
@@ -82,7 +82,7 @@ async function clustersWith(
   return { names: [...known].filter(([, all]) => all.includes(namespace)).map(([name]) => name), known, refusal };
 }
 
-function oneOf(wanted: Wanted, namespace: string, having: readonly string[]): Target | Refusal {
+function oneOf(wanted: TargetQuery, namespace: string, having: readonly string[]): Target | Refusal {
   const [only] = having;
   if (having.length === 1 && only !== undefined) return { kind: "namespace", cluster: only, namespace };
   const scopes = having.map((cluster) => `${cluster}:${namespace}/`);
@@ -94,7 +94,7 @@ function oneOf(wanted: Wanted, namespace: string, having: readonly string[]): Ta
   );
 }
 
-function noObject(wanted: Wanted): Refusal {
+function noObject(wanted: TargetQuery): Refusal {
   return refuse(
     "missing-argument",
     `${wanted.verb} needs one object, not “${wanted.text}”.`,

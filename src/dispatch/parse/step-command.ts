@@ -2,7 +2,7 @@
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Automation } from "../../core/verbs/verb-traits.ts";
-import { isBuiltInKind } from "./kind-words.ts";
+import { isBuiltInKind } from "./kind-names.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
 import { readTarget } from "./target.ts";

@@ -3,7 +3,7 @@ import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { TargetSpec } from "../../core/verbs/params.ts";
 
 /** The defaults that the thread, incident or channel adds to a command. */
-export interface PlaceContext {
+export interface DefaultScope {
   /** The objects that the thread is about. */
   readonly objects: readonly ObjectRef[];
   /** The incident's service, written as a target. */
@@ -12,13 +12,13 @@ export interface PlaceContext {
   readonly namespace: string | null;
 }
 
-export interface Wanted {
+export interface TargetQuery {
   readonly verb: string;
   readonly text: string | undefined;
   readonly cluster: string | null;
   readonly namespace: string | null;
   readonly spec: TargetSpec;
-  readonly context: PlaceContext;
+  readonly context: DefaultScope;
   /** The whole command with the target left open, for choices. */
   readonly commandWith: (target: string) => string;
 }

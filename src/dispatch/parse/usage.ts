@@ -3,7 +3,7 @@
 import type { VerbEntry } from "../../core/ports/requests.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Param } from "../../core/verbs/params.ts";
-import { verbWord } from "../../core/verbs/verb-words.ts";
+import { verbWord } from "../../core/verbs/verb-aliases.ts";
 
 /** Flags that every verb of a kind takes. */
 export const commonFlags = {
@@ -20,7 +20,7 @@ export function flagName(key: string): string {
 }
 
 /** One word in capitals that stands for a value. */
-export function nameOfWord(key: string, param: Param<unknown> | undefined): string {
+export function placeholderOf(key: string, param: Param<unknown> | undefined): string {
   return /^@?(?:N|[A-Z]{2,})$/.test(param?.usage ?? "") ? (param?.usage ?? "") : flagName(key).toUpperCase();
 }
 

@@ -5,10 +5,10 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import { commandsIn } from "../../core/verbs/command-text.ts";
 import type { Param } from "../../core/verbs/params.ts";
 import { commandText } from "./command-text.ts";
-import { isBuiltInKind } from "./kind-words.ts";
+import { isBuiltInKind } from "./kind-names.ts";
 import { parse } from "./parse.ts";
 import type { Parsed } from "./parsed.ts";
-import { nameOfWord } from "./usage.ts";
+import { placeholderOf } from "./usage.ts";
 
 /** `typed` holds what was found since, such as the object that the thread is about. */
 export type Incomplete = Parsed;
@@ -36,7 +36,7 @@ export function needsTarget(said: Incomplete, key: string, refusal: Refusal): Re
 }
 
 /** Which word is missing first, or null where none is. */
-export function needsWords({ action, typed }: Incomplete): string | null {
+export function formatMissingArgument({ action, typed }: Incomplete): string | null {
   const [, missing] =
     Object.entries(action.params).find(([key, param]) => isNeeded(param) && (typed[key] ?? "") === "") ?? [];
   return missing === undefined ? null : `${action.name} needs ${missing.usage} (${missing.summary}).`;
@@ -60,7 +60,7 @@ export function withWholeCommand(said: Incomplete, refusal: Refusal): Refusal {
   const saysMore = Object.keys(typed).length > wrong.length || said.cluster !== null || said.namespace !== null;
   const hint = saysMore ? refusal.hint.replace(/ ?(?:Example|Usage): `[^`]+`$/u, "") : refusal.hint;
   if (wrong.length === 0 || commandsIn(hint).length > 0) return refusal;
-  const whole = wholeCommand(said, Object.fromEntries(wrong.map(([key, param]) => [key, nameOfWord(key, param)])));
+  const whole = wholeCommand(said, Object.fromEntries(wrong.map(([key, param]) => [key, placeholderOf(key, param)])));
   const [command = ""] = commandsIn(whole);
   if (whole !== `\`/ops ${command}\`` || isRefusal(parse(command, new Map([[action.name, action]])))) return refusal;
   return refuse(refusal.code, refusal.message, `${hint} Type ${whole}`.trim());

@@ -1,15 +1,15 @@
 // Describes for the voters what changed between two plans of one request.
-import { boundDifferences } from "../../changes/bound.ts";
+import { boundDifferences } from "../../changes/bound-fields.ts";
 import { changeView } from "../../changes/view.ts";
-import { briefValue } from "../../changes/words.ts";
+import { briefValue } from "../../changes/format.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
 import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { sidesOf } from "../../kubernetes/left-out.ts";
+import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
 import { riskContent } from "./plan-digest.ts";
 
-const mostLines = 30;
+const maxLines = 30;
 
 /** Names every difference that the digest covers, so that no approval is requested again without a reason. */
 export function planChanges(before: Plan, after: Plan): readonly string[] {
@@ -26,9 +26,9 @@ export function planChanges(before: Plan, after: Plan): readonly string[] {
   for (const name of old.keys()) lines.push(`${name} would not be changed any more`);
   lines.push(...riskLines(before, after), ...otherLines(before, after));
   if (lines.length === 0) lines.push("the exact calls changed");
-  return lines.length <= mostLines
+  return lines.length <= maxLines
     ? lines
-    : [...lines.slice(0, mostLines), `and ${lines.length - mostLines} more lines; the new card has the whole diff`];
+    : [...lines.slice(0, maxLines), `and ${lines.length - maxLines} more lines; the new card has the whole diff`];
 }
 
 /** The same object, or setting, changed in another way. */

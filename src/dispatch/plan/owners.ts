@@ -1,7 +1,7 @@
 // Checks before a change whether the object's owner, such as a GitOps app, would revert it.
 // An object that names no owner costs no call.
 
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
@@ -9,15 +9,15 @@ import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import { appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
-import { claimsOf, controllerNotes } from "../../kubernetes/gitops/claims.ts";
+import { claimsOf, controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
 import { argoMayHoldBack, contestedFields, correctsWithinMs, type Edit } from "../../kubernetes/gitops/reverts.ts";
 import { mergedValues } from "../../kubernetes/helm-values.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { provenOwner, readIfPossible, sourceWords } from "../../kubernetes/live/owners.ts";
-import { meaningOf } from "../../kubernetes/normalise.ts";
+import { provenOwner, readIfPossible, readSourceText } from "../../kubernetes/live/owners.ts";
+import { normalizeObject } from "../../kubernetes/normalise.ts";
 
 /** A change that lasts longer can still help, so it only gets a note. */
 const refusedWithinMs = 60_000;
@@ -27,7 +27,7 @@ const atOnce = 8;
 export async function askOwners(
   clusters: Clusters,
   { changes, risks }: Pick<Plan, "changes" | "risks">,
-  asking: Asking,
+  asking: CommandContext,
 ): Promise<readonly string[] | Refusal> {
   // An earlier step of the run may suspend the owner.
   if (asking.isAhead === true) return [];
@@ -43,7 +43,7 @@ export async function askOwners(
   // An app may have taken over a release. Only the live objects show that.
   const ofHelm = releaseIn(changes)?.objects.filter(({ before }) => before !== null) ?? [];
   const answers = (
-    await severalAtOnce([...claimed, ...ofHelm], atOnce, (change) =>
+    await mapConcurrently([...claimed, ...ofHelm], atOnce, (change) =>
       ownersOf(clusters, { ...change, isManifest: ofHelm.includes(change) }, asking.requestedAt),
     )
   ).flat();
@@ -71,10 +71,10 @@ async function ownersOf(
   if (cluster === null || !live || isRefusal(live)) return [];
   // A Scale leaves out zero replicas.
   const scaled = {
-    ...meaningOf(live),
+    ...normalizeObject(live),
     spec: { ...mapAt(live, "spec"), replicas: numberAt(after, 0, "spec", "replicas") },
   };
-  const whole = isManifest && after !== null ? mergedValues(meaningOf(live), after) : after;
+  const whole = isManifest && after !== null ? mergedValues(normalizeObject(live), after) : after;
   const edit = { ref, live, after: after?.kind === "Scale" ? scaled : whole };
   const answers = claimsOf(live, ref).map(async (claim) => {
     const app = await provenOwner(cluster, claim, ref);
@@ -95,7 +95,7 @@ async function answerOf(owned: Owned): Promise<readonly (string | Refusal)[]> {
   const [path] = contestedFields(app.object, edit);
   if (path === undefined) return [];
   const title = appTitle(app.object);
-  const source = await sourceWords(cluster, app);
+  const source = await readSourceText(cluster, app);
   const withinMs = correctsWithinMs(app.object, now);
   const when = withinMs ? `within ${durationText(withinMs)}` : null;
   if (withinMs === null || withinMs > refusedWithinMs || (await mayHoldBack(owned)))

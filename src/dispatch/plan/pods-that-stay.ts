@@ -9,7 +9,7 @@ import { objectChanges, type PlannedChange, withObjects } from "../../core/recor
 import { isRefusal } from "../../core/refusal.ts";
 import { withoutHash } from "../../kubernetes/history.ts";
 import { listRevisions } from "../../kubernetes/live/revisions.ts";
-import { sameMeaning } from "../../kubernetes/normalise.ts";
+import { isSameNormalized } from "../../kubernetes/normalise.ts";
 
 const rolled: ReadonlySet<string> = new Set(["Deployment", "StatefulSet"]);
 
@@ -21,17 +21,17 @@ export async function podsOf(
 ): Promise<Pick<PreviewedChange, "pods">> {
   if (operation !== "update" || object.kind.group !== "apps" || !rolled.has(object.kind.kind)) return {};
   const template = withoutHash(mapAt(after, "spec", "template"));
-  if (Object.keys(template).length === 0 || sameMeaning(mapAt(before ?? {}, "spec", "template"), template)) return {};
+  if (Object.keys(template).length === 0 || isSameNormalized(mapAt(before ?? {}, "spec", "template"), template)) return {};
   const revisions = await listRevisions(clusters, { object: after, ref: object });
   if (isRefusal(revisions)) return {};
-  const known = revisions.findLast((one) => sameMeaning(one.template, template));
+  const known = revisions.findLast((one) => isSameNormalized(one.template, template));
   const staying = known?.readyPods ?? 0;
   const ready = revisions.reduce((sum, { readyPods = 0 }) => sum + readyPods, 0);
   return staying === 0 ? {} : { pods: { staying, replaced: ready - staying } };
 }
 
 /** Without the disruption budgets of workloads that lose no ready pod. */
-export function trueOf(risks: readonly RiskFact[], changes: readonly PlannedChange[]): readonly RiskFact[] {
+export function withoutSparedBudgets(risks: readonly RiskFact[], changes: readonly PlannedChange[]): readonly RiskFact[] {
   const spared = new Set(withPods(changes).flatMap(({ name, pods }) => (pods.replaced === 0 ? [name] : [])));
   return risks.filter(({ kind, object }) => kind !== "pdb-blocks" || !spared.has(object));
 }
@@ -39,7 +39,7 @@ export function trueOf(risks: readonly RiskFact[], changes: readonly PlannedChan
 /**
  * Drops the pod counts, as if every pod were replaced. Readiness changes by itself, and the approved change does not.
  */
-export function whicheverAreReady(changes: readonly PlannedChange[]): readonly PlannedChange[] {
+export function withoutPodCounts(changes: readonly PlannedChange[]): readonly PlannedChange[] {
   return withObjects(changes, ({ pods: _pods, ...others }) => others);
 }
 

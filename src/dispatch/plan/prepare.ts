@@ -1,11 +1,11 @@
 // Builds a plan from an invocation: observes, decides, dry-runs, adds risks and a digest. It changes nothing.
 
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
-import { asApproved } from "../../changes/bound.ts";
+import { asApproved } from "../../changes/bound-fields.ts";
 import type { Identities } from "../../changes/change-view.ts";
 import { systemKey } from "../../changes/effect.ts";
 import { changeView } from "../../changes/view.ts";
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
@@ -23,23 +23,23 @@ import {
 } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { meaningFor } from "../../kubernetes/normalise.ts";
+import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
-import { podsOf, stayingNotes, trueOf, whicheverAreReady } from "./pods-that-stay.ts";
+import { podsOf, stayingNotes, withoutSparedBudgets, withoutPodCounts } from "./pods-that-stay.ts";
 import { throughRollouts } from "./through-rollouts.ts";
-import { whyNoToken } from "./token-right.ts";
+import { checkMayCreateToken } from "./token-right.ts";
 import { typedObjectsOf } from "./typed-objects.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 
-export interface Preparing {
+export interface PlanInput {
   readonly action: AnyAction;
   /** As the action's own params read them, targets resolved. */
   readonly args: unknown;
-  readonly asking: Asking;
+  readonly asking: CommandContext;
   /** The request's key. Secret values enter the digest as HMACs under it. */
   readonly digestKey: string;
 }
@@ -50,15 +50,15 @@ type Planning = Pick<Deps, "config" | "spans" | "effects">;
  * The same world, arguments and request time give the same plan, whoever computes it: Slack, the CLI, the executor. The ports
  * are the requester's: rights that the calls take and the requester would lack, even approved, are a refusal here.
  */
-export function prepare(deps: Planning, ports: Ports, input: Preparing): Promise<Plan | Refusal> {
+export function preparePlan(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
   const about = { "countersign.verb": input.action.name };
   return (deps.spans ?? noSpans).within({ name: "plan", request: null, about }, () => planOf(deps, ports, input));
 }
 
-async function planOf(deps: Planning, ports: Ports, input: Preparing): Promise<Plan | Refusal> {
+async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
   const { action, args, asking } = input;
   if (action.observe === undefined || action.decide === undefined) throw new Error(`${action.name} makes no plan`);
-  const facts = await action.observe(only(ports, action.needs), args, asking);
+  const facts = await action.observe(pickPorts(ports, action.needs), args, asking);
   if (isRefusal(facts)) return facts;
   const decided = action.decide(facts, args, asking);
   if (isRefusal(decided)) return decided;
@@ -72,7 +72,7 @@ async function planOf(deps: Planning, ports: Ports, input: Preparing): Promise<P
   if (isRefusal(draft)) return draft;
   const ownerNotes = await askOwners(ports.clusters, { changes, risks: draft.risks }, asking);
   if (isRefusal(ownerNotes)) return ownerNotes;
-  const noToken = await whyNoToken(ports.clusters, draft);
+  const noToken = await checkMayCreateToken(ports.clusters, draft);
   if (noToken !== null) return noToken;
   const identities = await identitiesOf(deps, ports, draft);
   if (isRefusal(identities)) return identities;
@@ -91,7 +91,7 @@ interface Parts {
 }
 
 function complete({ action, draft, changes, key, identities }: Parts): Plan {
-  const risks = sortRisks([...riskFactsOf(changes, draft.access), ...trueOf(draft.risks, changes)]);
+  const risks = sortRisks([...riskFactsOf(changes, draft.access), ...withoutSparedBudgets(draft.risks, changes)]);
   const meaning = {
     verb: action.name,
     schema: action.schema ?? 1,
@@ -106,7 +106,7 @@ function complete({ action, draft, changes, key, identities }: Parts): Plan {
   // Whatever a manifest holds stands in the invocation and in the next stage too, beside the changes.
   const sensitive = takesDocument(action) || changes.some((change) => changeView(change).holdsSecrets);
   const notes = [...stayingNotes(changes), ...draft.notes];
-  const lasting = [...riskFactsOf(whicheverAreReady(changes), draft.access), ...draft.risks];
+  const lasting = [...riskFactsOf(withoutPodCounts(changes), draft.access), ...draft.risks];
   const digest = planDigest({ ...meaning, risks: lasting }, key, identities);
   return { ...draft, ...meaning, notes, digest, sensitive };
 }
@@ -123,7 +123,7 @@ function sortRisks(risks: readonly RiskFact[]): readonly RiskFact[] {
 }
 
 /** Returns only the ports that the verb declares, so it can reach nothing else. */
-export function only(ports: Ports, needs: readonly (keyof Ports)[]): Partial<Ports> {
+export function pickPorts(ports: Ports, needs: readonly (keyof Ports)[]): Partial<Ports> {
   return Object.fromEntries(needs.map((name) => [name, ports[name]])) as Partial<Ports>;
 }
 
@@ -132,7 +132,7 @@ async function previewAll(
   clusters: Clusters,
   changes: readonly Change[],
 ): Promise<readonly PlannedChange[] | Refusal> {
-  const planned = await severalAtOnce(changes, atOnce, async (change) =>
+  const planned = await mapConcurrently(changes, atOnce, async (change) =>
     change.kind === "object" ? preview(deps, clusters, change) : change,
   );
   const refusal = planned.find(isRefusal);
@@ -157,7 +157,7 @@ async function preview(
   if (isRefusal(second)) return second;
   if (change.operation === "delete" || first === null || second === null) return { ...change, after: null };
   const allowed = clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [];
-  const unstable = fieldDifferences(meaningFor(change, first), meaningFor(change, second)).map((one) => one.path);
+  const unstable = fieldDifferences(normalizeForChange(change, first), normalizeForChange(change, second)).map((one) => one.path);
   const surprising = unstable.filter((path) => !allowed.includes(path));
   if (surprising.length > 0) return unstableRefusal(change, surprising);
   return { ...change, after: steady(change, first, second, unstable), ...(await podsOf(clusters, change, first)) };
@@ -216,8 +216,8 @@ function unstableRefusal(change: ObjectChange, paths: readonly string[]): Refusa
 
 /** Where dry runs may differ, the value before stands in: such a path is neither shown nor part of the digest. */
 function steady(change: ObjectChange, first: KubeObject, second: KubeObject, unstable: readonly string[]): KubeObject {
-  if (unstable.length === 0) return meaningFor(change, first);
-  return withoutPaths(meaningFor(change, first), meaningFor(change, second), change.before);
+  if (unstable.length === 0) return normalizeForChange(change, first);
+  return withoutPaths(normalizeForChange(change, first), normalizeForChange(change, second), change.before);
 }
 
 function withoutPaths(first: KubeObject, second: KubeObject, before: KubeObject | null): KubeObject {

@@ -1,16 +1,16 @@
 // Builds the question for the policy, about a plan with all its objects or about the scope of a read.
 
 import { questionOf } from "../../approvals/policy/question.ts";
-import type { Where } from "../../changes/change-view.ts";
-import { impliedByPlan, withTypedPlaces } from "../../changes/implied.ts";
+import type { ChangePlaceContext } from "../../changes/change-view.ts";
+import { impliedByPlan, withTypedPlaces } from "../../changes/implied-verbs.ts";
 import { changeView } from "../../changes/view.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import { type Asker, askerOf, type Place, type Question, type StepQuestion } from "../../core/policy/policy.ts";
+import { type PolicyRequester, policyRequesterOf, type Place, type Question, type StepQuestion } from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";
 import { releaseIn } from "../../core/records/helm.ts";
-import { type Invocation, objectChanges, type Plan, procedureIn } from "../../core/records/plan.ts";
+import { type Invocation, objectChanges, type Plan, runbookChangeIn } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
@@ -25,7 +25,7 @@ export interface Verb {
   readonly invocation: Invocation;
 }
 
-export interface Asked {
+export interface QuestionContext {
   readonly person: Person;
   readonly now: number;
   readonly dryRun: boolean;
@@ -35,7 +35,7 @@ export interface Asked {
 }
 
 /** The ports in which people, clusters and systems are looked up. */
-export interface World {
+export interface QuestionDeps {
   readonly clusters: Clusters;
   readonly people: Pick<People, "person">;
   readonly effects: Effects;
@@ -43,16 +43,16 @@ export interface World {
 
 /** Looks up the beneficiary's current identity, and refuses if that fails, so that nobody gains access unchecked. */
 export async function questionAbout(
-  { clusters, people, effects }: World,
+  { clusters, people, effects }: QuestionDeps,
   invoked: Verb,
   plan: Plan,
-  asked: Asked,
+  asked: QuestionContext,
 ): Promise<Question | Refusal> {
   const gains = plan.access?.beneficiary;
   const isAsker = gains === undefined || isHuman(asked.person, gains.human);
   const beneficiary = isAsker ? null : await known(people, gains.userId);
   if (isRefusal(beneficiary)) return beneficiary;
-  const procedure = procedureIn(plan);
+  const procedure = runbookChangeIn(plan);
   const where = whereOf({ clusters, effects });
   const about = aboutPlan(plan, where);
   const named = asked.runbook === undefined ? {} : { runbook: asked.runbook };
@@ -93,7 +93,7 @@ export function alsoAsked(
   return [...planned, ...declared].map((one) => ({ ...about, ...one, step: one.verb, verbKind: "change" }));
 }
 
-export function whereOf({ clusters, effects }: Omit<World, "people">): Omit<Where, "namespace"> {
+export function whereOf({ clusters, effects }: Omit<QuestionDeps, "people">): Omit<ChangePlaceContext, "namespace"> {
   return {
     environmentOf: (cluster) => clusters.get(cluster)?.info.environment ?? "",
     clustersOf: (system) => effects.get(system)?.clusters ?? [],
@@ -103,7 +103,7 @@ export function whereOf({ clusters, effects }: Omit<World, "people">): Omit<Wher
 /** Returns the parts of a question that come from a plan: a place for each state of each object, and the risks. */
 export function aboutPlan(
   plan: Pick<Plan, "changes" | "access" | "risks">,
-  world: Omit<Where, "namespace">,
+  world: Omit<ChangePlaceContext, "namespace">,
 ): Pick<Question, "places" | RisksAsked> {
   const grantedIn = plan.access?.credential === "token" ? placeOfBinding(plan) : undefined;
   const where = { ...world, ...(grantedIn === undefined ? {} : { namespace: grantedIn }) };
@@ -111,9 +111,9 @@ export function aboutPlan(
   return { places, ...risksOf(plan) };
 }
 
-async function known(people: World["people"], userId: string): Promise<Asker | Refusal> {
+async function known(people: QuestionDeps["people"], userId: string): Promise<PolicyRequester | Refusal> {
   const person = await people.person(userId);
-  return isRefusal(person) ? person : askerOf(person);
+  return isRefusal(person) ? person : policyRequesterOf(person);
 }
 
 type RisksAsked = "risks" | "newRisks" | "cataloguedRisks";
@@ -141,7 +141,7 @@ function placeOfBinding({ changes }: Pick<Plan, "changes">): string | null | und
 export function questionOfRead(
   clusters: Clusters,
   invoked: Invoked,
-  asked: Asked,
+  asked: QuestionContext,
   looked: readonly (Target | SystemPlace)[] | null = null,
 ): Question {
   const targets = looked ?? Object.values(invoked.targets);
@@ -171,10 +171,10 @@ export function inSystem(system: string, { cluster, environment }: Pick<Place, "
 }
 
 /** Builds the question for an immediate verb. For `delegate`, the delegate is the beneficiary. */
-export async function questionOfOwn(
-  { clusters, people }: World,
+export async function questionOfImmediate(
+  { clusters, people }: QuestionDeps,
   invoked: Invoked,
-  asked: Asked,
+  asked: QuestionContext,
 ): Promise<Question | Refusal> {
   const question = questionOfRead(clusters, invoked, asked);
   const to = invoked.action.name === "delegate" ? invoked.invocation.args.to?.replace("@", "") : undefined;
@@ -183,13 +183,13 @@ export async function questionOfOwn(
   return isRefusal(beneficiary) ? beneficiary : questionOf({ ...question, beneficiary });
 }
 
-function base(invoked: Verb, asked: Asked): Omit<Question, "places" | "risks" | "beneficiary"> {
+function base(invoked: Verb, asked: QuestionContext): Omit<Question, "places" | "risks" | "beneficiary"> {
   const { person, now, dryRun, reason, runbook } = asked;
   return {
     verb: invoked.action.name,
     verbKind: invoked.action.kind,
     args: runbook === undefined ? withoutDocuments(invoked) : { ...withoutDocuments(invoked), runbook },
-    who: askerOf(person),
+    who: policyRequesterOf(person),
     dryRun,
     now,
     ...(reason === undefined ? {} : { reason }),

@@ -1,12 +1,12 @@
 // Builds the policy questions for the steps of a runbook or a schedule, without duplicates.
 
-import { withTypedPlaces } from "../../changes/implied.ts";
-import { placesOfSteps } from "../../changes/procedure.ts";
+import { withTypedPlaces } from "../../changes/implied-verbs.ts";
+import { placesOfSteps } from "../../changes/runbook.ts";
 import { backAt } from "../../core/cron/times.ts";
 import type { Place, StepQuestion } from "../../core/policy/policy.ts";
-import type { ApprovedStep, ProcedureChange } from "../../core/records/procedure.ts";
+import type { ApprovedStep, RunbookChange } from "../../core/records/planned-runbook.ts";
 
-export function stepQuestions(procedure: ProcedureChange): readonly StepQuestion[] {
+export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[] {
   const { runbook, repeat, steps } = procedure;
   const named = runbook === null ? {} : { runbook: runbook.name };
   const first = repeat?.times[0];

@@ -5,7 +5,7 @@ import { type Change, type Draft, objectChanges } from "../../core/records/plan.
 import type { Refusal } from "../../core/refusal.ts";
 
 /** Checks that the requester may create the token after approval. Null if they may, or if the plan gives no token. */
-export async function whyNoToken(
+export async function checkMayCreateToken(
   clusters: Clusters,
   draft: Pick<Draft, "access" | "changes">,
 ): Promise<Refusal | null> {

@@ -2,35 +2,35 @@
 
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { mostOngoing } from "../../core/records/incident.ts";
+import { maxOngoingIncidents } from "../../core/records/incident.ts";
 import type { Deps } from "../deps.ts";
 
-export interface OfChannel {
+export interface IncidentLookup {
   readonly found: Incident | null;
   /** The store did not answer. The incident may have become private since. */
   readonly isStale?: true;
 }
 
-const patienceMs = 2_000;
+const timeoutMs = 2_000;
 const lastKnown = new WeakMap<Store, Map<string, Incident | null>>();
 
 export async function incidentForCommand(
   { store, clock }: Pick<Deps, "store" | "clock">,
   channelId: string,
   isRead: boolean,
-): Promise<OfChannel> {
+): Promise<IncidentLookup> {
   const known = lastKnown.get(store) ?? new Map<string, Incident | null>();
   lastKnown.set(store, known);
   const fresh = store.incidents.inChannel(channelId).then((found) => {
-    if (known.size >= mostOngoing) known.clear();
+    if (known.size >= maxOngoingIncidents) known.clear();
     known.set(channelId, found);
     return { found };
   });
   if (!isRead) return fresh;
-  const stale = (): OfChannel => ({ found: known.get(channelId) ?? null, isStale: true });
+  const stale = (): IncidentLookup => ({ found: known.get(channelId) ?? null, isStale: true });
   const over = new AbortController();
   try {
-    return await Promise.race([fresh, clock.wait(patienceMs, over.signal).then(stale)]);
+    return await Promise.race([fresh, clock.wait(timeoutMs, over.signal).then(stale)]);
   } catch (error) {
     if (error instanceof StoreUnavailable) return stale();
     throw error;

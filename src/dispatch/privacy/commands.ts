@@ -6,12 +6,12 @@ import { notice } from "../../core/messages/notice.ts";
 import type { Reply } from "../../core/ports/surface.ts";
 import { readIncidentId } from "../../core/records/incident.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
 import type { Parsed } from "../parse/parsed.ts";
 import { returnsRequests } from "./read-ports.ts";
-import { Sight } from "./sight.ts";
-import { belongsTo } from "./words.ts";
+import { Visibility } from "./visibility.ts";
+import { belongsTo } from "./messages.ts";
 
 /** The id of a schedule's run is that of its request with a number. */
 function requestsIn(deps: Pick<Deps, "features">, { action, typed }: Parsed): readonly string[] {
@@ -25,12 +25,12 @@ function requestsIn(deps: Pick<Deps, "features">, { action, typed }: Parsed): re
 }
 
 /** A sentence about the private request that the command names and must not show; else null. */
-export async function hiddenIn(deps: Deps, parsed: Parsed, asking: Asking): Promise<string | null> {
+export async function hiddenIn(deps: Deps, parsed: Parsed, asking: CommandContext): Promise<string | null> {
   const ids = requestsIn(deps, parsed);
   if (ids.length === 0) return null;
   // A change gets a card, which is public unless it is requested in the incident's channel.
   const reader = parsed.action.kind === "change" ? { ...asking, isShared: true } : asking;
-  const [first] = await new Sight(deps, reader).hidden(ids);
+  const [first] = await new Visibility(deps, reader).hidden(ids);
   return first === undefined ? null : belongsTo(...first);
 }
 

@@ -11,15 +11,15 @@ import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { cardKey, requestOfCard } from "../request/messages.ts";
 import { directKey, isParty } from "./of-request.ts";
-import { belongsTo, idOnly } from "./words.ts";
+import { belongsTo, idOnly } from "./messages.ts";
 
 /** So many requests are remembered as belonging to no incident. That never changes, so their messages cost no read. */
-const plainMost = 10_000;
+const maxPublicCached = 10_000;
 
 export function guardedStore(store: Store): Store {
   const plain = new Set<RequestId>();
   const noted = <T extends Request | null>(request: T): T => {
-    if (plain.size >= plainMost) plain.clear();
+    if (plain.size >= maxPublicCached) plain.clear();
     if (request !== null && request.incident === undefined) plain.add(request.id);
     return request;
   };
@@ -49,11 +49,11 @@ async function put(tx: Tx, one: OutboxMessage, id: RequestId): Promise<void> {
 
 function routed(one: OutboxMessage, incident: Incident, request: Request | null): readonly OutboxMessage[] {
   const { channelId } = one.to;
-  const room = channelOf(incident);
-  if (channelId === room || (request !== null && isParty(request, channelId))) return [one];
+  const incidentChannel = channelOf(incident);
+  if (channelId === incidentChannel || (request !== null && isParty(request, channelId))) return [one];
   if (!incident.formerChannels.includes(channelId)) return [{ ...one, message: reduced(one, incident) }];
   // Under its old key a living message would be updated where it stands.
-  return room === null ? [] : [{ ...one, key: `moved:${room}:${one.key}`, to: { channelId: room, thread: null } }];
+  return incidentChannel === null ? [] : [{ ...one, key: `moved:${incidentChannel}:${one.key}`, to: { channelId: incidentChannel, thread: null } }];
 }
 
 function reduced({ key, lane, message, request }: OutboxMessage, { id }: Incident): Message {

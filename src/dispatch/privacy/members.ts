@@ -1,9 +1,9 @@
 // Checks whether a person is a member of a private incident, and so may know of it.
 
-import { TryLater } from "../../core/ports/rooms.ts";
+import { TryLater } from "../../core/ports/incident-channels.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
 
 /** Slack is asked each time, so whoever was removed from the channel is out at once. Without its answer nobody is in. */
@@ -28,7 +28,7 @@ export async function isMember(
 export async function mayKnow(
   deps: Pick<Deps, "rooms">,
   incident: Incident,
-  asking: Pick<Asking, "person" | "channelId" | "isShared">,
+  asking: Pick<CommandContext, "person" | "channelId" | "isShared">,
 ): Promise<boolean> {
   if (!incident.isPrivate) return true;
   if (asking.isShared === true && asking.channelId !== incident.room.channelId) return false;

@@ -15,7 +15,7 @@ export async function privateIncidentOf(
 }
 
 /** While the incident has no channel, the requester gets the card. */
-export function inRoomOf(incident: Incident, request: Request): Request {
+export function inChannelOf(incident: Incident, request: Request): Request {
   const card = { channelId: channelOf(incident) ?? request.requester.userId, ts: null };
   return { ...request, card, askedIn: request.askedIn.channelId === card.channelId ? request.askedIn : card };
 }

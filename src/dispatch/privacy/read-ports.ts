@@ -3,7 +3,7 @@ import type { Message } from "../../core/messages/message.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import type { Deps } from "../deps.ts";
 import type { Feature } from "../feature.ts";
-import type { Sight } from "./sight.ts";
+import type { Visibility } from "./visibility.ts";
 
 const portsWithRequests: readonly (keyof Ports)[] = ["requests", "breakGlass", "audit"];
 
@@ -11,13 +11,13 @@ export function returnsRequests({ features }: Pick<Deps, "features">, port: keyo
   return portsWithRequests.includes(port) || features.some(({ privatePorts }) => privatePorts?.[port] !== undefined);
 }
 
-const namedMost = 20;
+const maxNamed = 20;
 
 /** The ids that lists leave out are added to `left`. */
 export function readPorts(
   { features }: Pick<Deps, "features">,
   ports: Ports,
-  { sight, left }: { readonly sight: Sight; readonly left: Set<string> },
+  { sight, left }: { readonly sight: Visibility; readonly left: Set<string> },
 ): Ports {
   const { requests, breakGlass, audit } = ports;
   const own = ({ id }: { readonly id: string }) => id;
@@ -59,7 +59,7 @@ export function readPorts(
 
 export function withLeftOut(answer: Message, left: ReadonlySet<string>): Message {
   if (left.size === 0) return answer;
-  const more = left.size > namedMost ? ` and ${left.size - namedMost} more` : "";
-  const text = [`Private, so not included: ${[...left].slice(0, namedMost).join(", ")}${more}.`];
+  const more = left.size > maxNamed ? ` and ${left.size - maxNamed} more` : "";
+  const text = [`Private, so not included: ${[...left].slice(0, maxNamed).join(", ")}${more}.`];
   return { ...answer, parts: [...answer.parts, { kind: "text", icon: "lock", text }] };
 }

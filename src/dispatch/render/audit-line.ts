@@ -1,7 +1,7 @@
 // Renders an audit record as one readable line for the audit channel.
 
-import { Names } from "../../audit/told/say.ts";
-import { clauseOf, sentence } from "../../audit/told/sentence.ts";
+import { Names } from "../../audit/sentences/phrases.ts";
+import { clauseOf, sentence } from "../../audit/sentences/sentence.ts";
 import { textAt } from "../../core/json/json.ts";
 import { type Message, message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

@@ -1,11 +1,11 @@
 // Renders the break-glass form, its alarm and the messages about its review.
 
-import { reviewers } from "../../approvals/lifecycle/review.ts";
+import { formatReviewers } from "../../approvals/lifecycle/break-glass-review.ts";
 import { planParts, requestFields, voteParts } from "../../changes/render/request.ts";
-import { untoldWords } from "../../changes/render/untold.ts";
+import { formatNotNotified } from "../../changes/render/not-notified.ts";
 import { bold, code, type Message, message, type Part, person, time } from "../../core/messages/message.ts";
 import type { Review } from "../../core/records/break-glass.ts";
-import { type Request, standingGlass } from "../../core/records/request.ts";
+import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
 
 /** Everything that a person must read before typing the confirmation, from the stored request. */
 export function offerMessage(request: Request, missing: string): Message {
@@ -24,7 +24,7 @@ export function offerMessage(request: Request, missing: string): Message {
 
 /** The alarm: who, what, why, how dangerous, and how to stop it. The same for everybody who is told. */
 export function alarmMessage(request: Request, review: Review, untold: readonly string[]): Message {
-  const glass = standingGlass(request);
+  const glass = activeBreakGlassUse(request);
   const skipped = glass?.skipped ?? "its approvals";
   const parts: Part[] = [
     { kind: "heading", icon: "high", text: `Break-glass: ${request.plan.title}` },
@@ -54,25 +54,25 @@ export function alarmMessage(request: Request, review: Review, untold: readonly 
     {
       kind: "small",
       text: [
-        `Needs ${reviewsWords(review.rule.count)} from ${reviewers(review)} by `,
+        `Needs ${formatReviewCount(review.rule.count)} from ${formatReviewers(review)} by `,
         time(review.dueAt),
         ": ",
         code(`/ops review ${request.id} ok because …`),
         " (or “not-ok”)",
       ],
     },
-    ...untoldParts(untold),
+    ...notNotifiedParts(untold),
   ];
   return message(`Break-glass by ${review.by.name}: ${request.plan.title}`, parts);
 }
 
 /** The admin has to fix the policy. Meanwhile a reader may know whom to notify. */
-function untoldParts(untold: readonly string[]): readonly Part[] {
+function notNotifiedParts(untold: readonly string[]): readonly Part[] {
   if (untold.length === 0) return [];
-  return [{ kind: "text", icon: "warn", text: [untoldWords(untold)] }];
+  return [{ kind: "text", icon: "warn", text: [formatNotNotified(untold)] }];
 }
 
-function reviewsWords(count: number): string {
+function formatReviewCount(count: number): string {
   return count === 1 ? "1 review" : `${count} reviews`;
 }
 
@@ -96,7 +96,7 @@ export function dueMessage(review: Review, how: "reminder" | "overdue"): Message
     {
       kind: "text",
       text: [
-        `It needs ${reviewsWords(missing)} from ${reviewers(review)} by `,
+        `It needs ${formatReviewCount(missing)} from ${formatReviewers(review)} by `,
         time(review.dueAt),
         ": ",
         code(`/ops review ${review.request} ok because …`),

@@ -3,7 +3,7 @@
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts, undoText } from "../../changes/render/request.ts";
 import { changeView } from "../../changes/view.ts";
-import { moreInDiff, signOf, valueText } from "../../changes/words.ts";
+import { moreInDiff, operationLabelOf, valueText } from "../../changes/format.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Part } from "../../core/messages/message.ts";
 import { canaryTerms } from "../../core/records/canary.ts";
@@ -11,7 +11,7 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { type FieldDifference, fieldDifferences } from "../../kubernetes/diff.ts";
-import { sidesOf } from "../../kubernetes/left-out.ts";
+import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
 
 /** So many differences are read on a phone; more are counted. */
 const linesShown = 8;
@@ -56,7 +56,7 @@ function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): re
   const isOne = objects.length === 1 && only?.operation === "update";
   const lines = objects.flatMap((change) => {
     const differences = differencesOf(change);
-    return isOne ? differences : [`${signOf(change)} ${fullName(change.object)}`, ...differences.map(indented)];
+    return isOne ? differences : [`${operationLabelOf(change)} ${fullName(change.object)}`, ...differences.map(indented)];
   });
   if (lines.length === 0) return [];
   const hidden = lines.length - linesShown;

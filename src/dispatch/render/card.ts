@@ -1,15 +1,15 @@
 // Renders a request's card, which is updated until the request ends, and the replies to its requester.
 
-import { demandWords } from "../../approvals/quorum/may-vote.ts";
+import { formatApprovalDemands } from "../../approvals/quorum/may-vote.ts";
 import {
-  askerText,
+  requesterText,
   deadlineText,
   diffAttachment,
   lookingParts,
   noticeOf,
   plannedStartText,
   riskParts,
-  saidText,
+  sentenceText,
   sentence,
   stateIcons,
   stateOf,
@@ -30,10 +30,10 @@ import {
   time,
 } from "../../core/messages/message.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
-import type { Standing } from "../../core/ports/requests.ts";
-import { askerName } from "../../core/records/agent.ts";
-import { procedureIn } from "../../core/records/plan.ts";
-import { isOver, type Request, standingVotes } from "../../core/records/request.ts";
+import type { ApprovalStatus } from "../../core/ports/requests.ts";
+import { formatRequester } from "../../core/records/agent.ts";
+import { runbookChangeIn } from "../../core/records/plan.ts";
+import { isOver, type Request, activeVotes } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { stopButton } from "./canary-button.ts";
@@ -43,7 +43,7 @@ import { cardPlanParts } from "./card-plan.ts";
 export interface CardFacts {
   readonly request: Request;
   /** null when nobody is waited for. */
-  readonly standing: Standing | null;
+  readonly standing: ApprovalStatus | null;
   readonly progress: Progress | null;
   /** The undo as a command to type, when there is one. */
   readonly undoCommand: string | null;
@@ -102,7 +102,7 @@ function whyText(request: Request): Text {
   const times = request.proposed?.count ?? 1;
   const others = authors.filter(({ userId }) => userId !== requester.userId);
   return [
-    ...askerText(requester),
+    ...requesterText(requester),
     ...(beneficiary === undefined ? [] : [" for ", person(beneficiary.userId)]),
     ...tickets.flatMap((ticket): Text => [" · ", ticketSpan(ticket)]),
     ...others.flatMap(
@@ -118,7 +118,7 @@ function whyText(request: Request): Text {
 }
 
 function runParts({ under, plan, state, askedIn }: Request): readonly Part[] {
-  if (state === "verifying" && (procedureIn(plan)?.repeat === null || plan.end?.canary !== undefined))
+  if (state === "verifying" && (runbookChangeIn(plan)?.repeat === null || plan.end?.canary !== undefined))
     return [{ kind: "text", text: ["Its progress is in ", { kind: "channel", channelId: askedIn.channelId }, "."] }];
   if (under === undefined) return [];
   const why = visible(under.why ?? "The policy now asks for more approvals.");
@@ -144,14 +144,14 @@ function stateText({ request, standing, progress }: CardFacts): Text {
   const isTold = request.says === "" || (progress !== null && progressParts(request, progress).length > 0);
   if (isTold) return words;
   // "Denied by ben" says that it was denied.
-  const says = saidText(request.says);
+  const says = sentenceText(request.says);
   return request.says.startsWith(state) ? says : [...words, " ", ...says];
 }
 
 /** What an approval takes beyond the click, while approvals are asked for. */
 function demandParts({ requirement, state }: Request): readonly Part[] {
   const isAsked = state === "planned" || state === "pending";
-  const words = isAsked && requirement !== null ? demandWords(requirement) : [];
+  const words = isAsked && requirement !== null ? formatApprovalDemands(requirement) : [];
   return words.length === 0 ? [] : [{ kind: "text", icon: "info", text: commands(words.join(" ")) }];
 }
 
@@ -168,7 +168,7 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
   const value = `${request.id}:${request.version}`;
   if (request.state === "pending" || request.state === "approved")
     return [{ kind: "buttons", buttons: votingButtons(request, value) }];
-  if (request.state === "verifying" && procedureIn(request.plan) !== undefined)
+  if (request.state === "verifying" && runbookChangeIn(request.plan) !== undefined)
     return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Progress", value: `runs ${request.id}` }] }];
   if (request.state === "verifying" && request.plan.end?.canary !== undefined)
     return [{ kind: "buttons", buttons: [stopButton(request.id)] }];
@@ -202,7 +202,7 @@ function votingButtons(request: Request, value: string): readonly Button[] {
     ...(request.requirement === null ? [] : [deny]),
     ...(request.state === "pending" ? [looking] : []),
     ...(request.looking === undefined ? [] : [notMe]),
-    ...(standingVotes(request).length === 0 ? [] : [takeBack]),
+    ...(activeVotes(request).length === 0 ? [] : [takeBack]),
     { action: "show-request", label: "Details", value },
     { action: "cancel-request", label: "Cancel", value },
   ];
@@ -210,7 +210,7 @@ function votingButtons(request: Request, value: string): readonly Button[] {
 
 export interface AskedFacts {
   readonly request: Request;
-  readonly standing: Standing | null;
+  readonly standing: ApprovalStatus | null;
   readonly approvalsChannel: string;
   /** Why nothing starts now, even if approved; null if nothing is halted. */
   readonly halted: string | null;
@@ -293,7 +293,7 @@ export function duplicateMessage(
 ): Message {
   const waits = first.state === "planned" || first.state === "pending";
   const standing = waits ? `waits for ${missing || "approvals"}` : stateOf(first);
-  const asked = `${visible(askerName(first.requester))} already asked for this: `;
+  const asked = `${visible(formatRequester(first.requester))} already asked for this: `;
   const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
   const channel = { kind: "channel", channelId: first.card.channelId } as const;
   const noVote = waits ? ". Your command is not a vote. If that request does not go through, ask again." : ".";
@@ -316,7 +316,7 @@ export function resultMessage(request: Request, undoCommand: string | null): Mes
         " ",
         code(request.id),
         ` ${stateOf(request)}: ${request.plan.title}.`,
-        ...(request.says === "" || request.alreadyDone !== undefined ? [] : [" ", ...saidText(request.says)]),
+        ...(request.says === "" || request.alreadyDone !== undefined ? [] : [" ", ...sentenceText(request.says)]),
       ],
     },
     ...stepParts(request),

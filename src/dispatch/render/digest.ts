@@ -1,18 +1,18 @@
 // Renders the direct message that lists the requests waiting for one person.
 
 import { bold, code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
-import { askerName } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent.ts";
 import type { Request } from "../../core/records/request.ts";
 
 /** The address of a message in Slack, or null before it is posted. */
 export type LinkTo = (place: { readonly channelId: string; readonly ts: string | null }) => string | null;
 
 /** Further requests are only counted. This many fit in one message with room to spare. */
-const linesMost = 15;
+const maxLines = 15;
 
 export function digestMessage(requests: readonly Request[], linkTo: LinkTo): Message {
   const says = requests.length === 1 ? "1 request waits for you" : `${requests.length} requests wait for you`;
-  const shown = requests.slice(0, linesMost);
+  const shown = requests.slice(0, maxLines);
   const parts: Part[] = [
     { kind: "text", icon: "wait", text: [bold(`${says}.`), " Open the card to approve or deny."] },
     ...shown.map((request): Part => ({ kind: "text", text: requestLine(request, { linkTo, missing: request.says }) })),
@@ -33,7 +33,7 @@ export function requestLine(
   const link = linkTo(request.card);
   return [
     link === null ? code(request.id) : { kind: "link", url: link, text: request.id },
-    ` ${request.plan.title}, requested by ${askerName(request.requester)}. Needs ${missing}. Open until `,
+    ` ${request.plan.title}, requested by ${formatRequester(request.requester)}. Needs ${missing}. Open until `,
     time(request.expiresAt),
     ".",
   ];

@@ -16,16 +16,16 @@ export function grantNews(grant: Grant, news: GrantNews, leftMs = 0): Message {
   const until: readonly Span[] = grant.endsAt === null ? [] : [" until ", time(grant.endsAt)];
   switch (news) {
     case "active":
-      return told(`You have ${what}`, [code(grant.id), ` You have ${what}`, ...until, `. ${howText(grant)}`], grant);
+      return holderMessage(`You have ${what}`, [code(grant.id), ` You have ${what}`, ...until, `. ${howText(grant)}`], grant);
     case "extended":
-      return told(
+      return holderMessage(
         `You have ${what} for longer`,
         [code(grant.id), ` You have ${what}`, ...until, `. ${howText(grant)}`],
         grant,
       );
     case "ends-soon": {
       const says = `${what} ends in ${durationText(Math.max(60_000, Math.round(leftMs / 60_000) * 60_000))}`;
-      return told(
+      return holderMessage(
         says,
         [code(grant.id), ` ${says}, at `, time(grant.endsAt ?? 0), ". To keep it longer, press “Extend”."],
         grant,
@@ -47,7 +47,7 @@ function howText(grant: Grant): string {
   return words[grant.credential];
 }
 
-function told(summary: string, text: readonly Span[], grant: Grant): Message {
+function holderMessage(summary: string, text: readonly Span[], grant: Grant): Message {
   const extend: Button = { action: "run-command", label: "Extend", value: `extend ${grant.id} for ${extendBy}` };
   return message(summary, [
     { kind: "text", icon: "run", text },

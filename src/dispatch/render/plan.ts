@@ -1,12 +1,12 @@
 // Renders the reply to a dry run: the plan, and the approvals that it would need.
 
-import { rulesWords } from "../../approvals/policy/explain.ts";
-import { diffAttachment, planParts, saidText } from "../../changes/render/request.ts";
+import { formatRuleNames } from "../../approvals/policy/explain.ts";
+import { diffAttachment, planParts, sentenceText } from "../../changes/render/request.ts";
 import { type Message, message, type Part } from "../../core/messages/message.ts";
 import type { Decision, Freeze } from "../../core/policy/policy.ts";
 import type { Plan } from "../../core/records/plan.ts";
 
-export interface WouldBe {
+export interface DryRunFacts {
   /** The approvals that are needed, in words. */
   readonly missing: string;
   /** The freeze that would block a real run now. */
@@ -15,12 +15,12 @@ export interface WouldBe {
   readonly halted: string | null;
 }
 
-export function dryRunMessage(plan: Plan, decision: Decision, { missing, frozen, halted }: WouldBe): Message {
+export function dryRunMessage(plan: Plan, decision: Decision, { missing, frozen, halted }: DryRunFacts): Message {
   const parts: Part[] = [
     { kind: "heading", icon: "info", text: `Dry run: ${plan.title}` },
     { kind: "text", icon: decision.kind === "deny" ? "stop" : "info", text: [wouldNeed(decision, missing)] },
     ...frozenParts(frozen),
-    ...(halted === null ? [] : [{ kind: "text", icon: "stop", text: saidText(halted) } as const]),
+    ...(halted === null ? [] : [{ kind: "text", icon: "stop", text: sentenceText(halted) } as const]),
     ...planParts(plan),
     { kind: "small", text: ["Nothing was changed."] },
   ];
@@ -35,10 +35,10 @@ function frozenParts(frozen: Freeze | null): readonly Part[] {
 function wouldNeed(decision: Decision, missing: string): string {
   switch (decision.kind) {
     case "allow":
-      return `It would run at once (${rulesWords(decision.rules)}).`;
+      return `It would run at once (${formatRuleNames(decision.rules)}).`;
     case "approvals":
-      return `It would need ${missing} (${rulesWords(decision.rules)}).`;
+      return `It would need ${missing} (${formatRuleNames(decision.rules)}).`;
     case "deny":
-      return `It would be refused: ${decision.reason}${decision.rule === "" ? "" : ` (${rulesWords([decision.rule])})`}`;
+      return `It would be refused: ${decision.reason}${decision.rule === "" ? "" : ` (${formatRuleNames([decision.rule])})`}`;
   }
 }

@@ -3,14 +3,14 @@
 import { newDelegationId } from "../../core/ids.ts";
 import { bold, code, type Message, message, type Part, time } from "../../core/messages/message.ts";
 import { isHuman, type Person, refOf } from "../../core/person.ts";
-import type { Delegations, Lend } from "../../core/ports/delegations.ts";
+import type { Delegations, DelegationRequest } from "../../core/ports/delegations.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { type Delegation, isInForce } from "../../core/records/delegation.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { durationText } from "../../core/verbs/params.ts";
-import { append } from "../append.ts";
+import { appendAudit } from "../append-audit.ts";
 import type { Deps } from "../deps.ts";
-import { plainEvent } from "../record.ts";
+import { plainEvent } from "../audit-events.ts";
 
 export function delegationsPort(deps: Deps): Delegations {
   const { clock, store, channels } = deps;
@@ -26,15 +26,15 @@ export function delegationsPort(deps: Deps): Delegations {
     async lend(lend) {
       const to = await deps.people.person(lend.toUserId);
       if (isRefusal(to)) return to;
-      const wrong = whyNot(lend, to, { maxMs: deps.inForce().limits.delegationMs, known: await inForce() });
+      const wrong = checkDelegation(lend, to, { maxMs: deps.inForce().limits.delegationMs, known: await inForce() });
       if (wrong !== null) return wrong;
       const delegation = made(lend, to, deps);
       const { from, groups, until, reason } = delegation;
       const details = { delegation: delegation.id, from: from.userId, to: to.account.userId, groups, until, reason };
       await store.transact(async (tx) => {
-        await append(tx, plainEvent("delegation.made", { actor: lend.from, details }), channels.audit);
+        await appendAudit(tx, plainEvent("delegation.made", { actor: lend.from, details }), channels.audit);
         await tx.delegations.insert(delegation);
-        await tellBoth(tx, delegation, "made");
+        await notifyBoth(tx, delegation, "made");
       });
       deps.nudge();
       return delegation;
@@ -52,8 +52,8 @@ export function delegationsPort(deps: Deps): Delegations {
       const details = { delegation: id, from: from.userId, to: to.userId, groups };
       const isEnded = await store.transact(async (tx) => {
         if (!(await tx.delegations.end(id, clock.now()))) return false;
-        await append(tx, plainEvent("delegation.ended", { actor: by, details }), channels.audit);
-        await tellBoth(tx, delegation, "taken back");
+        await appendAudit(tx, plainEvent("delegation.ended", { actor: by, details }), channels.audit);
+        await notifyBoth(tx, delegation, "taken back");
         return true;
       });
       deps.nudge();
@@ -63,7 +63,7 @@ export function delegationsPort(deps: Deps): Delegations {
 }
 
 function made(
-  { from, groups, forMs, reason }: Lend,
+  { from, groups, forMs, reason }: DelegationRequest,
   to: Person,
   { random, clock }: Pick<Deps, "random" | "clock">,
 ): Delegation {
@@ -73,8 +73,8 @@ function made(
 }
 
 /** A person can delegate only their own groups: delegated ones are not in `from.groups`. */
-function whyNot(
-  { from, groups, forMs, reason }: Lend,
+function checkDelegation(
+  { from, groups, forMs, reason }: DelegationRequest,
   to: Person,
   { maxMs, known }: { readonly maxMs: number; readonly known: readonly Delegation[] },
 ): Refusal | null {
@@ -122,20 +122,20 @@ function noDelegation(id: string): Refusal {
 }
 
 /** Both in their own direct messages. */
-async function tellBoth(tx: Tx, delegation: Delegation, what: "made" | "taken back"): Promise<void> {
+async function notifyBoth(tx: Tx, delegation: Delegation, what: "made" | "taken back"): Promise<void> {
   const { from, to, id } = delegation;
   for (const person of [from, to])
     await tx.outbox.put({
       key: `delegation:${id}:${what}:${person.userId}`,
       living: false,
       to: { channelId: person.userId, thread: null },
-      message: toldMessage(delegation, { isDelegate: person === to, what }),
+      message: delegationMessage(delegation, { isDelegate: person === to, what }),
       request: null,
       lane: "answer",
     });
 }
 
-function toldMessage(
+function delegationMessage(
   { id, from, to, groups, until, reason }: Delegation,
   { isDelegate, what }: { readonly isDelegate: boolean; readonly what: "made" | "taken back" },
 ): Message {

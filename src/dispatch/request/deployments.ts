@@ -28,7 +28,7 @@ export function endedUnapproved(request: Request): boolean {
 }
 
 /** A deployment has one request, so that nobody gets around a denial by asking others. */
-export async function whyTaken(requests: Reads, { plan }: Request): Promise<Refusal | null> {
+export async function checkDeploymentNotRequested(requests: Reads, { plan }: Request): Promise<Refusal | null> {
   const key = plan.triggeredBy && effectChanges(plan.changes)[0]?.foundBy;
   const first = key === undefined ? undefined : await requestFor(requests, key);
   if (first === undefined || first.state === "unknown") return null;

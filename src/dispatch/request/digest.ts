@@ -2,10 +2,10 @@
 
 import { waitingFor } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
-import type { Digested, Job, Tx } from "../../core/ports/store.ts";
+import type { SentDigest, Job, Tx } from "../../core/ports/store.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { candidatesOf } from "../decide/standings.ts";
+import { candidatesOf } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 import { digestMessage, movedMessage, quietMessage } from "../render/digest.ts";
@@ -14,30 +14,30 @@ import { digestMessage, movedMessage, quietMessage } from "../render/digest.ts";
 export const gatherMs = 2 * 60_000;
 
 /** More requests than this at once are counted, not looked at one by one. */
-const most = 100;
+const maxRequests = 100;
 
 /** Records that this transaction notifies these people. Throws on a concurrent write, and must then be retried. */
-export async function rangNow(tx: Tx, people: readonly PersonRef[], now: number): Promise<void> {
+export async function markNotified(tx: Tx, people: readonly PersonRef[], now: number): Promise<void> {
   for (const { userId } of people) {
-    const known = (await tx.digests.get(userId)) ?? nothingTold(userId);
+    const known = (await tx.digests.get(userId)) ?? emptyDigest(userId);
     await put(tx, { ...known, pingedAt: now });
   }
 }
 
 /** Updates the digests of everybody who was asked about this request, or whose message shows it. Idempotent. */
-export async function bringUpToDate(deps: Deps, job: Job): Promise<void> {
+export async function updateDigests(deps: Deps, job: Job): Promise<void> {
   const request = await deps.store.requests.get(job.request);
   const shown = (await deps.store.digests.loud()).filter((one) => one.requests.includes(job.request));
   const userIds = new Set([...(request?.asked?.userIds ?? []), ...shown.map((one) => one.userId)]);
   if (userIds.size === 0) return;
   const waits = await whatWaits(deps);
-  for (const userId of userIds) await tell(deps, userId, waits.get(userId) ?? []);
+  for (const userId of userIds) await updateDigest(deps, userId, waits.get(userId) ?? []);
   deps.nudge();
 }
 
 /** By person: requests that they were asked to look at, and can help now. */
 async function whatWaits(deps: Deps): Promise<ReadonlyMap<string, readonly Request[]>> {
-  const pending = await deps.store.requests.list({ states: ["pending"], limit: most });
+  const pending = await deps.store.requests.list({ states: ["pending"], limit: maxRequests });
   const waits = new Map<string, Request[]>();
   for (const request of pending) {
     if (request.requirement === null || request.asked === undefined) continue;
@@ -52,9 +52,9 @@ async function whatWaits(deps: Deps): Promise<ReadonlyMap<string, readonly Reque
   return waits;
 }
 
-async function tell(deps: Deps, userId: string, requests: readonly Request[]): Promise<void> {
+async function updateDigest(deps: Deps, userId: string, requests: readonly Request[]): Promise<void> {
   await deps.store.transact(async (tx) => {
-    const known = (await tx.digests.get(userId)) ?? nothingTold(userId);
+    const known = (await tx.digests.get(userId)) ?? emptyDigest(userId);
     const now = deps.clock.now();
     const ids = requests.map((request) => request.id);
     if (requests.length === 0) {
@@ -78,11 +78,11 @@ async function tell(deps: Deps, userId: string, requests: readonly Request[]): P
   });
 }
 
-function nothingTold(userId: string): Digested {
+function emptyDigest(userId: string): SentDigest {
   return { userId, revision: 0, key: null, openedAt: 0, pingedAt: 0, requests: [] };
 }
 
-async function put(tx: Tx, known: Digested): Promise<void> {
+async function put(tx: Tx, known: SentDigest): Promise<void> {
   const isPut = await tx.digests.put({ ...known, revision: known.revision + 1 });
   if (!isPut) throw new Error(`what ${known.userId} was told changed within its own transaction`);
 }

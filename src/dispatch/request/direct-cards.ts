@@ -8,7 +8,7 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { cardOf } from "./messages.ts";
-import { haltOver } from "./on-hold.ts";
+import { haltFor } from "./on-hold.ts";
 
 /** People with a veto get it too. While they can't be looked up, this sends nothing and returns false. Idempotent. */
 export async function sendDirectCards(deps: Deps, request: Request, able: readonly PersonRef[]): Promise<boolean> {
@@ -28,7 +28,7 @@ export async function sendDirectCards(deps: Deps, request: Request, able: readon
 export async function storeWithCard(deps: Deps, tx: Tx, next: Request): Promise<void> {
   if (!(await tx.requests.replace(next, next.revision - 1)))
     throw new Error(`request ${next.id} changed within its own transaction`);
-  await tx.outbox.put(cardOf(deps, next, { halted: await haltOver(tx, next.requester) }));
+  await tx.outbox.put(cardOf(deps, next, { halted: await haltFor(tx, next.requester) }));
 }
 
 /** A mention in a private channel notifies nobody outside it. */

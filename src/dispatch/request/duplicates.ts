@@ -1,7 +1,7 @@
 // Finds the open request that a new one would duplicate.
 // The new one is then not stored, and its requester is pointed to the first.
 
-import { reachesPlan } from "../../approvals/policy/break-glass.ts";
+import { checkBreakGlassPlan } from "../../approvals/policy/break-glass.ts";
 import { covers } from "../../approvals/policy/steps.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
@@ -10,7 +10,7 @@ import { releaseIn } from "../../core/records/helm.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import type { Request, RequestState } from "../../core/records/request.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
-import { waiting } from "./asked-before.ts";
+import { waitingStates } from "./repeated-command.ts";
 import { isRepeatable, isSameChange } from "./same-change.ts";
 
 const maxCompared = 50;
@@ -36,7 +36,7 @@ interface Decided {
  * written everything is left out: if there is still something to change, that is a new change.
  */
 export async function duplicatedBy(tx: Tx, next: Request, decided: Decided): Promise<Request | null> {
-  const open = await requestsLike(tx.requests, next, [...waiting, "approved", "executing"]);
+  const open = await requestsLike(tx.requests, next, [...waitingStates, "approved", "executing"]);
   for (const first of open.toReversed()) {
     if (first.under !== undefined || !isSameChange(first, next) || wouldHoldUp(first, next, decided)) continue;
     // A restart that has begun does not pick up what the second requester has changed since.
@@ -54,14 +54,14 @@ function wouldHoldUp(first: Request, next: Request, { policy, question }: Decide
   if (first.requester.agent !== undefined && next.requester.agent === undefined) return true;
   if (first.state === "approved") return first.onHold === true && first.requester.userId !== next.requester.userId;
   if (first.expiresAt <= next.createdAt) return true;
-  const isUrgent = policy.breakGlass !== undefined && reachesPlan(policy.breakGlass, next.plan, question) === null;
+  const isUrgent = policy.breakGlass !== undefined && checkBreakGlassPlan(policy.breakGlass, next.plan, question) === null;
   if (isUrgent && typedVerb(first) !== typedVerb(next)) return true;
   return isStricter(first, next);
 }
 
 /** Whether `first` still waits for approvals that `next` would not need. */
 export function isStricter({ state, requirement }: Request, next: Request): boolean {
-  return waiting.includes(state) && requirement !== null && !covers(next.requirement, requirement);
+  return waitingStates.includes(state) && requirement !== null && !covers(next.requirement, requirement);
 }
 
 const typedVerb = ({ plan }: Request): string => plan.typedAs?.verb ?? plan.verb;

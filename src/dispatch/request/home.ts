@@ -6,33 +6,33 @@ import { grantParts } from "../../changes/render/grant.ts";
 import { lookingParts, stateIcons, stateOf } from "../../changes/render/request.ts";
 import { code, type Icon, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
-import { askerOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { waitingOf } from "../decide/standings.ts";
+import { missingApprovalsOf } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import { directKey } from "../privacy/of-request.ts";
-import { Sight } from "../privacy/sight.ts";
-import { idOnly } from "../privacy/words.ts";
+import { Visibility } from "../privacy/visibility.ts";
+import { idOnly } from "../privacy/messages.ts";
 import { requestLine } from "../render/digest.ts";
-import { cardStanding, shiftsOf } from "./card-standing.ts";
+import { cardStatus, onCallByGroup } from "./card-status.ts";
 import { cardKey } from "./messages.ts";
 import { delegationParts, haltAndFreezeParts } from "./temporary.ts";
 
 /** A Home holds a hundred blocks (docs.slack.dev/reference/views/home-tab-views): three for each of these, two for each of those, leave room for the rest. */
-const waitingMost = 12;
-const accessMost = 8;
+const maxWaiting = 12;
+const maxGrants = 8;
 
 /** Votes are cast on a request's own card only, so what waits links to it. */
-export async function home(deps: Deps, person: Person): Promise<Message> {
+export async function renderHome(deps: Deps, person: Person): Promise<Message> {
   const me = person.account.userId;
   const [pending, mine, access, lately] = await Promise.all([
     deps.store.requests.list({ states: ["pending"], limit: 25 }),
     deps.store.requests.list({ requesterUserId: me, limit: 10 }),
-    deps.store.grants.list({ states: ["planned", "active", "ending"], beneficiaryUserId: me, limit: accessMost }),
+    deps.store.grants.list({ states: ["planned", "active", "ending"], beneficiaryUserId: me, limit: maxGrants }),
     deps.store.requests.list({ states: ["done", "failed", "unconfirmed", "unknown"], limit: 5 }),
   ]);
-  const unseen = await new Sight(deps, { person, channelId: "" }).hidden(
+  const unseen = await new Visibility(deps, { person, channelId: "" }).hidden(
     [...pending, ...lately].flatMap(({ id, incident }) => (incident === undefined ? [] : [id])),
   );
   const lineOrId = (request: Request): readonly Part[] => {
@@ -51,7 +51,7 @@ export async function home(deps: Deps, person: Person): Promise<Message> {
     ...ofFeatures.flat(),
     ...section(
       "Waiting for me",
-      [...forMe.slice(0, waitingMost).flatMap((one) => waitingParts(deps, one)), ...uncounted(forMe.length)],
+      [...forMe.slice(0, maxWaiting).flatMap((one) => waitingParts(deps, one)), ...uncounted(forMe.length)],
       "Nothing waits for you.",
     ),
     { kind: "line" },
@@ -87,7 +87,7 @@ async function generalParts(deps: Deps, person: Person): Promise<readonly Part[]
  */
 function whyHidden(deps: Deps, person: Person, verb: string): string | null {
   const about = { args: {}, places: [], risks: [], dryRun: false, now: deps.clock.now() };
-  const decision = decidePolicy(deps.policy(), { ...about, verb, verbKind: "read", who: askerOf(person) });
+  const decision = decidePolicy(deps.policy(), { ...about, verb, verbKind: "read", who: policyRequesterOf(person) });
   return decision.kind === "deny" ? `Not shown: ${decision.reason}` : null;
 }
 
@@ -102,9 +102,9 @@ async function waitingFor(deps: Deps, person: Person, pending: readonly Request[
   const me = person.account.userId;
   const found = await Promise.all(
     pending.map(async (request): Promise<readonly ForMe[]> => {
-      const { eligible } = await waitingOf(deps.people, request, person);
+      const { eligible } = await missingApprovalsOf(deps.people, request, person);
       if (!eligible.some(({ userId }) => userId === me)) return [];
-      const shifts = await shiftsOf(deps, request);
+      const shifts = await onCallByGroup(deps, request);
       const isOnShift = person.groups.some((group) => shifts.get(group)?.has(me) === true);
       const direct = request.directTo?.includes(me)
         ? await deps.store.outbox.sent(directKey(cardKey(request), me))
@@ -113,7 +113,7 @@ async function waitingFor(deps: Deps, person: Person, pending: readonly Request[
         {
           request: { ...request, card: direct ?? request.card },
           isOnShift,
-          missing: (await cardStanding(deps, request)).missing,
+          missing: (await cardStatus(deps, request)).missing,
         },
       ];
     }),
@@ -143,8 +143,8 @@ function section(title: string, rows: readonly Part[], empty: string): readonly 
 }
 
 function uncounted(all: number): readonly Part[] {
-  if (all <= waitingMost) return [];
-  return [{ kind: "small", text: [`And ${all - waitingMost} more. See all: `, code("/ops approvals")] }];
+  if (all <= maxWaiting) return [];
+  return [{ kind: "small", text: [`And ${all - maxWaiting} more. See all: `, code("/ops approvals")] }];
 }
 
 function unreadableText(request: Request): Text {

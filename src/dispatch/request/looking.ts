@@ -5,10 +5,10 @@ import type { Person } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Origin, Reply } from "../../core/ports/surface.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { append } from "../append.ts";
+import { appendAudit } from "../append-audit.ts";
 import type { Deps } from "../deps.ts";
-import { whyNotAgain } from "../once.ts";
-import { requestEvent } from "../record.ts";
+import { checkFirstDelivery } from "../once.ts";
+import { requestEvent } from "../audit-events.ts";
 import { transition } from "./transition.ts";
 
 interface Pressed {
@@ -19,9 +19,9 @@ interface Pressed {
 }
 
 /** Refused presses are events too. */
-export async function look(deps: Deps, { person, origin, id, kind }: Pressed): Promise<Reply> {
+export async function handleLookingButton(deps: Deps, { person, origin, id, kind }: Pressed): Promise<Reply> {
   const { userId } = person.account;
-  const also = (tx: Tx) => whyNotAgain(tx, origin.deliveryKey, deps.clock);
+  const also = (tx: Tx) => checkFirstDelivery(tx, origin.deliveryKey, deps.clock);
   const done = await transition(deps, id, { kind, by: person }, { byUserId: userId, also });
   if (isRefusal(done)) {
     const request = await deps.store.requests.get(id);
@@ -29,7 +29,7 @@ export async function look(deps: Deps, { person, origin, id, kind }: Pressed): P
     const refused = { actor: person, channel: origin.channelId, outcome: "refused", details } as const;
     const event =
       request === null ? null : requestEvent(kind === "look" ? "look.started" : "look.ended", request, refused);
-    if (event !== null) await deps.store.transact((tx) => append(tx, event, deps.channels.audit));
+    if (event !== null) await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
     return { kind: "refusal", refusal: done };
   }
   const says =

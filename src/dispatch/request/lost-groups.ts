@@ -8,7 +8,7 @@ const everyMs = 5_000;
 /** An approved request may return to waiting for votes under the same policy, so the check also runs once a minute. */
 const everyRounds = 12;
 /** No installation has more waiting requests: each is open for hours at most. */
-const most = 5_000;
+const maxRequests = 5_000;
 
 /** At the start, after each change of the policy, and every minute. */
 export async function endWithoutGroups(deps: Deps, signal: AbortSignal): Promise<void> {
@@ -29,7 +29,7 @@ export async function endWithoutGroups(deps: Deps, signal: AbortSignal): Promise
 
 async function lookOver(deps: Deps, signal: AbortSignal): Promise<void> {
   const known = new Set(deps.policy().groups.map(({ name }) => name));
-  for (const request of await deps.store.requests.list({ states: ["planned", "pending"], limit: most })) {
+  for (const request of await deps.store.requests.list({ states: ["planned", "pending"], limit: maxRequests })) {
     const lost = request.requirement === null ? [] : lostGroups(request.requirement.need, known);
     if (lost.length === 0 || signal.aborted) continue;
     const says = `the policy no longer has the group ${lost.join(" or ")}: request it again`;

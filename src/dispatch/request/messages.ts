@@ -6,13 +6,13 @@ import type { Json } from "../../core/json/json.ts";
 import { message, person } from "../../core/messages/message.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
-import { isCovered, isOver, type Request } from "../../core/records/request.ts";
+import { isApprovedWithRun, isOver, type Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../deps.ts";
 import { commandText } from "../parse/command-text.ts";
-import { askingMessage, unansweredMessage } from "../render/asking.ts";
+import { approvalRequestMessage, unansweredMessage } from "../render/approval-request.ts";
 import { replacedCard, requestCard, resultMessage } from "../render/card.ts";
-import { asHalted, haltSays } from "./on-hold.ts";
+import { asHalted, formatHalt } from "./on-hold.ts";
 
 /** One living message per version: what was voted on is never edited into something else. */
 export function cardKey(request: Pick<Request, "id" | "version" | "moves">): string {
@@ -35,14 +35,14 @@ export function messagesOf(
   request: Request,
   { effect, halted }: { readonly effect: Effect; readonly halted: Json | null },
 ): readonly OutboxMessage[] {
-  if (isCovered(request)) return [];
+  if (isApprovedWithRun(request)) return [];
   switch (effect.kind) {
     case "tell":
-      return effect.whom.map(({ userId }) => told(request, userId, effect.says));
+      return effect.whom.map(({ userId }) => threadNotification(request, userId, effect.says));
     case "ask": {
       // Where there is nobody to name, the approvals channel itself is told.
       const isAnybody = effect.mentioned.length + effect.named.length > 0;
-      const says = isAnybody ? askingMessage(request, effect) : unansweredMessage(request, deps.linkTo);
+      const says = isAnybody ? approvalRequestMessage(request, effect) : unansweredMessage(request, deps.linkTo);
       return [
         { ...inThread(request, `ask:${request.id}:${request.revision}`, says), ...(isAnybody ? {} : atTop(request)) },
       ];
@@ -54,15 +54,15 @@ export function messagesOf(
   }
 }
 
-export interface Shown {
+export interface CardState {
   readonly halted: Json | null;
   readonly progress?: Progress | null;
   /** The missing approvals and who can give them, if that was looked up. */
   readonly missing?: string | undefined;
 }
 
-export function cardOf(deps: CardDeps, stored: Request, { halted, progress = null, missing }: Shown): OutboxMessage {
-  const request = asHalted(stored, haltSays(halted));
+export function cardOf(deps: CardDeps, stored: Request, { halted, progress = null, missing }: CardState): OutboxMessage {
+  const request = asHalted(stored, formatHalt(halted));
   const isWaiting = request.state === "pending" || request.state === "planned";
   const needed = missing ?? (isWaiting ? request.says : undefined);
   const standing = needed === undefined ? null : { missing: needed, eligible: [], because: "" };
@@ -98,7 +98,7 @@ function resultOf(deps: CardDeps, request: Request): readonly OutboxMessage[] {
 }
 
 /** Mentions the person in the card's thread, so that they are notified and the message stays with the request. */
-function told(request: Request, userId: string, says: string): OutboxMessage {
+function threadNotification(request: Request, userId: string, says: string): OutboxMessage {
   const parts = [{ kind: "text", icon: "info", text: [person(userId), " ", ...sentence(says)] }] as const;
   return inThread(request, `tell:${request.id}:${request.revision}:${userId}`, message(says, parts));
 }

@@ -4,7 +4,7 @@ import { isJsonObject, type Json, numberAt, textAt } from "../../core/json/json.
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Store } from "../../core/ports/store.ts";
-import { type HaltSetting, haltWords } from "../../core/records/halt.ts";
+import { type HaltSetting, haltTexts } from "../../core/records/halt.ts";
 import { changesOnlySettings } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -18,25 +18,25 @@ export interface Halted {
 }
 
 /** Returns the stored halt that applies to this requester. A halt of all changes wins over a halt of agents. */
-export async function haltOver({ settings }: Settings, { agent }: Requester): Promise<Json | null> {
+export async function haltFor({ settings }: Settings, { agent }: Requester): Promise<Json | null> {
   const all = await settings.get("halted");
   return all !== null || agent === undefined ? all : settings.get("agents-halted");
 }
 
 /** Which of the two a stored halt is. */
-export function haltIn(halted: Json): HaltSetting {
+export function haltKindOf(halted: Json): HaltSetting {
   return textAt(halted, "of") === "agents" ? "agents-halted" : "halted";
 }
 
 /** Who halted, since when, why, and how it goes on; null where nothing is halted. */
-export function haltSays(halted: Json | null): string | null {
+export function formatHalt(halted: Json | null): string | null {
   if (!isJsonObject(halted)) return null;
   const { message, hint } = refusalOf(halted);
   return `${message} ${hint}`;
 }
 
 function refusalOf(halted: Json): Refusal {
-  const { what, unhalt } = haltWords[haltIn(halted)];
+  const { what, unhalt } = haltTexts[haltKindOf(halted)];
   const by = visible(textAt(halted, "by") || "somebody");
   const reason = visible(textAt(halted, "reason") || "no reason given");
   const since = plainTime(numberAt(halted, 0, "at"));
@@ -49,12 +49,12 @@ function refusalOf(halted: Json): Refusal {
 
 /** Returns the text of the current halt, or null. Without a requester, only the halt of all changes counts. */
 export async function haltNow({ store }: Halted, requester: Requester = {}): Promise<string | null> {
-  return haltSays(await haltOver(store, requester));
+  return formatHalt(await haltFor(store, requester));
 }
 
 /** Whoever ends one halt is told that the other still holds. */
 export async function otherHalt({ store }: Halted, ended: HaltSetting): Promise<string | null> {
-  return haltSays(await store.settings.get(ended === "halted" ? "agents-halted" : "halted"));
+  return formatHalt(await store.settings.get(ended === "halted" ? "agents-halted" : "halted"));
 }
 
 /** Why no agent is answered now. A halt of all changes is not among the reasons: reads and votes go on under it. */

@@ -1,8 +1,8 @@
 // Decides again on a waiting request that an incident relaxed: at each vote, and when the incident changes.
 
-import { powersAfter } from "../../approvals/lifecycle/powers.ts";
+import { powersAfter } from "../../approvals/lifecycle/incident-powers.ts";
 import type { Request } from "../../core/records/request.ts";
-import { isCovered } from "../../core/records/request.ts";
+import { isApprovedWithRun } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import type { Deps } from "../deps.ts";
@@ -12,10 +12,10 @@ import { transition } from "./transition.ts";
 const lasting: ReadonlySet<string> = new Set(["no-rule", "denied-by-policy", "over-limit"]);
 
 /** Answers the request as it is afterwards. Where nothing can be decided now, the decision before execution still holds it. */
-export async function withPowersNow(deps: Deps, request: Request): Promise<Request> {
+export async function recheckIncidentPowers(deps: Deps, request: Request): Promise<Request> {
   const { id, powers, state, plan, isUnreadable } = request;
   const waits = state === "pending" || state === "approved";
-  if (powers?.isUsed !== true || !waits || isCovered(request) || isUnreadable === true) return request;
+  if (powers?.isUsed !== true || !waits || isApprovedWithRun(request) || isUnreadable === true) return request;
   // A freeze would hide which approvals it needs.
   const decision = await decideAgain(deps, request, plan, { throughFreezes: true });
   if (isRefusal(decision)) return request;

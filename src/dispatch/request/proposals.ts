@@ -11,12 +11,12 @@ import {
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { isErased, isSameProposal, isStillMeant, underWay, waiting } from "./asked-before.ts";
+import { isErased, isSameProposal, isStillMeant, underWayStates, waitingStates } from "./repeated-command.ts";
 import { cardOf } from "./messages.ts";
 
 const hourMs = 3_600_000;
 /** Each is stored with the request. An agent that needs more is in a loop. */
-const mostKeys = 100;
+const maxKeys = 100;
 
 /** null where the key is new. */
 export async function proposedWith(
@@ -58,7 +58,7 @@ export async function proposedBefore(
   const known = await proposedWith(tx.requests, proposing);
   if (known !== null) return known;
   const first = await repeated(tx.requests, next, limits);
-  if (first === null) return whyTooMany(tx.requests, next, limits);
+  if (first === null) return checkProposalLimits(tx.requests, next, limits);
   const counted = withOneMore(first, proposing.key);
   if (isRefusal(counted)) return counted;
   if (!(await tx.requests.replace(counted, first.revision)))
@@ -71,7 +71,7 @@ export async function proposedBefore(
 /** A model words its reason anew each time, so reasons are not compared. A person's no stands for an hour: nobody is asked twice. */
 async function repeated(requests: RequestReads, next: Request, limits: Limits): Promise<Request | null> {
   const object = proposalsOf(next.requester.userId);
-  const open = await requests.list({ object, states: [...waiting, ...underWay], limit: limits.openProposals + 20 });
+  const open = await requests.list({ object, states: [...waitingStates, ...underWayStates], limit: limits.openProposals + 20 });
   const ended = await requests.list({ object, states: ["denied", "cancelled"], limit: limits.proposalsPerHour });
   const isLike = (one: Request) =>
     one.requester.agent?.client === next.requester.agent?.client && isSameProposal(one, next);
@@ -83,20 +83,20 @@ const isTurnedDown = ({ state, proposed }: Request): boolean => state === "denie
 
 function withOneMore(first: Request, key: ProposalKey | null): Request | Refusal {
   const { count = 1, keys = [] } = first.proposed ?? {};
-  if (key !== null && keys.length >= mostKeys)
+  if (key !== null && keys.length >= maxKeys)
     return refuse(
       "over-limit",
-      `This change was proposed with ${mostKeys} keys already, as ${first.id}.`,
+      `This change was proposed with ${maxKeys} keys already, as ${first.id}.`,
       "Don't propose it again. Wait for it with get_plan.",
     );
   const proposed = { count: count + 1, keys: key === null ? keys : [...keys, key] };
   return { ...first, revision: first.revision + 1, proposed };
 }
 
-async function whyTooMany(requests: RequestReads, next: Request, limits: Limits): Promise<Refusal | null> {
+async function checkProposalLimits(requests: RequestReads, next: Request, limits: Limits): Promise<Refusal | null> {
   const { userId, name } = next.requester;
   const object = proposalsOf(userId);
-  const open = await requests.list({ object, states: waiting, limit: limits.openProposals });
+  const open = await requests.list({ object, states: waitingStates, limit: limits.openProposals });
   if (open.length >= limits.openProposals)
     return refuse(
       "over-limit",

@@ -6,7 +6,7 @@ import { type Json, mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { objectChanges, type PlannedChange, procedureIn } from "../../core/records/plan.ts";
+import { objectChanges, type PlannedChange, runbookChangeIn } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { statementIn } from "../../core/records/statement.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
@@ -24,7 +24,7 @@ export function isSameChange(one: Request, other: Request): boolean {
  */
 export function isRepeatable(request: Request): boolean {
   const { plan, invocation } = request;
-  if (procedureIn(plan) !== undefined || releaseIn(plan.changes)?.action === "test") return true;
+  if (runbookChangeIn(plan) !== undefined || releaseIn(plan.changes)?.action === "test") return true;
   // Spark and outside systems number their runs themselves.
   if (/\b(re)?run$/.test(plan.verb)) return true;
   // A sync carries its id only so that it can be followed.

@@ -7,12 +7,12 @@ import type { EffectSystem } from "../../core/ports/effects.ts";
 import type { FreezeTimes } from "../../core/ports/freezes.ts";
 import type { TemporaryThing } from "../../core/records/access.ts";
 import { isInForce } from "../../core/records/delegation.ts";
-import { haltWords } from "../../core/records/halt.ts";
+import { haltTexts } from "../../core/records/halt.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Deps } from "../deps.ts";
 import { freezesKnown } from "../emergencies/read-freezes.ts";
-import { type Halted, haltIn } from "./on-hold.ts";
+import { type Halted, haltKindOf } from "./on-hold.ts";
 
 /** What holds for everybody. */
 export async function haltAndFreezeParts(deps: TemporaryView): Promise<readonly Part[]> {
@@ -26,7 +26,7 @@ async function haltsNow({ store }: Halted): Promise<readonly JsonObject[]> {
 /** For `temp`. */
 export async function haltThings(deps: Halted): Promise<readonly TemporaryThing[]> {
   return (await haltsNow(deps)).map((halted) => {
-    const { what, unhalt } = haltWords[haltIn(halted)];
+    const { what, unhalt } = haltTexts[haltKindOf(halted)];
     const says = `${what} are halted by ${visible(textAt(halted, "by"))}: ${visible(textAt(halted, "reason"))}`;
     return { id: unhalt.slice("un".length), what: says, userId: null, from: null, until: null };
   });
@@ -52,7 +52,7 @@ export async function delegationParts(
 function haltPart(halted: JsonObject): Part {
   const [by, reason] = [textAt(halted, "by"), textAt(halted, "reason")];
   const why = reason === "" ? "" : ` (“${visible(reason)}”)`;
-  const { what, unhalt } = haltWords[haltIn(halted)];
+  const { what, unhalt } = haltTexts[haltKindOf(halted)];
   const text = [
     bold(`${what} are halted`),
     ` by ${visible(by)} since `,

@@ -1,22 +1,22 @@
 // Applies one event to a request, and stores the new state with all its effects in one durable transaction.
 
-import type { Effect, LifeContext, LifeEvent, Stepped } from "../../approvals/lifecycle/events.ts";
-import { step } from "../../approvals/lifecycle/life.ts";
+import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "../../approvals/lifecycle/events.ts";
+import { step } from "../../approvals/lifecycle/lifecycle.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
-import { append } from "../append.ts";
-import { type Looked, lookAt, votersOf } from "../decide/standings.ts";
+import { appendAudit } from "../append-audit.ts";
+import { type VoterLookup, lookUpVoters, votersOf } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { stopSyncLater } from "../syncs/started.ts";
-import { followTimed } from "../timed/record.ts";
+import { syncTemporaryChange } from "../temporary/record.ts";
 import { messagesOf, replacedCardOf } from "./messages.ts";
-import { haltIn, haltOver } from "./on-hold.ts";
+import { haltKindOf, haltFor } from "./on-hold.ts";
 import { refreshCard } from "./refresh-card.ts";
 
 export interface TransitionOptions {
@@ -27,12 +27,12 @@ export interface TransitionOptions {
 }
 
 /** Events that count votes look up the voters. Other events must not wait for the directory, or fail with it. */
-const counting: ReadonlySet<LifeEvent["kind"]> = new Set([
+const counting: ReadonlySet<LifecycleEvent["kind"]> = new Set([
   ...(["posted", "vote", "withdraw", "claim", "look", "break-glass", "decided-again"] as const),
 ]);
 
 /** Votes that arrive during the lookup cause another round. More rounds would mean more votes than people. */
-const rounds = 20;
+const maxRounds = 20;
 
 /**
  * Reads the request, steps it, stores it by compare-and-set, and writes its audit records, jobs and messages, all or nothing.
@@ -41,10 +41,10 @@ const rounds = 20;
 export async function transition(
   deps: Deps,
   id: RequestId,
-  event: LifeEvent,
+  event: LifecycleEvent,
   options: TransitionOptions = {},
 ): Promise<Request | Refusal> {
-  for (let round = 1; round <= rounds; round += 1) {
+  for (let round = 1; round <= maxRounds; round += 1) {
     const looked = counting.has(event.kind) ? await lookedAt(deps, id, options) : null;
     if (looked === "not-there") return notThere(deps, id);
     // No vote is discounted because the directory was down for a moment.
@@ -69,16 +69,16 @@ async function lookedAt(
   { store, people }: Deps,
   id: RequestId,
   { byUserId }: TransitionOptions,
-): Promise<Looked | "not-there"> {
+): Promise<VoterLookup | "not-there"> {
   const before = await store.requests.get(id);
-  return before === null ? "not-there" : lookAt(people, before, byUserId);
+  return before === null ? "not-there" : lookUpVoters(people, before, byUserId);
 }
 
 interface Step {
-  readonly event: LifeEvent;
+  readonly event: LifecycleEvent;
   readonly options: TransitionOptions;
   /** null where no votes are counted. */
-  readonly looked: Looked | null;
+  readonly looked: VoterLookup | null;
 }
 
 async function stepStored(
@@ -91,12 +91,12 @@ async function stepStored(
     const [request, ofAll] = await Promise.all([tx.requests.get(id), tx.settings.get("halted")]);
     if (request === null) return "not-there";
     if (looked !== null && votersOf(request).some((userId) => !looked.userIds.has(userId))) return "look-again";
-    const halt = request.requester.agent === undefined ? ofAll : await haltOver(tx, request.requester);
-    const context: LifeContext = {
+    const halt = request.requester.agent === undefined ? ofAll : await haltFor(tx, request.requester);
+    const context: LifecycleContext = {
       now: deps.clock.now(),
       standings: looked?.standings ?? new Map(),
       halted: halt !== null,
-      halt: haltIn(halt),
+      halt: haltKindOf(halt),
     };
     const next = step(request, event, context);
     if (isRefusal(next)) return next;
@@ -105,28 +105,28 @@ async function stepStored(
     if (!(await tx.requests.replace(next.request, request.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
     await onTransition(deps, tx, next.request);
-    await followTimed(deps, tx, next.request);
+    await syncTemporaryChange(deps, tx, next.request);
     await stopSyncLater(tx, next.request, context.now);
     if (event.kind === "replanned" && next.request.version !== request.version)
       await tx.outbox.put(replacedCardOf(request, event.changed));
-    await follow(deps, tx, next.request, next.effects);
+    await writeEffects(deps, tx, next.request, next.effects);
     return next;
   });
 }
 
 /** Writes the effects of a transition in their order: audit records, jobs, locks and messages. */
-export async function follow(deps: Deps, tx: Tx, request: Request, effects: readonly Effect[]): Promise<void> {
-  const halted = effects.some(({ kind }) => kind === "card") ? await haltOver(tx, request.requester) : null;
+export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects: readonly Effect[]): Promise<void> {
+  const halted = effects.some(({ kind }) => kind === "card") ? await haltFor(tx, request.requester) : null;
   const records: AuditRecord[] = [];
   for (const effect of effects) {
-    if (effect.kind === "audit") records.push(await append(tx, effect.event, deps.channels.audit));
+    if (effect.kind === "audit") records.push(await appendAudit(tx, effect.event, deps.channels.audit));
     if (effect.kind === "free-locks") await tx.locks.free(request.id);
     if (effect.kind === "schedule")
       await tx.jobs.put({
         ...{ id: effect.id, kind: effect.job, request: request.id, dueAt: effect.dueAt },
         ...(effect.job === "execute" ? { targets: lockKeys(request.plan) } : {}),
       });
-    for (const told of messagesOf(deps, request, { effect, halted })) await tx.outbox.put(told);
+    for (const outgoing of messagesOf(deps, request, { effect, halted })) await tx.outbox.put(outgoing);
   }
   for (const feature of deps.features) await feature.onRecorded?.(deps, tx, request, records);
 }

@@ -12,7 +12,7 @@ import type { Store } from "../../core/ports/store.ts";
 import type { Reply, VoteInput } from "../../core/ports/surface.ts";
 import type { StepUpProof } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import type { LinkBook } from "../../identity/book.ts";
+import type { LinkCache } from "../../identity/link-cache.ts";
 
 /** Slack proves the account, the company's provider the subject; each has a callback address of its own, so that neither's answer passes for the other's. */
 export interface Providers {
@@ -24,7 +24,7 @@ export interface Providers {
  * The actions that a sign-in can end in, besides linking. They exist only once the bot takes votes, so they are fetched
  * each time.
  */
-export interface SignInEnds {
+export interface SignInActions {
   /** Casts the vote that a fresh sign-in was made for, checking it again. It is recorded whatever the outcome. */
   castVote(input: VoteInput, proof: StepUpProof): Promise<Reply>;
   handOverKubeconfig(grant: RequestId, toUserId: string): Promise<HandedOver | Refusal>;
@@ -37,7 +37,7 @@ export interface LinkDeps {
   readonly log: Log;
   /** The directory, with account links applied. */
   readonly people: People;
-  readonly book: LinkBook;
+  readonly book: LinkCache;
   /** Returns the groups of the policy in force. */
   readonly groups: () => readonly GroupConfig[];
   readonly channels: { readonly audit: string };
@@ -50,7 +50,7 @@ export interface LinkDeps {
 export interface SignInDeps extends LinkDeps {
   readonly config: IdentityConfig;
   readonly providers: Providers;
-  readonly ends: () => SignInEnds;
+  readonly ends: () => SignInActions;
   /** The workspace's name, for showing. */
   readonly workspace: string;
 }

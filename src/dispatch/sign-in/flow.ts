@@ -2,12 +2,12 @@
 // Every refused step is an audit event.
 import type { SlackAccount } from "../../core/person.ts";
 import type { Authentication, IdentityProvider, SignInDemands } from "../../core/ports/identity-provider.ts";
-import { type HalfSignIn, requestOfPurpose, type SignIn, type SignInPurpose } from "../../core/records/sign-in.ts";
+import { type SignInProgress, requestOfPurpose, type SignIn, type SignInPurpose } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { anewWords } from "../../identity/anew.ts";
-import { beginSignIn, checkAccount, isSame, outOfTurn, step, taken, whyOver } from "../../identity/session.ts";
-import { append } from "../append.ts";
-import { plainEvent } from "../record.ts";
+import { formatNewLinkHint } from "../../identity/sign-in-hints.ts";
+import { beginSignIn, checkAccount, isSameSecret, outOfOrderRefusal, step, alreadyOpenedRefusal, checkSignInOpen } from "../../identity/session.ts";
+import { appendAudit } from "../append-audit.ts";
+import { plainEvent } from "../audit-events.ts";
 import type { SignInDeps } from "./deps.ts";
 import { type ConsentText, type PageText, type Purposes, purposeOf } from "./purposes.ts";
 import { type Leg, refusals } from "./refused.ts";
@@ -48,7 +48,7 @@ export interface Bound {
 
 interface Here {
   readonly signIn: SignIn;
-  readonly half: HalfSignIn;
+  readonly half: SignInProgress;
 }
 
 export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
@@ -60,9 +60,9 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
   async function here(cookie: string | null, leg: Leg, state: SignIn["state"]): Promise<Here | Refusal> {
     const signIn = cookie === null ? null : await store.signIns.byBrowser(hashOf(cookie));
     if (signIn === null) return refused(null, leg, otherBrowser());
-    const over = whyOver(signIn, clock.now());
+    const over = checkSignInOpen(signIn, clock.now());
     if (over !== null) return refused(signIn, leg, over);
-    if (signIn.state !== state) return refused(signIn, leg, outOfTurn(signIn));
+    if (signIn.state !== state) return refused(signIn, leg, outOfOrderRefusal(signIn));
     const { half } = signIn;
     return half === null ? refused(signIn, leg, forgotten(signIn)) : { signIn, half };
   }
@@ -74,7 +74,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
   async function cameBack(at: Here, leg: Leg, back: Back): Promise<CameBack | Refusal> {
     const { secrets } = at.half;
     // Another sign-in's answer is turned away before it can use up anything of this one.
-    if (secrets === null || !isSame(back.url.searchParams.get("state"), secrets.state))
+    if (secrets === null || !isSameSecret(back.url.searchParams.get("state"), secrets.state))
       return refused(at.signIn, leg, otherState(at.signIn));
     const signIn = await move(at.signIn, { kind: "came-back" }, leg);
     if (isRefusal(signIn)) return signIn;
@@ -88,7 +88,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     const next = step(at, event, clock.now());
     if (isRefusal(next)) return refused(at, leg, next);
     const isStored = await store.transact((tx) => tx.signIns.replace(next, at.revision));
-    return isStored ? next : refused(at, leg, outOfTurn(at));
+    return isStored ? next : refused(at, leg, outOfOrderRefusal(at));
   }
 
   return {
@@ -102,7 +102,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       const event = { ...plainEvent("identity.begun", { actor: isRefusal(person) ? null : person, details }), request };
       await store.transact(async (tx) => {
         await tx.signIns.insert(signIn);
-        await append(tx, event, channels.audit);
+        await appendAudit(tx, event, channels.audit);
       });
       deps.nudge();
       return { url: `${address(signInPaths.landing)}?s=${secret}`, expiresAt: signIn.expiresAt, signIn };
@@ -111,7 +111,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     async landing(linkSecret) {
       const signIn = await store.signIns.byLink(hashOf(linkSecret));
       if (signIn === null) return refused(null, "link", unknownLink());
-      const over = whyOver(signIn, clock.now());
+      const over = checkSignInOpen(signIn, clock.now());
       if (over !== null) return refused(signIn, "link", over);
       const text = await purposeOf(purposes, signIn).landing();
       return isRefusal(text) ? refused(signIn, "link", text) : text;
@@ -120,7 +120,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
     async toSlack(linkSecret, cookie) {
       const signIn = await store.signIns.byLink(hashOf(linkSecret));
       if (signIn === null) return refused(null, "link", unknownLink());
-      const isBack = cookie !== null && isSame(signIn.browserHash, hashOf(cookie));
+      const isBack = cookie !== null && isSameSecret(signIn.browserHash, hashOf(cookie));
       const browser = isBack ? cookie : newSecret(random);
       const secrets = newSecrets(random);
       const next = step(signIn, { kind: "opened", browserHash: hashOf(browser), secrets }, clock.now());
@@ -128,7 +128,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       const to = await providers.slack.begin(secrets, address(signInPaths.slackCallback), {});
       if (isRefusal(to)) return refused(signIn, "slack", to);
       const isStored = await store.transact((tx) => tx.signIns.replace(next, signIn.revision));
-      return isStored ? { to, cookie: browser } : refused(signIn, "link", taken(signIn));
+      return isStored ? { to, cookie: browser } : refused(signIn, "link", alreadyOpenedRefusal(signIn));
     },
 
     async backFromSlack(cookie, url) {
@@ -175,7 +175,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
       const at = await here(cookie, "agree", "to-confirm");
       if (isRefusal(at)) return at;
       const { proven } = at.half;
-      if (!isSame(at.half.formToken, formToken)) return refused(at.signIn, "agree", otherForm(at.signIn));
+      if (!isSameSecret(at.half.formToken, formToken)) return refused(at.signIn, "agree", otherForm(at.signIn));
       if (proven === null) return refused(at.signIn, "agree", forgotten(at.signIn));
       const next = step(at.signIn, { kind: "agreed" }, clock.now());
       if (isRefusal(next)) return refused(at.signIn, "agree", next);
@@ -217,20 +217,20 @@ function otherBrowser(): Refusal {
 
 function forgotten({ purpose }: SignIn): Refusal {
   const what = "This sign-in was interrupted, and its data was deleted.";
-  return refuse("sign-in-over", what, anewWords(purpose));
+  return refuse("sign-in-over", what, formatNewLinkHint(purpose));
 }
 
 function otherState({ purpose }: SignIn): Refusal {
   const what = "This page belongs to another sign-in than the one in this browser.";
-  return refuse("sign-in-refused", what, anewWords(purpose));
+  return refuse("sign-in-refused", what, formatNewLinkHint(purpose));
 }
 
 function otherIssuer({ purpose }: SignIn, proven: Authentication, from: IdentityProvider): Refusal {
   const what = `The sign-in came from ${proven.issuer} instead of ${from.issuer}.`;
-  return refuse("sign-in-refused", what, anewWords(purpose));
+  return refuse("sign-in-refused", what, formatNewLinkHint(purpose));
 }
 
 function otherForm({ purpose }: SignIn): Refusal {
   const what = "This form was not sent from the sign-in page in this browser.";
-  return refuse("sign-in-refused", what, `Go back to the sign-in page and press its button. ${anewWords(purpose)}`);
+  return refuse("sign-in-refused", what, `Go back to the sign-in page and press its button. ${formatNewLinkHint(purpose)}`);
 }

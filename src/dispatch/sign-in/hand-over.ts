@@ -1,6 +1,6 @@
 // The sign-in that shows a token grant's kubeconfig once, on a web page, to its holder. It never goes to Slack.
 
-import { noSuchGrant, whyNoHandOver } from "../../changes/grants/hand-over.ts";
+import { noSuchGrant, checkHandOver } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import type { SignInOffer } from "../../core/ports/identity.ts";
@@ -76,7 +76,7 @@ async function check(deps: SignInDeps, { signIn, purpose, proven }: Proving): Pr
 async function grantFor(deps: LinkDeps, person: Person, id: RequestId): Promise<Grant | Refusal> {
   const grant = await deps.store.grants.get(id);
   if (grant === null) return noSuchGrant(id);
-  return whyNoHandOver(grant, person, deps.clock.now()) ?? grant;
+  return checkHandOver(grant, person, deps.clock.now()) ?? grant;
 }
 
 /** The link to the page; refused at once where the page would refuse. */

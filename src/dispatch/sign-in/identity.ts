@@ -6,13 +6,13 @@ import type { EndedLink, Identity } from "../../core/ports/identity.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { ended } from "../../identity/linking.ts";
-import { membershipWords, tooOldWords } from "../../identity/membership.ts";
-import { append } from "../append.ts";
-import { plainEvent } from "../record.ts";
+import { describeMembership, formatExpiredGroups } from "../../identity/membership.ts";
+import { appendAudit } from "../append-audit.ts";
+import { plainEvent } from "../audit-events.ts";
 import type { LinkDeps } from "./deps.ts";
 import type { SignInFlow } from "./flow.ts";
 import { beginHandOver } from "./hand-over.ts";
-import { tell } from "./note.ts";
+import { notifyDirectly } from "./notify.ts";
 
 export interface IdentityOptions {
   /** null where no sign-in is configured. */
@@ -43,7 +43,7 @@ export function identityPort(deps: LinkDeps, options: IdentityOptions): Identity
         ...{ groups: deps.groups(), userId: person.account.userId, direct: options.direct(person) },
         ...{ link: person.link ?? null, now: deps.clock.now(), groupMaxAgeMs },
       };
-      return { groups: membershipWords(facts, title), tooOld: tooOldWords(facts, title) };
+      return { groups: describeMembership(facts, title), tooOld: formatExpiredGroups(facts, title) };
     },
     logOut: (person) => end(deps, { account: person.account, by: person, reason: null }),
     unlink: (userId, by, reason) => end(deps, { account: { ...by.account, userId }, by, reason }),
@@ -68,10 +68,10 @@ async function end(deps: LinkDeps, { account, by, reason }: End): Promise<EndedL
   const details = { userId: account.userId, issuer, subject, why: reason };
   const isStored = await store.transact(async (tx) => {
     if (!(await tx.links.replace(next, link.revision))) return false;
-    await append(tx, plainEvent("identity.unlinked", { actor: by, details }), channels.audit);
+    await appendAudit(tx, plainEvent("identity.unlinked", { actor: by, details }), channels.audit);
     const words = `An admin signed you out: your Slack account is no longer linked with ${subject}. To sign in again: \`/ops login\``;
     const put = message(words, [{ kind: "text", icon: "lock", text: sentence(words) }]);
-    if (direct !== null) await tell(tx, { key: `unlinked:${next.id}`, channelId: direct, message: put });
+    if (direct !== null) await notifyDirectly(tx, { key: `unlinked:${next.id}`, channelId: direct, message: put });
     return true;
   });
   if (!isStored) return notLinked(isOwn ? null : account.userId);

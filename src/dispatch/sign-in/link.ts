@@ -10,10 +10,10 @@ import type { AccountLink, SignIn } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { decideLink, type Linking } from "../../identity/linking.ts";
-import { append } from "../append.ts";
-import { plainEvent } from "../record.ts";
+import { appendAudit } from "../append-audit.ts";
+import { plainEvent } from "../audit-events.ts";
 import type { SignInDeps } from "./deps.ts";
-import { directChannelOf, tell } from "./note.ts";
+import { directChannelOf, notifyDirectly } from "./notify.ts";
 import type { Purpose } from "./purposes.ts";
 
 /** Thrown on a concurrent write between deciding and storing. It rolls the transaction back. */
@@ -111,10 +111,10 @@ async function store(deps: SignInDeps, tx: Tx, of: Stored): Promise<void> {
     ...{ userId: made.account.userId, issuer: made.link.issuer, subject: made.link.subject },
     ...{ groups: made.link.groups, signIn: next.id, ended: ends.map(({ account }) => account.userId) },
   };
-  await append(tx, plainEvent(codes[kind], { actor: person, details }), deps.channels.audit);
+  await appendAudit(tx, plainEvent(codes[kind], { actor: person, details }), deps.channels.audit);
   if (kind === "refresh") return;
   const words = `Your Slack account was linked with ${proven.name} at ${deps.providers.company.title}. If this was not you, type \`/ops logout\` and tell your security team.`;
-  await tell(tx, {
+  await notifyDirectly(tx, {
     key: `linked:${made.id}`,
     channelId: direct,
     message: message(words, [{ kind: "text", icon: "lock", text: sentence(words) }]),

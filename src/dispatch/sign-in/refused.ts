@@ -3,9 +3,9 @@
 import { requestOfPurpose, type SignIn } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { step } from "../../identity/session.ts";
-import { append } from "../append.ts";
+import { appendAudit } from "../append-audit.ts";
 import { personRate } from "../rate.ts";
-import { plainEvent } from "../record.ts";
+import { plainEvent } from "../audit-events.ts";
 import type { SignInDeps } from "./deps.ts";
 
 /** The step of the flow at which it was refused. */
@@ -34,7 +34,7 @@ export function refusals(deps: SignInDeps): Refused {
     const event = { ...plainEvent("identity.refused", { actor: null, outcome: "refused", details }), request };
     await store.transact(async (tx) => {
       if (signIn !== null && failed !== null && !isRefusal(failed)) await tx.signIns.replace(failed, signIn.revision);
-      await append(tx, event, channels.audit);
+      await appendAudit(tx, event, channels.audit);
     });
     deps.nudge();
     return said;

@@ -4,9 +4,9 @@ import type { Person } from "../../core/person.ts";
 import type { Authentication } from "../../core/ports/identity-provider.ts";
 import { requestOfPurpose, type SignIn } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { doneWords } from "../../identity/anew.ts";
-import { append } from "../append.ts";
-import { plainEvent } from "../record.ts";
+import { formatSignInResultHint } from "../../identity/sign-in-hints.ts";
+import { appendAudit } from "../append-audit.ts";
+import { plainEvent } from "../audit-events.ts";
 import type { SignInDeps } from "./deps.ts";
 
 export interface Finishing {
@@ -29,11 +29,11 @@ export async function useUp(deps: SignInDeps, { signIn, next, proven }: Finishin
   const event = { ...plainEvent("identity.proven", { actor: person, details }), request };
   const isStored = await store.transact(async (tx) => {
     if (!(await tx.signIns.replace(next, signIn.revision))) return false;
-    await append(tx, event, channels.audit);
+    await appendAudit(tx, event, channels.audit);
     return true;
   });
   deps.nudge();
   if (isStored) return person;
   const what = "This sign-in was already used in another window. It works only once.";
-  return refuse("sign-in-over", what, doneWords(signIn.purpose));
+  return refuse("sign-in-over", what, formatSignInResultHint(signIn.purpose));
 }

@@ -1,5 +1,5 @@
 // The sign-in that casts one approval, by the voter's linked subject, for exactly the plan that was shown.
-import { shows } from "../../approvals/quorum/assured.ts";
+import { meetsStepUp } from "../../approvals/quorum/assurance.ts";
 import { shortDigest } from "../../core/json/digest.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Authentication } from "../../core/ports/identity-provider.ts";
@@ -7,10 +7,10 @@ import type { Request, StepUpProof } from "../../core/records/request.ts";
 import type { SignIn, VotePurpose } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
-import { anewWords } from "../../identity/anew.ts";
+import { formatNewLinkHint } from "../../identity/sign-in-hints.ts";
 import { checkSubject } from "../../identity/session.ts";
 import type { SignInDeps } from "./deps.ts";
-import { directChannelOf, tell } from "./note.ts";
+import { directChannelOf, notifyDirectly } from "./notify.ts";
 import type { Purpose } from "./purposes.ts";
 import { useUp } from "./use-up.ts";
 
@@ -90,11 +90,11 @@ async function check(deps: SignInDeps, { signIn, purpose, proven }: Proving): Pr
   if (isRefusal(request)) return request;
   const { authenticatedAt: at, acr, amr } = proven;
   const proof = at === null ? undefined : { at, acr, amr };
-  if (proof !== undefined && shows(purpose.demands, proof, deps.clock.now())) return { request, proof };
+  if (proof !== undefined && meetsStepUp(purpose.demands, proof, deps.clock.now())) return { request, proof };
   return refuse(
     "step-up-required",
     `Your sign-in is too old or too weak to approve ${request.id}.`,
-    `Enter your password and second factor when you are asked. ${anewWords(purpose)}`,
+    `Enter your password and second factor when you are asked. ${formatNewLinkHint(purpose)}`,
   );
 }
 
@@ -124,7 +124,7 @@ async function noteStepUp(deps: SignInDeps, signIn: SignIn, { request, proof }: 
   const words = `You approved ${request.id} with a fresh sign-in. If this was not you, press “Take my vote back” on its card and tell your security team.`;
   const put = message(words, [{ kind: "text", icon: "lock", text: [words] }]);
   const isNoted = await store.transact(async (tx) => {
-    await tell(tx, { key: `approved-by:${signIn.id}`, channelId, message: put });
+    await notifyDirectly(tx, { key: `approved-by:${signIn.id}`, channelId, message: put });
     return next !== null && tx.links.replace(next, next.revision - 1);
   });
   if (next !== null && isNoted) book.keep(next);

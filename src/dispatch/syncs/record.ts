@@ -8,9 +8,9 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
-import { append } from "../append.ts";
+import { appendAudit } from "../append-audit.ts";
 import type { Deps } from "../deps.ts";
-import { requestEvent } from "../record.ts";
+import { requestEvent } from "../audit-events.ts";
 import type { StartedSync } from "./started.ts";
 
 export interface Stopping extends StartedSync {
@@ -74,7 +74,7 @@ async function withEarlier(
 function record(deps: Deps, tx: Tx, { request, object }: Stopping, { code, says }: { code: Code; says: string }) {
   const outcome = code === "termination.delayed" ? "failed" : "ok";
   const details = { object: fullName(object), says };
-  return append(tx, requestEvent(code, request, { actor: null, outcome, details }), deps.channels.audit);
+  return appendAudit(tx, requestEvent(code, request, { actor: null, outcome, details }), deps.channels.audit);
 }
 
 /** Only where the request has been shown already: it may belong to a private incident. */

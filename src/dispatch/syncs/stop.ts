@@ -10,10 +10,10 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { nextStopStep } from "../../kubernetes/gitops/operation.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { requesterOf, whyAnother } from "../decide/requester.ts";
+import { requesterOf, checkSamePerson } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
-import { viewFor, writeDeadlineMs } from "../execute/executing.ts";
-import { fence } from "../execute/look-up.ts";
+import { clustersAs, writeDeadlineMs } from "../execute/context.ts";
+import { fence } from "../execute/unknown-outcome.ts";
 import { hasIntent, recordDelay, recordEnd, recordIntent, type Stopping } from "./record.ts";
 import { stopClaim, syncOf } from "./started.ts";
 
@@ -86,6 +86,6 @@ async function clusterAs(deps: Deps, request: Request, { cluster }: ObjectRef): 
   const stored = request.execution?.as;
   const person = stored ?? (await requesterOf(deps, request));
   if (isRefusal(person)) return person;
-  const another = stored === undefined ? whyAnother(request.requester, person) : null;
-  return another ?? clusterOf(viewFor(deps.clusters, person, request.plan.verb), cluster);
+  const another = stored === undefined ? checkSamePerson(request.requester, person) : null;
+  return another ?? clusterOf(clustersAs(deps.clusters, person, request.plan.verb), cluster);
 }

@@ -1,7 +1,7 @@
 // Sends a dropped message another way: to its incident's new channel, or directly to the people it concerns.
 
 import { code, type Message, message, type Part, type Text } from "../../core/messages/message.ts";
-import { TryLater } from "../../core/ports/rooms.ts";
+import { TryLater } from "../../core/ports/incident-channels.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { channelOf, isOngoing } from "../../core/records/incident.ts";
@@ -28,8 +28,8 @@ export async function forward(deps: Deps, tx: Tx, dropped: Dropped): Promise<voi
   if (lane === "audit" || isDirect(to.channelId)) return;
   // An incident posts these in each new channel by itself, and `incident show` has them.
   if (/^(?:summary|checklist):/.test(key)) return;
-  const room = newRoomOf(dropped);
-  if (room !== null && incident?.isPrivate === true && requestOfCard(key) !== null) return;
+  const newChannel = newChannelOf(dropped);
+  if (newChannel !== null && incident?.isPrivate === true && requestOfCard(key) !== null) return;
   if (!(await isFirst(tx, `undelivered:${row.id}:${row.createdAt}`, deps.clock))) return;
   const copy = (channelId: string, name: string, said: Message) =>
     tx.outbox.put({
@@ -40,19 +40,19 @@ export async function forward(deps: Deps, tx: Tx, dropped: Dropped): Promise<voi
       request,
       lane,
     });
-  if (room !== null) return copy(room, "moved", withoutCardButtons(row.message));
+  if (newChannel !== null) return copy(newChannel, "moved", withoutCardButtons(row.message));
   const stored = request === null ? null : await tx.requests.get(request);
   for (const userId of new Set(recipientsOf(dropped, stored)))
     await copy(userId, "undelivered", withReason(dropped, stored));
 }
 
 /** null where the incident has not moved on from the row's channel. */
-function newRoomOf({ row, incident }: Dropped): string | null {
+function newChannelOf({ row, incident }: Dropped): string | null {
   if (incident === null || !isOngoing(incident) || row.to.ephemeralTo !== undefined) return null;
   if (!incident.formerChannels.includes(row.to.channelId)) return null;
-  const room = channelOf(incident);
-  if (room === null) throw new TryLater("the incident's new channel is not there yet", 0);
-  return room;
+  const newChannel = channelOf(incident);
+  if (newChannel === null) throw new TryLater("the incident's new channel is not there yet", 0);
+  return newChannel;
 }
 
 function recipientsOf({ row, incident }: Dropped, request: Request | null): readonly string[] {

@@ -1,6 +1,6 @@
 // Handles the messages and files that Slack refuses for good, so that none is lost in silence.
 
-import { TryLater } from "../../core/ports/rooms.ts";
+import { TryLater } from "../../core/ports/incident-channels.ts";
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import type { OutboxListener, OutboxRow } from "../../core/records/outbox.ts";
 import type { Deps } from "../deps.ts";

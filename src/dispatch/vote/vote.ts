@@ -2,7 +2,7 @@
 
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { examplesOf } from "../../approvals/policy/reason.ts";
-import { demandWords, mayVote } from "../../approvals/quorum/may-vote.ts";
+import { formatApprovalDemands, checkVote } from "../../approvals/quorum/may-vote.ts";
 import { stepUpFor } from "../../approvals/quorum/step-up.ts";
 import {
   diffAttachment,
@@ -20,15 +20,15 @@ import type { CardOrigin, Origin, Reply, VoteForm, VoteInput } from "../../core/
 import type { Request, StepUpProof } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
-import { append } from "../append.ts";
-import { lookAt } from "../decide/standings.ts";
-import type { Deps, StepUpAsked } from "../deps.ts";
-import { whyNotAgain } from "../once.ts";
+import { appendAudit } from "../append-audit.ts";
+import { lookUpVoters } from "../decide/eligibility.ts";
+import type { Deps, PendingStepUp } from "../deps.ts";
+import { checkFirstDelivery } from "../once.ts";
 import { directKey } from "../privacy/of-request.ts";
-import { plainEvent, requestEvent } from "../record.ts";
+import { plainEvent, requestEvent } from "../audit-events.ts";
 import { incidentParts } from "../render/card-incident.ts";
 import { cardKey } from "../request/messages.ts";
-import { withPowersNow } from "../request/powers.ts";
+import { recheckIncidentPowers } from "../request/powers.ts";
 import { transition } from "../request/transition.ts";
 import { isVoteToken, voteToken } from "./vote-token.ts";
 
@@ -57,9 +57,9 @@ export async function openVote(
 ): Promise<VoteForm | Refusal> {
   const named = readCardValue(value);
   const stored = named === null ? null : await deps.store.requests.get(named.id);
-  const request = stored && (await withPowersNow(deps, stored));
+  const request = stored && (await recheckIncidentPowers(deps, stored));
   if (named === null || request === null) return forgery(deps, voter, value, card.channelId);
-  const refusal = await whyNot(deps, { voter, request, choice, version: named.version, card });
+  const refusal = await checkMayOpenVote(deps, { voter, request, choice, version: named.version, card });
   if (refusal !== null) {
     await recordRefused(deps, request, voter, refusal, card.channelId);
     return refusal;
@@ -85,7 +85,7 @@ interface Wanted {
   readonly card: CardOrigin;
 }
 
-async function whyNot(deps: Deps, { voter, request, choice, version, card }: Wanted): Promise<Refusal | null> {
+async function checkMayOpenVote(deps: Deps, { voter, request, choice, version, card }: Wanted): Promise<Refusal | null> {
   if (request.state === "planned" || (await isStillPosted(deps, request, { voter, card })))
     return refuse("request-not-posted", `The card of ${request.id} is still being posted.`, "Vote there in a moment.");
   if (request.state !== "pending" && request.state !== "approved") {
@@ -104,8 +104,8 @@ async function whyNot(deps: Deps, { voter, request, choice, version, card }: Wan
   }
   if (!(await isOwnCard(deps, request, card))) return forged(request.id);
   if (request.isUnreadable === true && choice === "approve") return unreadable(request);
-  const { standings } = await lookAt(deps.people, request, voter.account.userId);
-  return mayVote(request, { human: voter.human, choice }, { now: deps.clock.now(), standings });
+  const { standings } = await lookUpVoters(deps.people, request, voter.account.userId);
+  return checkVote(request, { human: voter.human, choice }, { now: deps.clock.now(), standings });
 }
 
 /** A copy or a moved card shows its buttons a moment before the store knows where it stands. */
@@ -128,7 +128,7 @@ async function forgery(deps: Deps, voter: Person, value: string, channel: string
   const refusal = forged(value);
   const details = { refusal: refusal.code, says: refusal.message };
   const event = plainEvent("vote.refused", { actor: voter, channel, outcome: "refused", details });
-  await deps.store.transact((tx) => append(tx, event, deps.channels.audit));
+  await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
   return refusal;
 }
 
@@ -163,7 +163,7 @@ function formBody(request: Request, choice: "approve" | "deny"): Message {
 
 /** What an approval takes beyond the click is said before it is given; a denial takes nothing. */
 function demandParts({ requirement }: Request, choice: "approve" | "deny"): readonly Part[] {
-  const words = requirement === null || choice === "deny" ? [] : demandWords(requirement);
+  const words = requirement === null || choice === "deny" ? [] : formatApprovalDemands(requirement);
   return words.length === 0 ? [] : [{ kind: "text", icon: "info", text: commands(words.join(" ")) }];
 }
 
@@ -193,11 +193,11 @@ export async function vote(deps: Deps, voter: Person, input: VoteInput, proof?: 
 }
 
 async function demandsOf({ people, clock }: Deps, request: Request, voter: Person): Promise<StepUp | null> {
-  const { standings } = await lookAt(people, request, voter.account.userId);
+  const { standings } = await lookUpVoters(people, request, voter.account.userId);
   return stepUpFor(request, { human: voter.human, assurance: voter.assurance, at: clock.now() }, standings);
 }
 
-async function signInOffered(deps: Deps, asked: StepUpAsked): Promise<Reply> {
+async function signInOffered(deps: Deps, asked: PendingStepUp): Promise<Reply> {
   const offered =
     deps.offerStepUp === undefined
       ? refuse(
@@ -210,11 +210,11 @@ async function signInOffered(deps: Deps, asked: StepUpAsked): Promise<Reply> {
   return { kind: "message", message: offered, audience: "asker" };
 }
 
-interface Casting extends Omit<StepUpAsked, "demands"> {
+interface VoteAttempt extends Omit<PendingStepUp, "demands"> {
   readonly proof: StepUpProof | undefined;
 }
 
-async function cast(deps: Deps, { voter, request, input, proof }: Casting): Promise<Request | Refusal> {
+async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): Promise<Request | Refusal> {
   const subject = { request, choice: input.choice, userId: voter.account.userId };
   if (input.version !== request.version) {
     return refuse(
@@ -230,7 +230,7 @@ async function cast(deps: Deps, { voter, request, input, proof }: Casting): Prom
       "Open it again with “Review and approve” on the card.",
     );
   }
-  await withPowersNow(deps, request);
+  await recheckIncidentPowers(deps, request);
   const event = {
     kind: "vote",
     by: voter,
@@ -244,7 +244,7 @@ async function cast(deps: Deps, { voter, request, input, proof }: Casting): Prom
   } as const;
   return transition(deps, request.id, event, {
     byUserId: voter.account.userId,
-    also: (tx) => whyNotAgain(tx, input.origin.deliveryKey, deps.clock),
+    also: (tx) => checkFirstDelivery(tx, input.origin.deliveryKey, deps.clock),
   });
 }
 
@@ -278,7 +278,7 @@ export async function withdraw(
     deps,
     id,
     { kind: "withdraw", by: voter },
-    { byUserId: voter.account.userId, also: (tx) => whyNotAgain(tx, deliveryKey, deps.clock) },
+    { byUserId: voter.account.userId, also: (tx) => checkFirstDelivery(tx, deliveryKey, deps.clock) },
   );
   if (!isRefusal(withdrawn)) return withdrawn;
   const details = { refusal: withdrawn.code, says: withdrawn.message };
@@ -287,7 +287,7 @@ export async function withdraw(
     outcome: "refused",
     details: { ...details, request: id },
   });
-  await deps.store.transact((tx) => append(tx, event, deps.channels.audit));
+  await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
   return withdrawn;
 }
 
@@ -300,7 +300,7 @@ export async function recordRefused(
   channel: string,
 ): Promise<void> {
   await deps.store.transact((tx) =>
-    append(
+    appendAudit(
       tx,
       requestEvent("vote.refused", request, {
         actor: voter,

@@ -1,17 +1,17 @@
 // The feature for access reviews: reviewers keep or revoke each right in a scope, before a deadline.
 import type { Feature } from "../../dispatch/feature.ts";
-import { advanceCampaign } from "./job.ts";
-import { campaignsPort } from "./port.ts";
-import { beginCampaign } from "./stored.ts";
+import { advanceAccessReview } from "./job.ts";
+import { accessReviewsPort } from "./port.ts";
+import { beginAccessReview } from "./stored.ts";
 
 export const accessReviewsFeature: Feature = {
   name: "access-reviews",
   ports({ deps }) {
-    const campaigns = campaignsPort(deps);
+    const campaigns = accessReviewsPort(deps);
     return () => ({ campaigns });
   },
-  jobs: { campaign: advanceCampaign },
+  jobs: { campaign: advanceAccessReview },
   async onSetting(deps, tx, request, { setting, after }) {
-    if (setting === "access-review") await beginCampaign(deps, tx, request, after);
+    if (setting === "access-review") await beginAccessReview(deps, tx, request, after);
   },
 };

@@ -3,37 +3,37 @@
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import {
-  type Campaign,
-  type CampaignItem,
-  campaignItemsMost,
+  type AccessReview,
+  type AccessReviewItem,
+  maxAccessReviewItems,
   needsAnswer,
-  withoutAnswer,
-} from "../../core/records/campaign.ts";
+  formatUnansweredRule,
+} from "../../core/records/access-review.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import { requesterOf } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handling.ts";
-import { plainEvent } from "../../dispatch/record.ts";
-import { whyOwnAccess } from "../access/model/may-review.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
+import { checkNotOwnAccess } from "../access/model/may-review.ts";
 import { gatherAccess } from "./model/gather.ts";
-import { campaignMessage, campaignSummary } from "./render.ts";
-import { followRevocation } from "./revoke.ts";
-import { campaignOf, decideItem, endCampaign, storeCampaign, storedCampaign } from "./stored.ts";
+import { accessReviewMessage, formatAccessReviewSummary } from "./render.ts";
+import { advanceRevocation } from "./revoke.ts";
+import { accessReviewIdOf, decideItem, endAccessReview, storeAccessReview, storedAccessReview } from "./stored.ts";
 
 /** How long after the deadline it waits for revocations. */
 const graceMs = 86_400_000;
 const retryMs = 60_000;
 
-export async function advanceCampaign(handling: Handling, job: Job): Promise<undefined | { readonly againAt: number }> {
+export async function advanceAccessReview(handling: CommandDeps, job: Job): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
   const [, id = "", answeredAt] = job.id.split(":");
-  const campaign = await storedCampaign(deps.store);
-  if (campaign?.id !== campaignOf(id) || campaign.state === "over") return undefined;
+  const campaign = await storedAccessReview(deps.store);
+  if (campaign?.id !== accessReviewIdOf(id) || campaign.state === "over") return undefined;
   const now = deps.clock.now();
-  if (deps.sealedBecause() !== null) return { againAt: now + retryMs };
-  if (answeredAt !== undefined) return followRevocation(handling, campaign, { id, at: Number(answeredAt) });
+  if (deps.checkChangesAllowed() !== null) return { againAt: now + retryMs };
+  if (answeredAt !== undefined) return advanceRevocation(handling, campaign, { id, at: Number(answeredAt) });
   if (campaign.state === "gathering") {
     await gather(handling, campaign);
     return { againAt: now };
@@ -41,14 +41,14 @@ export async function advanceCampaign(handling: Handling, job: Job): Promise<und
   if (now < campaign.until) return { againAt: await remind(deps, campaign, now) };
   if (campaign.state === "open") await step(deps, campaign, (tx, current) => close(deps, tx, current));
   else if (now >= (campaign.closedAt ?? 0) + graceMs)
-    await step(deps, campaign, (tx, current) => endCampaign(deps, tx, current, null));
+    await step(deps, campaign, (tx, current) => endAccessReview(deps, tx, current, null));
   return { againAt: (campaign.closedAt ?? now) + graceMs };
 }
 
 /** Does nothing if the review has moved on since it was read. */
-async function step(deps: Deps, seen: Campaign, work: (tx: Tx, current: Campaign) => Promise<void>): Promise<void> {
+async function step(deps: Deps, seen: AccessReview, work: (tx: Tx, current: AccessReview) => Promise<void>): Promise<void> {
   await deps.store.transact(async (tx) => {
-    const current = await storedCampaign(tx);
+    const current = await storedAccessReview(tx);
     if (current?.id === seen.id && current.state === seen.state && current.remindedAt === seen.remindedAt)
       await work(tx, current);
   });
@@ -56,27 +56,27 @@ async function step(deps: Deps, seen: Campaign, work: (tx: Tx, current: Campaign
 }
 
 /** This completes the approved request, so it reads with the requester's rights. */
-async function gather({ deps, portsFor }: Handling, campaign: Campaign): Promise<void> {
+async function gather({ deps, portsFor }: CommandDeps, campaign: AccessReview): Promise<void> {
   const person = await requesterOf(deps, { requester: campaign.by });
   const read = isRefusal(person)
     ? { found: [], gaps: [person.message] }
     : await gatherAccess({ person, ports: portsFor(person, { kind: "read", name: "access review" }) }, campaign);
   const { id, reviewers, until, unanswered } = campaign;
   const items = read.found
-    .slice(0, campaignItemsMost)
-    .map((one, index): CampaignItem => ({ ...one, id: `${id}-${index + 1}`, state: "unanswered" }));
+    .slice(0, maxAccessReviewItems)
+    .map((one, index): AccessReviewItem => ({ ...one, id: `${id}-${index + 1}`, state: "unanswered" }));
   const gaps = [
     ...read.gaps,
     ...(items.length < read.found.length ? [`Only ${items.length} of ${read.found.length} items are reviewed.`] : []),
   ];
-  const open: Campaign = { ...campaign, state: "open", items, gaps };
+  const open: AccessReview = { ...campaign, state: "open", items, gaps };
   const details = {
     campaign: id,
     reviewers,
     until,
     unanswered,
     gaps,
-    says: `${campaignSummary(open)} ${withoutAnswer(open)}`,
+    says: `${formatAccessReviewSummary(open)} ${formatUnansweredRule(open)}`,
   };
   await step(deps, campaign, async (tx) => {
     const event = plainEvent("campaign.started", {
@@ -84,13 +84,13 @@ async function gather({ deps, portsFor }: Handling, campaign: Campaign): Promise
       outcome: gaps.length > 0 ? "failed" : "ok",
       details,
     });
-    await append(tx, event, deps.channels.audit);
-    await storeCampaign(deps, tx, open);
+    await appendAudit(tx, event, deps.channels.audit);
+    await storeAccessReview(deps, tx, open);
   });
 }
 
 /** Reminds at the start, at half time and shortly before the end. Returns when to run again. */
-async function remind(deps: Deps, campaign: Campaign, now: number): Promise<number> {
+async function remind(deps: Deps, campaign: AccessReview, now: number): Promise<number> {
   const { id, from, until, remindedAt } = campaign;
   const times = [0, 0.5, 0.9].map((part) => Math.round(from + part * (until - from)));
   const next = times.find((at) => at > now) ?? until;
@@ -102,24 +102,24 @@ async function remind(deps: Deps, campaign: Campaign, now: number): Promise<numb
     for (const person of people) {
       if (isRefusal(person)) continue;
       const { length } = current.items.filter(
-        (one) => needsAnswer(one) && whyOwnAccess(one, person, deps.clusterNamesOf)?.code !== "own-request",
+        (one) => needsAnswer(one) && checkNotOwnAccess(one, person, deps.clusterNamesOf)?.code !== "own-request",
       );
       const says = `${remindedAt === 0 ? "Access" : "Reminder of access"} review ${id}: ${length} for you to answer.`;
       const { userId } = person.account;
       if (length > 0)
-        await tx.outbox.put(postTo(userId, `campaign:${id}:${userId}:${now}`, campaignMessage(current, says)));
+        await tx.outbox.put(postTo(userId, `campaign:${id}:${userId}:${now}`, accessReviewMessage(current, says)));
     }
-    await storeCampaign(deps, tx, { ...current, remindedAt: now });
+    await storeAccessReview(deps, tx, { ...current, remindedAt: now });
   });
   return next;
 }
 
-async function close(deps: Deps, tx: Tx, campaign: Campaign): Promise<void> {
+async function close(deps: Deps, tx: Tx, campaign: AccessReview): Promise<void> {
   // If the bot was down throughout, nobody was asked, and silence means nothing.
   const revokes = campaign.unanswered === "revoke" && campaign.remindedAt > 0;
   const silence = { choice: "revoke", by: null, reason: "nobody answered in time", isPressed: false } as const;
-  const items: CampaignItem[] = [];
+  const items: AccessReviewItem[] = [];
   for (const item of campaign.items)
     items.push(revokes && item.state === "unanswered" ? await decideItem(deps, tx, item, silence) : item);
-  await storeCampaign(deps, tx, { ...campaign, items, state: "closing", closedAt: deps.clock.now() });
+  await storeAccessReview(deps, tx, { ...campaign, items, state: "closing", closedAt: deps.clock.now() });
 }

@@ -2,20 +2,20 @@
 
 import { isHuman } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
-import { type Campaign, needsAnswer } from "../../core/records/campaign.ts";
+import { type AccessReview, needsAnswer } from "../../core/records/access-review.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { entryOf } from "../../dispatch/execute/setting-entry.ts";
-import { whyNoReviewer, whyOwnAccess } from "../access/model/may-review.ts";
-import type { Campaigns } from "./model/port.ts";
-import { decideItem, endCampaign, storeCampaign, storedCampaign, withItem } from "./stored.ts";
+import { checkIsAccessReviewer, checkNotOwnAccess } from "../access/model/may-review.ts";
+import type { AccessReviews } from "./model/port.ts";
+import { decideItem, endAccessReview, storeAccessReview, storedAccessReview, withItem } from "./stored.ts";
 
 const toList = "See what is left: `/ops access review`";
 
-export function campaignsPort(deps: Deps): Campaigns {
-  const change = async <T>(work: (tx: Tx, campaign: Campaign) => Promise<T | Refusal>): Promise<T | Refusal> => {
+export function accessReviewsPort(deps: Deps): AccessReviews {
+  const change = async <T>(work: (tx: Tx, campaign: AccessReview) => Promise<T | Refusal>): Promise<T | Refusal> => {
     const done =
-      deps.recordSealedBecause() ??
+      deps.checkAuditWritable() ??
       (await deps.store.transact(async (tx) => {
         const campaign = await running(tx);
         return isRefusal(campaign) ? campaign : work(tx, campaign);
@@ -40,21 +40,21 @@ export function campaignsPort(deps: Deps): Campaigns {
       const campaign = await running(deps.store);
       if (isRefusal(campaign)) return campaign;
       const items = campaign.items.filter(
-        (one) => needsAnswer(one) && whyOwnAccess(one, person, deps.clusterNamesOf) === null,
+        (one) => needsAnswer(one) && checkNotOwnAccess(one, person, deps.clusterNamesOf) === null,
       );
-      return whyNoReviewer(campaign, person) ?? whyClosed(deps, campaign) ?? { campaign, items };
+      return checkIsAccessReviewer(campaign, person) ?? checkOpen(deps, campaign) ?? { campaign, items };
     },
     answer: (id, answer) =>
       change(async (tx, campaign) => {
-        const closed = whyNoReviewer(campaign, answer.by) ?? whyClosed(deps, campaign);
+        const closed = checkIsAccessReviewer(campaign, answer.by) ?? checkOpen(deps, campaign);
         if (closed !== null) return closed;
         const item = campaign.items.find((one) => one.id === id);
         if (item === undefined) return refuse("no-review", `Access review ${campaign.id} has no item “${id}”.`, toList);
-        const own = whyOwnAccess(item, answer.by, deps.clusterNamesOf);
+        const own = checkNotOwnAccess(item, answer.by, deps.clusterNamesOf);
         if (own !== null) return own;
         if (!needsAnswer(item)) return refuse("already-so", `${id} is already answered: ${item.state}.`, toList);
         const decided = await decideItem(deps, tx, item, answer);
-        await storeCampaign(deps, tx, withItem(campaign, decided));
+        await storeAccessReview(deps, tx, withItem(campaign, decided));
         return decided;
       }),
     stop: (by) =>
@@ -70,7 +70,7 @@ export function campaignsPort(deps: Deps): Campaigns {
         const isSaved =
           campaign.unanswered === "revoke" &&
           campaign.items.some(
-            (one) => one.state === "unanswered" && whyOwnAccess(one, by, deps.clusterNamesOf)?.code === "own-request",
+            (one) => one.state === "unanswered" && checkNotOwnAccess(one, by, deps.clusterNamesOf)?.code === "own-request",
           );
         if (isSaved)
           return refuse(
@@ -78,14 +78,14 @@ export function campaignsPort(deps: Deps): Campaigns {
             `You can't stop ${campaign.id} while your own access waits for an answer.`,
             "Ask another access admin to type `/ops access review stop`",
           );
-        await endCampaign(deps, tx, campaign, by);
+        await endAccessReview(deps, tx, campaign, by);
         return campaign;
       }),
   };
 }
 
-async function running(from: Pick<Store, "settings">): Promise<Campaign | Refusal> {
-  const campaign = await storedCampaign(from);
+async function running(from: Pick<Store, "settings">): Promise<AccessReview | Refusal> {
+  const campaign = await storedAccessReview(from);
   if (campaign !== null && campaign.state !== "over") return campaign;
   return refuse(
     "no-review",
@@ -94,7 +94,7 @@ async function running(from: Pick<Store, "settings">): Promise<Campaign | Refusa
   );
 }
 
-function whyClosed({ clock }: Deps, { id, state, until }: Campaign): Refusal | null {
+function checkOpen({ clock }: Deps, { id, state, until }: AccessReview): Refusal | null {
   if (state === "gathering")
     return refuse("busy", `The bot still collects the items of ${id}.`, "Try again in a moment: `/ops access review`");
   if (state === "open" && clock.now() < until) return null;

@@ -2,19 +2,19 @@
 
 import { notRead } from "../../changes/render/gaps.ts";
 import { type Message, message, type Part, person, time } from "../../core/messages/message.ts";
-import { type Campaign, campaignPlace, withoutAnswer } from "../../core/records/campaign.ts";
+import { type AccessReview, formatAccessReviewScope, formatUnansweredRule } from "../../core/records/access-review.ts";
 
-export function campaignSummary(campaign: Campaign): string {
+export function formatAccessReviewSummary(campaign: AccessReview): string {
   const counts = [...Map.groupBy(campaign.items, ({ state }) => state)]
     .sort(([a], [b]) => a.localeCompare(b))
     .map(([state, all]) => `${all.length} ${state}`);
   const stands = { gathering: "begins", open: "is open", closing: "waits for revocations", over: "is over" }[
     campaign.state
   ];
-  return `Access review ${campaign.id} of ${campaignPlace(campaign)} ${stands}: ${counts.join(", ") || "no items"}.`;
+  return `Access review ${campaign.id} of ${formatAccessReviewScope(campaign)} ${stands}: ${counts.join(", ") || "no items"}.`;
 }
 
-export function campaignMessage(campaign: Campaign, says = campaignSummary(campaign)): Message {
+export function accessReviewMessage(campaign: AccessReview, says = formatAccessReviewSummary(campaign)): Message {
   const asking: Part[] = [
     {
       kind: "text",
@@ -22,7 +22,7 @@ export function campaignMessage(campaign: Campaign, says = campaignSummary(campa
         person(campaign.by.userId),
         ` asks ${campaign.reviewers} to answer by `,
         time(campaign.until),
-        `. ${withoutAnswer(campaign)}`,
+        `. ${formatUnansweredRule(campaign)}`,
       ],
     },
     {

@@ -5,42 +5,42 @@ import type { RequestId } from "../../core/ids.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
-import { type Campaign, type CampaignItem, isRevoking, type ReviewedAccess } from "../../core/records/campaign.ts";
+import { type AccessReview, type AccessReviewItem, isRevoking, type ReviewedAccess } from "../../core/records/access-review.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { whyAnother } from "../../dispatch/decide/requester.ts";
-import { unattended } from "../../dispatch/decide/unattended.ts";
+import { checkSamePerson } from "../../dispatch/decide/requester.ts";
+import { unattendedIdentity } from "../../dispatch/decide/unattended.ts";
 import { replyAs } from "../../dispatch/handle.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { bindingContent } from "./model/gather.ts";
-import { recordItem, storeCampaign, storedCampaign, withItem } from "./stored.ts";
+import { bindingDigest } from "./model/gather.ts";
+import { recordItem, storeAccessReview, storedAccessReview, withItem } from "./stored.ts";
 import { deleteUnanswered, endUnanswered } from "./unanswered.ts";
 
-type Result = Pick<CampaignItem, "state" | "request" | "says">;
+type Result = Pick<AccessReviewItem, "state" | "request" | "says">;
 
 interface Revoking {
-  readonly handling: Handling;
-  readonly campaign: Campaign;
-  readonly item: CampaignItem;
-  readonly answer: NonNullable<CampaignItem["answer"]>;
+  readonly handling: CommandDeps;
+  readonly campaign: AccessReview;
+  readonly item: AccessReviewItem;
+  readonly answer: NonNullable<AccessReviewItem["answer"]>;
 }
 
 const pending: Result = { state: "revocation not confirmed" };
-const lookAgainMs = 30_000;
-const passing: readonly Refusal["code"][] = ["busy", "cluster-unreachable", "identity-unknown", "freezes-unknown"];
+const pollIntervalMs = 30_000;
+const transientCodes: readonly Refusal["code"][] = ["busy", "cluster-unreachable", "identity-unknown", "freezes-unknown"];
 
-export async function followRevocation(
-  handling: Handling,
-  campaign: Campaign,
+export async function advanceRevocation(
+  handling: CommandDeps,
+  campaign: AccessReview,
   of: { readonly id: string; readonly at: number },
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
-  const isIt = (one: CampaignItem): boolean => one.id === of.id && one.answer?.at === of.at && isRevoking(one);
+  const isIt = (one: AccessReviewItem): boolean => one.id === of.id && one.answer?.at === of.at && isRevoking(one);
   const item = campaign.items.find(isIt);
   if (item?.answer === undefined) return undefined;
   const { access, answer } = item;
@@ -51,7 +51,7 @@ export async function followRevocation(
   };
   if (next.state !== item.state || next.request !== item.request) {
     await deps.store.transact(async (tx) => {
-      const current = await storedCampaign(tx);
+      const current = await storedAccessReview(tx);
       if (current === null || !current.items.some(isIt)) return;
       await recordItem(tx, next);
       const said = notice(next.state === "not revoked" ? "warn" : "info", [
@@ -60,15 +60,15 @@ export async function followRevocation(
       ]);
       if (answer.by !== null)
         await tx.outbox.put(postTo(answer.by.userId, `campaign:${of.id}:${of.at}:${next.state}`, said));
-      await storeCampaign(deps, tx, withItem(current, next));
+      await storeAccessReview(deps, tx, withItem(current, next));
     });
     deps.nudge();
   }
-  return isRevoking(next) ? { againAt: deps.clock.now() + lookAgainMs } : undefined;
+  return isRevoking(next) ? { againAt: deps.clock.now() + pollIntervalMs } : undefined;
 }
 
 const refused = ({ code, message, hint }: Refusal): Result =>
-  passing.includes(code) ? pending : { state: "not revoked", says: `${message} ${hint}`.trim() };
+  transientCodes.includes(code) ? pending : { state: "not revoked", says: `${message} ${hint}`.trim() };
 
 async function endGrant(revoking: Revoking, id: RequestId): Promise<Result> {
   const state = async () => (await revoking.handling.deps.store.grants.get(id))?.state ?? "ended";
@@ -107,7 +107,7 @@ async function deleteBinding(
   if (isRefusal(live)) return refused(live);
   if (live === null) return { state: "revoked", says: "The binding is gone." };
   const command = `delete ${typedName(object)}`;
-  if (bindingContent(live) !== content)
+  if (bindingDigest(live) !== content)
     return {
       state: "not revoked",
       says: `The binding changed after the review began. To delete it as it is now: \`/ops ${command}\``,
@@ -129,10 +129,10 @@ function resultOf(request: Request | null): Result {
 }
 
 async function revoker({ handling, campaign, item, answer }: Revoking): Promise<Person | Refusal> {
-  if (answer.by === null && item.access.kind === "binding") return unattended(handling.deps, campaign.by);
+  if (answer.by === null && item.access.kind === "binding") return unattendedIdentity(handling.deps, campaign.by);
   const who = answer.by ?? campaign.by;
   const person = await handling.deps.people.person(who.userId);
-  return isRefusal(person) ? person : (whyAnother(who, person) ?? person);
+  return isRefusal(person) ? person : (checkSamePerson(who, person) ?? person);
 }
 
 async function type(

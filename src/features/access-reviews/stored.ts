@@ -5,30 +5,30 @@ import type { Json, JsonObject } from "../../core/json/json.ts";
 import { type Person, refOf } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
 import {
-  type Campaign,
-  type CampaignItem,
-  type CampaignTerms,
+  type AccessReview,
+  type AccessReviewItem,
+  type AccessReviewTerms,
   isRevoking,
   needsAnswer,
-} from "../../core/records/campaign.ts";
+} from "../../core/records/access-review.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { redactJson } from "../../core/secrets/secrets.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { plainEvent } from "../../dispatch/record.ts";
-import type { CampaignAnswer } from "./model/port.ts";
-import { campaignMessage, campaignSummary } from "./render.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
+import type { AccessReviewAnswer } from "./model/port.ts";
+import { accessReviewMessage, formatAccessReviewSummary } from "./render.ts";
 
-export async function storedCampaign({ settings }: Pick<Store, "settings">): Promise<Campaign | null> {
-  return (await settings.get("campaign")) as unknown as Campaign | null;
+export async function storedAccessReview({ settings }: Pick<Store, "settings">): Promise<AccessReview | null> {
+  return (await settings.get("campaign")) as unknown as AccessReview | null;
 }
 
-const put = (tx: Tx, campaign: Campaign): Promise<void> => tx.settings.set("campaign", campaign as unknown as Json);
+const put = (tx: Tx, campaign: AccessReview): Promise<void> => tx.settings.set("campaign", campaign as unknown as Json);
 
 /** Runs in the transaction that stores the approved terms. */
-export async function beginCampaign({ clock }: Deps, tx: Tx, request: Request, approved: Json): Promise<void> {
-  const terms = approved as unknown as CampaignTerms;
+export async function beginAccessReview({ clock }: Deps, tx: Tx, request: Request, approved: Json): Promise<void> {
+  const terms = approved as unknown as AccessReviewTerms;
   const from = clock.now();
   await put(tx, {
     ...terms,
@@ -44,49 +44,49 @@ export async function beginCampaign({ clock }: Deps, tx: Tx, request: Request, a
   await tx.jobs.put({ id: `campaign:${terms.id}`, kind: "campaign", request: request.id, dueAt: from });
 }
 
-export const withItem = (campaign: Campaign, item: CampaignItem): Campaign => ({
+export const withItem = (campaign: AccessReview, item: AccessReviewItem): AccessReview => ({
   ...campaign,
   items: campaign.items.map((one) => (one.id === item.id ? item : one)),
 });
 
 /** Ends the review when nothing is left to wait for. */
-export async function storeCampaign(deps: Deps, tx: Tx, campaign: Campaign): Promise<void> {
+export async function storeAccessReview(deps: Deps, tx: Tx, campaign: AccessReview): Promise<void> {
   const { state, items } = campaign;
   if (!items.some(isRevoking) && (state === "closing" || !items.some(needsAnswer)))
-    return endCampaign(deps, tx, campaign, null);
+    return endAccessReview(deps, tx, campaign, null);
   await put(tx, campaign);
   await show(tx, campaign);
 }
 
-export async function endCampaign(deps: Deps, tx: Tx, campaign: Campaign, actor: Person | null): Promise<void> {
-  const over: Campaign = { ...campaign, state: "over" };
+export async function endAccessReview(deps: Deps, tx: Tx, campaign: AccessReview, actor: Person | null): Promise<void> {
+  const over: AccessReview = { ...campaign, state: "over" };
   for (const item of over.items) await recordItem(tx, item);
-  const says = `${campaignSummary(over)}${actor === null ? "" : ` ${actor.name} stopped it.`}`;
-  await append(tx, plainEvent("campaign.ended", { actor, details: { campaign: over.id, says } }), deps.channels.audit);
+  const says = `${formatAccessReviewSummary(over)}${actor === null ? "" : ` ${actor.name} stopped it.`}`;
+  await appendAudit(tx, plainEvent("campaign.ended", { actor, details: { campaign: over.id, says } }), deps.channels.audit);
   await show(tx, over);
-  await tx.outbox.put(postTo(over.by.userId, `campaign:${over.id}:end`, campaignMessage(over, says)));
+  await tx.outbox.put(postTo(over.by.userId, `campaign:${over.id}:end`, accessReviewMessage(over, says)));
   await put(tx, { ...over, items: [] });
 }
 
-function show(tx: Tx, campaign: Campaign): Promise<void> {
+function show(tx: Tx, campaign: AccessReview): Promise<void> {
   return tx.outbox.put({
-    ...postTo(campaign.channelId, `campaign:${campaign.id}`, campaignMessage(campaign)),
+    ...postTo(campaign.channelId, `campaign:${campaign.id}`, accessReviewMessage(campaign)),
     living: true,
   });
 }
 
-export const campaignOf = (item: string): string => item.split("-", 2).join("-");
+export const accessReviewIdOf = (item: string): string => item.split("-", 2).join("-");
 
-function detailsOf({ id, what, state, answer, request, says }: CampaignItem): JsonObject {
+function detailsOf({ id, what, state, answer, request, says }: AccessReviewItem): JsonObject {
   return redactJson({
-    ...{ campaign: campaignOf(id), item: id, what, state },
+    ...{ campaign: accessReviewIdOf(id), item: id, what, state },
     ...(answer && { choice: answer.choice, reviewer: answer.by?.userId ?? null, reason: answer.reason }),
     ...(request && { revocation: request }),
     ...(says && { says }),
   });
 }
 
-export async function recordItem(tx: Tx, item: CampaignItem): Promise<void> {
+export async function recordItem(tx: Tx, item: AccessReviewItem): Promise<void> {
   const outcome = item.state === "not revoked" ? "failed" : "ok";
   await tx.audit.append(plainEvent("campaign.item", { actor: null, outcome, details: detailsOf(item) }));
 }
@@ -95,13 +95,13 @@ export async function recordItem(tx: Tx, item: CampaignItem): Promise<void> {
 export async function decideItem(
   deps: Deps,
   tx: Tx,
-  { id, what, access }: CampaignItem,
-  said: Omit<CampaignAnswer, "by"> & { readonly by: Person | null },
-): Promise<CampaignItem> {
+  { id, what, access }: AccessReviewItem,
+  said: Omit<AccessReviewAnswer, "by"> & { readonly by: Person | null },
+): Promise<AccessReviewItem> {
   const at = deps.clock.now();
   const state = said.choice === "keep" ? "kept" : "revocation not confirmed";
-  const item: CampaignItem = { id, what, access, state, answer: { ...said, by: said.by && refOf(said.by), at } };
-  await append(tx, plainEvent("campaign.decided", { actor: said.by, details: detailsOf(item) }), deps.channels.audit);
+  const item: AccessReviewItem = { id, what, access, state, answer: { ...said, by: said.by && refOf(said.by), at } };
+  await appendAudit(tx, plainEvent("campaign.decided", { actor: said.by, details: detailsOf(item) }), deps.channels.audit);
   if (isRevoking(item))
     await tx.jobs.put({ id: `campaign:${id}:${at}`, kind: "campaign", request: noRequest, dueAt: at });
   return item;

@@ -5,29 +5,29 @@ import { noSuchGrant } from "../../changes/grants/hand-over.ts";
 import { newRequestId, type RequestId } from "../../core/ids.ts";
 import { exactName, type Locator } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import type { Campaign, CampaignItem } from "../../core/records/campaign.ts";
+import type { AccessReview, AccessReviewItem } from "../../core/records/access-review.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
 import { withIncidents } from "../../dispatch/decide/with-incidents.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { isFirst } from "../../dispatch/once.ts";
 import { questionAbout, questionOfRead } from "../../dispatch/plan/question.ts";
-import { ask } from "../../dispatch/request/ask.ts";
+import { createRequest } from "../../dispatch/request/create.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { mayEnd } from "../access/model/may-end.ts";
-import { mayCountersign } from "../access/port.ts";
+import { checkMayEndGrant } from "../access/model/may-end.ts";
+import { isApproverOf } from "../access/port.ts";
 import { changeGrant } from "../access/store-grant.ts";
 import { invokeStep, planStep } from "../runbooks/plan-step.ts";
 
 interface Unanswered {
-  readonly handling: Handling;
-  readonly campaign: Campaign;
-  readonly item: CampaignItem;
+  readonly handling: CommandDeps;
+  readonly campaign: AccessReview;
+  readonly item: AccessReviewItem;
 }
 
-const reasonOf = ({ id }: CampaignItem): string => `access review ${id}: nobody answered in time`;
+const reasonOf = ({ id }: AccessReviewItem): string => `access review ${id}: nobody answered in time`;
 
 /** The bot ends it by itself, as it ends a grant that expires. */
 export async function endUnanswered(
@@ -45,10 +45,10 @@ export async function endUnanswered(
   const decision = await decideNow(deps, questionOfRead(deps.clusters, found.invoked, { person, now, dryRun: false }));
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return denied(decision, command);
-  const refusal = mayEnd(
+  const refusal = checkMayEndGrant(
     grant,
     "revoked",
-    { person, isApprover: await mayCountersign(deps, id, person) },
+    { person, isApprover: await isApproverOf(deps, id, person) },
     deps.inForce().access,
   );
   // The original message names the holder, and the grant may be private.
@@ -93,7 +93,7 @@ export async function deleteUnanswered(
   if (decision.kind === "deny") return denied(decision, command);
   const deliveryKey = `campaign:${item.id}:unanswered`;
   const account = deps.inForce().schedules?.account ?? "";
-  const asked = await ask(deps, {
+  const asked = await createRequest(deps, {
     ...{ invoked, plan, question, decision, asking, reason, digestKey, deliveryKey },
     authors: [],
     askedIn: { channelId, ts: null },

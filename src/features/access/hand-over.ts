@@ -1,13 +1,13 @@
 // Gives the holder of a token grant its kubeconfig, once, and erases the encrypted token from the store.
 
-import { type HandedOver, noSuchGrant, whyNoHandOver } from "../../changes/grants/hand-over.ts";
+import { type HandedOver, noSuchGrant, checkHandOver } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import type { IssuedToken } from "../../core/ports/clusters.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Grant } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { kubeconfigText } from "./model/kubeconfig.ts";
 import { changeGrantIn, grantEvent } from "./store-grant.ts";
@@ -17,15 +17,15 @@ import { changeGrantIn, grantEvent } from "./store-grant.ts";
  * shown, so only one of two concurrent calls succeeds.
  */
 export async function handOverKubeconfig(deps: Deps, id: RequestId, to: Person): Promise<HandedOver | Refusal> {
-  const sealed = deps.sealedBecause();
-  if (sealed !== null) return sealed;
+  const locked = deps.checkChangesAllowed();
+  if (locked !== null) return locked;
   const taken = await deps.store.transact((tx) => take(deps, tx, id, to));
   if (isRefusal(taken)) {
     if (taken.code === "no-token") await recordLost(deps, id, { to, says: taken.message });
     return taken;
   }
   deps.nudge();
-  const { cluster, namespace } = placeOf(taken.grant);
+  const { cluster, namespace } = locationOf(taken.grant);
   const kubeconfig = kubeconfigText({ grant: id, cluster, namespace, issued: taken.issued });
   return { fileName: `${cluster}-${id}.kubeconfig`, kubeconfig, expiresAt: taken.issued.expiresAt };
 }
@@ -39,7 +39,7 @@ async function take(
 ): Promise<{ readonly grant: Grant; readonly issued: IssuedToken } | Refusal> {
   const grant = await tx.grants.get(id);
   if (grant === null) return noSuchGrant(id);
-  const refusal = whyNoHandOver(grant, to, deps.clock.now());
+  const refusal = checkHandOver(grant, to, deps.clock.now());
   if (refusal !== null) return refusal;
   const issued = grant.tokenOf === null ? null : await tx.grantTokens.take(grant.tokenOf);
   if (issued === null) return noToken(grant);
@@ -66,7 +66,7 @@ async function recordLost(
       says,
     };
     const event = grantEvent(grant, { code: "grant.handed-over", by: to, outcome: "failed", details });
-    await append(tx, event, deps.channels.audit);
+    await appendAudit(tx, event, deps.channels.audit);
   });
   deps.nudge();
 }
@@ -80,7 +80,7 @@ function noToken({ id }: Grant): Refusal {
 }
 
 /** The grant's namespace is that of its binding. The first object is the service account. */
-function placeOf(grant: Grant): { readonly cluster: string; readonly namespace: string | null } {
+function locationOf(grant: Grant): { readonly cluster: string; readonly namespace: string | null } {
   const binding = grant.objects.at(-1);
   return { cluster: binding?.cluster ?? "", namespace: binding?.namespace ?? null };
 }

@@ -4,9 +4,9 @@ import { membershipIn } from "../../core/records/membership.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
-import { endGrant, sweepGrants, watchGrant } from "./end.ts";
-import { followAccess } from "./follow-access.ts";
-import { activate, followRequest, lookAtGrant } from "./follow-request.ts";
+import { endGrant, restoreGrantJobs, watchGrant } from "./expiry-jobs.ts";
+import { watchAccess } from "./watch-access.ts";
+import { activateGrant, syncGrantWithRequest, readActivation } from "./sync-with-request.ts";
 import { makeTokenFirst } from "./make-token.ts";
 import { membershipEffect } from "./membership.ts";
 import { grantsPort } from "./port.ts";
@@ -31,8 +31,8 @@ export const accessFeature: Feature = {
     "grant-warn": ({ deps }, job) => watchGrant(deps, job),
     "grant-end": ({ deps }, job) => endGrant(deps, job),
   },
-  start: sweepGrants,
-  onTransition: followRequest,
+  start: restoreGrantJobs,
+  onTransition: syncGrantWithRequest,
   beforeChange: makeTokenFirst,
   effect(deps, id, change) {
     const membership = membershipIn(change);
@@ -40,9 +40,9 @@ export const accessFeature: Feature = {
     const target = deps.accessTargets.get(change.system);
     return target === null ? noSuchSystem(change.system) : membershipEffect(deps, target, { id, change: membership });
   },
-  goals: { access: ({ deps }, goal, { signal }) => followAccess(deps, goal, signal) },
+  goals: { access: ({ deps }, goal, { signal }) => watchAccess(deps, goal, signal) },
   async confirm(deps, request) {
-    const made = await lookAtGrant(deps, request);
-    return made === null || isRefusal(made) ? made : (tx, next) => activate(deps, tx, next, made);
+    const made = await readActivation(deps, request);
+    return made === null || isRefusal(made) ? made : (tx, next) => activateGrant(deps, tx, next, made);
   },
 };

@@ -4,21 +4,21 @@ import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { noSuchGrant } from "../../changes/grants/hand-over.ts";
 import { textAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
-import type { Cluster, IssuedToken, TokenWanted } from "../../core/ports/clusters.ts";
+import type { Cluster, IssuedToken, TokenSpec } from "../../core/ports/clusters.ts";
 import type { Grant } from "../../core/records/access.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../dispatch/emergencies/break-glass.ts";
-import { leaseMs } from "../../dispatch/execute/executing.ts";
-import { mayWrite } from "../../dispatch/execute/may-write.ts";
+import { leaseMs } from "../../dispatch/execute/context.ts";
+import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 import type { NextChange } from "../../dispatch/feature.ts";
-import type { Acting, CutShort } from "../../dispatch/handling.ts";
+import type { ExecutionContext, CutShort } from "../../dispatch/handling.ts";
 import { objectOf } from "../../dispatch/plan/token-right.ts";
-import { requestEvent } from "../../dispatch/record.ts";
+import { requestEvent } from "../../dispatch/audit-events.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 
 /** A stored token is reused if its expiry is this close to the wanted one, as after a short interruption. */
@@ -29,7 +29,7 @@ const nearMs = 5_000;
  * and never outlives the time that starts then. Nobody has seen a token that a crash loses, so another is made.
  */
 export async function makeTokenFirst(
-  acting: Acting,
+  acting: ExecutionContext,
   request: Request,
   { index, holder, isResumed }: NextChange,
 ): Promise<null | CutShort> {
@@ -47,7 +47,7 @@ export async function makeTokenFirst(
   const wanted = await wantedFor(acting, plan, lastsMs);
   if (isRefusal(wanted)) return stopped(wanted);
   await note(deps, request, wanted, { code: "write.intended" });
-  const forbids = await mayWrite(deps, alive, { throughFreezes: goesThroughFreezes(deps, alive) });
+  const forbids = await checkMayWrite(deps, alive, { throughFreezes: goesThroughFreezes(deps, alive) });
   if (forbids !== null) {
     await note(deps, request, wanted, { code: "write.failed", says: `Not sent: ${forbids.message}` });
     return stopped(forbids);
@@ -57,7 +57,7 @@ export async function makeTokenFirst(
     await note(deps, request, wanted, { code: "write.failed", says: issued.message });
     return stopped(issued);
   }
-  return keep(deps, request, { holder, wanted, issued });
+  return storeToken(deps, request, { holder, wanted, issued });
 }
 
 /** For a grant, its whole duration, which starts with the binding. For an extension, the time that is left. */
@@ -69,10 +69,10 @@ function lengthOf({ access }: Plan, grant: Grant, now: number): number {
 interface Wanted {
   readonly cluster: Cluster;
   readonly account: ObjectRef;
-  readonly token: TokenWanted;
+  readonly token: TokenSpec;
 }
 
-async function wantedFor({ clusters }: Acting, { changes }: Plan, lastsMs: number): Promise<Wanted | Refusal> {
+async function wantedFor({ clusters }: ExecutionContext, { changes }: Plan, lastsMs: number): Promise<Wanted | Refusal> {
   const account = objectOf(changes, "ServiceAccount");
   const secret = objectOf(changes, "Secret");
   const cluster = account === undefined ? null : clusters.get(account.cluster);
@@ -89,7 +89,7 @@ async function wantedFor({ clusters }: Acting, { changes }: Plan, lastsMs: numbe
 }
 
 /** Stores the token only while this runner still holds the request: nobody would take it from an ended request. */
-async function keep(
+async function storeToken(
   deps: Deps,
   request: Request,
   made: { readonly holder: Holder; readonly wanted: Wanted; readonly issued: IssuedToken },
@@ -100,7 +100,7 @@ async function keep(
     if (now?.state !== "executing" || now.execution?.fence !== holder.fence) return false;
     await tx.grantTokens.put(request.id, issued);
     const says = `It ends at ${new Date(issued.expiresAt).toISOString()}.`;
-    await append(tx, noted(request, wanted, { code: "write.done", says }), deps.channels.audit);
+    await appendAudit(tx, noted(request, wanted, { code: "write.done", says }), deps.channels.audit);
     return true;
   });
   deps.nudge();
@@ -113,7 +113,7 @@ interface Noted {
 }
 
 async function note(deps: Deps, request: Request, making: Wanted, what: Noted): Promise<void> {
-  await deps.store.transact((tx) => append(tx, noted(request, making, what), deps.channels.audit));
+  await deps.store.transact((tx) => appendAudit(tx, noted(request, making, what), deps.channels.audit));
 }
 
 /** The token's call is one more than the plan has changes. It is sent before the last change. */

@@ -4,19 +4,19 @@ import type { RequestId } from "../../core/ids.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import type { HeldMembership } from "../../core/records/access.ts";
-import type { Becoming } from "../../core/records/membership.ts";
+import type { MembershipTransition } from "../../core/records/membership.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { othersOf } from "./overlap.ts";
+import { overlappingGrants } from "./overlap.ts";
 
 /** Adding and removing a member are idempotent, so a call that surely had no effect may be sent again. */
 export function membershipEffect(
   deps: Pick<Deps, "store">,
   target: AccessTarget,
-  { id, change }: { readonly id: RequestId; readonly change: HeldMembership & Becoming },
+  { id, change }: { readonly id: RequestId; readonly change: HeldMembership & MembershipTransition },
 ): Effect {
   const { member, role, before, after } = change;
-  const others = () => othersOf(deps, { id, membership: change });
+  const others = () => overlappingGrants(deps, { id, membership: change });
   return {
     again: "if-undone",
     // A grant that is ending may have sent its removal before this execution began; it sends none while this one lasts.

@@ -5,21 +5,21 @@ import type { Grant, HeldMembership } from "../../core/records/access.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { isSameMembership } from "./model/grant-overlap.ts";
 
-const most = 10_000;
+const maxGrants = 10_000;
 
-export interface Other {
+export interface OverlappingGrant {
   readonly id: RequestId;
   /** `being-made`: it may have found the membership there, and may still fail. */
   readonly stands: "given" | "being-made" | "ending";
 }
 
 /** Other grants of the same membership that have begun and are not over. */
-export async function othersOf(
+export async function overlappingGrants(
   { store }: Pick<Deps, "store">,
   of: { readonly id: RequestId; readonly membership: HeldMembership },
-): Promise<readonly Other[]> {
-  const open = await store.grants.list({ states: ["planned", "active", "ending"], limit: most });
-  const others: Other[] = [];
+): Promise<readonly OverlappingGrant[]> {
+  const open = await store.grants.list({ states: ["planned", "active", "ending"], limit: maxGrants });
+  const others: OverlappingGrant[] = [];
   for (const { id, state, membership } of open) {
     if (id === of.id || !isSameMembership(membership, of.membership)) continue;
     const request = state === "planned" ? await store.requests.get(id) : null;
@@ -37,7 +37,7 @@ export async function othersOf(
 export async function isOutlived({ store }: Pick<Deps, "store">, grant: Grant): Promise<boolean> {
   const { role, where, credential, beneficiary } = grant;
   if (credential === "token") return false;
-  const held = await store.grants.list({ states: ["active"], beneficiaryUserId: beneficiary.userId, limit: most });
+  const held = await store.grants.list({ states: ["active"], beneficiaryUserId: beneficiary.userId, limit: maxGrants });
   return held.some(
     (one) =>
       one.role === role &&

@@ -1,25 +1,25 @@
 // Implements the `Grants` port, through which verbs list, end and shorten temporary access.
 
 import { canFill } from "../../approvals/quorum/quorum.ts";
-import { isVetoer } from "../../approvals/quorum/who-counts.ts";
-import { noSuchGrant, over } from "../../changes/grants/hand-over.ts";
+import { isVetoer } from "../../approvals/quorum/counting-votes.ts";
+import { noSuchGrant, grantOverRefusal } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import type { Grant, TemporaryThing } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Executing } from "../../dispatch/handling.ts";
-import { timedThings } from "../../dispatch/timed/record.ts";
-import { mayEnd } from "./model/may-end.ts";
-import type { EndSaid, Grants } from "./model/port.ts";
+import type { ExecutionDeps } from "../../dispatch/handling.ts";
+import { temporaryChangeThings } from "../../dispatch/temporary/record.ts";
+import { checkMayEndGrant } from "./model/may-end.ts";
+import type { EndGrantOptions, Grants } from "./model/port.ts";
 import { shortenGrant } from "./shorten.ts";
 import { changeGrant } from "./store-grant.ts";
 
 /** How long a person who ends a grant waits for confirmation. After that, the removal goes on in the background. */
 const waitMs = 6_000;
-const againMs = 50;
+const pollIntervalMs = 50;
 
-export function grantsPort(executing: Executing): Grants {
+export function grantsPort(executing: ExecutionDeps): Grants {
   const { deps } = executing;
   return {
     catalogue: deps.inForce().access,
@@ -33,14 +33,14 @@ export function grantsPort(executing: Executing): Grants {
   };
 }
 
-async function endNow(deps: Deps, id: RequestId, by: Person, { how, reason }: EndSaid): Promise<Grant | Refusal> {
-  const sealed = deps.recordSealedBecause();
-  if (sealed !== null) return sealed;
+async function endNow(deps: Deps, id: RequestId, by: Person, { how, reason }: EndGrantOptions): Promise<Grant | Refusal> {
+  const locked = deps.checkAuditWritable();
+  if (locked !== null) return locked;
   const grant = await deps.store.grants.get(id);
   if (grant === null) return noSuchGrant(id);
-  if (grant.state === "ended") return over(grant);
-  const isApprover = await mayCountersign(deps, id, by);
-  const refusal = mayEnd(grant, how, { person: by, isApprover }, deps.inForce().access);
+  if (grant.state === "ended") return grantOverRefusal(grant);
+  const isApprover = await isApproverOf(deps, id, by);
+  const refusal = checkMayEndGrant(grant, how, { person: by, isApprover }, deps.inForce().access);
   if (refusal !== null) return refusal;
   if (grant.state === "planned" && !(await isWritten(deps, id)))
     return refuse(
@@ -58,7 +58,7 @@ async function isWritten(deps: Deps, id: RequestId): Promise<boolean> {
   return (await deps.store.requests.get(id))?.state === "verifying";
 }
 
-export async function mayCountersign(deps: Deps, id: RequestId, person: Person): Promise<boolean> {
+export async function isApproverOf(deps: Deps, id: RequestId, person: Person): Promise<boolean> {
   const requirement = (await deps.store.requests.get(id))?.requirement ?? null;
   if (requirement === null) return false;
   return canFill(requirement.need, person.groups) || isVetoer(requirement, person.groups);
@@ -69,18 +69,18 @@ async function untilGone(deps: Deps, ending: Grant): Promise<Grant> {
   const until = deps.clock.now() + waitMs;
   let grant = ending;
   while (grant.state !== "ended" && deps.clock.now() < until) {
-    await deps.clock.wait(againMs);
+    await deps.clock.wait(pollIntervalMs);
     grant = (await deps.store.grants.get(ending.id)) ?? ending;
   }
   return grant;
 }
 
-const most = 200;
+const maxListed = 200;
 
 /** Lists grants, planned starts and everything else that ends by itself, soonest end first. */
 async function temporary(deps: Deps): Promise<readonly TemporaryThing[]> {
-  const grants = await deps.store.grants.list({ states: ["planned", "active", "ending"], limit: most });
-  const starts = await deps.store.requests.list({ states: ["approved"], limit: most });
+  const grants = await deps.store.grants.list({ states: ["planned", "active", "ending"], limit: maxListed });
+  const starts = await deps.store.requests.list({ states: ["approved"], limit: maxListed });
   const others = await Promise.all([
     ...(deps.temporary ?? []).map((provide) => provide()),
     ...deps.features.map((one) => one.temporary?.(deps) ?? []),
@@ -91,7 +91,7 @@ async function temporary(deps: Deps): Promise<readonly TemporaryThing[]> {
     .map(({ id, plan, requester }): TemporaryThing => {
       return { id, what: plan.title, userId: requester.userId, from: plan.notBefore ?? null, until: null };
     });
-  const all = [...grants.map((grant) => thingOf(grant)), ...planned, ...(await timedThings(deps)), ...others.flat()];
+  const all = [...grants.map((grant) => thingOf(grant)), ...planned, ...(await temporaryChangeThings(deps)), ...others.flat()];
   return all.sort((a, b) => (a.until ?? a.from ?? 0) - (b.until ?? b.from ?? 0));
 }
 

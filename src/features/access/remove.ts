@@ -5,12 +5,12 @@ import { type Call, fullName, type KubeObject, type ObjectRef, pathOf } from "..
 import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
 import { type Grant, grantLabel, type HeldMembership } from "../../core/records/access.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { writeDeadlineMs } from "../../dispatch/execute/executing.ts";
+import { writeDeadlineMs } from "../../dispatch/execute/context.ts";
 import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
 import { grantNamedIn } from "./model/grant-overlap.ts";
-import { othersOf } from "./overlap.ts";
+import { overlappingGrants } from "./overlap.ts";
 import { grantEvent } from "./store-grant.ts";
 
 export type Removal =
@@ -19,23 +19,23 @@ export type Removal =
 
 /** The binding first: the right ends with it, whatever becomes of the rest. */
 export async function removeGrant(deps: Deps, grant: Grant): Promise<Removal> {
-  const sealed = deps.recordSealedBecause();
-  if (sealed !== null) return { kind: "not-yet", says: sealed.message };
+  const locked = deps.checkAuditWritable();
+  if (locked !== null) return { kind: "not-yet", says: locked.message };
   for (const [index, object] of grant.objects.toReversed().entries()) {
     const left = await removeOne(deps, grant, { object, index });
     if (left !== null) return { kind: "not-yet", says: left };
   }
-  return grant.membership === undefined ? probeSaysNo(deps, grant) : leave(deps, grant, grant.membership);
+  return grant.membership === undefined ? verifyAccessGone(deps, grant) : removeMembership(deps, grant, grant.membership);
 }
 
 /** Removes the membership from the outside system: reads it, records and sends the removal, then verifies. */
-async function leave(deps: Deps, grant: Grant, { target: name, role, member }: HeldMembership): Promise<Removal> {
+async function removeMembership(deps: Deps, grant: Grant, { target: name, role, member }: HeldMembership): Promise<Removal> {
   const target = deps.accessTargets.get(name);
   if (target === null) return { kind: "not-yet", says: noSuchSystem(name).message };
   const before = await target.observe(member, role);
   if (isRefusal(before)) return { kind: "not-yet", says: before.message };
   if (!before.isMember) return { kind: "gone", says: `Read back: no member of ${role} on ${name}.` };
-  const others = await othersOf(deps, { id: grant.id, membership: { target: name, role, member } });
+  const others = await overlappingGrants(deps, { id: grant.id, membership: { target: name, role, member } });
   const keeper = others.find(({ stands }) => stands === "given");
   if (keeper !== undefined)
     return {
@@ -129,12 +129,12 @@ async function recordWrite(
   },
 ): Promise<void> {
   const event = grantEvent(grant, { ...written, outcome: "ok", by: null });
-  await deps.store.transact((tx) => append(tx, { ...event, outcome: written.outcome }, deps.channels.audit));
+  await deps.store.transact((tx) => appendAudit(tx, { ...event, outcome: written.outcome }, deps.channels.audit));
   deps.nudge();
 }
 
 /** Access that the person also has in another way is reported, not removed. */
-async function probeSaysNo(deps: Deps, grant: Grant): Promise<Removal> {
+async function verifyAccessGone(deps: Deps, grant: Grant): Promise<Removal> {
   const { probe } = grant;
   const cluster = probe === null ? null : deps.clusters.get(probe.cluster);
   if (probe === null || cluster === null) return { kind: "gone", says: "Checked: it is gone." };

@@ -1,54 +1,54 @@
 // Lets an approver shorten a requested grant. The request is replanned, and everybody votes on the new plan.
 
-import { standingOf } from "../../approvals/lifecycle/events.ts";
-import { againWords, detailsOf, endWords } from "../../approvals/lifecycle/words.ts";
+import { eligibilityOf } from "../../approvals/lifecycle/events.ts";
+import { requestAgainHint, requestDetailsHint, formatRequestEnd } from "../../approvals/lifecycle/messages.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
-import { mayVote } from "../../approvals/quorum/may-vote.ts";
+import { checkVote } from "../../approvals/quorum/may-vote.ts";
 import { newNonce, type RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import type { Invocation } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
-import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
-import { durationText, durationWord } from "../../core/verbs/params.ts";
+import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
+import { durationText, formatDurationArg } from "../../core/verbs/params.ts";
 import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
-import { actAs, askingOf } from "../../dispatch/execute/executing.ts";
-import type { Executing } from "../../dispatch/handling.ts";
+import { actAs, commandContextOfRequest } from "../../dispatch/execute/context.ts";
+import type { ExecutionDeps } from "../../dispatch/handling.ts";
 import { invokeAgain } from "../../dispatch/parse/invoke.ts";
 import { planChanges } from "../../dispatch/plan/drift.ts";
-import { prepare } from "../../dispatch/plan/prepare.ts";
+import { preparePlan } from "../../dispatch/plan/prepare.ts";
 import { questionAbout } from "../../dispatch/plan/question.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 
-export interface Shorter {
+export interface ShortenInput {
   readonly id: RequestId;
   readonly by: Person;
   readonly lengthMs: number;
 }
 
-export async function shortenGrant(executing: Executing, shorter: Shorter): Promise<Request | Refusal> {
+export async function shortenGrant(executing: ExecutionDeps, shorter: ShortenInput): Promise<Request | Refusal> {
   const { deps } = executing;
   const request = await deps.store.requests.get(shorter.id);
   if (request === null)
     return refuse("no-such-request", `There is no request ${shorter.id}.`, "Open requests: `/ops approvals`");
-  const refusal = mayNot(request, shorter, deps.clock.now());
+  const refusal = checkShorten(request, shorter, deps.clock.now());
   if (refusal !== null) return refusal;
   const invocation: Invocation = {
     ...request.invocation,
-    args: { ...request.invocation.args, for: durationWord(shorter.lengthMs) },
+    args: { ...request.invocation.args, for: formatDurationArg(shorter.lengthMs) },
   };
   const action = deps.verbs.get(invocation.verb);
   if (action === undefined)
-    return refuse("no-such-verb", `The command “${invocation.verb}” no longer exists.`, againWords(request));
+    return refuse("no-such-verb", `The command “${invocation.verb}” no longer exists.`, requestAgainHint(request));
   const acting = await actAs(executing, request);
   if (isRefusal(acting)) return acting;
   const { requester } = acting;
   if (isRefusal(requester)) return requester;
   const invoked = await invokeAgain(acting.clusters, action, invocation);
   if (isRefusal(invoked)) return invoked;
-  const asking = askingOf(request, requester);
+  const asking = commandContextOfRequest(request, requester);
   const { digestKey } = request;
   const ports = executing.portsFor(requester, action);
-  const plan = await prepare(deps, ports, { action, args: invoked.args, asking, digestKey });
+  const plan = await preparePlan(deps, ports, { action, args: invoked.args, asking, digestKey });
   if (isRefusal(plan)) return plan;
   const asked = { person: requester, now: deps.clock.now(), dryRun: false };
   const question = await withIncidents(deps, await questionAbout(deps, invoked, plan, asked), requestedIn(request));
@@ -68,24 +68,24 @@ export async function shortenGrant(executing: Executing, shorter: Shorter): Prom
 }
 
 /** Anybody who may approve the grant may shorten it. Nobody may lengthen it. */
-function mayNot(request: Request, { by, lengthMs }: Shorter, now: number): Refusal | null {
+function checkShorten(request: Request, { by, lengthMs }: ShortenInput, now: number): Refusal | null {
   const { access } = request.plan;
   if (access === undefined || access.kind !== "grant")
-    return refuse("wrong-kind", `${request.id} gives no access, so it can't be shortened.`, detailsOf(request));
+    return refuse("wrong-kind", `${request.id} gives no access, so it can't be shortened.`, requestDetailsHint(request));
   if (isOver(request))
-    return refuse("request-over", `${request.id} has already ended: ${endWords(request)}.`, detailsOf(request));
+    return refuse("request-over", `${request.id} has already ended: ${formatRequestEnd(request)}.`, requestDetailsHint(request));
   if (request.state !== "pending" && request.state !== "planned")
     return refuse(
       "execution-started",
       `${request.id} is already approved, so it can't be shortened.`,
       `To end it early: \`/ops revoke ${request.id}\``,
     );
-  const standings = new Map([[by.human, standingOf(by)]]);
-  const refusal = mayVote(request, { human: by.human, choice: "approve", deed: "shorten" }, { now, standings });
+  const standings = new Map([[by.human, eligibilityOf(by)]]);
+  const refusal = checkVote(request, { human: by.human, choice: "approve", deed: "shorten" }, { now, standings });
   if (refusal !== null) return refusal;
   if (lengthMs < access.lengthMs) return null;
   const asked = durationText(access.lengthMs);
-  return mendedBy(
+  return withFixes(
     [{ to: "DURATION" }],
     refuse(
       "too-long",

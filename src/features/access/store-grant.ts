@@ -6,11 +6,11 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { Grant } from "../../core/records/access.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { plainEvent } from "../../dispatch/record.ts";
-import { type GrantEffect, type GrantEvent, type GrantStepped, stepGrant } from "./model/grant-life.ts";
-import { putGrantNews } from "./tell.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
+import { type GrantEffect, type GrantEvent, type GrantTransition, stepGrant } from "./model/grant-lifecycle.ts";
+import { notifyGrantHolder } from "./notify.ts";
 
 /** A refusal changes nothing. */
 export async function changeGrant(deps: Deps, id: RequestId, event: GrantEvent): Promise<Grant | Refusal> {
@@ -25,20 +25,20 @@ export async function changeGrantIn(deps: Deps, tx: Tx, id: RequestId, event: Gr
   if (grant === null) return noSuchGrant(id);
   const stepped = stepGrant(grant, event, deps.clock.now());
   if (isRefusal(stepped)) return stepped;
-  await keep(deps, tx, grant.revision, stepped);
+  await storeStepped(deps, tx, grant.revision, stepped);
   return stepped.grant;
 }
 
-async function keep(deps: Deps, tx: Tx, revision: number, { grant, effects }: GrantStepped): Promise<void> {
+async function storeStepped(deps: Deps, tx: Tx, revision: number, { grant, effects }: GrantTransition): Promise<void> {
   if (!(await tx.grants.replace(grant, revision)))
     throw new Error(`grant ${grant.id} changed within its own transaction`);
-  for (const effect of effects) await follow(deps, tx, grant, effect);
+  for (const effect of effects) await applyEffect(deps, tx, grant, effect);
 }
 
-async function follow(deps: Deps, tx: Tx, grant: Grant, effect: GrantEffect): Promise<void> {
+async function applyEffect(deps: Deps, tx: Tx, grant: Grant, effect: GrantEffect): Promise<void> {
   switch (effect.kind) {
     case "audit":
-      await append(tx, grantEvent(grant, effect), deps.channels.audit);
+      await appendAudit(tx, grantEvent(grant, effect), deps.channels.audit);
       break;
     case "job":
       await tx.jobs.put({ id: effect.id, kind: effect.job, request: grant.id, dueAt: effect.dueAt });
@@ -47,7 +47,7 @@ async function follow(deps: Deps, tx: Tx, grant: Grant, effect: GrantEffect): Pr
       await tx.grantTokens.erase(effect.of);
       break;
     case "tell":
-      await putGrantNews(tx, grant, effect.what);
+      await notifyGrantHolder(tx, grant, effect.what);
       break;
   }
 }

@@ -12,7 +12,7 @@ import { type PersonRate, personRate } from "../../dispatch/rate.ts";
 /** Returns the person with their agent if the token has one of these scopes. Each call counts against the limits. */
 export type Admit = (call: AgentCall, ...scopes: readonly AgentScope[]) => Promise<Person | Refusal>;
 
-export function admitting(deps: Deps, accountOf: AccountOf): Admit {
+export function makeAdmit(deps: Deps, accountOf: AccountOf): Admit {
   const take = callRates();
   return async ({ bearer, ownName }, ...scopes) => {
     const { agents } = deps.inForce();

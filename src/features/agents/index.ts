@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { mcpPath } from "../../core/config/agent-oauth.ts";
 import type { Feature } from "../../dispatch/feature.ts";
-import { agentDesk } from "./desk.ts";
+import { makeAgentService } from "./service.ts";
 import { bodyLimit } from "./mcp/body.ts";
 import { mcpEndpoint } from "./mcp/endpoint.ts";
 
@@ -19,7 +19,7 @@ export const agentsFeature: Feature = {
       bearerOf,
       lacksScope,
       verbs,
-      desk: agentDesk(handling, accountOf),
+      desk: makeAgentService(handling, accountOf),
       newId: () => randomBytes(8).toString("hex"),
       maxBodyBytes: bodyLimit(config.limits.manifestBytes),
       baseUrl: () => {

@@ -8,21 +8,21 @@ import { isHuman, type Person } from "../../core/person.ts";
 import type { PlanView, Wait } from "../../core/ports/agents.ts";
 import { isOnlyAnswered } from "../../core/ports/effects.ts";
 import type { Agent } from "../../core/records/agent.ts";
-import { procedureIn } from "../../core/records/plan.ts";
-import { awaitsFollowUp, isOver, type Request, standingVotes } from "../../core/records/request.ts";
+import { runbookChangeIn } from "../../core/records/plan.ts";
+import { awaitsFollowUp, isOver, type Request, activeVotes } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
-import { waitingOf } from "../../dispatch/decide/standings.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import { missingApprovalsOf } from "../../dispatch/decide/eligibility.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { haltNow } from "../../dispatch/request/on-hold.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 
-const longestWaitMs = 30_000;
+const maxWaitMs = 30_000;
 
 /** The store is asked again, since another replica may run the request. */
-export async function planOf(handling: Handling, person: Person, id: string, wait?: Wait): Promise<PlanView | Refusal> {
+export async function getAgentPlan(handling: CommandDeps, person: Person, id: string, wait?: Wait): Promise<PlanView | Refusal> {
   const { clock } = handling.deps;
-  const until = clock.now() + Math.min(wait?.ms ?? 0, longestWaitMs);
+  const until = clock.now() + Math.min(wait?.ms ?? 0, maxWaitMs);
   for (let pause = 100; ; pause = Math.min(pause * 2, 1_000)) {
     const found = await ownPlan(handling, person, id);
     if (isRefusal(found)) return found;
@@ -34,7 +34,7 @@ export async function planOf(handling: Handling, person: Person, id: string, wai
 }
 
 export async function withdraw(
-  handling: Handling,
+  handling: CommandDeps,
   person: Person,
   { id, reason }: { readonly id: string; readonly reason: string | null },
 ): Promise<PlanView | Refusal> {
@@ -67,7 +67,7 @@ interface Own {
 }
 
 /** Somebody else's plan gets the answer of one that does not exist, so that ids can't be tried out. */
-async function ownPlan(handling: Handling, person: Person, typed: string): Promise<Own | Refusal> {
+async function ownPlan(handling: CommandDeps, person: Person, typed: string): Promise<Own | Refusal> {
   const id = parseRequestId(typed);
   const { requests } = handling.portsFor(person, { kind: "read", name: "request" });
   const request = id === null ? null : await requests.get(id);
@@ -81,9 +81,9 @@ async function ownPlan(handling: Handling, person: Person, typed: string): Promi
   );
 }
 
-async function viewOf({ deps }: Handling, { request, agent }: Own): Promise<PlanView> {
+async function viewOf({ deps }: CommandDeps, { request, agent }: Own): Promise<PlanView> {
   const { id, version, state, plan, createdAt, expiresAt, endedAt } = request;
-  const { missing, eligible } = await waitingOf(deps.people, request);
+  const { missing, eligible } = await missingApprovalsOf(deps.people, request);
   const says = missing === "" ? request.says || `It ${stateOf(request)}.` : `Waiting for ${missing}.`;
   // An approved plan says itself what holds it.
   const halted = missing === "" ? null : await haltNow(deps, request.requester);
@@ -102,7 +102,7 @@ async function viewOf({ deps }: Handling, { request, agent }: Own): Promise<Plan
     })),
     needs: missing,
     canApprove: eligible.map(({ name }) => name),
-    votes: standingVotes(request).map(({ voter, choice, reason }) => ({ name: voter.name, choice, reason })),
+    votes: activeVotes(request).map(({ voter, choice, reason }) => ({ name: voter.name, choice, reason })),
     steps: request.execution?.steps.map(({ object, state, says }) => ({ object, state, says })) ?? [],
     timesProposed: request.proposed?.count ?? 1,
     link: deps.linkTo(request.card),
@@ -114,5 +114,5 @@ const hasEnded = (request: Request): boolean => isOver(request) && !awaitsFollow
 function reachOf({ plan }: Request): PlanView["reach"] {
   if (plan.followUp !== null) return "first-part";
   if (plan.changes.some(isOnlyAnswered)) return "answer";
-  return procedureIn(plan)?.repeat ? "schedule" : "whole";
+  return runbookChangeIn(plan)?.repeat ? "schedule" : "whole";
 }

@@ -6,18 +6,18 @@ import type { Person } from "../../core/person.ts";
 import type { Proposal } from "../../core/ports/agents.ts";
 import type { ProposalKey } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import type { PersonRate } from "../../dispatch/rate.ts";
-import { isErased } from "../../dispatch/request/asked-before.ts";
+import { isErased } from "../../dispatch/request/repeated-command.ts";
 import { proposedWith } from "../../dispatch/request/proposals.ts";
-import { sayAs } from "./say.ts";
+import { runAgentCommand } from "./run-command.ts";
 
 /** Each attempt may cost dry runs and a line in the audit channel. */
 export const attemptsPerMinute = 20;
 
 export async function propose(
-  handling: Handling,
+  handling: CommandDeps,
   { person, attempts }: { readonly person: Person; readonly attempts: PersonRate },
   proposal: Proposal,
 ): Promise<{ readonly id: RequestId; readonly isUncompared: boolean } | Refusal> {
@@ -31,7 +31,7 @@ export async function propose(
   const refused = checkReason({ kind: "optional" }, reason, "ask for") ?? (await attempts.take(person.account.userId));
   if (refused !== null) return refused;
   const taken = (parsed: Parsed) => asProposal(parsed, reason);
-  const answer = await sayAs(handling, person, { ...proposal, proposal: proposing, taken });
+  const answer = await runAgentCommand(handling, person, { ...proposal, proposal: proposing, taken });
   if (isRefusal(answer)) return answer;
   if (answer.request === undefined) throw new Error("a proposal was answered without its request");
   return { id: answer.request, isUncompared: false };

@@ -3,7 +3,7 @@
 import {
   type AgentScope,
   agentScopes,
-  askedScope,
+  requestedScope,
   type LoginMetadata,
   mcpPath,
   resourceMetadataPath,
@@ -26,7 +26,7 @@ export function metadataOf({ resource, issuer, agents: { oauth } }: ProtectedRes
     ...(oauth.loginClientId !== undefined && { client_id: oauth.loginClientId }),
     ...(oauth.loginPort !== undefined && { port: oauth.loginPort }),
     ...(oauth.scopePrefix !== undefined && { scope_prefix: oauth.scopePrefix }),
-    scopes: { read: askedScope(oauth, "read"), propose: askedScope(oauth, "propose") },
+    scopes: { read: requestedScope(oauth, "read"), propose: requestedScope(oauth, "propose") },
   };
   const metadata = {
     ...{ resource, resource_name: "Countersign", authorization_servers: [issuer] },
@@ -36,7 +36,7 @@ export function metadataOf({ resource, issuer, agents: { oauth } }: ProtectedRes
   return json(200, metadata, { "access-control-allow-origin": "*" });
 }
 
-export async function admitted(
+export async function authenticateBearer(
   at: ProtectedResource,
   { headers, query }: Pick<WebRequest, "headers" | "query">,
 ): Promise<Bearer | WebResponse> {
@@ -61,7 +61,7 @@ export async function admitted(
     const says = "This client is not allowed here. Ask the bot's admin to add its client id to agents.clients.";
     return json(403, { error: "unauthorized_client", error_description: says });
   }
-  return bearer.scopes.length === 0 ? lacking(at, "read") : bearer;
+  return bearer.scopes.length === 0 ? insufficientScope(at, "read") : bearer;
 }
 
 function isListed({ oauth, clients }: ProtectedResource["agents"], client: string): boolean {
@@ -69,8 +69,8 @@ function isListed({ oauth, clients }: ProtectedResource["agents"], client: strin
 }
 
 /** Names `read` beside `propose`: a client that signs in again with what is named must not lose what it had. */
-export function lacking(at: ProtectedResource, scope: AgentScope): WebResponse {
-  const says = `The access token lacks the scope ${askedScope(at.agents.oauth, scope)}.`;
+export function insufficientScope(at: ProtectedResource, scope: AgentScope): WebResponse {
+  const says = `The access token lacks the scope ${requestedScope(at.agents.oauth, scope)}.`;
   const scopes = scope === "read" ? [scope] : agentScopes;
   return challenge(at, { status: 403, error: "insufficient_scope", says, scopes });
 }
@@ -86,7 +86,7 @@ function challenge(at: ProtectedResource, { status, error, says, scopes = agentS
   const parts = {
     // The characters that RFC 6750, section 3, allows; settings stand in the sentence.
     ...(error !== undefined && { error, error_description: says.replace(/[^\x20-\x7e]|["\\]/g, "?") }),
-    scope: scopes.map((scope) => askedScope(at.agents.oauth, scope)).join(" "),
+    scope: scopes.map((scope) => requestedScope(at.agents.oauth, scope)).join(" "),
     resource_metadata: new URL(`${resourceMetadataPath}${mcpPath}`, at.resource).href,
   };
   const header = Object.entries(parts).map(([name, value]) => `${name}="${value}"`);

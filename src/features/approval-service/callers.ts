@@ -8,20 +8,20 @@ import type { Caller } from "../../core/ports/statements.ts";
 import type { ServeContext } from "../../dispatch/feature.ts";
 import type { KnownCaller } from "./http/callers.ts";
 
-const shortestToken = 16;
+const minTokenLength = 16;
 
 /** Empty if the service is off. Throws if a caller is misconfigured, or could pass for another. */
 export function callersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
   const callers = withTokens(config, secrets);
-  const why = callers.map((caller) => whyUnfit(caller, callers, config)).find((one) => one !== null);
+  const why = callers.map((caller) => checkCaller(caller, callers, config)).find((one) => one !== null);
   if (why !== undefined) throw new Error(why);
   return callers;
 }
 
 /** Skips misconfigured callers: a replica may lack the token of a caller that was accepted at another replica. */
-export function fitCallersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
+export function usableCallersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
   const callers = withTokens(config, secrets);
-  return callers.filter((caller) => whyUnfit(caller, callers, config) === null);
+  return callers.filter((caller) => checkCaller(caller, callers, config) === null);
 }
 
 function withTokens({ file }: Config, { named }: ServeContext["secrets"]): readonly KnownCaller[] {
@@ -29,10 +29,10 @@ function withTokens({ file }: Config, { named }: ServeContext["secrets"]): reado
   return callers.map((caller) => ({ ...caller, token: named?.(caller.tokenEnv)?.trim() ?? "" }));
 }
 
-function whyUnfit(caller: KnownCaller, all: readonly KnownCaller[], { clusters }: Config): string | null {
+function checkCaller(caller: KnownCaller, all: readonly KnownCaller[], { clusters }: Config): string | null {
   const { name, tokenEnv, token } = caller;
-  if (token.length < shortestToken || !/^[\x21-\x7e]+$/.test(token))
-    return `${tokenEnv} is ${token === "" ? "not set" : "unfit"}: the caller ${name} needs a token of ${shortestToken} or more ASCII characters without spaces`;
+  if (token.length < minTokenLength || !/^[\x21-\x7e]+$/.test(token))
+    return `${tokenEnv} is ${token === "" ? "not set" : "unfit"}: the caller ${name} needs a token of ${minTokenLength} or more ASCII characters without spaces`;
   const twin = all.find((one) => one.token === token && one.name !== name);
   if (twin !== undefined) return `${tokenEnv} and ${twin.tokenEnv} hold the same token: each caller needs its own`;
   const lost = caller.clusters.find((one) => !clusters.some((cluster) => cluster.name === one));

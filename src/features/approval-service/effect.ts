@@ -1,17 +1,17 @@
 // Signs the statement of an approved approval-service request, after the same last checks as any other change.
-import { haltedNow } from "../../approvals/lifecycle/words.ts";
-import { countingVotes, quorumOf } from "../../approvals/quorum/who-counts.ts";
+import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
+import { countingVotes, quorumOf } from "../../approvals/quorum/counting-votes.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
-import type { Effect, EffectSystem, Sent } from "../../core/ports/effects.ts";
+import type { Effect, EffectSystem, SendOutcome } from "../../core/ports/effects.ts";
 import type { Caller } from "../../core/ports/statements.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { callerKey } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { lookAt } from "../../dispatch/decide/standings.ts";
+import { lookUpVoters } from "../../dispatch/decide/eligibility.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { issue } from "./issue.ts";
+import { issueStatement } from "./issue.ts";
 
 /** Each caller is a system of its own, beside the others. */
 export function callerSystem(deps: Deps, system: string): EffectSystem | null {
@@ -51,8 +51,8 @@ function signing(deps: Deps, of: Signing, key: string): Effect | null {
 }
 
 /** It names the approvals that count at this moment, and no others. */
-async function sign(deps: Deps, seen: Request, { caller, change }: Signing): Promise<Sent> {
-  const { standings, unknown } = await lookAt(deps.people, seen);
+async function sign(deps: Deps, seen: Request, { caller, change }: Signing): Promise<SendOutcome> {
+  const { standings, unknown } = await lookUpVoters(deps.people, seen);
   if (unknown !== null) return { kind: "unknown", says: unknown.message };
   const votes = countingVotes(seen, "approve", standings);
   if (votes.length === 0 || !quorumOf(seen, standings).met)
@@ -62,14 +62,14 @@ async function sign(deps: Deps, seen: Request, { caller, change }: Signing): Pro
     if (request?.statement?.decision === "approved") return null;
     if (request?.state !== "executing") return ended(seen.id);
     // People were looked up since the last check.
-    if ((await tx.settings.get("halted")) !== null) return haltedNow("halted");
+    if ((await tx.settings.get("halted")) !== null) return haltedRefusal("halted");
     const decided = { decision: "approved", votes, policy: deps.policy().digest, now: deps.clock.now() } as const;
-    await issue(deps, tx, { request, change, ...decided, validForMs: caller.validForMs });
+    await issueStatement(deps, tx, { request, change, ...decided, validForMs: caller.validForMs });
     return null;
   });
   deps.nudge();
   return refusal === null ? { kind: "done", says: "Signed." } : refused(refusal);
 }
 
-const refused = (refusal: Refusal): Sent => ({ kind: "refused", refusal });
+const refused = (refusal: Refusal): SendOutcome => ({ kind: "refused", refusal });
 const ended = (id: string): Refusal => refuse("request-over", `${id} has already ended.`, "The caller must ask again.");

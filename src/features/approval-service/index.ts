@@ -1,10 +1,10 @@
 // The feature for the approval service: other programs ask for approval over HTTP, and get a signed statement.
 import type { Feature } from "../../dispatch/feature.ts";
 import { callBack } from "./callback.ts";
-import { checkedCallers, fitCallersOf } from "./callers.ts";
+import { checkedCallers, usableCallersOf } from "./callers.ts";
 import { callerSystem } from "./effect.ts";
 import { approvalRoutes } from "./http/service.ts";
-import { followStatement } from "./issue.ts";
+import { issueIfUnapproved } from "./issue.ts";
 import { statement } from "./model/verb.ts";
 import { approvalServiceOf } from "./service.ts";
 
@@ -18,9 +18,9 @@ export const approvalServiceFeature: Feature = {
     // A missing token stops the start, and not the first call.
     checkedCallers(inForce(), secrets);
     const service = approvalServiceOf(handling, statements);
-    const callers = () => fitCallersOf(inForce(), secrets);
+    const callers = () => usableCallersOf(inForce(), secrets);
     return { routes: approvalRoutes({ service, clock, jwks: statements.jwks, callers }) };
   },
-  onRecorded: followStatement,
+  onRecorded: issueIfUnapproved,
   effectSystem: callerSystem,
 };

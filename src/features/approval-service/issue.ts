@@ -2,18 +2,18 @@
 import { digestOfText } from "../../core/json/digest.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
-import { isOver, type Request, standingVotes } from "../../core/records/request.ts";
+import { isOver, type Request, activeVotes } from "../../core/records/request.ts";
 import { statementIn } from "../../core/records/statement.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { requestEvent } from "../../dispatch/record.ts";
+import { requestEvent } from "../../dispatch/audit-events.ts";
 import { claimsOf, type Decided, outcomeOf } from "./model/claims.ts";
 
 /** Its callback is tried for so long. */
 const refusalValidForMs = 86_400_000;
 
 /** `request` as this transaction has it. */
-export async function issue(
+export async function issueStatement(
   { statements, channels }: Deps,
   tx: Tx,
   { request, change, ...decided }: Decided & { readonly request: Request; readonly change: EffectChange },
@@ -26,7 +26,7 @@ export async function issue(
     ...{ caller, decision, actionDigest: digest, statement: digestOfText(statement.jws) },
     ...{ voters: decided.votes.map(({ voter }) => voter.userId), expiresAt: statement.expiresAt },
   };
-  await append(tx, requestEvent("statement.issued", request, { actor: null, details }), channels.audit);
+  await appendAudit(tx, requestEvent("statement.issued", request, { actor: null, details }), channels.audit);
   if (!(await tx.requests.replace({ ...request, statement, revision: request.revision + 1 }, request.revision)))
     throw new Error(`request ${request.id} changed within its own transaction`);
   if (request.invocation.args.callback !== undefined)
@@ -34,12 +34,12 @@ export async function issue(
 }
 
 /** With each step of any request: a caller's request that ends unapproved says so in a statement too. */
-export async function followStatement(deps: Deps, tx: Tx, request: Request): Promise<void> {
+export async function issueIfUnapproved(deps: Deps, tx: Tx, request: Request): Promise<void> {
   const change = statementIn(request.plan);
   if (change === undefined || !isOver(request) || request.statement !== undefined) return;
-  await issue(deps, tx, {
+  await issueStatement(deps, tx, {
     ...{ request, change, decision: outcomeOf(request.state), policy: request.policyDigest },
-    votes: standingVotes(request).filter(({ choice }) => choice === "deny"),
+    votes: activeVotes(request).filter(({ choice }) => choice === "deny"),
     ...{ now: deps.clock.now(), validForMs: refusalValidForMs },
   });
 }

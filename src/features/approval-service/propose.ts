@@ -8,23 +8,23 @@ import type { Caller, Statements } from "../../core/ports/statements.ts";
 import type { Request } from "../../core/records/request.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import type { Denial } from "../../dispatch/decide/denied.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { invokeAgain } from "../../dispatch/parse/invoke.ts";
-import { prepare } from "../../dispatch/plan/prepare.ts";
+import { preparePlan } from "../../dispatch/plan/prepare.ts";
 import { questionAbout } from "../../dispatch/plan/question.ts";
-import { plainEvent } from "../../dispatch/record.ts";
-import { type Ask, ask } from "../../dispatch/request/ask.ts";
-import type { Asked } from "./model/asked.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
+import { type NewRequest, createRequest } from "../../dispatch/request/create.ts";
+import type { ApprovalBody } from "./model/request-body.ts";
 import { statement } from "./model/verb.ts";
 import { personNamed } from "./who.ts";
 
 export interface Call {
   readonly caller: Caller;
-  readonly asked: Asked;
+  readonly asked: ApprovalBody;
   readonly key: string;
 }
 
@@ -36,9 +36,9 @@ export interface NotMade {
 }
 
 export async function propose(
-  { deps, portsFor }: Handling,
+  { deps, portsFor }: CommandDeps,
   call: Call,
-  { statements, admits }: { readonly statements: Statements; readonly admits: NonNullable<Ask["admits"]> },
+  { statements, admits }: { readonly statements: Statements; readonly admits: NonNullable<NewRequest["admits"]> },
 ): Promise<Request | NotMade> {
   const { reason, who } = call.asked;
   const person = await personNamed(deps.people, statements, who);
@@ -50,14 +50,14 @@ export async function propose(
   const [requestId, now, channelId] = [newRequestId(deps.random), deps.clock.now(), deps.channels.approvals];
   const asking = { person, requestedAt: now, channelId, requestId, reason };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const plan = await prepare(deps, portsFor(person, statement), { ...invoked, asking, digestKey });
+  const plan = await preparePlan(deps, portsFor(person, statement), { ...invoked, asking, digestKey });
   if (isRefusal(plan)) return { refusal: plan, person };
   const question = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason });
   if (isRefusal(question)) return { refusal: question, person };
   const decision = await decideNow(deps, question);
   if (isRefusal(decision)) return { refusal: decision, person };
   if (decision.kind === "deny") return { refusal: deniedTo(call, decision), person, question };
-  const made = await ask(deps, {
+  const made = await createRequest(deps, {
     ...{ invoked, plan, question, decision, asking, reason, authors, digestKey, admits },
     // `admits` detects a repetition. A delivery mark would stay even when it refuses.
     ...{ askedIn: { channelId, ts: null }, deliveryKey: `${statementVerb}:${requestId}` },
@@ -78,7 +78,7 @@ function argsOf({ caller, asked, key }: Call): Readonly<Record<string, string>> 
 async function authorsNamed(
   { people }: Deps,
   statements: Statements,
-  { authors, person }: Pick<Asked, "authors"> & { readonly person: Person },
+  { authors, person }: Pick<ApprovalBody, "authors"> & { readonly person: Person },
 ): Promise<readonly PersonRef[] | Refusal> {
   const others = new Map<string, PersonRef>();
   for (const who of authors) {
@@ -117,7 +117,7 @@ export async function recordRefusal(
       ...(question === undefined ? {} : { question: recordedQuestion(question) }),
     },
   });
-  await deps.store.transact((tx) => append(tx, event, deps.channels.audit));
+  await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
   deps.nudge();
   return refusal;
 }

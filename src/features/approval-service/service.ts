@@ -5,10 +5,10 @@ import type { Request } from "../../core/records/request.ts";
 import { callerKey, statementIn } from "../../core/records/statement.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { asHalted, haltNow } from "../../dispatch/request/on-hold.ts";
 import { transition } from "../../dispatch/request/transition.ts";
-import { type Sent, type Taken, take } from "./take.ts";
+import { type Sent, type Taken, takeApprovalCall } from "./take.ts";
 
 export interface Waiting {
   readonly forMs: number;
@@ -25,19 +25,19 @@ export interface ApprovalService {
 }
 
 /** The store is asked, since another replica may sign it. */
-const lookEveryMs = 250;
+const pollIntervalMs = 250;
 
-export function approvalServiceOf(handling: Handling, statements: Statements): ApprovalService {
+export function approvalServiceOf(handling: CommandDeps, statements: Statements): ApprovalService {
   const { deps } = handling;
   return {
-    take: (sent) => take(handling, statements, sent),
+    take: (sent) => takeApprovalCall(handling, statements, sent),
     async get(caller, id, { forMs, signal }) {
       const until = deps.clock.now() + forMs;
       for (;;) {
         const request = await own(deps, caller, id);
         if (isRefusal(request) || request.statement !== undefined) return request;
         if (deps.clock.now() >= until) return asHalted(request, await haltNow(deps));
-        await deps.clock.wait(lookEveryMs, signal);
+        await deps.clock.wait(pollIntervalMs, signal);
         if (signal.aborted) return request;
       }
     },

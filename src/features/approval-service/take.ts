@@ -7,8 +7,8 @@ import type { RequestReads } from "../../core/ports/store.ts";
 import { openStates, type Request } from "../../core/records/request.ts";
 import { callerKey } from "../../core/records/statement.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { Handling } from "../../dispatch/handling.ts";
-import { readAsked, wrongKey } from "./model/asked.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { readApprovalBody, checkIdempotencyKey } from "./model/request-body.ts";
 import { credentialsIn, withCredentials } from "./model/credentials.ts";
 import { wrong } from "./model/strict-json.ts";
 import { keyName } from "./model/verb.ts";
@@ -27,19 +27,19 @@ export interface Taken {
 }
 
 /** Durable when it resolves. */
-export async function take(handling: Handling, statements: Statements, sent: Sent): Promise<Taken | Refusal> {
+export async function takeApprovalCall(handling: CommandDeps, statements: Statements, sent: Sent): Promise<Taken | Refusal> {
   const { deps } = handling;
   const { caller, key = newNonce(deps.random) } = sent;
-  const asked = wrongKey(key) ?? readAsked(sent.body);
+  const asked = checkIdempotencyKey(key) ?? readApprovalBody(sent.body);
   if (isRefusal(asked)) return asked;
   const call = { caller, asked, key };
   const known = await takenBefore(deps.store.requests, call);
   if (known !== null) return known;
-  const unfit = deps.sealedBecause() ?? wrongCallback(call);
+  const unfit = deps.checkChangesAllowed() ?? wrongCallback(call);
   if (unfit !== null) return unfit;
   const leak = await leakIn(handling, call);
   if (leak !== null) return recordRefusal(deps, `caller=${caller.name}`, { refusal: leak });
-  const made = await propose(handling, call, { statements, admits: (tx) => whyNoMore(tx.requests, call) });
+  const made = await propose(handling, call, { statements, admits: (tx) => checkKeyAndLimit(tx.requests, call) });
   if (!("refusal" in made)) return { request: made, isNew: true };
   // The same key may have come twice at once, also at another replica.
   const meanwhile = await takenBefore(deps.store.requests, call);
@@ -61,7 +61,7 @@ function keyUsed({ id }: Request): Refusal {
 }
 
 /** In the transaction that stores the request, so that calls at the same time can't pass it together. */
-async function whyNoMore(requests: RequestReads, { caller, key }: Call): Promise<Refusal | null> {
+async function checkKeyAndLimit(requests: RequestReads, { caller, key }: Call): Promise<Refusal | null> {
   const [first] = await requests.list({ object: keyName(caller.name, key), limit: 1 });
   if (first !== undefined) return keyUsed(first);
   const open = await requests.count({ states: openStates, object: callerKey(caller.name) });
@@ -81,7 +81,7 @@ function wrongCallback({ caller, asked: { callback } }: Call): Refusal | null {
   );
 }
 
-async function leakIn(handling: Handling, { asked, key }: Call): Promise<Refusal | null> {
+async function leakIn(handling: CommandDeps, { asked, key }: Call): Promise<Refusal | null> {
   // The callback is the admin's own text.
   const { callback: _, ...body } = asked.body;
   const found = credentialsIn({ ...body, "Idempotency-Key": key });

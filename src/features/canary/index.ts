@@ -1,7 +1,7 @@
 // The feature for canaries: it shifts a route's traffic step by step while the error rate stays low.
 import type { Feature } from "../../dispatch/feature.ts";
-import { steerCanary } from "./course.ts";
-import { followCanary, isAwaited } from "./follow.ts";
+import { advanceCanary } from "./advance.ts";
+import { watchCanary, isCanaryAwaited } from "./watch.ts";
 import { canariesPort } from "./port.ts";
 import { showCanary } from "./show.ts";
 
@@ -10,10 +10,10 @@ export const canaryFeature: Feature = {
   ports:
     ({ deps }) =>
     (person) => ({ canaries: canariesPort(deps, person) }),
-  goals: { canary: ({ deps }, _goal, { request, signal }) => followCanary(deps, request, signal) },
+  goals: { canary: ({ deps }, _goal, { request, signal }) => watchCanary(deps, request, signal) },
   timed: {
-    watch: (deps, timed) => (timed.canary === undefined ? null : steerCanary(deps, timed)),
+    watch: (deps, timed) => (timed.canary === undefined ? null : advanceCanary(deps, timed)),
     onChange: showCanary,
-    afterPoll: isAwaited,
+    afterPoll: isCanaryAwaited,
   },
 };

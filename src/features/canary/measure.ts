@@ -10,18 +10,18 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { decideAgain } from "../../dispatch/decide/decide-again.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
-import { requesterOf, whyAnother } from "../../dispatch/decide/requester.ts";
+import { requesterOf, checkSamePerson } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../dispatch/emergencies/break-glass.ts";
-import { mayWrite } from "../../dispatch/execute/may-write.ts";
-import { whyNoMetrics } from "../runbooks/metric.ts";
+import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
+import { checkMayReadMetrics } from "../runbooks/metric.ts";
 
 /** The requester as they are now, if the canary may go on. */
 export async function stillAllowed(deps: Deps, request: Request): Promise<Person | Refusal> {
   const how = { throughFreezes: goesThroughFreezes(deps, request) };
-  const person = (await mayWrite(deps, request, how)) ?? (await requesterOf(deps, request));
+  const person = (await checkMayWrite(deps, request, how)) ?? (await requesterOf(deps, request));
   if (isRefusal(person)) return person;
-  const decision = whyAnother(request.requester, person) ?? (await decideAgain(deps, request, request.plan, how));
+  const decision = checkSamePerson(request.requester, person) ?? (await decideAgain(deps, request, request.plan, how));
   if (isRefusal(decision)) return decision;
   if (decision.kind === "deny") return denied(decision, { verb: request.plan.verb });
   if (isEnough(request.requirement, decision)) return person;
@@ -37,7 +37,7 @@ interface Measuring {
 }
 
 /** Returns a string that says why nothing is known yet, or `broken` if waiting would not help. */
-export async function measure(
+export async function measureCanary(
   deps: Deps,
   { workload: { name, uid, ...workload }, server: key }: PlannedCanary,
   { cluster, route, person, ...range }: Measuring,
@@ -52,6 +52,6 @@ export async function measure(
   if (numberAt(live, 0, "status", "readyReplicas") === 0) return { broken: `${name} has no ready pod.` };
   const server = deps.systems.gauges().find((one) => one.key === key);
   if (server === undefined) return { broken: `${key} is no longer configured.` };
-  const served = whyNoMetrics(deps, server, { person, query: "errors" }) ?? (await server.gauge.served(ref, range));
+  const served = checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? (await server.gauge.served(ref, range));
   return isRefusal(served) ? served.message : (served ?? `${server.title} has no data on requests to ${name}.`);
 }

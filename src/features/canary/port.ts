@@ -3,17 +3,17 @@ import { checkOneCluster, viewOf } from "../../core/config/cluster-scope.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import { refuse } from "../../core/refusal.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { plainEvent } from "../../dispatch/record.ts";
-import { endEarly, whyTaken } from "../../dispatch/timed/record.ts";
-import { whyNoMetrics } from "../runbooks/metric.ts";
-import { whyNotTheirs } from "../runbooks/steer.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
+import { endEarly, checkNoTemporaryChange } from "../../dispatch/temporary/record.ts";
+import { checkMayReadMetrics } from "../runbooks/metric.ts";
+import { checkRequesterOrApprover } from "../runbooks/control.ts";
 import type { Canaries } from "./model/port.ts";
 
 export function canariesPort(deps: Deps, person: Person): Canaries {
   return {
-    whyTaken: (route, request) => whyTaken(deps.store.timed, route, request),
+    checkRouteFree: (route, request) => checkNoTemporaryChange(deps.store.timed, route, request),
     serverFor(cluster, instance) {
       const [server, other] = deps.systems
         .gauges()
@@ -27,7 +27,7 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
           "The bot's admin can add one to the configuration.",
         );
       const mixed = checkOneCluster(server.title, viewOf(server.clusterScope, cluster));
-      if (other === undefined) return whyNoMetrics(deps, server, { person, query: "errors" }) ?? mixed ?? server.key;
+      if (other === undefined) return checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? mixed ?? server.key;
       return refuse(
         "bad-argument",
         `Both ${server.title} and ${other.title} have metrics of ${cluster}.`,
@@ -43,7 +43,7 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
         // A runbook's step was approved with the runbook.
         const approved = request.requirement === null ? (request.under?.request ?? request.id) : request.id;
         // The requester's name may belong to a private incident.
-        if ((await whyNotTheirs(tx, { ...request, request: approved }, person)) !== null)
+        if ((await checkRequesterOrApprover(tx, { ...request, request: approved }, person)) !== null)
           return refuse(
             "not-yours",
             `Only its requester or its approvers can stop ${id}.`,
@@ -51,7 +51,7 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
           );
         if (timed.ending !== null) return null;
         const details = { object: fullName(timed.object), says: `${person.name} stopped it.` };
-        await append(
+        await appendAudit(
           tx,
           { ...plainEvent("canary.stopped", { actor: person, details }), request: timed.id },
           deps.channels.audit,

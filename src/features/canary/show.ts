@@ -12,12 +12,12 @@ import {
 } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { type CanaryReading, type PlannedCanary, stepsText } from "../../core/records/canary.ts";
-import type { TimedChange } from "../../core/records/timed.ts";
+import type { TemporaryChange } from "../../core/records/temporary-change.ts";
 import { stopButton } from "../../dispatch/render/canary-button.ts";
-import { percentText } from "./verdict.ts";
+import { formatShare } from "./verdict.ts";
 
 /** Does nothing for other temporary changes. */
-export async function showCanary(tx: Tx, timed: TimedChange): Promise<void> {
+export async function showCanary(tx: Tx, timed: TemporaryChange): Promise<void> {
   const { id, canary, channelId, course, outcome } = timed;
   if (canary === undefined || timed.write === "none") return;
   const where = { to: { channelId, thread: null }, request: id, lane: "card" } as const;
@@ -28,13 +28,13 @@ export async function showCanary(tx: Tx, timed: TimedChange): Promise<void> {
   await tx.outbox.put({ ...where, key: `canary-plot:${id}`, living: false, message: said });
 }
 
-function canaryMessage(timed: TimedChange, canary: PlannedCanary): Message {
+function canaryMessage(timed: TemporaryChange, canary: PlannedCanary): Message {
   const { id, title, course, ending, outcome } = timed;
   const [icon, state] = stateOf(timed, canary);
   const isRunning = ending === null && outcome === null;
   return message(`${title}: ${state} (canary ${id})`, [
     { kind: "heading", icon, text: title },
-    { kind: "text", text: [bold(`${state}.`), ` ${isRunning ? course?.says : endText(timed)}`] },
+    { kind: "text", text: [bold(`${state}.`), ` ${isRunning ? course?.says : formatCanaryEnd(timed)}`] },
     ...bar(timed, canary),
     ...sparkline(course?.readings ?? [], canary),
     ...(isRunning ? [{ kind: "buttons", buttons: [stopButton(id)] } as const] : []),
@@ -42,10 +42,10 @@ function canaryMessage(timed: TimedChange, canary: PlannedCanary): Message {
   ]);
 }
 
-export const endText = ({ ending, outcome, trouble }: TimedChange): string =>
+export const formatCanaryEnd = ({ ending, outcome, trouble }: TemporaryChange): string =>
   [ending?.why, outcome?.says ?? trouble?.says].filter(Boolean).join(" ");
 
-function stateOf({ course, ending, outcome, trouble }: TimedChange, { steps }: PlannedCanary): readonly [Icon, string] {
+function stateOf({ course, ending, outcome, trouble }: TemporaryChange, { steps }: PlannedCanary): readonly [Icon, string] {
   const step = course?.step ?? 0;
   if (outcome?.kind === "kept") return ["ok", "Passed"];
   if (outcome?.kind === "undone") return ["undo", course?.next ? "Went back" : `Went back at ${steps[step]}%`];
@@ -55,7 +55,7 @@ function stateOf({ course, ending, outcome, trouble }: TimedChange, { steps }: P
 }
 
 /** None once somebody else has set the weights. */
-function bar({ outcome, before, during }: TimedChange, { to, workload }: PlannedCanary): readonly Part[] {
+function bar({ outcome, before, during }: TemporaryChange, { to, workload }: PlannedCanary): readonly Part[] {
   if (outcome !== null && outcome.kind !== "kept" && outcome.kind !== "undone") return [];
   const shares = listAt(outcome?.kind === "undone" ? before : during).map(
     (rule) => numberAt(rule, 0, to) / Object.values(mapAt(rule)).reduce<number>((sum, one) => sum + Number(one), 0),
@@ -73,10 +73,10 @@ function sparkline(readings: readonly CanaryReading[], { maxErrorPercent }: Plan
   if (values.every((value) => value === null)) return [];
   const top = Math.max(maxErrorPercent / 100, ...values.map((value) => value ?? 0));
   const line = values.map((value) => (value === null ? "·" : levels[Math.round((7 * value) / (top || 1))])).join("");
-  return [{ kind: "code", text: `Error rate, 0 to ${percentText(top)}\n${line}` }];
+  return [{ kind: "code", text: `Error rate, 0 to ${formatShare(top)}\n${line}` }];
 }
 
-function plotOf({ as }: TimedChange, canary: PlannedCanary, readings: readonly CanaryReading[]): Attachment {
+function plotOf({ as }: TemporaryChange, canary: PlannedCanary, readings: readonly CanaryReading[]): Attachment {
   const title = `Error rate of ${canary.workload.name}`;
   const margin = canary.everyMs / 10;
   return {

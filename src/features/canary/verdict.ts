@@ -1,29 +1,29 @@
 // Decides whether a canary step has passed. A step without enough data never passes.
 
 import type { Served } from "../../core/ports/gauge.ts";
-import { type CanaryCourse, type PlannedCanary, patienceMs } from "../../core/records/canary.ts";
+import { type CanaryProgress, type PlannedCanary, missingDataTimeoutMs } from "../../core/records/canary.ts";
 
 export interface Verdict {
   readonly kind: "wait" | "pass" | "fail";
   readonly says: string;
 }
 
-export const percentText = (share: number): string => `${Number((100 * share).toPrecision(3))}%`;
+export const formatShare = (share: number): string => `${Number((100 * share).toPrecision(3))}%`;
 
 /** `served` is a string with the reason if no request data is available. */
 export function verdictOf(
   { workload, everyMs, maxErrorPercent, minRequests }: PlannedCanary,
-  { writtenAt, countsFrom, now }: Pick<CanaryCourse, "writtenAt" | "countsFrom"> & { readonly now: number },
+  { writtenAt, countsFrom, now }: Pick<CanaryProgress, "writtenAt" | "countsFrom"> & { readonly now: number },
   served: Served | string,
 ): Verdict {
-  const isLate = now >= writtenAt + everyMs + patienceMs;
+  const isLate = now >= writtenAt + everyMs + missingDataTimeoutMs;
   const open = (says: string): Verdict =>
     isLate ? { kind: "fail", says: `The step was not confirmed in time. ${says}` } : { kind: "wait", says };
   if (typeof served === "string") return open(served);
   const count = Math.floor(served.count);
   if (count < minRequests)
     return open(`${workload.name} got ${count} of the ${minRequests} requests that the check needs.`);
-  const says = `${percentText(served.errors)} of ${count} requests to ${workload.name} failed. The limit is ${maxErrorPercent}%.`;
+  const says = `${formatShare(served.errors)} of ${count} requests to ${workload.name} failed. The limit is ${maxErrorPercent}%.`;
   if (served.errors > maxErrorPercent / 100) return { kind: "fail", says };
   return isLate || now < countsFrom + everyMs ? open(says) : { kind: "pass", says };
 }

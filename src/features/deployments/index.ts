@@ -3,11 +3,11 @@
 import { gatesIn } from "../../core/ports/systems.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { githubRoute } from "./github-webhook.ts";
-import { lookAtDeployments, pollDeployments, takeDelivery } from "./job.ts";
+import { syncDeployments, pollDeployments, takeDelivery } from "./job.ts";
 
 export const deploymentsFeature: Feature = {
   name: "deployments",
-  jobs: { deployments: lookAtDeployments },
+  jobs: { deployments: syncDeployments },
   onConfig: pollDeployments,
   serve: ({ handling: { deps } }) => ({
     routes: [githubRoute({ gates: () => gatesIn(deps.systems), take: (delivery) => takeDelivery(deps, delivery) })],

@@ -6,7 +6,7 @@ import { gatesIn } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { isFirst } from "../../dispatch/once.ts";
 import { endedUnapproved, requestFor } from "../../dispatch/request/deployments.ts";
 import { offerKey, propose } from "./propose.ts";
@@ -49,8 +49,8 @@ export async function takeDelivery(deps: Deps, { instance, repository, run, dige
   deps.nudge();
 }
 
-export async function lookAtDeployments(
-  handling: Handling,
+export async function syncDeployments(
+  handling: CommandDeps,
   job: Job,
   signal: AbortSignal,
 ): Promise<undefined | { againAt: number }> {
@@ -59,14 +59,14 @@ export async function lookAtDeployments(
   const gate = gatesIn(deps.systems).find((one) => one.instance === instance);
   if (gate === undefined || !gate.repositories.includes(repository)) return undefined;
   for (const one of await gate.waiting(repository, run === undefined ? undefined : Number(run))) {
-    if (signal.aborted || deps.sealedBecause() !== null) break;
+    if (signal.aborted || deps.checkChangesAllowed() !== null) break;
     if (isRefusal(one)) deps.log.warn("waiting deployments could not be read", { repository, says: one.message });
     else await advance(handling, gate, one);
   }
   return run === undefined ? { againAt: deps.clock.now() + gate.pollEveryMs } : undefined;
 }
 
-async function advance(handling: Handling, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
+async function advance(handling: CommandDeps, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
   const { deps } = handling;
   const request = await requestFor(deps.store.requests, deployment.key);
   if (request !== undefined) {

@@ -6,14 +6,14 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import { replyAs } from "../../dispatch/handle.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { isFirst } from "../../dispatch/once.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
 
 export const offerKey = ({ key }: WaitingDeployment): string => `adopt:${key}`;
 
 /** After these refusals nothing is offered: the next poll tries again. */
-const passing: ReadonlySet<Refusal["code"]> = new Set([
+const transientCodes: ReadonlySet<Refusal["code"]> = new Set([
   "target-unreachable",
   "identity-unknown",
   "freezes-unknown",
@@ -21,14 +21,14 @@ const passing: ReadonlySet<Refusal["code"]> = new Set([
   "already-so",
 ]);
 
-export async function propose(handling: Handling, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
+export async function propose(handling: CommandDeps, gate: NamedGate, deployment: WaitingDeployment): Promise<void> {
   const { deps } = handling;
   const { userId, login, key } = deployment;
   const command = `${deployment.command} --instance ${gate.instance}`;
   let why = `No known person triggered it. GitHub names ${login}.`;
   if (userId !== null) {
     const refusal = await requestAs(handling, { userId, command, key });
-    if (refusal === null || passing.has(refusal.code)) return;
+    if (refusal === null || transientCodes.has(refusal.code)) return;
     why = `It could not be requested for ${login}. ${refusal.message}`;
   }
   await deps.store.transact(async (tx) => {
@@ -46,7 +46,7 @@ export async function propose(handling: Handling, gate: NamedGate, deployment: W
 }
 
 async function requestAs(
-  handling: Handling,
+  handling: CommandDeps,
   { userId, command, key }: Record<"userId" | "command" | "key", string>,
 ): Promise<Refusal | null> {
   const { people, verbs, channels } = handling.deps;

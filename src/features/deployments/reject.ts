@@ -2,10 +2,10 @@
 import { message } from "../../core/messages/message.ts";
 import { deploymentName, type Gate, type WaitingDeployment } from "../../core/ports/pipelines.ts";
 import type { Request } from "../../core/records/request.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { isFirst } from "../../dispatch/once.ts";
-import { plainEvent, requestEvent } from "../../dispatch/record.ts";
+import { plainEvent, requestEvent } from "../../dispatch/audit-events.ts";
 import { offerKey } from "./propose.ts";
 
 interface Rejection {
@@ -29,7 +29,7 @@ export async function reject(deps: Deps, gate: Gate, { deployment, request, why 
       : requestEvent("deployment.rejected", request, recorded);
   };
   const maySend = await store.transact(async (tx) => {
-    if (await isFirst(tx, key, clock)) await append(tx, event("ok", why), channels.audit);
+    if (await isFirst(tx, key, clock)) await appendAudit(tx, event("ok", why), channels.audit);
     return tx.seen.mark(`${key}:sending`, clock.now() + sendingMs);
   });
   if (!maySend) return;
@@ -37,7 +37,7 @@ export async function reject(deps: Deps, gate: Gate, { deployment, request, why 
   await store.transact(async (tx) => {
     if (!(await isFirst(tx, `${key}:${sent.kind}`, clock))) return;
     if (sent.kind !== "done") {
-      await append(tx, event("refused", sent.kind === "refused" ? sent.refusal.message : sent.says), channels.audit);
+      await appendAudit(tx, event("refused", sent.kind === "refused" ? sent.refusal.message : sent.says), channels.audit);
       return;
     }
     const says = `The deployment of ${name} is rejected in GitHub. ${why}`;

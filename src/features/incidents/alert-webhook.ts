@@ -2,7 +2,7 @@
 // Alertmanager retries a delivery after a 5xx, and gives it up after a 4xx.
 
 import { createHash, timingSafeEqual } from "node:crypto";
-import { mapInSlices } from "../../core/async/turns.ts";
+import { mapInSlices } from "../../core/async/event-loop.ts";
 import type { ClusterScope } from "../../core/config/cluster-scope.ts";
 import type { Route } from "../../core/http/route.ts";
 import { plain } from "../../core/http/route.ts";
@@ -23,7 +23,7 @@ export interface AlertWebhook {
   take(alerts: readonly SentAlert[]): Promise<void>;
 }
 
-const alertsMost = 20_000;
+const maxAlerts = 20_000;
 const maxLabels = 1_000;
 
 export function alertRoute({ token, senders, take }: AlertWebhook): Route {
@@ -57,8 +57,8 @@ export async function readDelivery(
   const delivery = json.value;
   if (!Array.isArray(at(delivery, "alerts"))) return "the body has no list “alerts”";
   const all = listAt(delivery, "alerts");
-  if (all.length > alertsMost)
-    return `the body has ${all.length} alerts, and the limit is ${alertsMost}: set max_alerts`;
+  if (all.length > maxAlerts)
+    return `the body has ${all.length} alerts, and the limit is ${maxAlerts}: set max_alerts`;
   const read = await mapInSlices(all, (one) => readAlert(one, senders));
   const wrong = read.findIndex((one) => typeof one === "string");
   const group = {

@@ -5,7 +5,7 @@ import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
 /** Not done at the move: the bot must redact messages there, and Slack allows no edits in an archived channel. */
-export const archivePublicRoom: TaskHandler = async ({ deps }, { id, endedAt, formerChannels }) => {
+export const archivePublicChannel: TaskHandler = async ({ deps }, { id, endedAt, formerChannels }) => {
   if (endedAt === null) return undefined;
   const due = endedAt + deps.inForce().incidents.archiveAfterMs;
   if (due > deps.clock.now()) return { againAt: due };

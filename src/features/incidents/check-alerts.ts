@@ -7,9 +7,9 @@ import { isOngoing } from "../../core/records/incident.ts";
 import { alertSources } from "../../dispatch/decide/alert-firing.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { AlertNews, BegunAlert } from "./alert-news.ts";
-import { hasEnded, type Listing, listAlerts } from "./record/alert-sources.ts";
-import { alertCheckJobs, isAbout, setTruncatedGroups, storeNews, withTaking } from "./take-alerts.ts";
+import type { AlertChanges, BegunAlert } from "./alert-changes.ts";
+import { hasEnded, type AlertListing, listAlerts } from "./record/alert-sources.ts";
+import { alertCheckJobs, isAbout, setTruncatedGroups, storeAlertChanges, withAlertTx } from "./take-alerts.ts";
 
 const checkEveryMs = 30_000;
 
@@ -30,15 +30,15 @@ export async function checkAlerts(deps: Deps): Promise<undefined | { readonly ag
   return { againAt: deps.clock.now() + checkEveryMs };
 }
 
-async function correct(deps: Deps, seen: Incident, listing: Listing): Promise<void> {
+async function correct(deps: Deps, seen: Incident, listing: AlertListing): Promise<void> {
   const { begun, ended, updated } = await differences(deps.store.incidents, seen, listing);
   const isQuiet = await isQuietAfterTruncation(deps, seen, listing);
   if (begun.length + ended.length + updated.length === 0 && !isQuiet) return;
-  await withTaking(deps, async (taking) => {
+  await withAlertTx(deps, async (taking) => {
     const incident = await taking.tx.incidents.get(seen.id);
     if (incident === null || !isOngoing(incident)) return;
     if (isQuiet && incident.revision === seen.revision) await setTruncatedGroups(taking, incident.id, []);
-    await storeNews(taking, await differences(taking.tx.incidents, incident, listing));
+    await storeAlertChanges(taking, await differences(taking.tx.incidents, incident, listing));
   });
   deps.nudge();
 }
@@ -46,8 +46,8 @@ async function correct(deps: Deps, seen: Incident, listing: Listing): Promise<vo
 async function differences(
   incidents: IncidentReads,
   { id, isPrivate }: Incident,
-  listing: Listing,
-): Promise<AlertNews> {
+  listing: AlertListing,
+): Promise<AlertChanges> {
   const all = await incidents.alertsOf(id);
   // What the webhook has brought since the bot asked is newer than the list.
   const newer = new Set(all.filter(({ heardAt }) => heardAt > listing.askedAt).map(fingerprintOf));
@@ -71,7 +71,7 @@ async function differences(
 }
 
 /** The alerts that were left out are not stored, so nothing about the service may be listed any more. */
-async function isQuietAfterTruncation(deps: Deps, incident: Incident, listing: Listing): Promise<boolean> {
+async function isQuietAfterTruncation(deps: Deps, incident: Incident, listing: AlertListing): Promise<boolean> {
   if ((incident.truncatedGroups ?? []).length === 0 || !listing.isComplete) return false;
   if ([...listing.firing.values()].some(({ alert }) => isAbout(incident, alert))) return false;
   const known = await deps.store.incidents.alertsOf(incident.id);

@@ -3,18 +3,18 @@
 import type { Person } from "../../core/person.ts";
 import { refOf } from "../../core/person.ts";
 import type { SeveritySource } from "../../core/records/incident.ts";
-import { isOngoing, mostOngoing } from "../../core/records/incident.ts";
+import { isOngoing, maxOngoingIncidents } from "../../core/records/incident.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { isAboutTheSame, openIncident } from "./model/open.ts";
 import type { Declaration, Incidents } from "./model/port.ts";
-import type { Occasion } from "./model/step.ts";
-import { storeStep } from "./record/store-step.ts";
+import type { IncidentActionContext } from "./model/step.ts";
+import { storeIncidentStep } from "./record/store-step.ts";
 import { namedService, serviceInTitle } from "./service.ts";
 
-export function occasionOf(deps: Deps, by: Person): Occasion {
+export function occasionOf(deps: Deps, by: Person): IncidentActionContext {
   return { by: refOf(by), now: deps.clock.now(), config: deps.inForce().incidents };
 }
 
@@ -30,7 +30,7 @@ export async function announcementChannel(deps: Deps, otherwise: string): Promis
 export async function declareIncident(
   deps: Deps,
   declaration: Declaration,
-  asking: Asking,
+  asking: CommandContext,
 ): ReturnType<Incidents["declare"]> {
   const { title, on, severity, isNew } = declaration;
   const { person: actor, incident: here } = asking;
@@ -62,13 +62,13 @@ export async function declareIncident(
         ? undefined
         : open.find((one) => !one.isPrivate && !one.isDrill && isAboutTheSame(one, declared));
     if (same !== undefined) return { incident: same, isNew: false };
-    if (open.length >= mostOngoing)
+    if (open.length >= maxOngoingIncidents)
       return refuse(
         "over-limit",
-        `${open.length} incidents are open, and the limit is ${mostOngoing}.`,
+        `${open.length} incidents are open, and the limit is ${maxOngoingIncidents}.`,
         `Resolve or merge some, such as the oldest: \`/ops incident show ${open.at(-1)?.id}\``,
       );
     const step = openIncident(await tx.incidents.nextId(), declared, occasionOf(deps, actor));
-    return { incident: await storeStep(deps, tx, step, { actor, before: null }), isNew: true };
+    return { incident: await storeIncidentStep(deps, tx, step, { actor, before: null }), isNew: true };
   });
 }

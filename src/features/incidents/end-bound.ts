@@ -8,15 +8,15 @@ import { isRefusal } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { effectOf } from "../../dispatch/execute/effects.ts";
-import { writeDeadlineMs } from "../../dispatch/execute/executing.ts";
-import { withPowersNow } from "../../dispatch/request/powers.ts";
+import { writeDeadlineMs } from "../../dispatch/execute/context.ts";
+import { recheckIncidentPowers } from "../../dispatch/request/powers.ts";
 import { changeGrant } from "../access/store-grant.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
 /** A grant that is still there after this is named as a failure. */
-const patienceMs = 30_000;
-const lookMs = 1_000;
+const timeoutMs = 30_000;
+const pollIntervalMs = 1_000;
 const retryMs = 15_000;
 
 type Outcome = "gone" | "under-way" | { readonly failed: string };
@@ -30,10 +30,10 @@ export const endBound: TaskHandler = async ({ deps }, { id }, job) => {
   const named = parseRequestId(job.id.split(":")[3] ?? "");
   const request = named === null ? null : await deps.store.requests.get(named);
   if (request === null) return undefined;
-  if (deps.recordSealedBecause() !== null) return { againAt: deps.clock.now() + retryMs };
+  if (deps.checkAuditWritable() !== null) return { againAt: deps.clock.now() + retryMs };
   const bound = { incident: id, request };
   const outcome = await (request.plan.access === undefined ? endEffects(deps, bound) : endAccess(deps, bound));
-  if (outcome === "under-way") return { againAt: deps.clock.now() + lookMs };
+  if (outcome === "under-way") return { againAt: deps.clock.now() + pollIntervalMs };
   if (outcome !== "gone") {
     await recordOnce(deps, bound, "failed", `has not ended yet. ${outcome.failed} The bot keeps trying.`);
     return { againAt: deps.clock.now() + retryMs };
@@ -52,7 +52,7 @@ async function endAccess(deps: Deps, bound: Bound): Promise<Outcome> {
   const grant = await deps.store.grants.get(bound.request.id);
   if (grant === null || grant.state === "ended") return "gone";
   if (grant.ending !== null)
-    return deps.clock.now() - grant.ending.at < patienceMs
+    return deps.clock.now() - grant.ending.at < timeoutMs
       ? "under-way"
       : { failed: `Its removal from ${grant.where} is not confirmed.` };
   await recordIntent(deps, bound);
@@ -106,7 +106,7 @@ export const decideRelaxedAgain: TaskHandler = async ({ deps }, { id, room, form
   for (const askedChannel of [...formerChannels, ...(room.channelId === null ? [] : [room.channelId])])
     for (const request of await deps.store.requests.list({ states, askedChannel, limit: 200 })) {
       if (request.incident !== id) continue;
-      await withPowersNow(deps, request);
+      await recheckIncidentPowers(deps, request);
       // It can be decided again only once Slack has its card.
       isCardUnderWay ||= request.state === "planned" && request.powers?.isUsed === true;
     }

@@ -4,7 +4,7 @@ import { formatUnknownCluster } from "../../core/config/cluster-scope.ts";
 import { code, type Message } from "../../core/messages/message.ts";
 import { buttonRow, notice } from "../../core/messages/notice.ts";
 import type { Picture } from "../../core/messages/picture.ts";
-import type { Bookmark } from "../../core/ports/rooms.ts";
+import type { Bookmark } from "../../core/ports/incident-channels.ts";
 import type { Systems } from "../../core/ports/systems.ts";
 import { noSystems } from "../../core/ports/systems.ts";
 import type { FiredAlert } from "../../core/records/alert.ts";
@@ -19,14 +19,14 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { isFirst } from "../../dispatch/once.ts";
 import { pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
-import type { Rated } from "./model/alerts.ts";
+import type { RatedAlert } from "./model/alerts.ts";
 import { alertMessage, linksOf, plottedOf, queryToPlot, withWorst, worstOf } from "./model/alerts.ts";
 import type { IncidentStep } from "./model/step.ts";
 import { evidenceKey } from "./model/tasks.ts";
-import { commandButton, refusalNotice } from "./model/words.ts";
-import { readerOf, readFor } from "./read-for.ts";
+import { commandButton, refusalNotice } from "./model/message-parts.ts";
+import { readerOf, readForIncident } from "./read-for.ts";
 import { changeIncident } from "./record/store-step.ts";
-import { tellLack } from "./room.ts";
+import { reportChannelProblem } from "./channel.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
 export const postDiagnosis: TaskHandler = async (handling, incident) => {
@@ -40,10 +40,10 @@ export const postDiagnosis: TaskHandler = async (handling, incident) => {
     return undefined;
   }
   const place = service === null ? "" : serviceText(service);
-  let read = await readFor(handling, incident, `diagnose ${place}`);
+  let read = await readForIncident(handling, incident, `diagnose ${place}`);
   // An alert may name a service that is no workload.
   if (isRefusal(read) && read.code === "no-such-target" && service?.name)
-    read = await readFor(handling, incident, `diagnose ${serviceText({ ...service, name: null })}`);
+    read = await readForIncident(handling, incident, `diagnose ${serviceText({ ...service, name: null })}`);
   await once(deps, incident, "diagnosis", (now) => {
     const which = service?.name
       ? []
@@ -108,7 +108,7 @@ export const postAlert: TaskHandler = async (handling, incident) => {
     const read =
       query === null || deps.systems.gauges().length === 0
         ? null
-        : await readFor(handling, incident, `metrics ${plottedOf(query).query} --since 1h`);
+        : await readForIncident(handling, incident, `metrics ${plottedOf(query).query} --since 1h`);
     const said = alertMessage(alert, read);
     await once(deps, incident, "alert", (now) => {
       const step = found === null ? { incident: now } : withWorst(now, found, deps.clock.now());
@@ -121,10 +121,10 @@ export const postAlert: TaskHandler = async (handling, incident) => {
   }
   const links = [...linksOf(alert), ...pagesOf(systems, incident)];
   if (room.channelId === null || links.length === 0) return undefined;
-  return tellLack(deps, incident, "add bookmarks", await deps.rooms.bookmark(room.channelId, links));
+  return reportChannelProblem(deps, incident, "add bookmarks", await deps.rooms.bookmark(room.channelId, links));
 };
 
-async function worstAbout(deps: Deps, systems: Systems, { cluster, namespace, name }: Service): Promise<Rated | null> {
+async function worstAbout(deps: Deps, systems: Systems, { cluster, namespace, name }: Service): Promise<RatedAlert | null> {
   if (name === null) return null;
   const config = deps.inForce().incidents;
   const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };

@@ -4,11 +4,11 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { alertRoute } from "./alert-webhook.ts";
 import { checkAlerts, startAlertChecks } from "./check-alerts.ts";
-import { leaveClosedRoom } from "./closed-room.ts";
-import { followDrill, steerDrill } from "./drills/course.ts";
+import { leaveClosedChannel } from "./closed-channel.ts";
+import { advanceDrill, endDrillFaultIfNeeded } from "./drills/lifecycle.ts";
 import { drillsPort } from "./drills/port.ts";
 import { followUpsPort } from "./follow-ups/port.ts";
-import { hear } from "./heard.ts";
+import { handleChannelEvent } from "./channel-events.ts";
 import { incidentJob } from "./jobs.ts";
 import { incidentsPort } from "./port.ts";
 import { readableIncidents } from "./readable.ts";
@@ -16,8 +16,8 @@ import { alertSenders } from "./record/alert-senders.ts";
 import { bindToIncident } from "./record/bound.ts";
 import { incidentHomeParts } from "./record/home.ts";
 import { asFinding, noteQuery } from "./record/of-queries.ts";
-import { followInIncident } from "./record/of-requests.ts";
-import { storeStep } from "./record/store-step.ts";
+import { noteRequestInIncident } from "./record/of-requests.ts";
+import { storeIncidentStep } from "./record/store-step.ts";
 import { incidentReportsPort } from "./reports/port.ts";
 import { takeAlerts } from "./take-alerts.ts";
 import { webhookToken } from "./webhook-token.ts";
@@ -47,29 +47,29 @@ export const incidentsFeature: Feature = {
   },
   start: startAlertChecks,
   async onRecorded(deps, tx, request, records) {
-    await followInIncident(deps, tx, request, records);
+    await noteRequestInIncident(deps, tx, request, records);
     await bindToIncident(deps, tx, request);
   },
   timed: {
-    onPoll: steerDrill,
+    onPoll: endDrillFaultIfNeeded,
     async notify(deps, tx, timed, notice) {
       const before = timed.incident === undefined ? null : await tx.incidents.get(timed.incident);
       if (before === null) return false;
       const happened = [{ kind: "evidence", text: notice.summary } as const];
-      await storeStep(deps, tx, { incident: before, happened, says: [notice] }, { actor: null, before });
+      await storeIncidentStep(deps, tx, { incident: before, happened, says: [notice] }, { actor: null, before });
       return true;
     },
-    afterPoll: async (deps, timed) => !(await followDrill(deps, timed)),
+    afterPoll: async (deps, timed) => !(await advanceDrill(deps, timed)),
   },
   async afterRead(deps, { asking, parsed }, given) {
     const answer = asFinding(given, asking);
     if (!isRefusal(answer)) noteQuery(deps, asking, parsed, answer);
     return answer;
   },
-  onChatEvent: hear,
+  onChatEvent: handleChannelEvent,
   async onUndelivered(deps, channelId) {
     const incident = await deps.store.incidents.inChannel(channelId);
-    if (incident?.room.channelId === channelId) await leaveClosedRoom(deps, incident);
+    if (incident?.room.channelId === channelId) await leaveClosedChannel(deps, incident);
   },
   home: (deps, mayRead) => incidentHomeParts(deps, mayRead("incident show")),
 };

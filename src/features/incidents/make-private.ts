@@ -1,7 +1,7 @@
 // Makes an open incident private. It is hidden at once, and its requests move once the new channel exists.
 
 import { digestJob } from "../../approvals/lifecycle/jobs.ts";
-import { nextStageJob } from "../../approvals/lifecycle/rings.ts";
+import { nextStageJob } from "../../approvals/lifecycle/escalation.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
@@ -10,20 +10,20 @@ import type { Incident } from "../../core/records/incident.ts";
 import { channelOf, isOngoing } from "../../core/records/incident.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
-import { isCovered, isOver } from "../../core/records/request.ts";
+import { isApprovedWithRun, isOver } from "../../core/records/request.ts";
 import { activeRunStates } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { inRoomOf } from "../../dispatch/privacy/of-request.ts";
-import { idOnly, oldMessagesStay } from "../../dispatch/privacy/words.ts";
+import { inChannelOf } from "../../dispatch/privacy/of-request.ts";
+import { idOnly, oldMessagesStay } from "../../dispatch/privacy/messages.ts";
 import { storeWithCard } from "../../dispatch/request/direct-cards.ts";
 import { cardKey } from "../../dispatch/request/messages.ts";
-import { follow } from "../../dispatch/request/transition.ts";
+import { writeEffects } from "../../dispatch/request/transition.ts";
 import { runMessage } from "../runbooks/model/run-message.ts";
 import { runKey } from "../runbooks/store-run.ts";
-import { hasEnded } from "./model/life.ts";
-import { inNewRoom } from "./model/open.ts";
+import { refuseEndedIncident } from "./model/lifecycle.ts";
+import { inNewChannel } from "./model/open.ts";
 import { changeIncident, livingMessages } from "./record/store-step.ts";
 
 const all = Number.MAX_SAFE_INTEGER;
@@ -39,14 +39,14 @@ export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promis
         `${id} is a drill, so it can't be private.`,
         "For real trouble, type `/ops incident --private`",
       );
-    if (!isOngoing(before)) return hasEnded(before);
+    if (!isOngoing(before)) return refuseEndedIncident(before);
     const reduce = (channelId: string, key: string, said: Message) =>
       tx.outbox.put({ ...postTo(channelId, key, said), living: true });
     for (const { to, key } of livingMessages(before, deps.inForce().incidents))
       await reduce(to.channelId, key, notice("lock", [`${id} is private.`]));
     for await (const request of requestsOf(tx, id)) {
       await tx.incidents.putPrivate(request.id, id);
-      if (!isCovered(request)) await reduce(request.card.channelId, cardKey(request), idOnly(request.id, id));
+      if (!isApprovedWithRun(request)) await reduce(request.card.channelId, cardKey(request), idOnly(request.id, id));
       for (const run of await tx.runs.list({ request: request.id, limit: all }))
         await reduce(run.channelId, runKey(run), idOnly(run.id, id));
     }
@@ -57,7 +57,7 @@ export function makePrivate(deps: Deps, { id }: Incident, actor: Person): Promis
     // The first of its people gets its messages where Slack refuses the channel.
     const people = [...new Set([actor.account.userId, ...before.people])];
     return {
-      incident: inNewRoom({ ...before, isPrivate: true, people }, deps.clock.now()),
+      incident: inNewChannel({ ...before, isPrivate: true, people }, deps.clock.now()),
       happened: [{ kind: "setting", text }],
     };
   });
@@ -77,18 +77,18 @@ export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<
         request: request.id,
       });
     const endedBefore = isOver(request) && (request.endedAt ?? 0) < incident.room.wantedAt;
-    if (isCovered(request) || endedBefore) continue;
+    if (isApprovedWithRun(request) || endedBefore) continue;
     // Those who have voted must still be able to take that back.
     const directTo = [...new Set([...(request.directTo ?? []), ...request.votes.map(({ voter }) => voter.userId)])];
     const next = {
-      ...inRoomOf(incident, request),
+      ...inChannelOf(incident, request),
       directTo,
       revision: request.revision + 1,
       moves: (request.moves ?? 0) + 1,
     };
     await storeWithCard(deps, tx, next);
     if (next.state === "pending" || next.state === "approved")
-      await follow(deps, tx, next, [nextStageJob(next, now), digestJob(next, now)]);
+      await writeEffects(deps, tx, next, [nextStageJob(next, now), digestJob(next, now)]);
   }
   return incident.announcedIn === null
     ? []

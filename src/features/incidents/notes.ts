@@ -2,29 +2,29 @@
 
 import { notice } from "../../core/messages/notice.ts";
 import { refOf } from "../../core/person.ts";
-import type { ChatEvent, ChatMessage } from "../../core/ports/rooms.ts";
-import { TryLater } from "../../core/ports/rooms.ts";
+import type { ChatEvent, ChatMessage } from "../../core/ports/incident-channels.ts";
+import { TryLater } from "../../core/ports/incident-channels.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { noteMost } from "../../core/records/incident.ts";
+import { maxNoteLength } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { credentialRefusal } from "../../core/secrets/credentials.ts";
 import { oneLine } from "../../core/text/one-line.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Happening } from "./model/step.ts";
+import type { NewTimelineEntry } from "./model/step.ts";
 import { changeIncident, recordHappening } from "./record/store-step.ts";
 
 const keyOf = ({ channelId, ts }: Pick<ChatMessage, "channelId" | "ts">): string => `message:${channelId}:${ts}`;
 
 /** Returns the text after the verb, from `!note the cache is cold` or from a mention. */
-const wordsIn = (text: string): string => oneLine(text.replace(/^\s*(?:!|<?@\S+)?\s*(?<=[!\s])note\s+/i, ""), noteMost);
+const noteTextOf = (text: string): string => oneLine(text.replace(/^\s*(?:!|<?@\S+)?\s*(?<=[!\s])note\s+/i, ""), maxNoteLength);
 
 export async function addNote(
   deps: Deps,
   { id }: Incident,
   what: { readonly text: string } | { readonly ts: string },
-  asking: Pick<Asking, "person" | "channelId" | "message">,
+  asking: Pick<CommandContext, "person" | "channelId" | "message">,
 ): Promise<Incident | Refusal> {
   const happening = "ts" in what ? await marked(deps, what.ts, asking) : noteOf(what.text, asking.message);
   if (isRefusal(happening)) return happening;
@@ -38,7 +38,7 @@ export async function addNote(
   });
 }
 
-function noteOf(text: string, source: ChatMessage | undefined): Happening {
+function noteOf(text: string, source: ChatMessage | undefined): NewTimelineEntry {
   if (source === undefined) return { kind: "note", text };
   return { kind: "note", text, key: keyOf(source), message: { channelId: source.channelId, ts: source.ts } };
 }
@@ -47,8 +47,8 @@ function noteOf(text: string, source: ChatMessage | undefined): Happening {
 async function marked(
   deps: Deps,
   ts: string,
-  { channelId, message: given, person }: Pick<Asking, "person" | "channelId" | "message">,
-): Promise<Happening | Refusal> {
+  { channelId, message: given, person }: Pick<CommandContext, "person" | "channelId" | "message">,
+): Promise<NewTimelineEntry | Refusal> {
   const found = given?.ts === ts ? given : await fetched(deps, { channelId, ts, userId: person.account.userId });
   if (isRefusal(found)) return found;
   if (found === null)
@@ -61,7 +61,7 @@ async function marked(
   if (leak !== null) return leak;
   const author = found.userId === null ? null : await deps.people.person(found.userId);
   return {
-    ...noteOf(wordsIn(found.text) || "(a file or a picture)", found),
+    ...noteOf(noteTextOf(found.text) || "(a file or a picture)", found),
     at: Math.floor(Number(ts) * 1_000),
     by: author === null || isRefusal(author) ? null : refOf(author),
   };
@@ -82,12 +82,12 @@ async function fetched(
   }
 }
 
-export async function followMessage(
+export async function syncEditedMessage(
   deps: Deps,
   event: Extract<ChatEvent, { kind: "edited" | "deleted" }>,
 ): Promise<void> {
   if ((await deps.store.incidents.entries(keyOf(event))).length === 0) return;
-  const text = event.kind === "edited" ? wordsIn(event.text) : "";
+  const text = event.kind === "edited" ? noteTextOf(event.text) : "";
   await deps.store.transact(async (tx) => {
     for (const entry of await tx.incidents.entries(keyOf(event))) {
       const incident = await tx.incidents.get(entry.incident);

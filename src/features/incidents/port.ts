@@ -1,26 +1,26 @@
 // Implements the port through which verbs find, declare, change and merge incidents.
 
-import { TryLater } from "../../core/ports/rooms.ts";
+import { TryLater } from "../../core/ports/incident-channels.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { leaveClosedRoom } from "./closed-room.ts";
+import { leaveClosedChannel } from "./closed-channel.ts";
 import { declareIncident, occasionOf } from "./declare.ts";
 import { makePrivate } from "./make-private.ts";
-import { actOn } from "./model/life.ts";
+import { actOn } from "./model/lifecycle.ts";
 import { mergeSteps } from "./model/merge.ts";
 import type { Incidents } from "./model/port.ts";
 import { addNote } from "./notes.ts";
 import { findIncident, findToChange } from "./record/find.ts";
-import { changeIncident, storeStep } from "./record/store-step.ts";
+import { changeIncident, storeIncidentStep } from "./record/store-step.ts";
 import { namedService } from "./service.ts";
 import { sendUpdate } from "./updates.ts";
 
 export function incidentsPort(deps: Deps): Incidents {
   /** Does the work on the incident that the person may change from here. */
-  const on = async <T>(id: string | undefined, asking: Asking, work: (incident: Incident) => Promise<T>) => {
+  const on = async <T>(id: string | undefined, asking: CommandContext, work: (incident: Incident) => Promise<T>) => {
     const found = await findToChange(deps, id, asking);
     return isRefusal(found) ? found : work(found);
   };
@@ -32,7 +32,7 @@ export function incidentsPort(deps: Deps): Incidents {
     async act(id, act, asking) {
       const found = await (act.kind === "join" ? findIncident : findToChange)(deps, id, asking);
       if (isRefusal(found)) return found;
-      if (act.kind === "reopen") await leaveClosedRoom(deps, found).catch(ignoreOutage);
+      if (act.kind === "reopen") await leaveClosedChannel(deps, found).catch(ignoreOutage);
       return changeIncident(deps, { id: found.id, actor: asking.person }, (incident) =>
         actOn(incident, act, occasionOf(deps, asking.person)),
       );
@@ -53,7 +53,7 @@ function ignoreOutage(error: unknown): void {
 async function merge(
   deps: Deps,
   typed: { readonly id: string | undefined; readonly into: string },
-  asking: Asking,
+  asking: CommandContext,
 ): Promise<Incident | Refusal> {
   const [one, other] = await Promise.all([
     findIncident(deps, typed.id, asking),
@@ -66,7 +66,7 @@ async function merge(
     const from = (await tx.incidents.get(one.id)) ?? one;
     const steps = mergeSteps(from, into, occasionOf(deps, actor));
     if (isRefusal(steps)) return steps;
-    await storeStep(deps, tx, steps[0], { actor, before: from });
+    await storeIncidentStep(deps, tx, steps[0], { actor, before: from });
     await tx.incidents.moveAlerts(from.id, into.id);
     return steps[1];
   });

@@ -9,14 +9,14 @@ import { channelOf } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
-import type { Asking } from "../../core/verbs/context.ts";
-import { whyNeverLet } from "../../dispatch/decide/never-let.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { settle } from "../../dispatch/handle.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import { settleArguments } from "../../dispatch/handle.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { invoke } from "../../dispatch/parse/invoke.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
-import { readAs } from "../../dispatch/read.ts";
+import { readAs } from "../../dispatch/handle-read.ts";
 
 export async function readerOf(deps: Deps, { readAs: userId }: Incident): Promise<Person | Refusal> {
   if (!userId.startsWith(accountPrefix)) return deps.people.person(userId);
@@ -31,7 +31,7 @@ export async function readerOf(deps: Deps, { readAs: userId }: Incident): Promis
 }
 
 /** A fault becomes a refusal: people wait for this answer, and its job would fail again without a word. */
-export async function readFor(handling: Handling, incident: Incident, command: string): Promise<Message | Refusal> {
+export async function readForIncident(handling: CommandDeps, incident: Incident, command: string): Promise<Message | Refusal> {
   try {
     return await read(handling, incident, command);
   } catch (error) {
@@ -44,22 +44,22 @@ export async function readFor(handling: Handling, incident: Incident, command: s
   }
 }
 
-async function read(handling: Handling, incident: Incident, command: string): Promise<Message | Refusal> {
+async function read(handling: CommandDeps, incident: Incident, command: string): Promise<Message | Refusal> {
   const { deps } = handling;
   const person = await readerOf(deps, incident);
   if (isRefusal(person)) return person;
   const parsed = parse(escapedText(command), deps.verbs);
   if (isRefusal(parsed)) return parsed;
-  const never = whyNeverLet(deps, parsed.action, person);
+  const never = checkEverAllowed(deps, parsed.action, person);
   if (never !== null) return never;
   const ports = handling.portsFor(person, parsed.action);
-  const asking: Asking = {
+  const asking: CommandContext = {
     person,
     requestedAt: deps.clock.now(),
     channelId: channelOf(incident) ?? "",
     isShared: true,
   };
-  const settled = settle(parsed, asking);
+  const settled = settleArguments(parsed, asking);
   const context = { objects: [], cluster: incident.service?.cluster ?? null, namespace: null };
   const invoked = isRefusal(settled) ? settled : await invoke(ports.clusters, settled, context);
   if (isRefusal(invoked)) return invoked;

@@ -3,19 +3,19 @@
 import type { Service } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import type { Asking } from "../../core/verbs/context.ts";
-import { whyNeverLet } from "../../dispatch/decide/never-let.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { isBuiltInKind } from "../../dispatch/parse/kind-words.ts";
-import { channelDefaults } from "../../dispatch/parse/place.ts";
+import { isBuiltInKind } from "../../dispatch/parse/kind-names.ts";
+import { channelDefaults } from "../../dispatch/parse/default-scope.ts";
 import { resolveTarget } from "../../dispatch/parse/resolve.ts";
 import { readTarget } from "../../dispatch/parse/target.ts";
-import type { PlaceContext } from "../../dispatch/parse/target-query.ts";
+import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
 import { namesIn } from "./model/open.ts";
 
-const patienceMs = 1_500;
+const timeoutMs = 1_500;
 /** More words of a title are not looked up. */
-const wordsMost = 12;
+const maxTitleWords = 12;
 
 export function defaultCluster({ clusters }: Pick<Deps, "clusters">): string | null {
   const all = clusters.all();
@@ -23,9 +23,9 @@ export function defaultCluster({ clusters }: Pick<Deps, "clusters">): string | n
 }
 
 /** The first word that names a workload, else a namespace or cluster, else the channel's own place. */
-export async function serviceInTitle(deps: Deps, title: string, asking: Asking): Promise<Service | null> {
-  const words = namesIn(title).slice(0, wordsMost);
-  const usual = await usualPlace(deps, asking);
+export async function serviceInTitle(deps: Deps, title: string, asking: CommandContext): Promise<Service | null> {
+  const words = namesIn(title).slice(0, maxTitleWords);
+  const usual = await defaultScope(deps, asking);
   const named = words.find((word) => deps.clusters.get(word) !== null);
   const place = named === undefined || named === usual.cluster ? usual : { cluster: named, namespace: null };
   const answers = await Promise.all(words.map((word) => lookUp(deps, word, { asking, place })));
@@ -39,8 +39,8 @@ export async function serviceInTitle(deps: Deps, title: string, asking: Asking):
 }
 
 /** A whole name counts as it is: not every service is a workload, and a workload may be gone. */
-export async function namedService(deps: Deps, text: string, asking: Asking): Promise<Service | Refusal> {
-  const place = await usualPlace(deps, asking);
+export async function namedService(deps: Deps, text: string, asking: CommandContext): Promise<Service | Refusal> {
+  const place = await defaultScope(deps, asking);
   const found = await lookUp(deps, text, { asking, place });
   if (found !== null && !isRefusal(found)) return found;
   const parts = readTarget(text, isBuiltInKind);
@@ -56,9 +56,9 @@ export async function namedService(deps: Deps, text: string, asking: Asking): Pr
   );
 }
 
-type Where = Pick<PlaceContext, "cluster" | "namespace">;
+type Where = Pick<DefaultScope, "cluster" | "namespace">;
 
-async function usualPlace(deps: Deps, { channelId }: Asking): Promise<Where> {
+async function defaultScope(deps: Deps, { channelId }: CommandContext): Promise<Where> {
   const channel = await deps.people.channel(channelId);
   const { cluster, namespace } = channelDefaults(deps, channelId, isRefusal(channel) ? "" : channel.name);
   return { cluster: cluster ?? defaultCluster(deps), namespace };
@@ -68,16 +68,16 @@ async function usualPlace(deps: Deps, { channelId }: Asking): Promise<Where> {
 async function lookUp(
   deps: Deps,
   text: string,
-  { asking: { person }, place }: { readonly asking: Asking; readonly place: Where },
+  { asking: { person }, place }: { readonly asking: CommandContext; readonly place: Where },
 ): Promise<Service | Refusal | null> {
-  if (whyNeverLet(deps, { name: "status", kind: "read" }, person) !== null) return null;
+  if (checkEverAllowed(deps, { name: "status", kind: "read" }, person) !== null) return null;
   const over = new AbortController();
   const target = await Promise.race([
     resolveTarget(deps.clusters.as({ kind: "person", person, role: null }), {
       ...{ verb: "incident", text, cluster: null, namespace: null, spec: { kinds: [], scope: "object-or-scope" } },
       ...{ context: { objects: [], ...place }, commandWith: (other) => `incident service ${other}` },
     }),
-    deps.clock.wait(patienceMs, over.signal).then(() => null),
+    deps.clock.wait(timeoutMs, over.signal).then(() => null),
   ]).finally(() => over.abort());
   if (target === null || isRefusal(target)) return target;
   if (target.kind === "everything") return null;

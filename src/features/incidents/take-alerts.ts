@@ -11,30 +11,30 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { FiredAlert, SentAlert } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { isOngoing, mostOngoing } from "../../core/records/incident.ts";
+import { isOngoing, maxOngoingIncidents } from "../../core/records/incident.ts";
 import { alertSources } from "../../dispatch/decide/alert-firing.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { type AlertNews, type BegunAlert, needsCheck, newsOf } from "./alert-news.ts";
+import { type AlertChanges, type BegunAlert, needsCheck, alertChangesOf } from "./alert-changes.ts";
 import { announcementChannel, occasionOf } from "./declare.ts";
-import type { Rated } from "./model/alerts.ts";
+import type { RatedAlert } from "./model/alerts.ts";
 import { alertNames, subjectOf, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "./model/alerts.ts";
 import { isAboutTheSame, openIncident } from "./model/open.ts";
-import type { Happening, IncidentStep } from "./model/step.ts";
-import { commandButton } from "./model/words.ts";
+import type { NewTimelineEntry, IncidentStep } from "./model/step.ts";
+import { commandButton } from "./model/message-parts.ts";
 import { listAlerts } from "./record/alert-sources.ts";
-import { storeStep } from "./record/store-step.ts";
+import { storeIncidentStep } from "./record/store-step.ts";
 
 /** Incidents that alerts open on one cluster within this time probably have one cause. */
 const linkedWithinMs = 300_000;
-const linksMost = 10;
+const maxLinks = 10;
 /** Alerts open no more incidents than this, so that people can still declare theirs. The rest share one incident. */
-const mostByAlerts = mostOngoing / 2;
+const maxOpenedByAlerts = maxOngoingIncidents / 2;
 const overflow = { title: "Alerts of many more services", service: null };
 
 type Subject = Pick<Incident, "title" | "service">;
 
-interface Taking {
+interface AlertTx {
   readonly deps: Deps;
   readonly tx: Tx;
   readonly actor: Person;
@@ -48,12 +48,12 @@ export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): P
   const isChecked = alertSources(deps).length > 0 && (await needsCheck(deps.store.incidents, delivered));
   const listing = isChecked ? await listAlerts(deps) : null;
   const trusted = deps.inForce().incidents.alerts?.trusted ?? {};
-  await withTaking(deps, async (taking) => {
+  await withAlertTx(deps, async (taking) => {
     const { tx } = taking;
-    const news = await newsOf(tx.incidents, delivered, { now: deps.clock.now(), listing, trusted });
-    await storeNews(taking, { ...news, ended: [] });
+    const news = await alertChangesOf(tx.incidents, delivered, { now: deps.clock.now(), listing, trusted });
+    await storeAlertChanges(taking, { ...news, ended: [] });
     await noteTruncation(taking, delivered);
-    await storeNews(taking, { begun: [], ended: news.ended, updated: [] });
+    await storeAlertChanges(taking, { begun: [], ended: news.ended, updated: [] });
     if (isChecked || news.begun.length > 0) for (const job of alertCheckJobs(deps)) await tx.jobs.put(job);
   });
   deps.nudge();
@@ -66,7 +66,7 @@ export function alertCheckJobs(deps: Deps): readonly Job[] {
 }
 
 /** One transaction, as the account of the webhook. */
-export async function withTaking(deps: Deps, work: (taking: Taking) => Promise<void>): Promise<void> {
+export async function withAlertTx(deps: Deps, work: (taking: AlertTx) => Promise<void>): Promise<void> {
   const { accounts, incidents: config } = deps.inForce();
   const account = accounts.find(({ name }) => name === config.alerts?.account);
   if (account === undefined) throw new Error("incidents.alerts names no account");
@@ -78,7 +78,7 @@ export async function withTaking(deps: Deps, work: (taking: Taking) => Promise<v
   });
 }
 
-export async function storeNews(taking: Taking, { begun, ended, updated }: AlertNews): Promise<void> {
+export async function storeAlertChanges(taking: AlertTx, { begun, ended, updated }: AlertChanges): Promise<void> {
   const homes = Map.groupBy(begun, ({ firedIn = "" }) =>
     taking.open.get(firedIn)?.isPrivate === false ? firedIn : null,
   );
@@ -88,7 +88,7 @@ export async function storeNews(taking: Taking, { begun, ended, updated }: Alert
 }
 
 /** Alertmanager leaves out what is over `max_alerts`, and sends it once the group is small enough. */
-async function noteTruncation(taking: Taking, delivered: readonly SentAlert[]): Promise<void> {
+async function noteTruncation(taking: AlertTx, delivered: readonly SentAlert[]): Promise<void> {
   const group = delivered[0]?.group;
   if (group === undefined) return;
   const known = group.isTruncated ? await taking.tx.incidents.alerts(delivered.map(({ key }) => key)) : [];
@@ -105,7 +105,7 @@ async function noteTruncation(taking: Taking, delivered: readonly SentAlert[]): 
 }
 
 export async function setTruncatedGroups(
-  taking: Taking,
+  taking: AlertTx,
   id: string,
   truncatedGroups: readonly string[],
 ): Promise<void> {
@@ -123,7 +123,7 @@ function allClear(incident: Incident): readonly Message[] {
 
 export const isAbout = (incident: Incident, alert: FiredAlert): boolean => takesAlertsOf(incident, subjectOf(alert));
 
-async function begin(taking: Taking, fresh: readonly BegunAlert[]): Promise<void> {
+async function begin(taking: AlertTx, fresh: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = taking;
   const config = deps.inForce().incidents;
   // A private incident takes no alerts: an outage must not hide in it.
@@ -146,7 +146,7 @@ async function begin(taking: Taking, fresh: readonly BegunAlert[]): Promise<void
     );
     if (worst === null) continue;
     const own = subjectOf(worst.alert);
-    const isFull = open.size >= mostByAlerts;
+    const isFull = open.size >= maxOpenedByAlerts;
     let id = homeOf(own) ?? (isFull ? homeOf(overflow) : undefined);
     if (id === undefined) {
       id = await opened(taking, isFull ? overflow : { ...own, ...worst });
@@ -167,7 +167,7 @@ function takesAlertsOf({ service: a, title }: Subject, other: Subject): boolean 
     : a?.namespace === b?.namespace && title === other.title;
 }
 
-async function opened(taking: Taking, subject: Subject & Partial<Rated>): Promise<string> {
+async function opened(taking: AlertTx, subject: Subject & Partial<RatedAlert>): Promise<string> {
   const { deps, tx, actor, announcedIn, open } = taking;
   const occasion = occasionOf(deps, actor);
   const near = [...open.values()]
@@ -176,15 +176,15 @@ async function opened(taking: Taking, subject: Subject & Partial<Rated>): Promis
         declaredBy.userId === occasion.by.userId && !isPrivate && occasion.now - declaredAt <= linkedWithinMs,
     )
     .filter(({ service }) => service?.cluster === subject.service?.cluster)
-    .slice(0, linksMost);
+    .slice(0, maxLinks);
   const id = await tx.incidents.nextId();
   await store(taking, openIncident(id, { ...subject, announcedIn, linked: near.map((one) => one.id) }, occasion), null);
-  for (const other of near.filter(({ linked }) => linked.length < linksMost))
+  for (const other of near.filter(({ linked }) => linked.length < maxLinks))
     await store(taking, { incident: { ...other, linked: [...other.linked, id] } }, other);
   return id;
 }
 
-async function join(taking: Taking, id: string, sent: readonly BegunAlert[]): Promise<void> {
+async function join(taking: AlertTx, id: string, sent: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = taking;
   const before = open.get(id);
   if (before === undefined) throw new Error(`${id} is not open`);
@@ -206,7 +206,7 @@ async function join(taking: Taking, id: string, sent: readonly BegunAlert[]): Pr
     })),
   );
   const { all, firing } = before.alerts;
-  const began: Happening = { kind: "alert", text: `${alertNames(alerts)} began to fire.` };
+  const began: NewTimelineEntry = { kind: "alert", text: `${alertNames(alerts)} began to fire.` };
   const told = [...(all > 0 && firing === 0 ? [began] : []), ...happened];
   await store(
     taking,
@@ -227,7 +227,7 @@ async function join(taking: Taking, id: string, sent: readonly BegunAlert[]): Pr
 }
 
 /** Only a person ends the incident. */
-async function end(taking: Taking, id: string, alerts: readonly KnownAlert[]): Promise<void> {
+async function end(taking: AlertTx, id: string, alerts: readonly KnownAlert[]): Promise<void> {
   const before = await taking.tx.incidents.get(id);
   if (before === null) return;
   const firing = before.alerts.firing - alerts.length;
@@ -245,6 +245,6 @@ async function end(taking: Taking, id: string, alerts: readonly KnownAlert[]): P
   );
 }
 
-async function store({ deps, tx, actor, open }: Taking, step: IncidentStep, before: Incident | null): Promise<void> {
-  open.set(step.incident.id, await storeStep(deps, tx, step, { actor, before }));
+async function store({ deps, tx, actor, open }: AlertTx, step: IncidentStep, before: Incident | null): Promise<void> {
+  open.set(step.incident.id, await storeIncidentStep(deps, tx, step, { actor, before }));
 }

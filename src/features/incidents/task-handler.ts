@@ -2,10 +2,10 @@
 
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 
 export type TaskHandler = (
-  handling: Handling,
+  handling: CommandDeps,
   incident: Incident,
   job: Job,
 ) => Promise<undefined | { readonly againAt: number }>;

@@ -10,8 +10,8 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { reminderDue } from "./model/due.ts";
-import { hasEnded } from "./model/life.ts";
-import { commandButton, headline, incidentIcon, lengthText, roomSpan, updateButton } from "./model/words.ts";
+import { refuseEndedIncident } from "./model/lifecycle.ts";
+import { commandButton, headline, incidentIcon, lengthText, incidentChannelSpan, updateButton } from "./model/message-parts.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
@@ -24,7 +24,7 @@ export async function sendUpdate(deps: Deps, { id }: Incident, text: string, act
     incident.isPrivate ? channelOf(incident) : (configured ?? incident.announcedIn);
   const sent = await changeIncident(deps, { id, actor }, async (incident, tx) => {
     const channelId = readers(incident);
-    if (incident.state === "merged") return hasEnded(incident);
+    if (incident.state === "merged") return refuseEndedIncident(incident);
     if (channelId === null)
       return refuse(
         "busy",
@@ -34,7 +34,7 @@ export async function sendUpdate(deps: Deps, { id }: Incident, text: string, act
     const said = message(`Update on ${id}: ${headline(incident)}`, [
       { kind: "text", icon: incidentIcon(incident), text: [bold(headline(incident))] },
       { kind: "text", text: [text] },
-      { kind: "small", text: [`Update from ${actor.name} · `, roomSpan(incident)] },
+      { kind: "small", text: [`Update from ${actor.name} · `, incidentChannelSpan(incident)] },
     ]);
     if (channelId !== channelOf(incident))
       await tx.outbox.put(postTo(channelId, `${id}:update:${incident.revision}`, said));

@@ -2,7 +2,7 @@
 import type { Config } from "../../core/config/config.ts";
 import type { ServeContext } from "../../dispatch/feature.ts";
 
-const shortest = 16;
+const minTokenLength = 16;
 
 /** null where there is no webhook. Throws where the token is missing or can be guessed. */
 export function webhookToken(
@@ -11,8 +11,8 @@ export function webhookToken(
 ): string | null {
   if (alerts === undefined) return null;
   const token = named?.(alerts.tokenEnv)?.trim() ?? "";
-  if (token.length >= shortest) return token;
+  if (token.length >= minTokenLength) return token;
   throw new Error(
-    `${alerts.tokenEnv} is ${token === "" ? "not set" : "too short"}: incidents.alerts needs a token of ${shortest} characters or more in it`,
+    `${alerts.tokenEnv} is ${token === "" ? "not set" : "too short"}: incidents.alerts needs a token of ${minTokenLength} characters or more in it`,
   );
 }

@@ -9,7 +9,7 @@ import { asAccount } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { readDataset } from "./model/dataset.ts";
-import { standingOf } from "./model/find.ts";
+import { readDatasetStatus } from "./model/find.ts";
 import type { Gate } from "./model/gate.ts";
 import { datasetsPort, type Reader } from "./port.ts";
 import type { LogRules } from "./rights.ts";
@@ -30,7 +30,7 @@ export async function readGate(deps: Reader, person: Person, text: string, rules
     ? ref
     : await readDataset(deps.clusters.as({ kind: "person", person, role: null }), ref);
   if (isRefusal(dataset)) return dataset;
-  return (await standingOf({ clock: deps.clock, datasets: datasetsPort(deps, person, rules) }, dataset)).gate;
+  return (await readDatasetStatus({ clock: deps.clock, datasets: datasetsPort(deps, person, rules) }, dataset)).gate;
 }
 
 /** A rule learns only whether the gate is open, and shows no result. */

@@ -1,7 +1,7 @@
 // Stores a dataset's validation results, so that they outlive their Jobs.
 
 import type { ObjectRef } from "../../core/kube/kube.ts";
-import { mostValidations, type Validation } from "../../core/records/quality.ts";
+import { maxValidations, type Validation } from "../../core/records/quality.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { hasPassed } from "./model/gate.ts";
 
@@ -9,10 +9,10 @@ import { hasPassed } from "./model/gate.ts";
 const idOf = ({ cluster, uid }: ObjectRef): string => `dataset ${cluster} ${uid}`;
 
 /** Newest first. Kubernetes counts in seconds: of two from the same second, the one that did not pass counts. */
-export function merged(kept: readonly Validation[], fresh: readonly Validation[]): readonly Validation[] {
-  return [...new Map([...fresh, ...kept].map((one) => [one.jobUid, one])).values()]
+export function mergeValidations(stored: readonly Validation[], fresh: readonly Validation[]): readonly Validation[] {
+  return [...new Map([...fresh, ...stored].map((one) => [one.jobUid, one])).values()]
     .sort((a, b) => b.at - a.at || Number(hasPassed(a)) - Number(hasPassed(b)))
-    .slice(0, mostValidations);
+    .slice(0, maxValidations);
 }
 
 export async function historyOf({ store }: Pick<Deps, "store">, dataset: ObjectRef): Promise<readonly Validation[]> {
@@ -20,7 +20,7 @@ export async function historyOf({ store }: Pick<Deps, "store">, dataset: ObjectR
 }
 
 /** Whoever waits gets their answer even when the database can't be written: the Jobs are read again next time. */
-export async function keep(
+export async function storeValidations(
   { store, clock, log }: Pick<Deps, "store" | "clock" | "log">,
   dataset: ObjectRef,
   fresh: readonly Validation[],
@@ -29,7 +29,7 @@ export async function keep(
   const id = idOf(dataset);
   try {
     await store.transact(async (tx) => {
-      const validations = merged((await tx.quality.get(id))?.validations ?? [], fresh);
+      const validations = mergeValidations((await tx.quality.get(id))?.validations ?? [], fresh);
       await tx.quality.put({ id, at: clock.now(), validations });
     });
   } catch (error) {

@@ -1,6 +1,6 @@
 // The feature for data quality: it reads the results of validations, and gives the policy the gates of datasets.
 import type { Feature } from "../../dispatch/feature.ts";
-import { followResult } from "./follow.ts";
+import { watchValidationResult } from "./watch-result.ts";
 import { withGates } from "./gate.ts";
 import { datasetsPort } from "./port.ts";
 
@@ -10,5 +10,5 @@ export const qualityFeature: Feature = {
     ({ deps }) =>
     (person) => ({ datasets: datasetsPort(deps, person) }),
   facts: withGates,
-  goals: { validation: (acting, goal, { signal }) => followResult(acting, { ...goal, signal }) },
+  goals: { validation: (acting, goal, { signal }) => watchValidationResult(acting, { ...goal, signal }) },
 };

@@ -3,29 +3,29 @@
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
-import { mostValidations, type Validation } from "../../core/records/quality.ts";
+import { maxValidations, type Validation } from "../../core/records/quality.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { jobStatus } from "../../kubernetes/job-status.ts";
 import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { historyOf, keep, merged } from "./history.ts";
+import { historyOf, storeValidations, mergeValidations } from "./history.ts";
 import { formatOf, shortName } from "./model/dataset.ts";
 import type { Dataset, Datasets, Validations } from "./model/port.ts";
 import { createdAt, readJob } from "./model/read-job.ts";
-import { type LogRules, logRulesOf, whyNoLogs } from "./rights.ts";
+import { type LogRules, logRulesOf, checkMayReadLogs } from "./rights.ts";
 
 export type Reader = Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "store" | "log">;
 
 /** For one dataset and one answer. */
-const mostLogs = 10;
+const maxLogs = 10;
 
 export function datasetsPort(deps: Reader, person: Person, rules: LogRules = logRulesOf(deps, person)): Datasets {
   const clusterNamed = (name: string) => clusterOf(deps.clusters.as({ kind: "person", person, role: null }), name);
   return {
-    async whyUnreadable(dataset, job) {
+    async checkReadable(dataset, job) {
       const cluster = clusterNamed(dataset.cluster);
-      return isRefusal(cluster) ? cluster : whyNoLogs(cluster, { person, rules, dataset }, [{ job, pod: job }]);
+      return isRefusal(cluster) ? cluster : checkMayReadLogs(cluster, { person, rules, dataset }, [{ job, pod: job }]);
     },
     async validations(dataset) {
       const cluster = clusterNamed(dataset.ref.cluster);
@@ -47,27 +47,27 @@ async function validationsOf(deps: Reader, dataset: Dataset, reading: Reading): 
   const jobs = await jobsOf(cluster, dataset);
   if (isRefusal(jobs)) return jobs;
   // After the Jobs: one that is read and deleted in between is in one of the two.
-  const kept = await historyOf(deps, dataset.ref);
-  const logs = [...kept, ...jobs.map(({ ref }) => ({ job: ref.name, pod: null }))];
-  const refusal = await whyNoLogs(cluster, { ...reading, dataset: dataset.ref }, logs);
+  const stored = await historyOf(deps, dataset.ref);
+  const logs = [...stored, ...jobs.map(({ ref }) => ({ job: ref.name, pod: null }))];
+  const refusal = await checkMayReadLogs(cluster, { ...reading, dataset: dataset.ref }, logs);
   if (refusal !== null) return refusal;
   const over = jobs.filter(({ object }) => jobStatus(object).kind !== "running");
   // A failed Job may stay for months, long after its result has left the history.
-  const oldest = kept[mostValidations - 1]?.at ?? 0;
+  const oldest = stored[maxValidations - 1]?.at ?? 0;
   const unread = over
-    .slice(0, mostLogs)
+    .slice(0, maxLogs)
     .filter(({ object }) => createdAt(object) >= oldest)
-    .filter(({ ref }) => !kept.some(({ jobUid }) => jobUid === ref.uid));
+    .filter(({ ref }) => !stored.some(({ jobUid }) => jobUid === ref.uid));
   const fresh: Validation[] = [];
   let missed: Refusal | null = null;
   for (const job of unread) {
     const read = await readJob({ cluster, format, whyNot: rules }, job);
     if (!isRefusal(read)) fresh.push(read);
     // An older one only leaves a gap in the trend.
-    else if (![...fresh, ...kept].some(({ at }) => at > createdAt(job.object))) missed ??= read;
+    else if (![...fresh, ...stored].some(({ at }) => at > createdAt(job.object))) missed ??= read;
   }
-  await keep(deps, dataset.ref, fresh);
-  const ended = merged(kept, fresh);
+  await storeValidations(deps, dataset.ref, fresh);
+  const ended = mergeValidations(stored, fresh);
   const running = jobs.find((job) => !over.includes(job) && createdAt(job.object) >= (ended[0]?.at ?? 0));
   return missed ?? { ended, running: running?.ref.name ?? null };
 }

@@ -19,7 +19,7 @@ export function logRulesOf(deps: Parameters<typeof checksPort>[0], person: Perso
   };
 }
 
-export async function whyNoLogs(
+export async function checkMayReadLogs(
   cluster: Cluster,
   { person, rules, dataset }: { readonly person: Person; readonly rules: LogRules; readonly dataset: ObjectRef },
   logs: readonly Pick<Validation, "job" | "pod">[],

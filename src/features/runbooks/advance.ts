@@ -1,6 +1,6 @@
 // The job that advances a runbook run as far as it can. All its state is stored, so it may die at any await.
 
-import { stepTitle } from "../../changes/procedure.ts";
+import { stepTitle } from "../../changes/runbook.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { Run } from "../../core/records/run.ts";
 import { activeRunStates, isActive } from "../../core/records/run.ts";
@@ -8,24 +8,24 @@ import { fill } from "../../core/runbooks/fill.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { rememberIn } from "../checks/remember.ts";
 import { approvalOf } from "./approval-of.ts";
-import { approvalTurn, changeTurn, undoTurn } from "./ask-step.ts";
-import { afterResult, movedTo } from "./course.ts";
-import { requestTurn } from "./follow-step.ts";
-import { confirmTurn, gateTurn, metricTurn, readTurn, waitTurn } from "./pause-turn.ts";
+import { runApprovalStep, runChangeStep, runUndoStep } from "./request-step.ts";
+import { afterResult, movedTo } from "./state-machine.ts";
+import { watchStepRequest } from "./watch-step.ts";
+import { runConfirmStep, checkStepGate, runMetricStep, runReadStep, runWaitStep } from "./passive-steps.ts";
 import { inThreadOf, mainJob, recordOfRun, runOfJob, sharesTarget, storeRun } from "./store-run.ts";
-import type { AtTurn, Move } from "./turn.ts";
-import { isCalledOff, stepFailed, valuesAt } from "./turn.ts";
+import type { StepContext, StepMove } from "./step-context.ts";
+import { isCalledOff, stepFailed, valuesAt } from "./step-context.ts";
 
 /** The run's own job comes at least this often, whatever else wakes the run. */
-const lookMs = 30_000;
+const pollIntervalMs = 30_000;
 /** How long a run waits for another one on its target. */
 const queuedForMs = 6 * 3_600_000;
 
 export async function advanceRun(
-  handling: Handling,
+  handling: CommandDeps,
   job: Job,
   signal: AbortSignal,
 ): Promise<undefined | { readonly againAt: number }> {
@@ -33,19 +33,19 @@ export async function advanceRun(
   while (!signal.aborted) {
     const run = await deps.store.runs.get(runOfJob(job));
     if (run === null || !isActive(run)) return undefined;
-    const until = deps.sealedBecause() === null ? await move(handling, run) : Infinity;
+    const until = deps.checkChangesAllowed() === null ? await move(handling, run) : Infinity;
     deps.nudge();
     const now = deps.clock.now();
     if (until <= now) continue;
-    if (job.id === mainJob(run, now).id) return { againAt: Math.min(until, now + lookMs) };
+    if (job.id === mainJob(run, now).id) return { againAt: Math.min(until, now + pollIntervalMs) };
     // The run's own job is in time for all that is later.
-    return until < now + lookMs && job.dueAt < run.turn.since + lookMs ? { againAt: until } : undefined;
+    return until < now + pollIntervalMs && job.dueAt < run.turn.since + pollIntervalMs ? { againAt: until } : undefined;
   }
   return { againAt: deps.clock.now() };
 }
 
 /** Returns when there is more to do; 0 means at once. */
-async function move(handling: Handling, run: Run): Promise<number> {
+async function move(handling: CommandDeps, run: Run): Promise<number> {
   const { deps } = handling;
   const { approved, procedure } = await approvalOf(deps.store, run.request);
   const now = deps.clock.now();
@@ -53,7 +53,7 @@ async function move(handling: Handling, run: Run): Promise<number> {
   const { position, name, role } = run.turn;
   const step = procedure.steps[position];
   if (step === undefined) throw new Error(`run ${run.id} has no step ${position}`);
-  const moved = await turnOf({ handling, approved, procedure, run, step, now });
+  const moved = await runCurrentStep({ handling, approved, procedure, run, step, now });
   if (moved.kind === "again") return 0;
   if (moved.kind === "wait") {
     const turn = { ...run.turn, needsTakeover: undefined, ...moved.turn };
@@ -77,30 +77,30 @@ async function move(handling: Handling, run: Run): Promise<number> {
   return 0;
 }
 
-async function turnOf(at: AtTurn): Promise<Move> {
+async function runCurrentStep(at: StepContext): Promise<StepMove> {
   const { handling, run, step } = at;
   const { work } = step;
-  if (run.turn.request !== undefined) return requestTurn(at, run.turn.request);
+  if (run.turn.request !== undefined) return watchStepRequest(at, run.turn.request);
   if (isCalledOff(at)) return stepFailed("The run was stopped.");
-  const gated = step.gate === undefined ? null : await gateTurn(at, step.gate);
+  const gated = step.gate === undefined ? null : await checkStepGate(at, step.gate);
   if (gated !== null) return gated;
   switch (work.kind) {
     case "command": {
       const isRead = handling.deps.verbs.get(work.command.verb)?.kind === "read";
-      return (isRead ? readTurn : changeTurn)(at, fill(work.command, valuesAt(at)));
+      return (isRead ? runReadStep : runChangeStep)(at, fill(work.command, valuesAt(at)));
     }
     case "undo-of":
-      return undoTurn(at, work.position);
+      return runUndoStep(at, work.position);
     case "wait":
-      return waitTurn(at, run.turn.since + work.forMs);
+      return runWaitStep(at, run.turn.since + work.forMs);
     case "until-back":
-      return waitTurn(at, run.backAt ?? 0);
+      return runWaitStep(at, run.backAt ?? 0);
     case "metric":
-      return metricTurn(at, work);
+      return runMetricStep(at, work);
     case "confirm":
-      return confirmTurn(at, fill(work.question, valuesAt(at)));
+      return runConfirmStep(at, fill(work.question, valuesAt(at)));
     case "approval":
-      return approvalTurn(at, work);
+      return runApprovalStep(at, work);
   }
 }
 
@@ -108,7 +108,7 @@ async function turnOf(at: AtTurn): Promise<Move> {
 async function leaveQueue(
   deps: Deps,
   tx: Tx,
-  { run, procedure, now }: Pick<AtTurn, "run" | "procedure" | "now">,
+  { run, procedure, now }: Pick<StepContext, "run" | "procedure" | "now">,
 ): Promise<number> {
   const active = await tx.runs.list({ states: activeRunStates, limit: 10_000 });
   const own = active.findIndex(({ id }) => id === run.id);

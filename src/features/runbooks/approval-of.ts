@@ -1,29 +1,29 @@
 // Loads and caches the request in which a runbook was approved. Its plan and votes are fixed once it has started.
 
-import { kept } from "../../core/async/kept.ts";
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Store } from "../../core/ports/store.ts";
-import { procedureIn } from "../../core/records/plan.ts";
-import type { ProcedureChange } from "../../core/records/procedure.ts";
+import { runbookChangeIn } from "../../core/records/plan.ts";
+import type { RunbookChange } from "../../core/records/planned-runbook.ts";
 import type { Request } from "../../core/records/request.ts";
 
 export interface Approval {
   /** Its state may be old. */
   readonly approved: Request;
-  readonly procedure: ProcedureChange;
+  readonly procedure: RunbookChange;
 }
 
-const mostKept = 32;
-const knownOf = kept((_: Store) => new Map<RequestId, Approval>());
+const maxCached = 32;
+const knownOf = memoizeWeak((_: Store) => new Map<RequestId, Approval>());
 
 export async function approvalOf(store: Store, id: RequestId): Promise<Approval> {
   const known = knownOf(store);
   const before = known.get(id);
   if (before !== undefined) return before;
   const approved = await store.requests.get(id);
-  const procedure = approved === null ? undefined : procedureIn(approved.plan);
+  const procedure = approved === null ? undefined : runbookChangeIn(approved.plan);
   if (approved === null || procedure === undefined) throw new Error(`${id} approved no procedure`);
-  if (known.size >= mostKept) known.clear();
+  if (known.size >= maxCached) known.clear();
   known.set(id, { approved, procedure });
   return { approved, procedure };
 }

@@ -10,7 +10,7 @@ import { datasetNamed, readGate } from "../quality/gate.ts";
 import { approvalOf } from "./approval-of.ts";
 
 /** null while it is open; `gate-closed` where waiting may open it. The policy is asked as if the person typed `quality`. */
-export async function whyClosed(deps: Deps, person: Person, dataset: string): Promise<Refusal | null> {
+export async function checkGateOpen(deps: Deps, person: Person, dataset: string): Promise<Refusal | null> {
   const hint = `To see it: \`/ops quality ${dataset}\``;
   const object = await datasetNamed(deps, dataset);
   if (isRefusal(object)) return object;
@@ -24,11 +24,11 @@ export async function whyClosed(deps: Deps, person: Person, dataset: string): Pr
 }
 
 /** Of a request that is a step of a run; null for any other. */
-export async function whyStepIsGated(deps: Deps, request: Request): Promise<Refusal | null> {
+export async function checkRequestGate(deps: Deps, request: Request): Promise<Refusal | null> {
   const run = request.under?.run === undefined ? null : await deps.store.runs.get(request.under.run);
   if (run === null) return null;
   const gate = (await approvalOf(deps.store, run.request)).procedure.steps[run.turn.position]?.gate;
   if (gate === undefined) return null;
   const person = await requesterOf(deps, request);
-  return isRefusal(person) ? person : whyClosed(deps, person, gate);
+  return isRefusal(person) ? person : checkGateOpen(deps, person, gate);
 }

@@ -1,15 +1,15 @@
 // The feature for runbooks and schedules: one approval starts a run, whose steps become requests of their own.
 
-import { procedureIn } from "../../core/records/plan.ts";
+import { runbookChangeIn } from "../../core/records/plan.ts";
 import { isOver } from "../../core/records/request.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { advanceRun } from "./advance.ts";
-import { whyStepIsGated } from "./gate.ts";
+import { checkRequestGate } from "./gate.ts";
 import { stepVerbs } from "./model/step-verbs.ts";
-import { proceduresPort } from "./port.ts";
+import { runbooksPort } from "./port.ts";
 import { scheduleDue } from "./schedule-due.ts";
-import { followProcedure, startProcedure } from "./start.ts";
-import { stopRun } from "./steer.ts";
+import { watchRunbook, startRunbook } from "./start.ts";
+import { stopRun } from "./control.ts";
 import { wakeJob } from "./store-run.ts";
 import { scheduleThings } from "./store-schedule.ts";
 
@@ -19,7 +19,7 @@ const requestOf = ({ request }: { readonly request: string }): string => request
 export const runbooksFeature: Feature = {
   name: "runbooks",
   ports(handling) {
-    const procedures = proceduresPort(handling);
+    const procedures = runbooksPort(handling);
     return () => ({ procedures });
   },
   privatePorts: {
@@ -43,7 +43,7 @@ export const runbooksFeature: Feature = {
   },
   internalVerbs: stepVerbs,
   jobs: { run: advanceRun, schedule: scheduleDue },
-  checkStart: whyStepIsGated,
+  checkStart: checkRequestGate,
   async onTransition({ clock }, tx, request) {
     const { id, under } = request;
     if (under?.run !== undefined && isOver(request))
@@ -51,9 +51,9 @@ export const runbooksFeature: Feature = {
   },
   async onCancel(deps, tx, { id, plan }, by) {
     // Whoever cancels a runbook means its run, and not only the watching of it.
-    if (procedureIn(plan) !== undefined) await stopRun(deps, tx, { id, by });
+    if (runbookChangeIn(plan) !== undefined) await stopRun(deps, tx, { id, by });
   },
-  changes: { procedure: startProcedure },
-  goals: { procedure: ({ deps }, _goal, { request, signal }) => followProcedure(deps, request, signal) },
+  changes: { procedure: startRunbook },
+  goals: { procedure: ({ deps }, _goal, { request, signal }) => watchRunbook(deps, request, signal) },
   temporary: ({ store }) => scheduleThings(store),
 };

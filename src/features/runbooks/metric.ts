@@ -2,7 +2,7 @@
 
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import type { Person } from "../../core/person.ts";
-import { askerOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/policy.ts";
 import type { GaugeServer } from "../../core/ports/systems.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
@@ -14,13 +14,13 @@ import { inSystem, whereOf } from "../../dispatch/plan/question.ts";
 
 type Metric = Extract<Pause, { kind: "metric" }>;
 
-export interface Reading {
+export interface MetricReading {
   readonly holds: boolean;
   readonly says: string;
 }
 
 /** Refuses what waiting can't fix: a wrong query, a missing server, or a policy that denies the read. */
-export async function readMetric(deps: Deps, metric: Metric, person: Person): Promise<Reading | Refusal> {
+export async function readMetric(deps: Deps, metric: Metric, person: Person): Promise<MetricReading | Refusal> {
   const { query, min, max, instance } = metric;
   const [server, other] = deps.systems.gauges().filter(({ name }) => instance === null || name === instance);
   if (server === undefined) return noSuchSystem(instance === null ? "prometheus" : `prometheus/${instance}`);
@@ -31,18 +31,18 @@ export async function readMetric(deps: Deps, metric: Metric, person: Person): Pr
       "The step must name one as its “instance”.",
     );
   const now = deps.clock.now();
-  const forbidden = whyNoMetrics(deps, server, { person, query });
+  const forbidden = checkMayReadMetrics(deps, server, { person, query });
   if (forbidden !== null) return forbidden;
   const values = await server.gauge.values(query, now);
   if (isRefusal(values)) return values.code === "bad-argument" ? values : { holds: false, says: values.message };
   if (values.length === 0) return { holds: false, says: "The query has no data." };
   const outside = values.find((value) => !(value >= (min ?? -Infinity) && value <= (max ?? Infinity)));
-  const says = `It is ${Number((outside ?? values[0] ?? 0).toPrecision(6))}, and must be ${boundsWords(metric)}.`;
+  const says = `It is ${Number((outside ?? values[0] ?? 0).toPrecision(6))}, and must be ${formatBounds(metric)}.`;
   return { holds: outside === undefined, says };
 }
 
 /** Asks the policy as if the person typed `metrics`. */
-export function whyNoMetrics(
+export function checkMayReadMetrics(
   deps: Deps,
   server: GaugeServer,
   { person, query }: { readonly person: Person; readonly query: string },
@@ -51,11 +51,11 @@ export function whyNoMetrics(
     inSystem(server.system, { cluster, environment: whereOf(deps).environmentOf(cluster) }),
   );
   const about = { args: { query }, places, risks: [], dryRun: false, now: deps.clock.now() };
-  const decision = decidePolicy(deps.policy(), { verb: "metrics", verbKind: "read", who: askerOf(person), ...about });
+  const decision = decidePolicy(deps.policy(), { verb: "metrics", verbKind: "read", who: policyRequesterOf(person), ...about });
   if (decision.kind === "deny") return denied(decision, { verb: "metrics" });
   return null;
 }
 
-export function boundsWords({ min, max }: Metric): string {
+export function formatBounds({ min, max }: Metric): string {
   return [...(min === null ? [] : [`at least ${min}`]), ...(max === null ? [] : [`at most ${max}`])].join(" and ");
 }

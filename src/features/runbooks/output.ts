@@ -1,11 +1,11 @@
 // Saves the log of a runbook step's Job, and shows it only to people who may read logs in its namespace.
 
 import { decidePolicy } from "../../approvals/policy/policy.ts";
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import { askerOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/policy.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { objectChanges } from "../../core/records/plan.ts";
@@ -18,20 +18,20 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { placesOf } from "../../kubernetes/live/places.ts";
 import { isJobKind } from "./model/step-verbs.ts";
-import type { AtTurn } from "./turn.ts";
-import { personAtTurn } from "./turn.ts";
+import type { StepContext } from "./step-context.ts";
+import { personOfStep } from "./step-context.ts";
 
-const kept = { tailLines: 100, limitBytes: 16_000 };
+const logLimits = { tailLines: 100, limitBytes: 16_000 };
 
 /** null where the step ran no Job, or the policy does not let the requester read logs there. */
-export async function outputOf(at: AtTurn, plan: Plan): Promise<Output | null> {
+export async function outputOf(at: StepContext, plan: Plan): Promise<Output | null> {
   const { deps } = at.handling;
   const job = objectChanges(plan.changes).find(
     (one) => one.operation === "create" && isJobKind(one.object.kind),
   )?.object;
   if (job === undefined) return null;
   const place = { cluster: job.cluster, namespace: job.namespace ?? "" };
-  const person = await personAtTurn(at);
+  const person = await personOfStep(at);
   if (isRefusal(person) || !policyLets(deps, person, place)) return null;
   const cluster = clusterOf(deps.clusters.as({ kind: "person", person, role: null }), job.cluster);
   const text = isRefusal(cluster) ? cluster : await newestLog(cluster, place.namespace, job.name);
@@ -53,7 +53,7 @@ async function newestLog(cluster: Cluster, namespace: string, job: string): Prom
     pod: textAt(pod, "metadata", "name"),
     container,
     previous: false,
-    ...kept,
+    ...logLimits,
   });
   return isRefusal(log) ? log : log.text;
 }
@@ -62,7 +62,7 @@ function policyLets(deps: Deps, person: Person, { cluster, namespace }: Omit<Out
   const places = placesOf(deps.clusters, { kind: "namespace", cluster, namespace });
   const about = { args: {}, places, risks: [], dryRun: false, now: deps.clock.now() };
   return (
-    decidePolicy(deps.policy(), { verb: "logs", verbKind: "read", who: askerOf(person), ...about }).kind === "allow"
+    decidePolicy(deps.policy(), { verb: "logs", verbKind: "read", who: policyRequesterOf(person), ...about }).kind === "allow"
   );
 }
 
@@ -75,7 +75,7 @@ async function maySee(deps: Deps, person: Person, output: Output): Promise<boole
 
 export async function resultsFor(deps: Deps, run: string, person: Person): Promise<readonly StepResult[]> {
   const asked = new Map<string, Promise<boolean>>();
-  return severalAtOnce(await deps.store.runs.results(run), 4, async (result) => {
+  return mapConcurrently(await deps.store.runs.results(run), 4, async (result) => {
     const { output } = result;
     if (output === undefined) return result;
     const place = `${output.cluster}:${output.namespace}`;

@@ -7,21 +7,21 @@ import type { Ports } from "../../core/ports/index.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { Plan, PlannedChange } from "../../core/records/plan.ts";
 import { effectChanges, objectChanges } from "../../core/records/plan.ts";
-import type { Command } from "../../core/records/procedure.ts";
+import type { Command } from "../../core/records/planned-runbook.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Executing } from "../../dispatch/handling.ts";
+import type { ExecutionDeps } from "../../dispatch/handling.ts";
 import { verbOf } from "../../dispatch/hooks.ts";
 import type { Invoked } from "../../dispatch/parse/invoke.ts";
 import { invoke } from "../../dispatch/parse/invoke.ts";
-import { isBuiltInKind } from "../../dispatch/parse/kind-words.ts";
+import { isBuiltInKind } from "../../dispatch/parse/kind-names.ts";
 import { readTarget } from "../../dispatch/parse/target.ts";
-import type { Preparing } from "../../dispatch/plan/prepare.ts";
-import { prepare } from "../../dispatch/plan/prepare.ts";
+import type { PlanInput } from "../../dispatch/plan/prepare.ts";
+import { preparePlan } from "../../dispatch/plan/prepare.ts";
 
-export type Planner = Pick<Executing, "deps" | "portsFor">;
+export type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
 
 export interface StepInvoked {
   readonly invoked: Invoked;
@@ -31,7 +31,7 @@ export interface StepInvoked {
 export async function invokeStep(
   { deps, portsFor }: Planner,
   command: Command,
-  asking: Asking,
+  asking: CommandContext,
 ): Promise<StepInvoked | Refusal> {
   const { verb, cluster, namespace } = command;
   const action = verbOf(deps, verb);
@@ -66,9 +66,9 @@ function hasPlace(target: string): boolean {
 export async function planStep(
   deps: Deps,
   { invoked: { action, args }, ports }: StepInvoked,
-  { asking, digestKey }: Pick<Preparing, "asking" | "digestKey">,
+  { asking, digestKey }: Pick<PlanInput, "asking" | "digestKey">,
 ): Promise<Plan | Refusal> {
-  const plan = await prepare(deps, ports, { action, args, asking, digestKey });
+  const plan = await preparePlan(deps, ports, { action, args, asking, digestKey });
   if (isRefusal(plan) || plan.followUp === null) return plan;
   return refuse("bad-argument", "Its manifest must be applied in two parts.", "Give each part a step of its own.");
 }

@@ -3,20 +3,20 @@
 import type { Tx } from "../../core/ports/store.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Procedures } from "./model/port.ts";
+import type { RunbookService } from "./model/port.ts";
 import { resultsFor } from "./output.ts";
 import type { Planner } from "./plan-step.ts";
-import { rehearseCommands, rehearseRunbook, rehearseSchedule } from "./rehearse-whole.ts";
-import { confirmRun, stopRun, takeBackSchedule } from "./steer.ts";
+import { dryRunCommands, dryRunRunbook, dryRunSchedule } from "./dry-run.ts";
+import { confirmRun, stopRun, takeBackSchedule } from "./control.ts";
 
-export function proceduresPort(planner: Planner): Procedures {
+export function runbooksPort(planner: Planner): RunbookService {
   const { deps } = planner;
   return {
     runbooks: () => deps.inForce().runbooks,
     calendars: () => deps.policy().calendars ?? [],
-    rehearse: (runbook, values, asking) => rehearseRunbook(planner, { runbook, values }, asking),
-    rehearseCommands: (title, steps, asking) => rehearseCommands(planner, { title, steps }, asking),
-    rehearseSchedule: (repeat, asking) => rehearseSchedule(planner, repeat, asking),
+    rehearse: (runbook, values, asking) => dryRunRunbook(planner, { runbook, values }, asking),
+    dryRunCommands: (title, steps, asking) => dryRunCommands(planner, { title, steps }, asking),
+    dryRunSchedule: (repeat, asking) => dryRunSchedule(planner, repeat, asking),
     runs: deps.store.runs,
     results: (run, person) => resultsFor(deps, run, person),
     schedules: deps.store.schedules,
@@ -27,7 +27,7 @@ export function proceduresPort(planner: Planner): Procedures {
 }
 
 async function steer<T>(deps: Deps, work: (tx: Tx) => Promise<T>): Promise<T | Refusal> {
-  const done = deps.recordSealedBecause() ?? (await deps.store.transact(work));
+  const done = deps.checkAuditWritable() ?? (await deps.store.transact(work));
   deps.nudge();
   return done;
 }

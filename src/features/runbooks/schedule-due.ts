@@ -1,8 +1,8 @@
 // The job of a schedule: at each due time it starts a run or says why not, and advances in the same transaction.
 
-import { haltedNow } from "../../approvals/lifecycle/words.ts";
+import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { backAt, isDayOf, nextTime } from "../../core/cron/times.ts";
-import { askerOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/policy.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { Schedule } from "../../core/records/run.ts";
 import { isActive } from "../../core/records/run.ts";
@@ -14,16 +14,16 @@ import { durationText } from "../../core/verbs/params.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { isPassing } from "../../dispatch/execute/execute.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import { isTransient } from "../../dispatch/execute/execute.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { stepQuestions } from "../../dispatch/plan/step-questions.ts";
-import { plainEvent } from "../../dispatch/record.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
 import { agentsHalted, haltNow } from "../../dispatch/request/on-hold.ts";
 import type { Approval } from "./approval-of.ts";
 import { approvalOf } from "./approval-of.ts";
 import { beginRun } from "./store-run.ts";
-import { endSchedule, nextOrEnd, tellOfSchedule } from "./store-schedule.ts";
-import { personAtTurn } from "./turn.ts";
+import { endSchedule, nextOrEnd, reportSchedule } from "./store-schedule.ts";
+import { personOfStep } from "./step-context.ts";
 
 /** A restart or a busy minute is no outage. */
 const lateMs = 5 * 60_000;
@@ -31,7 +31,7 @@ const retryMs = 5_000;
 const dayMs = 86_400_000;
 
 export async function scheduleDue(
-  handling: Handling,
+  handling: CommandDeps,
   { request: id }: Job,
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
@@ -40,13 +40,13 @@ export async function scheduleDue(
   const { nextAt, endsAt, timing } = schedule;
   const now = deps.clock.now();
   if (now < nextAt) return { againAt: nextAt };
-  if (deps.sealedBecause() !== null) return { againAt: now + retryMs };
+  if (deps.checkChangesAllowed() !== null) return { againAt: now + retryMs };
   const approval = await approvalOf(deps.store, id);
   const due = latestTime(timing, nextAt, now);
   const why =
     now >= endsAt
       ? null
-      : (whyNotThen(deps, schedule, { due, now }) ?? (await whyNotNow(handling, schedule, approval)));
+      : (skipReasonOfTime(deps, schedule, { due, now }) ?? (await skipReasonOfState(handling, schedule, approval)));
   if (isRefusal(why) && now - due <= lateMs - retryMs) return { againAt: now + retryMs };
   const againAt = nextOrEnd(schedule, now);
   await deps.store.transact(async (tx) => {
@@ -54,7 +54,7 @@ export async function scheduleDue(
     if (now >= endsAt) return endSchedule(deps, tx, schedule, { says: "Its end date has come.", by: null });
     const skip = (at: number, says: string): Promise<void> => {
       const event = plainEvent("schedule.skipped", { actor: null, details: { due: at, says } });
-      return tellOfSchedule(
+      return reportSchedule(
         deps,
         tx,
         { ...schedule, nextAt: at },
@@ -80,7 +80,7 @@ function latestTime(timing: Timing, first: number, now: number): number {
   return latest;
 }
 
-function whyNotThen(
+function skipReasonOfTime(
   deps: Deps,
   { timing, missed, except }: Schedule,
   { due, now }: { due: number; now: number },
@@ -97,8 +97,8 @@ function whyNotThen(
  * Returns why the run is skipped, such as a step that is known to be denied. A refusal means that it can't be known
  * now.
  */
-async function whyNotNow(
-  handling: Handling,
+async function skipReasonOfState(
+  handling: CommandDeps,
   { id, count }: Schedule,
   approval: Approval,
 ): Promise<string | null | Refusal> {
@@ -111,15 +111,15 @@ async function whyNotNow(
   if (before !== null && isActive(before)) return `Its run ${before.id} has not ended.`;
   const steps = stepQuestions({ ...procedure, repeat: null });
   if (steps.some(({ verbKind }) => verbKind === "change") && (await haltNow(deps)) !== null)
-    return haltedNow("halted").message;
+    return haltedRefusal("halted").message;
   if (approved.requester.agent !== undefined && (await agentsHalted(deps.store)) !== null)
-    return haltedNow("agents-halted").message;
-  const person = await personAtTurn({ handling, ...approval });
-  if (isRefusal(person)) return isPassing(person) ? person : person.message;
+    return haltedRefusal("agents-halted").message;
+  const person = await personOfStep({ handling, ...approval });
+  if (isRefusal(person)) return isTransient(person) ? person : person.message;
   for (const step of steps) {
     const decision = await decideNow(deps, {
       ...step,
-      who: askerOf(person),
+      who: policyRequesterOf(person),
       now: deps.clock.now(),
       dryRun: false,
       reason: approved.reason,

@@ -3,24 +3,24 @@
 import { changeView } from "../../changes/view.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import type { ProcedureChange } from "../../core/records/procedure.ts";
+import type { RunbookChange } from "../../core/records/planned-runbook.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isActive } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { lostOrHalted } from "../../dispatch/execute/step.ts";
-import type { CutShort, Executing, One } from "../../dispatch/handling.ts";
+import type { CutShort, ExecutionDeps, ChangeStep } from "../../dispatch/handling.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 import { beginRun } from "./store-run.ts";
 import { beginSchedule } from "./store-schedule.ts";
 
 type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShort;
 
-export async function startProcedure(
-  { deps }: Executing,
+export async function startRunbook(
+  { deps }: ExecutionDeps,
   approved: Request,
-  one: One<ProcedureChange>,
+  one: ChangeStep<RunbookChange>,
 ): Promise<Stepped> {
   const { index, change: procedure, holder } = one;
   const { title, repeat } = procedure;
@@ -37,9 +37,9 @@ export async function startProcedure(
   return { kind: "stopped", outcome: "failed", says: `${begun.message} Nothing was changed.` };
 }
 
-const lookMs = 500;
+const pollIntervalMs = 500;
 
-export async function followProcedure(
+export async function watchRunbook(
   { store, clock }: Deps,
   { id }: Request,
   signal: AbortSignal,
@@ -49,7 +49,7 @@ export async function followProcedure(
   while (!signal.aborted) {
     const run = await store.runs.get(id);
     if (run !== null && !isActive(run)) return { kind: run.state === "done" ? "reached" : "failed", says: run.says };
-    await clock.wait(lookMs, signal);
+    await clock.wait(pollIntervalMs, signal);
   }
   return { kind: "aborted", says: `The run goes on: \`/ops runs ${id}\`` };
 }

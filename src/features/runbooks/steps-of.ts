@@ -1,10 +1,10 @@
 // Fills in a runbook's parameters, and flattens it into one list of steps that a run goes through in order.
 
-import { stepTitle } from "../../changes/procedure.ts";
+import { stepTitle } from "../../changes/runbook.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { mapAt, numberAt, textAt } from "../../core/json/json.ts";
-import type { Command, Step, Work } from "../../core/records/procedure.ts";
-import { runLabel } from "../../core/records/procedure.ts";
+import type { Command, Step, Work } from "../../core/records/planned-runbook.ts";
+import { runLabel } from "../../core/records/planned-runbook.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { fill } from "../../core/runbooks/fill.ts";
@@ -12,7 +12,7 @@ import type { Pause, Runbook, RunbookStep, Task } from "../../core/runbooks/runb
 import { durationText } from "../../core/verbs/params.ts";
 import type { Verbs } from "../../dispatch/parse/parsed.ts";
 import { stepCommand } from "../../dispatch/parse/step-command.ts";
-import { boundsWords } from "./metric.ts";
+import { formatBounds } from "./metric.ts";
 import { createStep } from "./model/step-verbs.ts";
 
 interface Filling {
@@ -83,7 +83,7 @@ function workOf(declared: Task, here: Here): Made | Refusal {
         says: `take “${task.step}” back`,
       };
     default:
-      return { work: task, says: pauseWords(task) };
+      return { work: task, says: formatPause(task) };
   }
 }
 
@@ -122,7 +122,7 @@ function withGate({ work, says }: Made, gate: string | undefined): string {
   return `${work.kind === "wait" ? "wait until" : `${says}, once`} the gate of ${gate} is open`;
 }
 
-function pauseWords(pause: Pause): string {
+function formatPause(pause: Pause): string {
   switch (pause.kind) {
     case "wait":
       return `wait ${durationText(pause.forMs)}`;
@@ -131,6 +131,6 @@ function pauseWords(pause: Pause): string {
     case "approval":
       return `wait for ${pause.count} ${pause.count === 1 ? "approval" : "approvals"} from ${pause.from.join(" or ")}`;
     case "metric":
-      return `${pause.query} must be ${boundsWords(pause)}${pause.forMs > 0 ? ` for ${durationText(pause.forMs)}` : ""}`;
+      return `${pause.query} must be ${formatBounds(pause)}${pause.forMs > 0 ? ` for ${durationText(pause.forMs)}` : ""}`;
   }
 }

@@ -6,15 +6,15 @@ import { message, person } from "../../core/messages/message.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { AuditCode } from "../../core/records/audit.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
-import type { ProcedureChange } from "../../core/records/procedure.ts";
+import type { RunbookChange } from "../../core/records/planned-runbook.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Run } from "../../core/records/run.ts";
 import { isActive, needsTakeover } from "../../core/records/run.ts";
 import { visible } from "../../core/text/visible.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Recorded } from "../../dispatch/record.ts";
-import { plainEvent } from "../../dispatch/record.ts";
+import type { Recorded } from "../../dispatch/audit-events.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
 import { runMessage } from "./model/run-message.ts";
 import { callForTakeover, notifyOfFailedCleanup } from "./takeover-call.ts";
 
@@ -54,7 +54,7 @@ export async function storeRun(deps: Storing, tx: Tx, next: Run): Promise<boolea
   // An edit of a message notifies nobody.
   if (next.turn.confirmedBy === null && before?.turn.confirmedBy !== null)
     await tx.outbox.put({
-      ...threadMessage(next, `asks:${next.turn.position}`, notice(next, `please confirm: ${next.turn.says}`)),
+      ...threadMessage(next, `asks:${next.turn.position}`, runNotice(next, `please confirm: ${next.turn.says}`)),
       notifyApprovers: true,
     });
   if (needsTakeover(next) && before?.turn.needsTakeover !== true) await callForTakeover(deps, tx, next);
@@ -71,7 +71,7 @@ async function afterEnd(deps: Storing, tx: Tx, run: Run): Promise<void> {
   });
   // Of a run that somebody typed, its request tells them.
   if (state === "failed" && run.id !== run.request)
-    await tx.outbox.put({ ...threadMessage(run, "end", notice(run, says)), notifyApprovers: true });
+    await tx.outbox.put({ ...threadMessage(run, "end", runNotice(run, says)), notifyApprovers: true });
   if (state === "failed" && run.takeover !== undefined) await notifyOfFailedCleanup(deps, tx, run);
   for (const waiting of await tx.runs.list({ states: ["queued"], limit: 100 }))
     if (sharesTarget(waiting, run)) await tx.jobs.put(wakeJob(waiting, run.id, deps.clock.now()));
@@ -79,7 +79,7 @@ async function afterEnd(deps: Storing, tx: Tx, run: Run): Promise<void> {
 
 export const sharesTarget = (one: Run, other: Run): boolean => one.keys.some((key) => other.keys.includes(key));
 
-export function notice({ requester, title }: Pick<Run, "requester" | "title">, says: string): Message {
+export function runNotice({ requester, title }: Pick<Run, "requester" | "title">, says: string): Message {
   return message(`${title}: ${says}`, [
     { kind: "text", icon: "info", text: [person(requester.userId), ` ${visible(says)}`] },
   ]);
@@ -98,15 +98,15 @@ type OfRun = Partial<Recorded> & { readonly code: AuditCode };
 
 export async function recordOfRun(deps: Storing, tx: Tx, run: Run, { code, details, ...more }: OfRun): Promise<void> {
   const event = plainEvent(code, { actor: null, ...more, details: { run: run.id, ...details } });
-  await append(tx, { ...event, request: run.request }, deps.channels.audit);
+  await appendAudit(tx, { ...event, request: run.request }, deps.channels.audit);
 }
 
-export interface Beginning extends Pick<Run, "id" | "backAt"> {
+export interface RunStart extends Pick<Run, "id" | "backAt"> {
   readonly approved: Request;
-  readonly procedure: ProcedureChange;
+  readonly procedure: RunbookChange;
 }
 
-export async function beginRun(deps: Storing, tx: Tx, { id, backAt, approved, procedure }: Beginning): Promise<void> {
+export async function beginRun(deps: Storing, tx: Tx, { id, backAt, approved, procedure }: RunStart): Promise<void> {
   const now = deps.clock.now();
   const { title, steps, account, runbook, values } = procedure;
   const run: Run = {
@@ -130,7 +130,7 @@ export async function beginRun(deps: Storing, tx: Tx, { id, backAt, approved, pr
 }
 
 /** What a step creates has another name in each run, so its namespace is its target. */
-function keysOf({ runbook, title, steps, values }: ProcedureChange): readonly string[] {
+function keysOf({ runbook, title, steps, values }: RunbookChange): readonly string[] {
   const places = steps.flatMap(({ asks }) => (asks?.verbKind === "change" ? asks.places : []));
   const targets = places.map(({ cluster, namespace, kind, name, operation }) =>
     [cluster, namespace, ...(operation === "create" ? [] : [kind, name])].join("/"),

@@ -5,15 +5,15 @@ import type { Person } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
 import type { TemporaryThing } from "../../core/records/access.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
-import type { Repeat } from "../../core/records/procedure.ts";
+import type { Repeat } from "../../core/records/planned-runbook.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Schedule } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import { append } from "../../dispatch/append.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { plainEvent } from "../../dispatch/record.ts";
-import { noSuchSchedule } from "./model/chosen.ts";
-import { notice } from "./store-run.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
+import { noSuchSchedule } from "./model/args.ts";
+import { runNotice } from "./store-run.ts";
 
 /** Refuses, before it writes anything, where the schedule that it replaces has ended since. */
 export async function beginSchedule(
@@ -47,18 +47,18 @@ export async function endSchedule(
 ): Promise<void> {
   await tx.schedules.put({ ...schedule, nextAt: null });
   const event = plainEvent("schedule.ended", { actor: by, details: { says } });
-  await tellOfSchedule(deps, tx, schedule, { event, says: `has ended. ${says}` });
+  await reportSchedule(deps, tx, schedule, { event, says: `has ended. ${says}` });
 }
 
-export async function tellOfSchedule(
+export async function reportSchedule(
   deps: Deps,
   tx: Tx,
   schedule: Schedule,
   { event, says }: { readonly event: AuditEvent; readonly says: string },
 ): Promise<void> {
   const { id, title, channelId, nextAt } = schedule;
-  await append(tx, { ...event, request: id }, deps.channels.audit);
-  const said = notice(schedule, `Schedule ${id} (${title}) ${says}`);
+  await appendAudit(tx, { ...event, request: id }, deps.channels.audit);
+  const said = runNotice(schedule, `Schedule ${id} (${title}) ${says}`);
   const to = { channelId, thread: null };
   await tx.outbox.put({
     key: `${event.code}:${id}:${nextAt}`,
@@ -71,16 +71,16 @@ export async function tellOfSchedule(
   });
 }
 
-const mostRead = 1_000;
+const maxListed = 1_000;
 
 /** For `temp`. */
 export async function scheduleThings(store: Store): Promise<readonly TemporaryThing[]> {
-  const read = await store.schedules.active(mostRead);
+  const read = await store.schedules.active(maxListed);
   const things = read.map(({ id, title, timing, requester, endsAt }) => ({
     ...{ id, what: `Schedule: ${title}, ${timing.words}`, userId: requester.userId, from: null, until: endsAt },
   }));
-  const unread = read.length < mostRead ? 0 : (await store.schedules.countActive()) - read.length;
+  const unread = read.length < maxListed ? 0 : (await store.schedules.countActive()) - read.length;
   if (unread <= 0) return things;
-  const what = `There are ${read.length + unread} schedules. This list has only the ${mostRead} that act next.`;
+  const what = `There are ${read.length + unread} schedules. This list has only the ${maxListed} that act next.`;
   return [...things, { id: "schedules", what, userId: null, from: null, until: null, unread }];
 }

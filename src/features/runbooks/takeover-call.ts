@@ -1,5 +1,5 @@
 // Asks a run's approvers to take over its cleanup when that is refused for its requester.
-import { stepTitle } from "../../changes/procedure.ts";
+import { stepTitle } from "../../changes/runbook.ts";
 import { type Message, message } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { approvingUsers } from "../../core/records/request.ts";

@@ -1,12 +1,12 @@
 // The feature for upgrade windows: it announces a window, and reports which versions changed during it.
 import type { Feature } from "../../dispatch/feature.ts";
 import { advanceWindow } from "./job.ts";
-import { followFreeze } from "./stored.ts";
+import { syncWindowWithFreeze } from "./stored.ts";
 
 export const upgradesFeature: Feature = {
   name: "upgrades",
   jobs: { window: advanceWindow },
   async onSetting(deps, tx, request, change) {
-    if (change.setting === "freezes") await followFreeze(deps, tx, request, change);
+    if (change.setting === "freezes") await syncWindowWithFreeze(deps, tx, request, change);
   },
 };

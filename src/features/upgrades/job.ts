@@ -5,28 +5,28 @@ import { notice } from "../../core/messages/notice.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import { askerName } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent.ts";
 import { isInWindow } from "../../core/records/freezes.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { changesOnlySettings } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Checking } from "../../core/verbs/check.ts";
-import { append } from "../../dispatch/append.ts";
-import { unattended } from "../../dispatch/decide/unattended.ts";
+import type { CheckContext } from "../../core/verbs/check.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
+import { unattendedIdentity } from "../../dispatch/decide/unattended.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import type { Handling } from "../../dispatch/handling.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
-import { plainEvent } from "../../dispatch/record.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
 import { movedVersions, type VersionsRead } from "../../kubernetes/versions.ts";
 import { readVersions } from "./model/read-versions.ts";
 import { countdownMessage, timeLeft, type WindowReport, windowReportMessage, windowTitle } from "./render.ts";
 import { storedWindow, storeWindow, type UpgradeWindow } from "./stored.ts";
 
-const writesMost = 2_000;
+const maxWrites = 2_000;
 /** A reading that is later than this is named in the report. */
 const lateMs = 120_000;
 
-export async function advanceWindow(handling: Handling, job: Job): Promise<undefined | { readonly againAt: number }> {
+export async function advanceWindow(handling: CommandDeps, job: Job): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
   const seen = await storedWindow(deps.store, job.id.split(":")[1] ?? "");
   if (seen === null) return undefined;
@@ -60,7 +60,7 @@ export async function advanceWindow(handling: Handling, job: Job): Promise<undef
       outcome: report.gaps.length > 0 ? "failed" : "ok",
       details,
     });
-    await append(tx, { ...event, request: seen.request }, deps.channels.audit);
+    await appendAudit(tx, { ...event, request: seen.request }, deps.channels.audit);
     if (seen.until > seen.from) await post(tx, "report", said);
     await storeWindow(tx, name, null);
   });
@@ -68,20 +68,20 @@ export async function advanceWindow(handling: Handling, job: Job): Promise<undef
   return report === null ? { againAt: timeLeft(seen, now).againAt } : undefined;
 }
 
-async function versionsOf({ deps, portsFor }: Handling, { by, place }: UpgradeWindow): Promise<VersionsRead> {
-  const person = await unattended(deps, by);
+async function versionsOf({ deps, portsFor }: CommandDeps, { by, place }: UpgradeWindow): Promise<VersionsRead> {
+  const person = await unattendedIdentity(deps, by);
   if (isRefusal(person)) return { at: deps.clock.now(), running: [], gaps: [`${person.message} ${person.hint}`] };
   const [namespace = null] = place.namespaces;
   const targets = deps.clusters
     .all()
     .filter(({ name, environment }) => isInWindow(place, { cluster: name, environment, namespace }))
-    .map(({ name: cluster }): Checking["target"] =>
+    .map(({ name: cluster }): CheckContext["target"] =>
       namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
     );
   return readVersions({ person, ports: portsFor(person, { kind: "read", name: "versions" }) }, targets);
 }
 
-async function reportOf(handling: Handling, window: UpgradeWindow): Promise<WindowReport> {
+async function reportOf(handling: CommandDeps, window: UpgradeWindow): Promise<WindowReport> {
   const { before, from, until } = window;
   if (until <= from) return { changes: [], moved: [], gaps: [] };
   const { changes, gaps, isPrivate } = await changesIn(handling.deps, window);
@@ -116,7 +116,7 @@ async function changesIn(
     since: from,
     until,
     afterSeq: -1,
-    limit: writesMost,
+    limit: maxWrites,
   });
   const changes: string[][] = [];
   let isPrivate = false;
@@ -127,11 +127,11 @@ async function changesIn(
       changes.push([id, "private", "", ""]);
       isPrivate ||= !changesOnlySettings(request.plan);
     } else if (!changesOnlySettings(request.plan))
-      changes.push([id, request.plan.title, askerName(request.requester), request.state]);
+      changes.push([id, request.plan.title, formatRequester(request.requester), request.state]);
   }
   return {
     changes,
     isPrivate,
-    gaps: writes.length < writesMost ? [] : [`Only the first ${writesMost} writes are listed.`],
+    gaps: writes.length < maxWrites ? [] : [`Only the first ${maxWrites} writes are listed.`],
   };
 }

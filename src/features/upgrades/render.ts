@@ -2,7 +2,7 @@
 
 import { notRead } from "../../changes/render/gaps.ts";
 import { code, type Message, message, type Part, person, time } from "../../core/messages/message.ts";
-import { windowPlaceWords } from "../../core/records/freezes.ts";
+import { formatWindowScope } from "../../core/records/freezes.ts";
 import { visible } from "../../core/text/visible.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import type { UpgradeWindow } from "./stored.ts";
@@ -22,7 +22,7 @@ export function timeLeft(
 }
 
 export const windowTitle = ({ name, place }: UpgradeWindow): string =>
-  `Upgrade window ${name} for ${windowPlaceWords(place)}`;
+  `Upgrade window ${name} for ${formatWindowScope(place)}`;
 
 export function countdownMessage(window: UpgradeWindow, now: number): Message {
   const { name, from, until, by, reason } = window;

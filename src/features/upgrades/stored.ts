@@ -3,7 +3,7 @@
 import type { Json } from "../../core/json/json.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
-import { readSetFreezes, type WindowPlace } from "../../core/records/freezes.ts";
+import { readStoredFreezes, type WindowScope } from "../../core/records/freezes.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { entryOf, withEntry } from "../../dispatch/execute/setting-entry.ts";
@@ -11,7 +11,7 @@ import type { VersionsRead } from "../../kubernetes/versions.ts";
 
 export interface UpgradeWindow {
   readonly name: string;
-  readonly place: WindowPlace;
+  readonly place: WindowScope;
   /** The request that opened it. */
   readonly request: Request["id"];
   /** It was announced before its start. */
@@ -38,13 +38,13 @@ export async function storeWindow({ settings }: Tx, name: string, window: Upgrad
 }
 
 /** Runs in the transaction that sets or ends a freeze. */
-export async function followFreeze(
+export async function syncWindowWithFreeze(
   { clock }: Deps,
   tx: Tx,
   request: Request,
   { before, after }: { readonly before: Json; readonly after: Json },
 ): Promise<void> {
-  const [freeze] = readSetFreezes([after ?? before]) ?? [];
+  const [freeze] = readStoredFreezes([after ?? before]) ?? [];
   if (freeze?.window === undefined) return;
   const { name, until, reason, window } = freeze;
   const now = clock.now();

@@ -12,13 +12,13 @@ const rotationAge = { refreshMs: 3_600_000, maxAgeMs: 7_200_000 };
 /** `sourceOf` returns the source of a schedule that an outside system provides. */
 export function openOnCall(
   config: OnCallConfig,
-  keeperOf: (schedule: string) => ShiftSource | null,
+  sourceOf: (schedule: string) => ShiftSource | null,
   by: { readonly clock: Clock; readonly log: Log },
 ): OnCall {
   const schedules = config.schedules.map((schedule): Schedule => {
     const { name } = schedule;
     if (schedule.kind === "static") return { name, source: rotation(schedule.rotation), ...rotationAge };
-    const source = keeperOf(name);
+    const source = sourceOf(name);
     if (source === null) throw new Error(`Nothing keeps the on-call schedule ${name}.`);
     return { name, source, refreshMs: schedule.refreshMs, maxAgeMs: schedule.maxAgeMs };
   });

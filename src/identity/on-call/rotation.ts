@@ -4,7 +4,7 @@ import type { Shift, ShiftSource } from "../../core/ports/on-call.ts";
 import { momentIn } from "../../core/time/zone.ts";
 
 /** An upper bound. No query covers enough time to hold more handovers. */
-const handoversMost = 2_000;
+const maxHandovers = 2_000;
 const dayMs = 86_400_000;
 
 export function rotation(config: RotationConfig): ShiftSource {
@@ -22,7 +22,7 @@ function turnsOf({ members, zone, first, handoverMinute, days }: RotationConfig,
   const handover = (turn: number): number => momentIn(zone, Date.parse(first) + turn * days * dayMs, handoverMinute);
   const turns: Shift[] = [];
   let turn = Math.max(0, Math.floor((from - handover(0)) / (days * dayMs)) - 1);
-  for (const last = turn + handoversMost; turn < last && handover(turn) < until; turn += 1) {
+  for (const last = turn + maxHandovers; turn < last && handover(turn) < until; turn += 1) {
     const userId = members[turn % members.length];
     if (userId !== undefined) turns.push({ userId, label: userId, from: handover(turn), until: handover(turn + 1) });
   }

@@ -17,7 +17,7 @@ export interface Schedule {
   readonly maxAgeMs: number;
 }
 
-interface Heard {
+interface CachedShifts {
   readonly shifts: readonly Shift[];
   readonly at: number;
 }
@@ -27,10 +27,10 @@ const dayMs = 86_400_000;
 const backMs = 14 * dayMs;
 const aheadMs = 30 * dayMs;
 /** A source that did not answer is not asked again at every lookup of a person. */
-const askAgainMs = 30_000;
+const retryAfterMs = 30_000;
 
 export function makeOnCall(schedules: readonly Schedule[], { clock, log }: { clock: Clock; log: Log }): OnCall {
-  const asked = new Map(schedules.map((schedule) => [schedule.name, remembering(schedule, { clock, log })]));
+  const asked = new Map(schedules.map((schedule) => [schedule.name, cachedSchedule(schedule, { clock, log })]));
   const names = schedules.map((schedule) => schedule.name);
   return {
     schedules: () => names,
@@ -43,13 +43,13 @@ export function makeOnCall(schedules: readonly Schedule[], { clock, log }: { clo
 }
 
 /** Concurrent callers share one call to the source. */
-function remembering(
+function cachedSchedule(
   { name, source, refreshMs, maxAgeMs }: Schedule,
   { clock, log }: { clock: Clock; log: Log },
 ): () => Promise<readonly Shift[] | Refusal> {
-  let heard: Heard | null = null;
+  let cached: CachedShifts | null = null;
   let refused: { readonly refusal: Refusal; readonly at: number } | null = null;
-  let asking: Promise<void> | null = null;
+  let inFlight: Promise<void> | null = null;
   const isWithin = (at: number | undefined, ms: number): boolean =>
     at !== undefined && clock.now() >= at && clock.now() - at < ms;
   const ask = async (): Promise<void> => {
@@ -59,23 +59,23 @@ function remembering(
       if (refused === null) log.warn("an on-call schedule is not known", { schedule: name, why: shifts.message });
       refused = { refusal: shifts, at };
     } else {
-      heard = { shifts, at };
+      cached = { shifts, at };
       refused = null;
     }
   };
   return async () => {
-    if (!isWithin(heard?.at, refreshMs) && !isWithin(refused?.at, askAgainMs)) {
-      asking ??= ask().finally(() => {
-        asking = null;
+    if (!isWithin(cached?.at, refreshMs) && !isWithin(refused?.at, retryAfterMs)) {
+      inFlight ??= ask().finally(() => {
+        inFlight = null;
       });
-      await asking;
+      await inFlight;
     }
-    if (heard !== null && isWithin(heard.at, maxAgeMs)) return heard.shifts;
-    return refused?.refusal ?? notHeard(name);
+    if (cached !== null && isWithin(cached.at, maxAgeMs)) return cached.shifts;
+    return refused?.refusal ?? scheduleUnknownRefusal(name);
   };
 }
 
-export function notHeard(name: string, why = "its server has not answered for too long"): Refusal {
+export function scheduleUnknownRefusal(name: string, why = "its server has not answered for too long"): Refusal {
   return refuse(
     "schedule-unknown",
     `Can't read the on-call schedule “${name}”: ${why}.`,

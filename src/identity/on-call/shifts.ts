@@ -1,8 +1,8 @@
 // Finds in a list of shifts who is on call now and who begins next.
-import type { OnShift, Shift } from "../../core/ports/on-call.ts";
+import type { OnCallShifts, Shift } from "../../core/ports/on-call.ts";
 
 /** Pure. Merges one person's overlapping or adjacent shifts, so that the end is the real one. */
-export function shiftsAt(shifts: readonly Shift[], at: number): OnShift {
+export function shiftsAt(shifts: readonly Shift[], at: number): OnCallShifts {
   const whole = joined(shifts);
   const now = whole.filter((shift) => shift.from <= at && at < shift.until);
   const later = whole.filter((shift) => shift.from > at);

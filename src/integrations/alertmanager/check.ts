@@ -3,7 +3,7 @@
 import { waitingFor } from "../../core/async/waiting.ts";
 import type { SystemInstance } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Check, Checking, Verdict } from "../../core/verbs/check.ts";
+import type { Check, CheckContext, Verdict } from "../../core/verbs/check.ts";
 import { clusterIn } from "../../core/verbs/params.ts";
 import { placesOfInstance } from "../system/choose.ts";
 import { silencesElsewhere } from "./clusters.ts";
@@ -12,8 +12,8 @@ import { matchersText, type Silence } from "./silence-data.ts";
 import { system } from "./system.ts";
 
 const dayMs = 86_400_000;
-const mostDays = 7;
-const mostSilences = 20;
+const maxDays = 7;
+const maxSilences = 20;
 
 export const silencesCheck: Check = {
   name: "silences",
@@ -27,7 +27,7 @@ export const silencesCheck: Check = {
   },
 };
 
-async function checkServer({ ports, target }: Checking, server: SystemInstance): Promise<readonly Verdict[]> {
+async function checkServer({ ports, target }: CheckContext, server: SystemInstance): Promise<readonly Verdict[]> {
   const denied = ports.checks.denies("silences", placesOfInstance(system.name, server), { instance: server.name });
   if (denied !== null) return [{ unchecked: `${server.title}: ${denied}` }];
   const all = await waitingFor(server.title, (server.port as Alertmanager).silences());
@@ -51,13 +51,13 @@ function verdictsOf(active: readonly Silence[], { key, name, title }: SystemInst
     const on = matchersText(one.matchers);
     const days = Math.ceil((one.endsAt - one.startsAt) / dayMs);
     const wrong =
-      last.get(on) !== one ? "repeats another one" : days > mostDays ? `lasts ${days} days (limit ${mostDays})` : null;
+      last.get(on) !== one ? "repeats another one" : days > maxDays ? `lasts ${days} days (limit ${maxDays})` : null;
     const mend = /^\w[\w-]{3,63}$/.test(one.id)
       ? { label: "End it", command: `unsilence ${one.id} --instance ${name}` }
       : list;
     const says = `The silence of ${on} by ${one.createdBy} ${wrong}`;
     return { key: `${key} ${one.id}`, problem: wrong === null ? null : { says, mend } };
   });
-  const says = `${title} has ${active.length} silences in force (limit ${mostSilences})`;
-  return [{ key, problem: active.length > mostSilences ? { says, mend: list } : null }, ...each];
+  const says = `${title} has ${active.length} silences in force (limit ${maxSilences})`;
+  return [{ key, problem: active.length > maxSilences ? { says, mend: list } : null }, ...each];
 }

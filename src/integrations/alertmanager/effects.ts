@@ -1,6 +1,6 @@
 // Creates or ends an Alertmanager silence for an approved request.
 import { textAt } from "../../core/json/json.ts";
-import type { Effect, EffectKey, EffectsOf, Sent } from "../../core/ports/effects.ts";
+import type { Effect, EffectKey, EffectsOf, SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { readDuration } from "../../core/verbs/params.ts";
@@ -53,7 +53,7 @@ function making(port: Alertmanager, { on, input }: EffectChange, key: EffectKey)
   };
 }
 
-const refused = (refusal: Refusal): Sent => ({ kind: "refused", refusal });
+const refused = (refusal: Refusal): SendOutcome => ({ kind: "refused", refusal });
 
 function endingOwn(port: Alertmanager, key: EffectKey): Pick<Effect, "look" | "send"> {
   const find = async () => {

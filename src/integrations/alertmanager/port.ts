@@ -1,8 +1,8 @@
 // The port through which verbs use one Alertmanager.
 import type { ClusterView } from "../../core/config/cluster-scope.ts";
-import type { Sent } from "../../core/ports/effects.ts";
+import type { SendOutcome } from "../../core/ports/effects.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import type { JsonAsk } from "../https/json.ts";
+import type { JsonRequest } from "../https/json.ts";
 import type { Matcher } from "./matchers.ts";
 import type { Silence } from "./silence-data.ts";
 
@@ -27,6 +27,6 @@ export interface Alertmanager {
   /** When its process started, in ms. */
   startedAt(): Promise<number | Refusal>;
   /** A call that changes something. */
-  send(ask: JsonAsk, deadlineMs: number): Promise<Sent>;
+  send(ask: JsonRequest, deadlineMs: number): Promise<SendOutcome>;
   readonly longestSilenceMs: number;
 }

@@ -23,7 +23,7 @@ import { escapedText } from "../../core/verbs/command-text.ts";
 import type { Alert } from "./port.ts";
 
 /** The limit per alert name, so that one noisy rule does not hide the others. */
-const ofOneMost = 3;
+const maxPerName = 3;
 
 const levels: Readonly<Record<string, number>> = { page: 3, critical: 3, error: 2, high: 2, warning: 1, medium: 1 };
 const icons: readonly Icon[] = ["info", "medium", "high", "high"];
@@ -34,7 +34,7 @@ const subjects = [
   ...["persistentvolumeclaim", "node", "instance", "job"],
 ];
 
-export interface Asked {
+export interface AlertsView {
   /** The typed filter; "" for all alerts. */
   readonly which: string;
   readonly on: { readonly title: string };
@@ -43,7 +43,7 @@ export interface Asked {
   readonly elsewhere: readonly Alert[];
 }
 
-export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere }: Asked): Message {
+export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere }: AlertsView): Message {
   const active = found
     .filter(({ state }) => state === "active")
     .toSorted((a, b) => rank(b) - rank(a) || b.since - a.since);
@@ -86,7 +86,7 @@ function rowOf(group: readonly Alert[], scope: ClusterScope): readonly Piece[] {
   if (first === undefined) return [];
   const { alertname = "An alert without a name", severity = "" } = first.labels;
   const summary = first.annotations.summary ?? first.annotations.description ?? "";
-  const lines = group.slice(0, ofOneMost).map((alert): readonly Span[] => {
+  const lines = group.slice(0, maxPerName).map((alert): readonly Span[] => {
     const about = aboutOf(alert, scope);
     return [`${about === "" ? "since" : `${about}, since`} `, time(alert.since)];
   });

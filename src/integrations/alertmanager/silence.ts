@@ -1,14 +1,14 @@
 // `silence`: mutes the matching alerts for a time.
 
 import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } from "../../core/config/cluster-scope.ts";
-import { askerName } from "../../core/records/agent.ts";
-import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { formatRequester } from "../../core/records/agent.ts";
+import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
 import {
   asTyped,
   durationText,
-  durationWord,
+  formatDurationArg,
   readDuration,
-  said,
+  withKeyword,
   withExample,
   wordOf,
 } from "../../core/verbs/params.ts";
@@ -21,7 +21,7 @@ import { matchersText } from "./silence-data.ts";
 import { system } from "./system.ts";
 
 const lasts = { usage: "DURATION", summary: "how long, from when it is approved: 30m, 2h" };
-const shownMost = 5;
+const maxShown = 5;
 
 interface Facts {
   readonly matchers: readonly Matcher[];
@@ -43,7 +43,7 @@ export const silence = system.change({
   ],
   params: {
     matchers: asTyped({ usage: "MATCHERS", summary: "labels of the alerts, as Alertmanager takes them" }),
-    for: said("for", wordOf(lasts, withExample("silence service=checkout for 2h because REASON", readDuration))),
+    for: withKeyword("for", wordOf(lasts, withExample("silence service=checkout for 2h because REASON", readDuration))),
   },
   observe: async (alertmanager, { matchers: typed, for: ms }): Promise<Facts | Refusal> => {
     const given = readMatchers(typed);
@@ -58,10 +58,10 @@ export const silence = system.change({
   },
   decide: ({ matchers, hidden, view }, { for: ms }, { person, reason, requestId }) => {
     const on = matchersText(matchers);
-    const length = durationWord(ms);
+    const length = formatDurationArg(ms);
     return {
       title: `Silence ${on} for ${length}`,
-      ...{ effect: makeSilence, on, input: { for: length, by: askerName(person), why: reason ?? "" }, before: null },
+      ...{ effect: makeSilence, on, input: { for: length, by: formatRequester(person), why: reason ?? "" }, before: null },
       notes: [hiddenNote(hidden, view.scope), ...clustersNote(matchers, view)],
       undo:
         requestId === undefined
@@ -75,7 +75,7 @@ export const silence = system.change({
 function tooWide(matchers: readonly Matcher[]): Refusal | null {
   if (matchers.some(({ how, value }) => how === "=" && value !== "")) return null;
   const hint = "Add a label with its value, for example service=checkout.";
-  return mendedBy(
+  return withFixes(
     [{ matchers: `${matchersText(matchers)} LABEL=VALUE` }],
     refuse("bad-argument", "These matchers could hide every alert.", hint),
   );
@@ -87,7 +87,7 @@ function wrongLength(typed: string, ms: number, longestMs: number): Refusal | nu
   return refuse(
     "bad-argument",
     `A silence can last up to ${longest} here.`,
-    `Give a shorter time. Example: \`/ops silence ${/[`\n]/.test(typed) ? "MATCHERS" : typed} for ${durationWord(longestMs)} because REASON\``,
+    `Give a shorter time. Example: \`/ops silence ${/[`\n]/.test(typed) ? "MATCHERS" : typed} for ${formatDurationArg(longestMs)} because REASON\``,
   );
 }
 
@@ -101,8 +101,8 @@ function clustersNote(matchers: readonly Matcher[], view: ClusterView): readonly
 /** Uses the past tense, because the note stays on the card while the request waits. */
 function hiddenNote(hidden: readonly Alert[], scope: ClusterScope): string {
   if (hidden.length === 0) return "No alert was firing that it hides.";
-  const names = hidden.slice(0, shownMost).map((alert) => `${alert.labels.alertname} (${aboutOf(alert, scope)})`);
-  const more = hidden.length > shownMost ? `, and ${hidden.length - shownMost} more` : "";
+  const names = hidden.slice(0, maxShown).map((alert) => `${alert.labels.alertname} (${aboutOf(alert, scope)})`);
+  const more = hidden.length > maxShown ? `, and ${hidden.length - maxShown} more` : "";
   const count = hidden.length === 1 ? "1 alert was" : `${hidden.length} alerts were`;
   return `${count} firing that it hides: ${names.join(", ")}${more}.`;
 }

@@ -1,6 +1,6 @@
 // Lists Alertmanager's firing alerts with the same keys that its webhook gives them.
 
-import { mapInSlices } from "../../core/async/turns.ts";
+import { mapInSlices } from "../../core/async/event-loop.ts";
 import type { AlertSource } from "../../core/ports/signals.ts";
 import { firedAlert } from "../../core/records/alert.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -3,9 +3,9 @@
 import { emptyView } from "../../core/config/cluster-scope.ts";
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { Sent } from "../../core/ports/effects.ts";
+import type { SendOutcome } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { JsonApi, JsonAsk } from "../https/json.ts";
+import type { JsonApi, JsonRequest } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { effects } from "./effects.ts";
 import { type Matcher, matcherText } from "./matchers.ts";
@@ -37,7 +37,7 @@ export const system = defineSystem<Alertmanager, s.ValueOf<typeof settings>>({
     const found = await port.alerts([{ name: "alertname", how: "=", value: "none" }]);
     return isRefusal(found) ? found : null;
   },
-  standIn: async () => (await import("./stand-in.ts")).standIn(),
+  fakeSystem: async () => (await import("./fake.ts")).fakeAlertmanager(),
 });
 
 async function alerts(api: JsonApi, matchers: readonly Matcher[]): Promise<readonly Alert[] | Refusal> {
@@ -71,7 +71,7 @@ async function silences(api: JsonApi, withExpired: boolean): Promise<readonly Si
   return withExpired ? all : all.filter(({ state }) => state !== "expired");
 }
 
-async function send(api: JsonApi, ask: JsonAsk): Promise<Sent> {
+async function send(api: JsonApi, ask: JsonRequest): Promise<SendOutcome> {
   const answer = await api.send(ask);
   if (answer.kind !== "answer") return answer;
   // Newer versions answer with an error for a silence that is gone. The read-back decides the outcome.

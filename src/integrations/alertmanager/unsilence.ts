@@ -1,14 +1,14 @@
 // `unsilence`: ends a silence early, whoever created it.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { durationWord, word } from "../../core/verbs/params.ts";
+import { formatDurationArg, word } from "../../core/verbs/params.ts";
 import { unnarrowed } from "./clusters.ts";
 import { endSilence } from "./effects.ts";
 import { matchersText, type Silence, shortId } from "./silence-data.ts";
 import { system } from "./system.ts";
 
 /** With less time left than this, an undo is not worth offering. */
-const leastMs = 60_000;
+const minRemainingMs = 60_000;
 
 export const unsilence = system.change({
   name: "unsilence",
@@ -21,16 +21,16 @@ export const unsilence = system.change({
   params: { id: word({ usage: "ID", summary: "of the silence, or of the request that made it" }) },
   observe: async (alertmanager, { id }) => {
     const found = await alertmanager.silences();
-    const silence = isRefusal(found) ? found : meant(found, id.toLowerCase());
+    const silence = isRefusal(found) ? found : findSilence(found, id.toLowerCase());
     return isRefusal(silence) ? silence : { silence, view: alertmanager.view };
   },
   decide: ({ silence, view }, _args, { requestedAt }) => {
     const { id, matchers, endsAt, createdBy, why } = silence;
     const on = matchersText(matchers);
-    const left = Math.floor((endsAt - requestedAt) / leastMs) * leastMs;
+    const left = Math.floor((endsAt - requestedAt) / minRemainingMs) * minRemainingMs;
     const again = {
       verb: "silence",
-      args: { matchers: matchersText(unnarrowed(view, matchers)), for: durationWord(left) },
+      args: { matchers: matchersText(unnarrowed(view, matchers)), for: formatDurationArg(left) },
     };
     return {
       title: `End the silence of ${on}`,
@@ -38,14 +38,14 @@ export const unsilence = system.change({
       before: { matchers: on, until: new Date(endsAt).toISOString(), by: createdBy, why },
       notes: [],
       undo:
-        left < leastMs
+        left < minRemainingMs
           ? { kind: "none", because: "It would have ended within a minute." }
           : { kind: "command", invocation: again, says: "Silence it again, until the same time" },
     };
   },
 });
 
-function meant(silences: readonly Silence[], id: string): Silence | Refusal {
+function findSilence(silences: readonly Silence[], id: string): Silence | Refusal {
   const fitting = silences.filter((one) => shortId(one) === id || (id.length >= 4 && one.id.startsWith(id)));
   const [only] = fitting;
   if (only !== undefined && fitting.length === 1) return only;

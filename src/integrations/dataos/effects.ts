@@ -2,15 +2,15 @@
 // DataOS has no conditional write, so each resource is read again right before it is written.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { Effect, EffectsOf, Look, Sent } from "../../core/ports/effects.ts";
+import type { Effect, EffectsOf, EffectState, SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import type { JsonApi, JsonAsk } from "../https/json.ts";
-import { followed, runEnd, settled } from "./follow.ts";
+import type { JsonApi, JsonRequest } from "../https/json.ts";
+import { watchByPolling, runEnd, settled } from "./watch.ts";
 import { findResource, pathOf, resourcesPath, send } from "./poros.ts";
-import { type Ref, refIn, refWords } from "./ref.ts";
+import { type Ref, refIn, formatRefPhrase } from "./ref.ts";
 import { definitionOf, fingerprintOf, hidden, leavesOf, markOf, withoutSecrets, withValue } from "./resource.ts";
-import { steering } from "./steering.ts";
+import { runControlEffect } from "./run-control.ts";
 
 export function effects(api: JsonApi): EffectsOf {
   return {
@@ -19,7 +19,7 @@ export function effects(api: JsonApi): EffectsOf {
       if (change.effect === "apply") return applying(api, ref, { change, key });
       if (change.effect === "delete") return deleting(api, ref, change);
       if (["scale", "schedule", "scaling"].includes(change.effect)) return editing(api, ref, change);
-      return steering(api, ref, change);
+      return runControlEffect(api, ref, change);
     },
   };
 }
@@ -27,7 +27,7 @@ export function effects(api: JsonApi): EffectsOf {
 interface Writing {
   readonly change: EffectChange;
   readonly isDone: (live: JsonObject | null) => boolean;
-  readonly call: (live: JsonObject | null) => JsonAsk;
+  readonly call: (live: JsonObject | null) => JsonRequest;
 }
 
 function written(api: JsonApi, ref: Ref, { change, isDone, call }: Writing): Effect {
@@ -39,16 +39,16 @@ function written(api: JsonApi, ref: Ref, { change, isDone, call }: Writing): Eff
     async look() {
       const live = await findResource(api, ref);
       if (isRefusal(live)) return live;
-      const otherwise: Look = isAsApproved(live) ? "undone" : "other";
+      const otherwise: EffectState = isAsApproved(live) ? "undone" : "other";
       return isDone(live) ? "done" : otherwise;
     },
-    async send(deadlineMs): Promise<Sent> {
+    async send(deadlineMs): Promise<SendOutcome> {
       // The read shares the deadline, which the executor's lease counts on.
       const signal = AbortSignal.timeout(deadlineMs);
       const live = await findResource(api, ref, signal);
       if (isRefusal(live)) return { kind: "refused", refusal: live };
       if (isAsApproved(live)) return send(api, { ...call(live), signal });
-      const says = `The ${refWords(ref)} changed after the approval.`;
+      const says = `The ${formatRefPhrase(ref)} changed after the approval.`;
       return { kind: "refused", refusal: refuse("stale-object", says, "Request it again.") };
     },
   };
@@ -84,7 +84,7 @@ function applying(
     );
     return isThere && Object.entries(change.input).every(([path, one]) => one !== removed || !stored.has(path));
   };
-  const call = (live: JsonObject | null): JsonAsk =>
+  const call = (live: JsonObject | null): JsonRequest =>
     live === null ? { method: "POST", path: resourcesPath(ref), body } : { method: "PUT", path: pathOf(ref), body };
   const effect = written(api, ref, { change, isDone, call });
   // DataOS may repeat a value that it refuses.
@@ -94,9 +94,9 @@ function applying(
     ...effect,
     send: async (deadlineMs, now) => {
       const sent = await effect.send(deadlineMs, now);
-      return hasSecrets ? withoutItsWords(sent) : sent;
+      return hasSecrets ? withoutServerText(sent) : sent;
     },
-    follow: followed(() => settled(api, ref, { isDone, next })),
+    follow: watchByPolling(() => settled(api, ref, { isDone, next })),
   };
 }
 
@@ -105,7 +105,7 @@ export const runsAtOnce = (resource: Json): boolean =>
   at(resource, "type") === "workflow" && at(resource, "workflow", "schedule") === undefined;
 
 /** Drops DataOS's error text, which may hold a secret value in part or encoded. */
-function withoutItsWords(sent: Sent): Sent {
+function withoutServerText(sent: SendOutcome): SendOutcome {
   if (sent.kind !== "refused") return sent;
   const message = sent.refusal.message.replace(
     /(it answered \d+) \(.*/s,
@@ -118,13 +118,13 @@ function editing(api: JsonApi, ref: Ref, change: EffectChange): Effect {
   const path = listAt(change.unshown, "path").map(String);
   const value = at(change.unshown, "value") ?? null;
   const isDone = (live: JsonObject | null) => live !== null && same(at(live, ...path), value);
-  const call = (live: JsonObject | null): JsonAsk => ({
+  const call = (live: JsonObject | null): JsonRequest => ({
     ...{ method: "PUT", path: pathOf(ref) },
     body: withValue({ ...definitionOf(live ?? {}), ...inPlace(ref) }, path, value),
   });
   const replicas = change.effect === "scale" ? Number(value) : undefined;
   return {
     ...written(api, ref, { change, isDone, call }),
-    follow: followed(() => settled(api, ref, { isDone, replicas, next: null })),
+    follow: watchByPolling(() => settled(api, ref, { isDone, replicas, next: null })),
   };
 }

@@ -13,7 +13,7 @@ import { scale } from "./verbs/scale.ts";
 import { scaling } from "./verbs/scaling.ts";
 import { schedule } from "./verbs/schedule.ts";
 import { schedules } from "./verbs/schedules.ts";
-import { pause, resume, run, stop } from "./verbs/steer.ts";
+import { pause, resume, run, stop } from "./verbs/run-control.ts";
 
 const type = "application/json";
 
@@ -27,7 +27,7 @@ export const dataos = defineSystem({
   open: dataosTarget,
   examine: (target) => target.examine(),
   members: (target) => target,
-  standIn: async () => (await import("./stand-in.ts")).dataosStandIn(),
+  fakeSystem: async () => (await import("./fake.ts")).fakeDataos(),
 });
 
 export const dataosResources: AnySystem = {

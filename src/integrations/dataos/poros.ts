@@ -1,10 +1,10 @@
 // API client for Poros, which stores the resources of DataOS.
 // docs/integrations/dataos.md says which calls are documented and which are inferred.
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import type { Sent } from "../../core/ports/effects.ts";
+import type { SendOutcome } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { JsonApi, JsonAsk } from "../https/json.ts";
-import { type Ref, refFlags, refWords } from "./ref.ts";
+import type { JsonApi, JsonRequest } from "../https/json.ts";
+import { type Ref, refFlags, formatRefPhrase } from "./ref.ts";
 import { statusOf, wordAt } from "./resource.ts";
 
 export interface Runtime {
@@ -46,7 +46,7 @@ export async function findResource(api: JsonApi, ref: Ref, signal?: AbortSignal)
 
 export async function readResource(api: JsonApi, ref: Ref): Promise<JsonObject | Refusal> {
   const hint = `To list them: \`/ops dataos get ${refFlags({ ...ref, name: "" })} -a\``;
-  return (await findResource(api, ref)) ?? refuse("no-such-target", `${api.system} has no ${refWords(ref)}.`, hint);
+  return (await findResource(api, ref)) ?? refuse("no-such-target", `${api.system} has no ${formatRefPhrase(ref)}.`, hint);
 }
 
 export async function readRuntime(api: JsonApi, ref: Ref): Promise<Runtime | Refusal> {
@@ -83,7 +83,7 @@ export async function readLogs(
   }));
 }
 
-export async function send(api: JsonApi, ask: JsonAsk): Promise<Sent> {
+export async function send(api: JsonApi, ask: JsonRequest): Promise<SendOutcome> {
   const answer = await api.send(ask);
   if (answer.kind !== "answer") return answer;
   if (answer.status < 300) return { kind: "done", says: `${api.system} accepted it.` };

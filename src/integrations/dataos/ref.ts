@@ -1,7 +1,7 @@
 // Parses and formats references to DataOS resources, given by -t, -w and -n or by an identifier.
 // Source: dataos.info, resources/manifest_attributes.
 
-import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { flag } from "../../core/verbs/params.ts";
 
@@ -48,7 +48,7 @@ export function refOf(named: Named, { verb, only, isNameOptional }: Wanted): Ref
   const { name = "", workspace } = said;
   const type = said.type?.toLowerCase() ?? only?.[0] ?? "";
   if (type === "")
-    return mendedBy(
+    return withFixes(
       [{ type: "TYPE" }],
       refuse("bad-argument", `dataos ${verb} needs a type.`, "Add one, such as -t workflow."),
     );
@@ -58,7 +58,7 @@ export function refOf(named: Named, { verb, only, isNameOptional }: Wanted): Ref
     const hint = `Use -t with one of ${(near.length > 0 ? near : types).join(", ")}.`;
     // Another type is another resource, so a guess is offered only for a misspelt one.
     const [guess = "TYPE"] = types.includes(type) ? [] : nearest(type, only ?? types);
-    return mendedBy([{ type: guess }], refuse("bad-argument", says, hint));
+    return withFixes([{ type: guess }], refuse("bad-argument", says, hint));
   }
   if (name === "" && isNameOptional !== true)
     return refuse(
@@ -96,7 +96,7 @@ export function refIn(text: string): Ref {
 }
 
 /** "workflow nightly in public". */
-export const refWords = ({ workspace, type, name }: Ref): string => `${type} ${name}${workspace && ` in ${workspace}`}`;
+export const formatRefPhrase = ({ workspace, type, name }: Ref): string => `${type} ${name}${workspace && ` in ${workspace}`}`;
 
 export const refArgs = ({ workspace, type, name }: Ref) => ({
   type,

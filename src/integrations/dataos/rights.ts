@@ -37,7 +37,7 @@ export function asPerson(resource: JsonObject, { user, live }: Acting): JsonObje
 }
 
 /** Refuses grants and access policies: they would bypass the rules, limits and expiry of `grant`. */
-export function givesAccess(resource: JsonObject): Refusal | null {
+export function checkGrantsNoAccess(resource: JsonObject): Refusal | null {
   const gives = leavesOf(resource).some(
     ([path, value]) =>
       /(^|\.)(grant\.(policy_use_case_id|subjects)|policy\.access)\b/i.test(path) ||

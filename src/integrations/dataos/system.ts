@@ -1,5 +1,5 @@
 // Defines the DataOS resource system: its settings, its API client and the lookup of a person's DataOS user.
-import { lastingClaim } from "../../core/config/lasting-claim.ts";
+import { stableClaim } from "../../core/config/stable-claim.ts";
 import * as s from "../../core/config/settings.ts";
 import type { Person } from "../../core/person.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -10,7 +10,7 @@ import { listResources } from "./poros.ts";
 import { findUser } from "./target.ts";
 
 const settings = s.object("Its own settings.", [], {
-  claim: lastingClaim(
+  claim: stableClaim(
     "The claim of the sign-in with the person's DataOS user id. With it only DataOS users get answers, and what they apply runs as them.",
     { examples: ["dataos_id"] },
   ),
@@ -46,5 +46,5 @@ export const system = defineSystem<Dataos, ResourceSettings>({
     const found = await listResources(api, { type: "cluster", workspace: "public" });
     return isRefusal(found) ? found : null;
   },
-  standIn: async () => (await import("./sample/stand-in.ts")).resourcesStandIn(),
+  fakeSystem: async () => (await import("./sample/fake.ts")).fakeDataosResources(),
 });

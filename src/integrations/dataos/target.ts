@@ -8,7 +8,7 @@ import type { Person } from "../../core/person.ts";
 import type { Member, Membership, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
-import { toldId } from "../https/told-id.ts";
+import { idFromClaim } from "../https/claimed-id.ts";
 
 export interface DataosSettings {
   readonly name: string;
@@ -101,7 +101,7 @@ export async function findUser(
   person: Person,
 ): Promise<Member | Refusal> {
   const form = /^[A-Za-z0-9._@-]{1,128}$/;
-  const id = toldId(person, { system: api.system, claim: settings.claim, form });
+  const id = idFromClaim(person, { system: api.system, claim: settings.claim, form });
   if (isRefusal(id)) return id;
   const user = await api.read(`/heimdall/api/v1/users/${encodeURIComponent(id)}`);
   if (isRefusal(user)) return user;

@@ -20,11 +20,11 @@ export function fieldOf({ mapping, source }: Document, field: string): string | 
 /** The terms that the index makes of a text in this field. */
 function termsOf({ mapping }: Document, field: string, text: string | undefined): readonly string[] {
   if (text === undefined) return [];
-  return mapping === "keyword" || field.endsWith(".keyword") ? [text] : wordsOf(text);
+  return mapping === "keyword" || field.endsWith(".keyword") ? [text] : tokenize(text);
 }
 
 /** Throws for a query type that the server does not know. */
-export function fitsOf(query: Json): Fits {
+export function compileQuery(query: Json): Fits {
   const [[kind, inner] = ["", null]] = Object.entries(mapAt(query));
   const [[field, value] = ["", null]] = Object.entries(mapAt(inner));
   const terms = (document: Document) => termsOf(document, field, fieldOf(document, field));
@@ -48,9 +48,9 @@ export function fitsOf(query: Json): Fits {
       return ({ source }) =>
         Number(source[field]) >= numberAt(value, 0, "gte") && Number(source[field]) < numberAt(value, 0, "lt");
     case "multi_match": {
-      const words = wordsOf(textAt(inner, "query"));
+      const words = tokenize(textAt(inner, "query"));
       return ({ source }) =>
-        words.length > 0 && ` ${wordsOf(String(source.message)).join(" ")} `.includes(` ${words.join(" ")} `);
+        words.length > 0 && ` ${tokenize(String(source.message)).join(" ")} `.includes(` ${words.join(" ")} `);
     }
     default:
       throw new Error(`unknown query [${kind}]`);
@@ -58,7 +58,7 @@ export function fitsOf(query: Json): Fits {
 }
 
 function boolOf(inner: Json): Fits {
-  const read = (key: string) => listAt(inner, key).map(fitsOf);
+  const read = (key: string) => listAt(inner, key).map(compileQuery);
   const [all, any, none] = [[...read("filter"), ...read("must")], read("should"), read("must_not")];
   return (document) => {
     const holds = (fits: Fits): boolean => fits(document);
@@ -67,4 +67,4 @@ function boolOf(inner: Json): Fits {
 }
 
 /** Splits a text roughly as the standard analyzer does. */
-const wordsOf = (text: string): readonly string[] => text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? [];
+const tokenize = (text: string): readonly string[] => text.toLowerCase().match(/[\p{L}\p{N}_]+/gu) ?? [];

@@ -1,9 +1,9 @@
 // Builds the Elasticsearch query for a log search.
 // Source: elastic.co/docs/reference/query-languages/querydsl; OpenSearch has the same.
 import type { JsonObject } from "../../core/json/json.ts";
-import type { Sought } from "../../core/ports/log-search.ts";
+import type { LogSearchQuery } from "../../core/ports/log-search.ts";
 import type { Fields } from "../system/log-fields.ts";
-import { levelWords } from "../system/log-search.ts";
+import { levelKeywords } from "../system/log-search.ts";
 
 /**
  * One field can be mapped in three ways under one index pattern: as keyword, as text with a `.keyword` beside it (an index
@@ -41,7 +41,7 @@ function podWords(pods: string): string {
   return (start === pods ? start : start.slice(0, start.lastIndexOf("-") + 1)).replaceAll("\\", "");
 }
 
-function conditionsOf({ namespace, pods, cluster }: Sought, fields: Fields): readonly Condition[] {
+function conditionsOf({ namespace, pods, cluster }: LogSearchQuery, fields: Fields): readonly Condition[] {
   return [
     ...(namespace === null ? [] : [oneOf(fields.namespace, [namespace])]),
     ...(cluster === null ? [] : [oneOf(cluster.label, cluster.values)]),
@@ -50,14 +50,14 @@ function conditionsOf({ namespace, pods, cluster }: Sought, fields: Fields): rea
 }
 
 /** Matches those results of `queryOf` that certainly belong to the scope. Only these are counted. */
-export function exactPlace(sought: Sought, fields: Fields): JsonObject {
+export function exactPlace(sought: LogSearchQuery, fields: Fields): JsonObject {
   return { bool: { filter: conditionsOf(sought, fields).map(({ exact }) => exact) } };
 }
 
 /** Typed text is only ever a phrase to match. Everything else is a filter, which the phrase cannot widen. */
-export function queryOf(sought: Sought, fields: Fields, texts: readonly string[]): JsonObject {
+export function queryOf(sought: LogSearchQuery, fields: Fields, texts: readonly string[]): JsonObject {
   const { text, level, fromMs, untilMs } = sought;
-  const words = level === null ? [] : levelWords(level);
+  const words = level === null ? [] : levelKeywords(level);
   const inTexts = { fields: texts, lenient: true };
   const leveled: JsonObject =
     fields.level === null

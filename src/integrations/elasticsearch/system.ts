@@ -3,7 +3,7 @@
 
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
-import type { Kept, LogLine, Sought } from "../../core/ports/log-search.ts";
+import type { LogSearchResult, LogLine, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
@@ -35,7 +35,7 @@ export const system = defineSystem<Logs, Settings>({
   open: (api, given) => searchIn(searching(api, given), given.fields),
   examine: (port) => port.examine(),
   logs: (port) => port,
-  standIn: async () => (await import("./stand-in.ts")).standIn,
+  fakeSystem: async () => (await import("./fake.ts")).fakeElasticsearch,
 });
 
 /** Less than the client waits for the whole answer. */
@@ -43,7 +43,7 @@ const timeout = "7s";
 const sampledLines = 50;
 
 function searching(api: JsonApi, { index, textFields }: Settings): LogSystem {
-  const search = async (sought: Sought, found: Fields, more: JsonObject): Promise<Json | Refusal> => {
+  const search = async (sought: LogSearchQuery, found: Fields, more: JsonObject): Promise<Json | Refusal> => {
     const body = { timeout, track_total_hits: false, query: queryOf(sought, found, textFields), ...more };
     const query = { ignore_unavailable: "true" };
     const answer = await api.send({ method: "POST", isRead: true, path: `/${index}/_search`, query, body });
@@ -52,7 +52,7 @@ function searching(api: JsonApi, { index, textFields }: Settings): LogSystem {
     const isWhole = answer.kind === "answer" && at(answer.body ?? null, "_shards") !== undefined;
     return isWhole && answer.body !== null ? answer.body : api.unreachable("its answer is not understood");
   };
-  const kept = <Of>(answer: Json, found: Of): Kept<Of> => ({ found, warnings: warningsIn(answer, api.system) });
+  const kept = <Of>(answer: Json, found: Of): LogSearchResult<Of> => ({ found, warnings: warningsIn(answer, api.system) });
   return {
     title: api.system,
     async fieldNames(named) {

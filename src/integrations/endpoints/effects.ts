@@ -1,6 +1,6 @@
 // Sends an approved HTTP call exactly once. The response is the only evidence of its result.
 import { type JsonObject, textAt } from "../../core/json/json.ts";
-import { type EffectKey, type EffectsOf, httpCall, type Sent } from "../../core/ports/effects.ts";
+import { type EffectKey, type EffectsOf, httpCall, type SendOutcome } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { maskText } from "../../core/secrets/secrets.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -25,7 +25,7 @@ async function send(
   api: JsonApi,
   input: JsonObject,
   { key, deadlineMs }: { readonly key: EffectKey; readonly deadlineMs: number },
-): Promise<Sent> {
+): Promise<SendOutcome> {
   const method = readMethod(textAt(input, "method"));
   if (isRefusal(method)) return refused(method);
   const path = readPath(textAt(input, "path"));
@@ -38,9 +38,9 @@ async function send(
   return outcomeOf(api, answer);
 }
 
-const refused = (refusal: Refusal): Sent => ({ kind: "refused", refusal });
+const refused = (refusal: Refusal): SendOutcome => ({ kind: "refused", refusal });
 
-function outcomeOf(api: JsonApi, answer: JsonAnswer): Sent {
+function outcomeOf(api: JsonApi, answer: JsonAnswer): SendOutcome {
   // Many a server redirects after it has done the work.
   if (answer.kind === "refused" && answer.why === redirected)
     return { kind: "unknown", says: `${api.system}: ${redirected}` };
@@ -54,13 +54,13 @@ function outcomeOf(api: JsonApi, answer: JsonAnswer): Sent {
   return refused(api.says(isExplained ? `${answer.why}. It ${answered}` : `it ${answered}`));
 }
 
-const shownMost = 200;
+const maxShownLength = 200;
 /** Longer than any secret that begins in the shown part, because half a secret matches no pattern. */
-const searchedMost = 20_000;
+const maxSearchedLength = 20_000;
 
 function startOf(text: string): string {
-  const line = text.replaceAll(/\s+/g, " ").trim().slice(0, searchedMost);
+  const line = text.replaceAll(/\s+/g, " ").trim().slice(0, maxSearchedLength);
   // An endpoint that rotates a credential answers with the new one, which may have no known shape.
   const clean = [...visible(maskText(line, "config", () => "[redacted]"))];
-  return clean.slice(0, shownMost).join("") + (clean.length > shownMost ? "…" : "");
+  return clean.slice(0, maxShownLength).join("") + (clean.length > maxShownLength ? "…" : "");
 }

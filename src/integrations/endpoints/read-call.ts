@@ -5,7 +5,7 @@ import { jsonLimits, readJson } from "../../core/json/read-json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 const methods = ["GET", "POST", "PUT", "PATCH", "DELETE"] as const;
-const longestPath = 1_000;
+const maxPathLength = 1_000;
 
 export const example = `call POST /cache/flush --body '{"region":"eu"}'`;
 
@@ -29,7 +29,7 @@ const faults: readonly (readonly [RegExp, string])[] = [
 ];
 
 export function readPath(text: string): string | Refusal {
-  if (text.length > longestPath) return wrong(`The path has ${text.length} characters, and may have ${longestPath}.`);
+  if (text.length > maxPathLength) return wrong(`The path has ${text.length} characters, and may have ${maxPathLength}.`);
   const [path = ""] = text.split("?");
   const [, why] = faults.find(([pattern]) => pattern.test(path)) ?? [];
   if (why !== undefined) return wrong(`The path “${text}” ${why}.`);

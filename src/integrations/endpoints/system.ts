@@ -22,14 +22,14 @@ export const system = defineSystem<Endpoint, Settings>({
   title: "Endpoint",
   settings,
   open: (api, own) => ({ ...own, api }),
-  examine,
+  examine: checkHealth,
   // Some webhooks act on a GET.
   isExamined: ({ checkPath }) => checkPath !== undefined,
   effects: ({ api }) => effects(api),
-  standIn: async () => (await import("./stand-in.ts")).standIn,
+  fakeSystem: async () => (await import("./fake.ts")).fakeEndpoint,
 });
 
-async function examine({ api, checkPath }: Endpoint): Promise<Refusal | null> {
+async function checkHealth({ api, checkPath }: Endpoint): Promise<Refusal | null> {
   if (checkPath === undefined) return null;
   const path = readPath(checkPath);
   if (isRefusal(path)) return path;

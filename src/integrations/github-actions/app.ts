@@ -19,21 +19,21 @@ interface App {
 }
 
 /** An installation token lasts an hour. */
-const keptMs = 50 * 60_000;
+const tokenCacheMs = 50 * 60_000;
 
 /** Throws for a key that can't sign. Calls at the same time share one token. */
 export function appCredential(api: JsonApi, app: App, now: () => number): Credential {
   const key = keyOf(app);
-  let kept: { readonly until: number; readonly client: Promise<JsonApi | Refusal> } | null = null;
+  let cached: { readonly until: number; readonly client: Promise<JsonApi | Refusal> } | null = null;
   const forget = () => {
-    kept = null;
+    cached = null;
   };
   return {
     forget,
     async client() {
-      if (kept === null || now() >= kept.until)
-        kept = { until: now() + keptMs, client: installed(api.withToken(jwtOf(app, key, now())), app) };
-      const client = await kept.client;
+      if (cached === null || now() >= cached.until)
+        cached = { until: now() + tokenCacheMs, client: installed(api.withToken(jwtOf(app, key, now())), app) };
+      const client = await cached.client;
       if (isRefusal(client)) forget();
       return client;
     },

@@ -3,7 +3,7 @@ import { refuse } from "../../core/refusal.ts";
 import { onRun } from "./on-run.ts";
 import { findRun } from "./runs.ts";
 import { system } from "./system.ts";
-import { line, repoParam, runParam, showCommand } from "./words.ts";
+import { safeLine, repoParam, runParam, showCommand } from "./params.ts";
 
 /** GitHub ends the jobs by force after five minutes. */
 const verifyWithinMs = 10 * 60_000;
@@ -28,7 +28,7 @@ export const cancel = system.change({
     const draft = onRun({ repo, run }, "workflow cancel");
     return {
       ...draft,
-      title: `Cancel run ${run.id} of ${line(run.workflow)} in ${repo.name}`,
+      title: `Cancel run ${run.id} of ${safeLine(run.workflow)} in ${repo.name}`,
       notes: ["Steps that have already run are not undone."],
       undo: {
         kind: "command",

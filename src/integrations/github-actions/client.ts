@@ -2,7 +2,7 @@
 import { type Json, listAt } from "../../core/json/json.ts";
 import type { Gate } from "../../core/ports/pipelines.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { JsonAnswer, JsonApi, JsonAsk } from "../https/json.ts";
+import type { JsonAnswer, JsonApi, JsonRequest } from "../https/json.ts";
 import type { Credential } from "./app.ts";
 import type { Settings } from "./settings.ts";
 
@@ -28,7 +28,7 @@ type Posted = { readonly kind: "done"; readonly body: Json } | Exclude<JsonAnswe
 
 /** GitHub lists 100 a page, and 1,000 runs for a filter. */
 const perPage = 100;
-const mostPages = 10;
+const maxPages = 10;
 
 export const isSameName = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
 
@@ -61,7 +61,7 @@ export function repositoryOf(github: GitHub, name: string): Repository {
     read,
     async list(path, key, query) {
       const all: Json[] = [];
-      for (let page = 1; page <= mostPages && all.length === (page - 1) * perPage; page += 1) {
+      for (let page = 1; page <= maxPages && all.length === (page - 1) * perPage; page += 1) {
         const found = await read(path, key.replace("_", " "), { ...query, per_page: `${perPage}`, page: `${page}` });
         if (isRefusal(found)) return found;
         all.push(...listAt(found, key));
@@ -84,7 +84,7 @@ export function repositoryOf(github: GitHub, name: string): Repository {
   };
 }
 
-async function send({ credential, api }: GitHub, ask: JsonAsk): Promise<JsonAnswer> {
+async function send({ credential, api }: GitHub, ask: JsonRequest): Promise<JsonAnswer> {
   const client = await credential.client();
   if (isRefusal(client)) return { kind: "refused", refusal: client, why: client.message };
   const answer = await client.send(ask);

@@ -3,7 +3,7 @@ import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { FoundRun } from "./runs.ts";
 import { readStatuses } from "./waiting.ts";
-import { line, short } from "./words.ts";
+import { safeLine, shortSha } from "./params.ts";
 
 const searched = 30;
 const shown = 10;
@@ -24,7 +24,7 @@ export async function sinceLastDeployment(
     return {
       sha,
       lines: isRefusal(compared)
-        ? [`The commits since ${short(sha)} can't be listed: read them in GitHub. ${compared.message}`]
+        ? [`The commits since ${shortSha(sha)} can't be listed: read them in GitHub. ${compared.message}`]
         : linesOf(compared),
     };
   }
@@ -45,7 +45,7 @@ function linesOf(compared: Json): readonly string[] {
     `${commits(ahead)} since the last deployment${ahead === 0 ? "." : ":"}`,
     ...newest.map(
       (one) =>
-        `${short(textAt(one, "sha"))} ${line(textAt(one, "commit", "message"))} (${line(textAt(one, "commit", "author", "name"))})`,
+        `${shortSha(textAt(one, "sha"))} ${safeLine(textAt(one, "commit", "message"))} (${safeLine(textAt(one, "commit", "author", "name"))})`,
     ),
     ...(ahead > newest.length ? [`And ${ahead - newest.length} more: ${textAt(compared, "html_url")}`] : []),
   ];

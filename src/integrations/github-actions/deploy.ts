@@ -10,7 +10,7 @@ import { onRun } from "./on-run.ts";
 import { findRun } from "./runs.ts";
 import { system } from "./system.ts";
 import { userOf, waitingIn } from "./waiting.ts";
-import { line, repoParam, runParam, short, showCommand } from "./words.ts";
+import { safeLine, repoParam, runParam, shortSha, showCommand } from "./params.ts";
 
 export const deploy = system.change({
   name: "workflow deploy",
@@ -54,13 +54,13 @@ export const deploy = system.change({
     const strangers = logins.filter((login) => userOf(repo.github, login) === null && !login.endsWith("[bot]"));
     return {
       ...draft,
-      title: `Deploy ${short(run.sha)} by ${deploymentName(deployment)}`,
+      title: `Deploy ${shortSha(run.sha)} by ${deploymentName(deployment)}`,
       on: `${repo.name}/${environment}`,
       foundBy: key,
       input: { ...draft.input, environment },
       before: { "last deployment": since.sha ?? "not found" },
       notes: [
-        `${logins.join(" and ")} triggered ${line(run.workflow)} on ${line(run.branch)} in GitHub (${run.event}).`,
+        `${logins.join(" and ")} triggered ${safeLine(run.workflow)} on ${safeLine(run.branch)} in GitHub (${run.event}).`,
         ...strangers.map((login) => `The bot does not know who ${login} is. Do not approve if that is you.`),
         ...(isSameName(run.source, repo.name)
           ? []

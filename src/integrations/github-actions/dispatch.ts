@@ -5,9 +5,9 @@ import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect, EffectKey } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Repository } from "./client.ts";
-import { following } from "./follow.ts";
+import { watchRun } from "./watch.ts";
 import { commitAt, type Run, readRun, readRuns } from "./runs.ts";
-import { short, showCommand } from "./words.ts";
+import { shortSha, showCommand } from "./params.ts";
 
 /** Each input has a key of its own in the change, and so a line of its own on the card. */
 export const inputPrefix = "inputs.";
@@ -55,7 +55,7 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
           kind: "refused",
           refusal: isRefusal(head)
             ? head
-            : repo.github.api.says(`${ref} has moved from the approved ${short(commit)} to ${short(head)}`),
+            : repo.github.api.says(`${ref} has moved from the approved ${shortSha(commit)} to ${shortSha(head)}`),
         };
       const given = Object.entries(input).filter(([name]) => name.startsWith(inputPrefix));
       const inputs = {
@@ -71,7 +71,7 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
       const id = numberAt(sent.body, 0, "workflow_run_id");
       return { kind: "done", says: id === 0 ? "Started." : `Started run ${id}.` };
     },
-    follow: following(repo, { find, wanted: "success" }),
+    follow: watchRun(repo, { find, wanted: "success" }),
   };
 }
 
@@ -83,6 +83,6 @@ async function stop(repo: Repository, run: Run, approved: string): Promise<GoalO
   const did = isCancelled ? "The bot told GitHub to cancel it." : "The bot could not cancel it.";
   return {
     kind: "failed",
-    says: `Run ${run.id} started on ${short(run.sha)}, not on the approved ${short(approved)}. ${did} Check it: \`/ops ${showCommand(repo.name, run.id)}\``,
+    says: `Run ${run.id} started on ${shortSha(run.sha)}, not on the approved ${shortSha(approved)}. ${did} Check it: \`/ops ${showCommand(repo.name, run.id)}\``,
   };
 }

@@ -1,11 +1,11 @@
 // Re-runs, cancels or approves a GitHub Actions run for an approved request, by one call that is never retried.
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
-import type { Effect, EffectKey, EffectsOf, Look } from "../../core/ports/effects.ts";
+import type { Effect, EffectKey, EffectsOf, EffectState } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { dispatchEffect } from "./dispatch.ts";
-import { following } from "./follow.ts";
+import { watchRun } from "./watch.ts";
 import { type Run, readRun } from "./runs.ts";
 import { stillWaits } from "./waiting.ts";
 
@@ -26,7 +26,7 @@ export function effects(github: GitHub): EffectsOf {
         },
         send: (deadlineMs) =>
           repo.post(`/actions/runs/${id}/${call.path}`, call.body ?? {}, AbortSignal.timeout(deadlineMs)),
-        follow: following(repo, {
+        follow: watchRun(repo, {
           find: () => readRun(repo, id, call.attempt),
           wanted: call.path === "cancel" ? "cancelled" : "success",
         }),
@@ -40,7 +40,7 @@ interface RunCall {
   readonly body?: Json;
   /** The attempt whose end counts. */
   readonly attempt: number;
-  judge(run: Run): Look | Promise<Look | Refusal>;
+  judge(run: Run): EffectState | Promise<EffectState | Refusal>;
 }
 
 function callOf(repo: Repository, { effect, input, foundBy }: EffectChange, key: EffectKey): RunCall | null {

@@ -4,7 +4,7 @@ import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { FormField } from "../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { redact } from "../../core/secrets/secrets.ts";
-import { line } from "./words.ts";
+import { safeLine } from "./params.ts";
 
 export interface Input {
   readonly name: string;
@@ -20,13 +20,13 @@ export interface Input {
 /** The bot fills this input with the request's key. In `run-name`, it identifies the run after a lost answer. */
 export const markerInput = "countersign_request";
 
-const mostInputs = 25;
-const longestFile = 200_000;
+const maxInputs = 25;
+const maxFileLength = 200_000;
 
 export async function inputsIn(text: string, file: string): Promise<readonly Input[] | Refusal> {
   const wrong = (why: string) =>
     refuse("bad-argument", `${file} can't be started: ${why}.`, "Change the file, or name another branch with --ref.");
-  if (text === "" || text.length > longestFile) return wrong("it is empty or larger than 200 kB");
+  if (text === "" || text.length > maxFileLength) return wrong("it is empty or larger than 200 kB");
   const { parse } = await import("yaml");
   let on: Json | undefined;
   try {
@@ -38,7 +38,7 @@ export async function inputsIn(text: string, file: string): Promise<readonly Inp
   if (![on, ...listAt(on), ...Object.keys(mapAt(on))].includes("workflow_dispatch"))
     return wrong("it has no trigger workflow_dispatch");
   const inputs = Object.entries(mapAt(on, "workflow_dispatch", "inputs"));
-  if (inputs.length > mostInputs) return wrong(`it has more than ${mostInputs} inputs`);
+  if (inputs.length > maxInputs) return wrong(`it has more than ${maxInputs} inputs`);
   if (inputs.some(([name]) => !/^[A-Za-z_][\w-]{0,63}$/.test(name))) return wrong("the name of an input is not valid");
   return inputs.map(([name, one]) => inputOf(name, one));
 }
@@ -49,7 +49,7 @@ function inputOf(name: string, one: Json): Input {
   const input = {
     name,
     type,
-    description: line(textAt(one, "description")),
+    description: safeLine(textAt(one, "description")),
     isRequired: textAt(one, "required").toLowerCase() === "true",
   };
   if (type === "boolean") return { ...input, fallback: fallback.toLowerCase(), choices: ["true", "false"] };
@@ -102,7 +102,7 @@ export function valuesOf(
     if (choices !== null && !choices.includes(value))
       return refuse(
         "bad-argument",
-        `The input ${name} must be one of ${choices.map(line).join(", ")}, not “${value}”.`,
+        `The input ${name} must be one of ${choices.map(safeLine).join(", ")}, not “${value}”.`,
         hint,
       );
     if (type === "number" && !/^-?(0|[1-9]\d*)(\.\d+)?$/.test(value))
@@ -122,7 +122,7 @@ export function fieldOf(
   return {
     name: `${name}=`,
     label: name,
-    hint: description || line(type),
+    hint: description || safeLine(type),
     kind: menu.length > 0 ? "choice" : "text",
     choices: menu,
     optional: !isRequired,

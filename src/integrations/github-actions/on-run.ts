@@ -1,6 +1,6 @@
 // Builds the shared part of a plan that changes an existing run, bound to one attempt and its commit.
 import type { SystemDraft } from "../system/change.ts";
-import { followedForMs } from "./follow.ts";
+import { watchTimeoutMs } from "./watch.ts";
 import type { FoundRun } from "./runs.ts";
 
 /** Rules see the repository even if nobody typed it. */
@@ -13,7 +13,7 @@ export function onRun({ repo, run }: FoundRun, verb: string, args: Readonly<Reco
     notes: [],
     undo: { kind: "none", because: "what a run did can't be taken back." },
     plan: {
-      verifyWithinMs: followedForMs,
+      verifyWithinMs: watchTimeoutMs,
       commit: { repository: repo.name, sha: run.sha },
       decidedAs: { verb, args: { run: `${run.id}`, repo: repo.name, ...args } },
     },

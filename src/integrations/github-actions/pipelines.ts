@@ -1,7 +1,7 @@
 // Implements the pipelines port on GitHub: reads CI results, lists waiting deployments and rejects them.
 
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
-import type { Sent } from "../../core/ports/effects.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import type { SendOutcome } from "../../core/ports/effects.ts";
 import type { Pipelines, WaitingDeployment } from "../../core/ports/pipelines.ts";
 import type { CiCondition, CiResult, Commit } from "../../core/records/ci.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -50,10 +50,10 @@ async function waiting(repo: Repository, id: number | undefined): Promise<readon
   const listed = id === undefined ? await repo.list("/actions/runs", "workflow_runs", { status: "waiting" }) : [];
   if (isRefusal(listed)) return [listed];
   const runs = id === undefined ? listed.map(runOf).toReversed() : [await readRun(repo, id)];
-  return (await severalAtOnce(runs, 4, async (run) => (isRefusal(run) ? run : waitingIn({ repo, run })))).flat();
+  return (await mapConcurrently(runs, 4, async (run) => (isRefusal(run) ? run : waitingIn({ repo, run })))).flat();
 }
 
-async function reject(repo: Repository, { run: id, key, environment }: WaitingDeployment, why: string): Promise<Sent> {
+async function reject(repo: Repository, { run: id, key, environment }: WaitingDeployment, why: string): Promise<SendOutcome> {
   const run = await readRun(repo, id);
   const waits = isRefusal(run) ? run : await stillWaits({ repo, run }, key);
   if (waits !== true)

@@ -5,7 +5,7 @@ import { onOff } from "../../core/verbs/params.ts";
 import { onRun } from "./on-run.ts";
 import { findRun, startKey } from "./runs.ts";
 import { system } from "./system.ts";
-import { line, repoParam, runParam, short, showCommand } from "./words.ts";
+import { safeLine, repoParam, runParam, shortSha, showCommand } from "./params.ts";
 
 export const rerun = system.change({
   name: "workflow rerun",
@@ -25,7 +25,7 @@ export const rerun = system.change({
     const draft = onRun({ repo, run }, "workflow rerun", failed ? { failed: "" } : {});
     return {
       ...draft,
-      title: `Re-run ${failed ? "the failed jobs of " : ""}${line(run.workflow)} of ${repo.name} on ${line(run.branch)} at ${short(run.sha)}`,
+      title: `Re-run ${failed ? "the failed jobs of " : ""}${safeLine(run.workflow)} of ${repo.name} on ${safeLine(run.branch)} at ${shortSha(run.sha)}`,
       foundBy: startKey(repo, run.sha),
       input: { ...draft.input, jobs: failed ? "failed" : "all" },
       plan: {

@@ -4,14 +4,14 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type ArgsOf, flagOf, onOff, optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { inputPrefix } from "./dispatch.ts";
-import { followedForMs } from "./follow.ts";
+import { watchTimeoutMs } from "./watch.ts";
 import { fieldOf, givenIn, type Input, inputsIn, markerInput, valuesOf } from "./inputs.ts";
 import { commitAt, startKey } from "./runs.ts";
 import { system } from "./system.ts";
-import { readRef, readWorkflow, repoParam, short, workflowWords } from "./words.ts";
+import { readRef, readWorkflow, repoParam, shortSha, workflowUsage } from "./params.ts";
 
 const params = {
-  workflow: wordOf(workflowWords, readWorkflow),
+  workflow: wordOf(workflowUsage, readWorkflow),
   inputs: optionalRest({ usage: "KEY=VALUE…", summary: "its inputs; a form asks for those that are missing" }),
   ref: flagOf({ usage: "REF", summary: "a branch or a tag; the default branch if left out" }, readRef),
   form: onOff("enter the inputs in a form"),
@@ -35,7 +35,7 @@ export const run = system.change({
     return isRefusal(values) ? values : { ...read, values };
   },
   decide: ({ repo, name, ref, sha, values, isMarked }, { workflow }) => ({
-    title: `Run ${workflow} of ${repo.name} on ${name} at ${short(sha)}`,
+    title: `Run ${workflow} of ${repo.name} on ${name} at ${shortSha(sha)}`,
     effect: "workflow-run",
     on: `${repo.name}/${workflow}`,
     foundBy: startKey(repo, sha),
@@ -51,7 +51,7 @@ export const run = system.change({
     notes: [`If ${name} moves, this needs new approvals. A run that starts on another commit is cancelled.`],
     undo: { kind: "none", because: "what a run did can't be taken back." },
     plan: {
-      verifyWithinMs: followedForMs,
+      verifyWithinMs: watchTimeoutMs,
       commit: { repository: repo.name, sha },
       decidedAs: {
         verb: "workflow run",

@@ -2,7 +2,7 @@
 import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
-import { line } from "./words.ts";
+import { safeLine } from "./params.ts";
 
 export interface Run {
   readonly id: number;
@@ -104,8 +104,8 @@ export async function readJobs({ repo, run }: FoundRun): Promise<readonly RunJob
     const failedStep =
       step === undefined
         ? null
-        : { name: line(textAt(step, "name")), endedAt: Date.parse(textAt(step, "completed_at")) };
-    return { ...stateOf(job), id: numberAt(job, 0, "id"), name: line(textAt(job, "name")), failedStep };
+        : { name: safeLine(textAt(step, "name")), endedAt: Date.parse(textAt(step, "completed_at")) };
+    return { ...stateOf(job), id: numberAt(job, 0, "id"), name: safeLine(textAt(job, "name")), failedStep };
   });
 }
 

@@ -7,14 +7,14 @@ import type { Repository } from "./client.ts";
 import { withoutLogSecrets } from "./log-secrets.ts";
 import { findRun, hasFailed, type RunJob, readJobs } from "./runs.ts";
 import { system } from "./system.ts";
-import { repoParam, runParam } from "./words.ts";
+import { repoParam, runParam } from "./params.ts";
 import { runRow } from "./workflows.ts";
 
-const mostLogs = 3;
+const maxLogs = 3;
 const shownLines = 20;
 /** More lines than a private key has, so that redaction sees its first line. */
 const searchedLines = 300;
-const longestLine = 300;
+const maxLineLength = 300;
 
 export const show = system.read({
   name: "workflow show",
@@ -31,7 +31,7 @@ export const show = system.read({
     const failures = await Promise.all(
       jobs
         .filter(hasFailed)
-        .slice(0, mostLogs)
+        .slice(0, maxLogs)
         .map(async (job) => ({ job, log: await readLog(found.repo, job) })),
     );
     return { ...found, jobs, failures };
@@ -97,6 +97,6 @@ function endOfStep(log: string, endedAt: number): string {
     .split("\n")
     .slice(-shownLines);
   return visibleLines(
-    shown.map((one) => (one.length > longestLine ? `${one.slice(0, longestLine)}…` : one)).join("\n"),
+    shown.map((one) => (one.length > maxLineLength ? `${one.slice(0, maxLineLength)}…` : one)).join("\n"),
   );
 }

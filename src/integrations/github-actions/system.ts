@@ -29,14 +29,14 @@ export const system = defineSystem<GitHub, Settings>({
       isSigned: secretEnv === undefined ? null : signatureCheck(secretEnv, named?.(secretEnv)?.trim() ?? ""),
     };
   },
-  examine,
+  examine: checkHealth,
   effects,
   pipelines,
-  standIn: async () => (await import("./stand-in.ts")).standIn(),
+  fakeSystem: async () => (await import("./fake.ts")).fakeGithubActions(),
 });
 
 /** An environment without the App's rule deploys without asking anybody, so that counts as a fault. */
-async function examine(github: GitHub): Promise<Refusal | null> {
+async function checkHealth(github: GitHub): Promise<Refusal | null> {
   for (const name of github.repositories) {
     const repo = repositoryOf(github, name);
     const workflows = await repo.read("/actions/workflows", "workflows", { per_page: "1" });

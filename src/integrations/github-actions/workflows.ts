@@ -5,7 +5,7 @@ import { flagOf, onOff, optionalWordOf } from "../../core/verbs/params.ts";
 import { chooseRepository } from "./client.ts";
 import { hasFailed, type Run, readRuns } from "./runs.ts";
 import { system } from "./system.ts";
-import { line, readRef, readWorkflow, repoParam, short, showCommand, workflowWords } from "./words.ts";
+import { safeLine, readRef, readWorkflow, repoParam, shortSha, showCommand, workflowUsage } from "./params.ts";
 
 export const workflows = system.read({
   name: "workflows",
@@ -14,7 +14,7 @@ export const workflows = system.read({
   summary: "The newest runs in GitHub Actions",
   examples: ["workflows", "workflows ci.yml --branch main --failed"],
   params: {
-    workflow: optionalWordOf(workflowWords, readWorkflow),
+    workflow: optionalWordOf(workflowUsage, readWorkflow),
     branch: flagOf({ usage: "BRANCH", summary: "only runs on this branch" }, readRef),
     failed: onOff("only runs that failed"),
     repo: repoParam,
@@ -52,14 +52,14 @@ export function runRow(run: Run): readonly Piece[] {
     {
       kind: "text",
       icon: state === "success" ? "ok" : hasFailed(run) ? "stop" : otherwise,
-      text: [bold(`${line(run.workflow)}: ${state}`), ` · ${line(run.title)}`],
+      text: [bold(`${safeLine(run.workflow)}: ${state}`), ` · ${safeLine(run.title)}`],
     },
     {
       kind: "small",
       text: [
         name,
-        ` on ${line(run.branch)} at `,
-        code(short(run.sha)),
+        ` on ${safeLine(run.branch)} at `,
+        code(shortSha(run.sha)),
         ` by ${run.triggeringActor}, `,
         time(run.createdAt),
       ],

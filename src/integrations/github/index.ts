@@ -19,5 +19,5 @@ export const github = defineSystem({
   open: gitHubTarget,
   examine: (target) => target.examine(),
   members: (target) => target,
-  standIn: async () => (await import("./stand-in.ts")).gitHubStandIn(),
+  fakeSystem: async () => (await import("./fake.ts")).fakeGitHub(),
 });

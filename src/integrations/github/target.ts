@@ -5,7 +5,7 @@ import type { Person } from "../../core/person.ts";
 import type { Member, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
-import { toldId } from "../https/told-id.ts";
+import { idFromClaim } from "../https/claimed-id.ts";
 import { Team } from "./team.ts";
 
 export interface GitHubSettings {
@@ -40,7 +40,7 @@ export function gitHubTarget(api: JsonApi, settings: GitHubSettings): OpenedTarg
     },
     async examine() {
       for (const slug of teams) {
-        const wrong = await team(slug).whyNotThere();
+        const wrong = await team(slug).checkExists();
         if (wrong !== null) return wrong;
       }
       return null;
@@ -49,7 +49,7 @@ export function gitHubTarget(api: JsonApi, settings: GitHubSettings): OpenedTarg
 }
 
 async function findAccount(api: JsonApi, settings: GitHubSettings, person: Person): Promise<Member | Refusal> {
-  const id = toldId(person, { system: api.system, claim: settings.claim, form: /^[1-9]\d{0,18}$/ });
+  const id = idFromClaim(person, { system: api.system, claim: settings.claim, form: /^[1-9]\d{0,18}$/ });
   return isRefusal(id) ? id : accountOf(api, id);
 }
 

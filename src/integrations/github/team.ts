@@ -4,7 +4,7 @@ import type { Membership, MembershipOutcome } from "../../core/ports/access-targ
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 
-export interface TeamPlace {
+export interface TeamRef {
   readonly organization: string;
   readonly slug: string;
 }
@@ -16,7 +16,7 @@ export class Team {
   readonly #orgPath: string;
   readonly #path: string;
 
-  constructor(api: JsonApi, { organization, slug }: TeamPlace) {
+  constructor(api: JsonApi, { organization, slug }: TeamRef) {
     this.#api = api;
     this.#slug = slug;
     this.#organization = organization;
@@ -30,7 +30,7 @@ export class Team {
     if (isRefusal(read)) return read;
     if (read !== null) return this.#membershipOf(login, textAt(read, "state") === "active");
     // GitHub also answers 404 for a team that was renamed or is hidden from the credential, so check the team.
-    return (await this.whyNotThere()) ?? { isMember: false, otherwise: "" };
+    return (await this.checkExists()) ?? { isMember: false, otherwise: "" };
   }
 
   /** Refuses users outside the organization: GitHub would send them an invitation, which nobody approved. */
@@ -55,7 +55,7 @@ export class Team {
     return answer.kind === "answer" ? { kind: "done" } : answer;
   }
 
-  async whyNotThere(): Promise<Refusal | null> {
+  async checkExists(): Promise<Refusal | null> {
     const team = await this.#api.read(this.#path);
     if (isRefusal(team)) return team;
     return team === null ? this.#missing() : null;

@@ -19,7 +19,7 @@ import {
 export const gitlabIssues = defineSystem<Tracker, TrackerSettings>({
   ...trackerOf("gitlab-issues", "GitLab Issues", ["gitlab"]),
   open,
-  standIn: async () => (await import("./stand-in.ts")).standIn(),
+  fakeSystem: async () => (await import("./fake.ts")).fakeGitlabIssues(),
 });
 
 /** Paths take `iid`, the number within the project, and not `id`. */

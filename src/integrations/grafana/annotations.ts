@@ -1,11 +1,11 @@
 // Writes a Grafana annotation for each change that ran. Source: grafana.com/docs, “Annotations HTTP API”.
-import type { ChangeMarks, RanChange } from "../../core/ports/change-marks.ts";
+import type { ChangeMarks, ExecutedChange } from "../../core/ports/change-marks.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 
 const path = "/api/annotations";
 /** Grafana's default limit for all tags of one annotation, as JSON. */
-const tagsMost = 500;
+const maxTagsLength = 500;
 
 export function annotations(api: JsonApi): ChangeMarks {
   return {
@@ -31,12 +31,12 @@ const notThere = (api: JsonApi): Refusal => api.says("its address has no annotat
 
 function tagsOf(all: readonly string[]): readonly string[] {
   const tags: string[] = [];
-  for (const tag of new Set(all)) if (JSON.stringify([...tags, tag]).length <= tagsMost) tags.push(tag);
+  for (const tag of new Set(all)) if (JSON.stringify([...tags, tag]).length <= maxTagsLength) tags.push(tag);
   return tags;
 }
 
 /** Grafana shows it as HTML. */
-function textOf({ title, request, by }: RanChange): string {
+function textOf({ title, request, by }: ExecutedChange): string {
   const entities: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;" };
   return `${title} (${request}). ${by}`.replaceAll(/[&<>"]/g, (one) => entities[one] ?? one);
 }

@@ -6,7 +6,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { clusterIn, optionalAsTyped, scope, type Target } from "../../core/verbs/params.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import type { Dashboard } from "./links.ts";
-import { searchMost, system } from "./system.ts";
+import { maxSearchResults, system } from "./system.ts";
 
 const hourMs = 3_600_000;
 
@@ -39,20 +39,20 @@ export const dashboards = system.read({
     const own = text === undefined ? grafana.about(place) : null;
     const all = [...(own === null ? [] : [own]), ...found.filter(({ uid }) => uid !== own?.uid)];
     const linked = all.map((one): Linked => ({ ...one, url: grafana.page(one, place, view) }));
-    return { linked, view, about: text ?? named, hasMore: found.length >= searchMost };
+    return { linked, view, about: text ?? named, hasMore: found.length >= maxSearchResults };
   },
   answer: ({ linked, view, about, hasMore }, _args, { title }) =>
     withClusterNote(answer(linked, { about, hasMore, title }), { title, view }),
 });
 
-interface Told {
+interface AnswerOptions {
   readonly about: string | null;
   readonly hasMore: boolean;
   /** The server's title. */
   readonly title: string;
 }
 
-function answer(linked: readonly Linked[], { about, hasMore, title }: Told): Message {
+function answer(linked: readonly Linked[], { about, hasMore, title }: AnswerOptions): Message {
   const of = about === null ? "" : ` for ${about}`;
   if (linked.length === 0)
     return message(`${title} has no dashboard${of}.`, [

@@ -25,7 +25,7 @@ export interface Grafana {
 }
 
 /** The most results of one search. */
-export const searchMost = 50;
+export const maxSearchResults = 50;
 
 const settings = s.object("Its own settings.", [], {
   page: s.kind<string>({ type: "string", pattern: "^https?://[^ @?#]{1,300}$" })(
@@ -75,7 +75,7 @@ export const system = defineSystem<Grafana, s.ValueOf<typeof settings>>({
     },
   }),
   marks: ({ marks }) => marks,
-  standIn: async () => (await import("./stand-in.ts")).standIn(),
+  fakeSystem: async () => (await import("./fake.ts")).fakeGrafana(),
 });
 
 async function ownOne(api: JsonApi, uid: string): Promise<readonly Dashboard[] | Refusal> {
@@ -87,7 +87,7 @@ async function ownOne(api: JsonApi, uid: string): Promise<readonly Dashboard[] |
 }
 
 async function search(api: JsonApi, which: Readonly<Record<string, string>>): Promise<readonly Dashboard[] | Refusal> {
-  const query = { type: "dash-db", limit: String(searchMost), ...which };
+  const query = { type: "dash-db", limit: String(maxSearchResults), ...which };
   const found = await api.read("/api/search", { query });
   if (isRefusal(found)) return found;
   if (!Array.isArray(found)) return api.unreachable("its answer is not understood");

@@ -3,20 +3,20 @@
 import { BlockList, isIPv6 } from "node:net";
 
 /** Metadata services, broadcasts and the like: never, whatever the configuration says. */
-const never = listOf(
+const alwaysBlocked = listOf(
   ["0.0.0.0/8", "169.254.0.0/16", "192.0.0.0/24", "224.0.0.0/4", "240.0.0.0/4"],
   ["::/128", "fe80::/10", "ff00::/8", "fd00:ec2::254/128", "64:ff9b::/96", "64:ff9b:1::/48", "2002::/16", "2001::/32"],
 );
 
-const privately = listOf(
+const privateRanges = listOf(
   ["10.0.0.0/8", "100.64.0.0/10", "127.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "198.18.0.0/15"],
   ["::1/128", "fc00::/7"],
 );
 
 /** Reserved for documentation; no host has them. */
-const nowhere = listOf(["192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24"], ["100::/64", "2001:db8::/32"]);
+const documentationRanges = listOf(["192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24"], ["100::/64", "2001:db8::/32"]);
 
-export interface Allowed {
+export interface AddressRules {
   /** Whether the host may be in a private network. */
   readonly privateAddresses: boolean;
   /** Whether the host must be in a private network, because the traffic has no TLS. */
@@ -24,11 +24,11 @@ export interface Allowed {
 }
 
 /** Why an address may not be connected to, or null. IPv4 written as IPv6 is judged as the IPv4 that it is. */
-export function whyNoAddress(address: string, { privateAddresses, onlyPrivate = false }: Allowed): string | null {
+export function checkIpAddress(address: string, { privateAddresses, onlyPrivate = false }: AddressRules): string | null {
   const family = isIPv6(address) ? "ipv6" : "ipv4";
-  if (never.check(address, family) || nowhere.check(address, family))
+  if (alwaysBlocked.check(address, family) || documentationRanges.check(address, family))
     return "its name resolves to an address that the bot never calls";
-  const isPrivate = privately.check(address, family);
+  const isPrivate = privateRanges.check(address, family);
   if (!privateAddresses && isPrivate)
     return "its name resolves to a private network address, which needs allowPrivateNetwork";
   return onlyPrivate && !isPrivate ? "its address begins with http, which is for private networks only" : null;

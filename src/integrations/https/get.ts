@@ -3,9 +3,9 @@
 import { type LookupAddress, type LookupOptions, lookup } from "node:dns";
 import { isIP, type LookupFunction } from "node:net";
 import { Agent, request } from "undici";
-import { type Allowed, whyNoAddress } from "./addresses.ts";
+import { type AddressRules, checkIpAddress } from "./addresses.ts";
 
-export interface Getting {
+export interface GetOptions {
   readonly headers: Readonly<Record<string, string>>;
   readonly maxBytes: number;
   /** Covers the DNS lookup, the connection and the whole response. */
@@ -16,12 +16,12 @@ export interface Getting {
   readonly ca?: string;
 }
 
-export type Got =
+export type GetResult =
   | { readonly kind: "answer"; readonly status: number; readonly retryAfter: string; readonly text: string }
   /** `why` names no part of the address: it may be secret. */
   | { readonly kind: "failed"; readonly why: string };
 
-export interface Calling extends Getting {
+export interface CallOptions extends GetOptions {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly body?: string;
   /** Aborts the call before its own timeout, for calls that share a deadline. */
@@ -37,10 +37,10 @@ export const tooLarge = "its answer is larger than";
 
 export const redirected = "it answered with a redirect, which is not followed";
 
-export type Called = Got | { readonly kind: "unanswered"; readonly why: string };
+export type CallResult = GetResult | { readonly kind: "unanswered"; readonly why: string };
 
 /** Never throws. The name is resolved once, and what it resolves to is what is connected to. */
-export async function get(url: URL, getting: Getting): Promise<Got> {
+export async function get(url: URL, getting: GetOptions): Promise<GetResult> {
   const called = await call(url, { ...getting, method: "GET" });
   return called.kind === "unanswered" ? failed(called.why) : called;
 }
@@ -50,9 +50,9 @@ export async function get(url: URL, getting: Getting): Promise<Got> {
  * `failed`: the call certainly had no effect, because it was never sent or was turned away.
  * `unanswered`: it was sent, and its outcome is unknown.
  */
-export async function call(url: URL, calling: Calling): Promise<Called> {
+export async function call(url: URL, calling: CallOptions): Promise<CallResult> {
   const { method, body: sent, headers: given, signal, ca } = calling;
-  const why = signal?.aborted === true ? "there was no time left to call it" : whyNot(url, calling);
+  const why = signal?.aborted === true ? "there was no time left to call it" : checkUrl(url, calling);
   if (why !== null) return { kind: "failed", why };
   const time = AbortSignal.timeout(calling.timeoutMs);
   const over = signal === undefined ? time : AbortSignal.any([signal, time]);
@@ -78,14 +78,14 @@ export async function call(url: URL, calling: Calling): Promise<Called> {
     if (text === null) return { kind: "unanswered", why: `${tooLarge} ${calling.maxBytes} bytes` };
     return { kind: "answer", status: statusCode, retryAfter: String(headers["retry-after"] ?? ""), text };
   } catch (error) {
-    const isUnsent = neverLeft(error) || (over.aborted && !wasConnected);
-    return isUnsent ? failed(whyFailed(error)) : { kind: "unanswered", why: whyFailed(error) };
+    const isUnsent = wasNeverSent(error) || (over.aborted && !wasConnected);
+    return isUnsent ? failed(formatFailure(error)) : { kind: "unanswered", why: formatFailure(error) };
   } finally {
     await agent.destroy();
   }
 }
 
-function failed(why: string): Extract<Got, { kind: "failed" }> {
+function failed(why: string): Extract<GetResult, { kind: "failed" }> {
   return { kind: "failed", why };
 }
 
@@ -93,23 +93,23 @@ function failed(why: string): Extract<Got, { kind: "failed" }> {
 const beforeSending =
   /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|CERT_|UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED|ERR_TLS_)/;
 
-function neverLeft(error: unknown): boolean {
+function wasNeverSent(error: unknown): boolean {
   if (error instanceof AddressRefused) return true;
   return error instanceof Error && beforeSending.test((error as NodeJS.ErrnoException).code ?? "");
 }
 
 /** Without TLS only where the configuration allows a private network, and only there. */
-function allowedFor(url: URL, { privateAddresses }: Getting): Allowed {
+function allowedFor(url: URL, { privateAddresses }: GetOptions): AddressRules {
   return { privateAddresses, onlyPrivate: url.protocol === "http:" };
 }
 
 /** A literal IP address skips the DNS lookup, so it is checked here. */
-function whyNot(url: URL, getting: Getting): string | null {
+function checkUrl(url: URL, getting: GetOptions): string | null {
   if (url.protocol !== "https:" && !(url.protocol === "http:" && getting.privateAddresses))
     return "its address does not begin with https";
   if (url.username !== "" || url.password !== "") return "its address holds a password";
   const host = url.hostname.replace(/^\[|\]$/g, "");
-  return isIP(host) === 0 ? null : whyNoAddress(host, allowedFor(url, getting));
+  return isIP(host) === 0 ? null : checkIpAddress(host, allowedFor(url, getting));
 }
 
 class AddressRefused extends Error {
@@ -117,11 +117,11 @@ class AddressRefused extends Error {
 }
 
 /** Every address of the name must be allowed, because any of them may be used. */
-function guardedLookup(allowed: Allowed): LookupFunction {
+function guardedLookup(allowed: AddressRules): LookupFunction {
   return (hostname: string, options: LookupOptions, done) => {
     lookup(hostname, { ...options, all: true }, (error: Error | null, found: LookupAddress[]) => {
       const why =
-        error === null ? found.map((one) => whyNoAddress(one.address, allowed)).find((one) => one !== null) : null;
+        error === null ? found.map((one) => checkIpAddress(one.address, allowed)).find((one) => one !== null) : null;
       if (why !== undefined && why !== null) return done(new AddressRefused(why), "", 0);
       const [first] = found ?? [];
       if (error !== null || first === undefined) return done(error ?? new Error("nothing found"), "", 0);
@@ -158,7 +158,7 @@ async function endOf(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise
 }
 
 /** Reduced to its kind: an error's own message may hold the whole address. */
-function whyFailed(error: unknown): string {
+function formatFailure(error: unknown): string {
   if (!(error instanceof Error)) return "it did not answer";
   if (error instanceof AddressRefused) return error.message;
   if (error.name === "TimeoutError" || error.name === "AbortError") return "it did not answer in time";

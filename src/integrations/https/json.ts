@@ -4,8 +4,8 @@ import { isJsonObject, type Json } from "../../core/json/json.ts";
 import { type JsonProblem, jsonLimits } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { type Calling, call, tooLarge } from "./get.ts";
-import { ownWords } from "./own-words.ts";
+import { type CallOptions, call, tooLarge } from "./get.ts";
+import { serverErrorMessage } from "./error-message.ts";
 
 export interface JsonApiSettings {
   /** The system's name in messages. */
@@ -40,8 +40,8 @@ export type JsonAnswer =
 const timeoutMs = 8_000;
 const maxBytes = 4_000_000;
 
-export interface JsonAsk {
-  readonly method: Calling["method"];
+export interface JsonRequest {
+  readonly method: CallOptions["method"];
   /** Relative to the base URL. User input in it must already be encoded. */
   readonly path: string;
   /** A list is sent as the same key several times. */
@@ -108,7 +108,7 @@ export class JsonApi {
    * Returns an answer for a status below 300 or 404. Other statuses become a refusal, or `unknown` for a write with
    * 5xx.
    */
-  async send(ask: JsonAsk): Promise<JsonAnswer> {
+  async send(ask: JsonRequest): Promise<JsonAnswer> {
     const { base, system, privateAddresses, ca } = this.#settings;
     const headers = { ...this.#settings.headers, ...ask.headers };
     const isRead = ask.isRead ?? ask.method === "GET";
@@ -134,11 +134,11 @@ export class JsonApi {
     // A server that failed in the middle may have done it.
     if (status >= 500 && !isRead) return { kind: "unknown", says: `${system} answered ${status}`, status, text };
     if (status < 300 || status === 404) return { kind: "answer", status, body, text };
-    return { kind: "refused", text, ...this.#refusalOf({ ...called, says: ownWords(body, text) }) };
+    return { kind: "refused", text, ...this.#refusalOf({ ...called, says: serverErrorMessage(body, text) }) };
   }
 
   /** A read whose answer must be a JSON object; null for 404. */
-  async read(path: string, ask: Pick<JsonAsk, "query" | "headers" | "signal"> = {}): Promise<Json | null | Refusal> {
+  async read(path: string, ask: Pick<JsonRequest, "query" | "headers" | "signal"> = {}): Promise<Json | null | Refusal> {
     const answer = await this.send({ method: "GET", path, ...ask });
     if (answer.kind !== "answer")
       return answer.kind === "refused" ? answer.refusal : this.unreachable("it did not answer");

@@ -11,16 +11,16 @@ export interface Occurrence {
   readonly until: number;
 }
 
-export interface Wanted {
+export interface TimeRange {
   readonly from: number;
   readonly until: number;
 }
 
 /** Recurrences are expanded from the first one. A calendar with more than this many is not an on-call schedule. */
-const repetitionsMost = 100_000;
+const maxRepetitions = 100_000;
 
 /** Throws for a text that is no calendar, and for one that repeats too often. Cancelled events are left out. */
-export function occurrencesIn(text: string, wanted: Wanted): readonly Occurrence[] {
+export function occurrencesIn(text: string, wanted: TimeRange): readonly Occurrence[] {
   const calendar = ICAL.Component.fromString(text);
   if (calendar.name !== "vcalendar") throw new Error("it is no calendar");
   const zone = zoneOf(calendar);
@@ -28,7 +28,7 @@ export function occurrencesIn(text: string, wanted: Wanted): readonly Occurrence
   const changed = components.filter((one) => one.hasProperty("recurrence-id"));
   const masters = components.filter((one) => !one.hasProperty("recurrence-id"));
   const uids = new Set(masters.map((one) => one.getFirstPropertyValue("uid")));
-  const budget = { left: repetitionsMost };
+  const budget = { left: maxRepetitions };
   const found = masters.flatMap((one) => {
     const uid = one.getFirstPropertyValue("uid");
     const exceptions = changed.filter((other) => other.getFirstPropertyValue("uid") === uid);
@@ -44,7 +44,7 @@ export function occurrencesIn(text: string, wanted: Wanted): readonly Occurrence
 }
 
 interface Counting {
-  readonly wanted: Wanted;
+  readonly wanted: TimeRange;
   readonly zone: string;
   readonly budget: { left: number };
 }

@@ -1,6 +1,6 @@
 // Defines the iCalendar integration, which reads on-call schedules from a URL.
 import { defineSystem } from "../system/define.ts";
-import { examineShifts, schedules } from "../system/schedule.ts";
+import { checkShiftSource, schedules } from "../system/schedule.ts";
 import { calendar } from "./calendar.ts";
 
 export const ical = defineSystem({
@@ -10,7 +10,7 @@ export const ical = defineSystem({
   hasSecretAddress: true,
   headers: { accept: "text/calendar" },
   open: calendar,
-  examine: examineShifts,
+  examine: checkShiftSource,
   shifts: (source) => source,
-  standIn: async () => (await import("./stand-in.ts")).calendarStandIn,
+  fakeSystem: async () => (await import("./fake.ts")).fakeCalendar,
 });

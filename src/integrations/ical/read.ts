@@ -1,16 +1,16 @@
 // Parses an iCalendar text in a worker thread, with limits on time and memory.
 import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
-import type { Occurrence, Wanted } from "./events.ts";
+import type { Occurrence, TimeRange } from "./events.ts";
 
-export type Read =
+export type CalendarResult =
   | { readonly kind: "read"; readonly occurrences: readonly Occurrence[] }
   | { readonly kind: "failed"; readonly why: string };
 
 const deadlineMs = 5_000;
 
 /** Never throws. The thread ends with the answer, or with the deadline. */
-export function readCalendar(text: string, wanted: Wanted): Promise<Read> {
+export function readCalendar(text: string, wanted: TimeRange): Promise<CalendarResult> {
   const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js";
   const worker = new Worker(new URL(file, import.meta.url), {
     workerData: { text, wanted },
@@ -18,7 +18,7 @@ export function readCalendar(text: string, wanted: Wanted): Promise<Read> {
     env: threadEnv(),
   });
   return new Promise((resolve) => {
-    const end = (read: Read): void => {
+    const end = (read: CalendarResult): void => {
       clearTimeout(timer);
       resolve(read);
       void worker.terminate();

@@ -1,8 +1,8 @@
 // The worker thread that parses an iCalendar text, so that bad input can't block the main thread.
 import { parentPort, workerData } from "node:worker_threads";
-import { occurrencesIn, type Wanted } from "./events.ts";
+import { occurrencesIn, type TimeRange } from "./events.ts";
 
-const { text, wanted } = workerData as { readonly text: string; readonly wanted: Wanted };
+const { text, wanted } = workerData as { readonly text: string; readonly wanted: TimeRange };
 
 /** Hides the parser's error messages, because they may quote the calendar. */
 function read(): unknown {

@@ -26,7 +26,7 @@ export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
     return isRefusal(known) ? known : null;
   },
   traces: (port) => port,
-  standIn: async () => (await import("./stand-in.ts")).standIn,
+  fakeSystem: async () => (await import("./fake.ts")).fakeJaeger,
 });
 
 function searching(api: JsonApi, page: string | undefined): TraceSystem {
@@ -53,7 +53,7 @@ function searching(api: JsonApi, page: string | undefined): TraceSystem {
 }
 
 function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
-  const { service, operation, fromMs, untilMs, leastMs, isFailed, most } = wanted;
+  const { service, operation, fromMs, untilMs, minMs, isFailed, most } = wanted;
   const attributes = {
     ...(isFailed ? { error: "true" } : {}),
     ...wanted.attributes,
@@ -64,7 +64,7 @@ function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
     "query.start_time_min": new Date(fromMs).toISOString(),
     "query.start_time_max": new Date(untilMs).toISOString(),
     "query.num_traces": String(most),
-    ...(leastMs === 0 ? {} : { "query.duration_min": `${Math.floor(leastMs * 1_000)}us` }),
+    ...(minMs === 0 ? {} : { "query.duration_min": `${Math.floor(minMs * 1_000)}us` }),
     // Versions before 2.19 ignore attributes, so the answer may hold other traces.
     ...(Object.keys(attributes).length === 0 ? {} : { "query.attributes": JSON.stringify(attributes) }),
   };

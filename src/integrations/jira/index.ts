@@ -11,5 +11,5 @@ export const jira = defineSystem<Tracker, TrackerSettings>({
   authorization: (token) =>
     token.includes(":") ? `Basic ${Buffer.from(token).toString("base64")}` : `Bearer ${token}`,
   open: jiraTracker,
-  standIn: async () => (await import("./stand-in.ts")).standIn("jira-cloud"),
+  fakeSystem: async () => (await import("./fake.ts")).fakeJira("jira-cloud"),
 });

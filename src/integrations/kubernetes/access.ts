@@ -3,7 +3,7 @@
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { Access } from "../../core/kube/access.ts";
-import { accessesOf, accessWords } from "../../core/kube/call-access.ts";
+import { accessesOf, formatAccess } from "../../core/kube/call-access.ts";
 import type { Call } from "../../core/kube/kube.ts";
 import { approvedPrefix } from "../../core/kube/role.ts";
 import type { Allowed } from "../../core/ports/clusters.ts";
@@ -58,18 +58,18 @@ export async function mayWrite(api: Api, call: Call): Promise<Refusal | null> {
   for (const access of accessesOf(call)) {
     const allowed = await canI(api, who, access);
     if (isRefusal(allowed)) return allowed;
-    if (!allowed.allowed) return lacking(api.cluster, { who, access, reason: allowed.reason });
+    if (!allowed.allowed) return missingPermission(api.cluster, { who, access, reason: allowed.reason });
   }
   return null;
 }
 
-interface Lacking {
+interface MissingPermission {
   readonly who: Impersonation;
   readonly access: Access;
   readonly reason: string;
 }
 
-function lacking(cluster: string, { who, access, reason }: Lacking): Refusal {
+function missingPermission(cluster: string, { who, access, reason }: MissingPermission): Refusal {
   const role = who.groups.find((group) => group.startsWith(approvedPrefix));
   const place = access.namespace === null ? "" : ` in ${access.namespace}`;
   const even = role === undefined ? "" : `, even with the approved group ${role}`;
@@ -80,7 +80,7 @@ function lacking(cluster: string, { who, access, reason }: Lacking): Refusal {
       : `Ask the cluster's admin to bind ${role}${place}. To print the manifest: countersign rbac --cluster ${cluster}`;
   return refuse(
     "cluster-forbids",
-    `${who.user} may not ${accessWords(access)}${place} of cluster ${cluster}${even}${because}.`,
+    `${who.user} may not ${formatAccess(access)}${place} of cluster ${cluster}${even}${because}.`,
     bind,
   );
 }

@@ -4,7 +4,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
 import { type Impersonation, impersonationHeaders, type Who } from "./impersonate.ts";
 import { refusalOf, unreachable } from "./refusals.ts";
-import type { Ask, ClusterHttp, NoAnswer, Stream } from "./request.ts";
+import type { ApiRequest, ClusterHttp, NoAnswer, Stream } from "./request.ts";
 
 /** Timeouts and delays, in ms. Tests pass shorter ones. */
 export interface Timing {
@@ -19,7 +19,7 @@ export interface Timing {
   readonly discoveryMs: number;
 }
 
-export const usualTiming: Timing = {
+export const defaultTiming: Timing = {
   callMs: 10_000,
   silentMs: 150_000,
   backOffMs: 500,
@@ -53,16 +53,16 @@ export class Api {
   }
 
   /** Returns a response of any status. Sends nothing if the caller has no identity in this cluster. */
-  async send(ask: Ask): Promise<Answer | NoAnswer | Refusal> {
+  async send(ask: ApiRequest): Promise<Answer | NoAnswer | Refusal> {
     return isRefusal(this.who) ? this.who : await this.#http.send(this.#named(this.who, ask));
   }
 
   /** Like `send`, but streams the body. */
-  async open(ask: Ask): Promise<Stream | NoAnswer | Refusal> {
+  async open(ask: ApiRequest): Promise<Stream | NoAnswer | Refusal> {
     return isRefusal(this.who) ? this.who : await this.#http.open(this.#named(this.who, ask));
   }
 
-  #named(who: Impersonation | null, ask: Ask): Ask {
+  #named(who: Impersonation | null, ask: ApiRequest): ApiRequest {
     return { ...ask, headers: { ...ask.headers, ...impersonationHeaders(who, ask.requestId ?? null) } };
   }
 
@@ -72,7 +72,7 @@ export class Api {
     query: Readonly<Record<string, string>> = {},
     accept?: string,
   ): Promise<Json | null | Refusal> {
-    const ask: Ask = { method: "GET", path, query, deadlineMs: this.timing.callMs };
+    const ask: ApiRequest = { method: "GET", path, query, deadlineMs: this.timing.callMs };
     const answer = await this.send(accept === undefined ? ask : { ...ask, accept });
     if (!isRefusal(answer) && answer.kind === "answer" && answer.status === 404) return null;
     return this.bodyOf(answer, path);

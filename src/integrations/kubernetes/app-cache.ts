@@ -2,7 +2,7 @@
 
 import type { RandomBytes } from "../../core/ids.ts";
 import { textAt } from "../../core/json/json.ts";
-import { type AppRow, mostApps } from "../../core/kube/app.ts";
+import { type AppRow, maxApps } from "../../core/kube/gitops-app.ts";
 import { collectionPath, type Kind } from "../../core/kube/kube.ts";
 import { appRow } from "../../kubernetes/gitops/app.ts";
 import { BackOff } from "./back-off.ts";
@@ -54,7 +54,7 @@ export class AppCache {
       put(app) {
         // The clone lets go of the long messages that the row's texts were cut from.
         rows.set(textAt(app, "metadata", "uid"), structuredClone(appRow({ ...app, kind })));
-        if (rows.size > mostApps) drop();
+        if (rows.size > maxApps) drop();
       },
       remove: (app) => void rows.delete(textAt(app, "metadata", "uid")),
       heard(isLive) {

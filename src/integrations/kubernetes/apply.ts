@@ -7,13 +7,13 @@ import { jsonLimits } from "../../core/json/read-json.ts";
 import { type Call, fieldManager, type KubeObject, requestAnnotation } from "../../core/kube/kube.ts";
 import type { WriteOptions, WriteOutcome } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { annotationManager, applyManager, takenOver, withoutEarlier } from "../../kubernetes/field-managers.ts";
+import { annotationManager, applyManager, managedFieldsAfterTakeover, withoutEarlier } from "../../kubernetes/field-managers.ts";
 import { mergePatchOf } from "../../kubernetes/merge-patch.ts";
-import { lastAppliedAnnotation, meaningOf } from "../../kubernetes/normalise.ts";
+import { lastAppliedAnnotation, normalizeObject } from "../../kubernetes/normalise.ts";
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { fieldConflicts, refusalOf, statusSentence, unreachable } from "./refusals.ts";
-import { parsed, turnedAwayMs } from "./request.ts";
+import { parseClusterJson, throttleDelayMs } from "./request.ts";
 
 export function isApplied(call: Call): boolean {
   return call.contentType === "application/apply-patch+yaml" && call.query.fieldManager === applyManager;
@@ -43,7 +43,7 @@ export async function previewTakenOver(api: Api, call: Call, applied: KubeObject
     path: call.path,
     query: { fieldManager: applyManager, dryRun: "All" },
     contentType: "application/merge-patch+json",
-    body: JSON.stringify(mergePatchOf(meaningOf(live), meaningOf(wanted))),
+    body: JSON.stringify(mergePatchOf(normalizeObject(live), normalizeObject(wanted))),
     deadlineMs: api.timing.callMs,
   });
   const body = api.bodyOf(answer, call.path);
@@ -59,7 +59,7 @@ export type TakenOver = { readonly fresh: KubeObject | null } | { readonly ended
  */
 export async function takeOver(api: Api, call: Call, options: WriteOptions): Promise<TakenOver> {
   const { fresh } = options;
-  const managedFields = fresh === null ? null : takenOver(fresh, textAt(call.body, "apiVersion"));
+  const managedFields = fresh === null ? null : managedFieldsAfterTakeover(fresh, textAt(call.body, "apiVersion"));
   if (fresh === null || managedFields === null) return { fresh };
   const { uid, resourceVersion } = mapAt(fresh, "metadata");
   const answer = await api.send({
@@ -76,10 +76,10 @@ export async function takeOver(api: Api, call: Call, options: WriteOptions): Pro
   if (answer.kind === "no-answer") return { ended: { kind: "refused", refusal: unreachable(api.cluster, answer) } };
   if (answer.status === 409 || answer.status === 404)
     return { ended: { kind: "stale", says: statusSentence(answer, call.path) } };
-  const afterMs = turnedAwayMs(call.path, answer);
+  const afterMs = throttleDelayMs(call.path, answer);
   if (afterMs !== null) return { ended: { kind: "turned-away", afterMs } };
   if (answer.status > 299) return { ended: { kind: "refused", refusal: refusalOf(api.cluster, answer, call.path) } };
-  const why = (await options.whyNotSend?.()) ?? null;
+  const why = (await options.checkBeforeSend?.()) ?? null;
   if (why !== null) return { ended: { kind: "not-sent", why } };
   return { fresh: isJsonObject(answer.body) ? withVersionOf(fresh, answer.body) : fresh };
 }
@@ -91,14 +91,14 @@ function withVersionOf(object: KubeObject, written: JsonObject): KubeObject {
 }
 
 /** Controllers may write in between, but only a few times. */
-const tries = 4;
+const maxAttempts = 4;
 
 /**
  * Removes the version guards and the request id from the last-applied annotation, where the API server copies them.
  * Otherwise kubectl's next apply would send them, which the server rejects for custom resources. A failure here does
  * not undo the change.
  */
-export async function mendAnnotation(
+export async function fixLastApplied(
   api: Api,
   call: Call,
   options: Pick<WriteOptions, "requestId" | "deadlineMs">,
@@ -107,21 +107,21 @@ export async function mendAnnotation(
   const sent = textAt(written, ...annotationPath);
   const manifest = asManifest(sent);
   if (manifest === null || manifest === sent) return;
-  let stands = written;
-  for (let tried = 0; tried < tries && textAt(stands, ...annotationPath) === sent; tried += 1) {
+  let current = written;
+  for (let tried = 0; tried < maxAttempts && textAt(current, ...annotationPath) === sent; tried += 1) {
     const answer = await api.send({
       method: "PATCH",
       path: call.path,
       query: { fieldManager: annotationManager, force: "true" },
       contentType: call.contentType,
-      body: JSON.stringify(withAnnotation(stands, manifest)),
+      body: JSON.stringify(withAnnotation(current, manifest)),
       requestId: options.requestId,
       deadlineMs: options.deadlineMs,
     });
     if (isRefusal(answer) || answer.kind === "no-answer" || answer.status !== 409) return;
     const now = await api.get(call.path);
     if (isRefusal(now) || !isJsonObject(now)) return;
-    stands = now;
+    current = now;
   }
 }
 
@@ -138,7 +138,7 @@ function withAnnotation({ apiVersion = "", kind = "", metadata }: KubeObject, ap
 
 /** Returns null if the text is not a manifest: a webhook may have replaced it. */
 function asManifest(sent: string): string | null {
-  const manifest = parsed(sent, jsonLimits.cluster);
+  const manifest = parseClusterJson(sent, jsonLimits.cluster);
   if (!isJsonObject(manifest)) return null;
   const { uid: _uid, resourceVersion: _version, ...metadata } = mapAt(manifest, "metadata");
   const { [requestAnnotation]: _request, ...annotations } = mapAt(metadata, "annotations");

@@ -4,12 +4,12 @@ import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Kind, KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { Overview, OverviewScope, PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
 import { workloadState } from "../../kubernetes/health.ts";
-import { isNodeReady, keptNode } from "../../kubernetes/nodes.ts";
+import { isNodeReady, trimNode } from "../../kubernetes/nodes.ts";
 import { NamespaceRows } from "./namespace-rows.ts";
-import { add, partOf, partOfWorkload } from "./part.ts";
-import { Counter, podRow, type Trouble, troubledNow, Words, worstFirst } from "./pod-rows.ts";
+import { addPodCounts, visibleRowsOf, visibleWorkloadOverview } from "./visible-rows.ts";
+import { PodCounter, podRow, type PodProblem, troubledNow, StringPool, worstFirst } from "./pod-rows.ts";
 import type { Sink } from "./reflector.ts";
-import type { Sight } from "./sight.ts";
+import type { CacheVisibility } from "./visibility.ts";
 
 interface Source {
   warm: boolean;
@@ -26,14 +26,14 @@ export interface CacheFreshness {
 
 interface Whole {
   readonly rows: readonly WorkloadRow[];
-  readonly troubles: readonly Trouble[];
+  readonly troubles: readonly PodProblem[];
   readonly pods: PodCounts;
 }
 
 export class WorkloadCache {
   readonly #cluster: ClusterName;
   readonly #now: () => number;
-  readonly #words = new Words();
+  readonly #words = new StringPool();
   readonly #namespaces = new Map<string, NamespaceRows>();
   readonly #nodes = new Map<string, { node: KubeObject; mark: number }>();
   readonly #sources: Source[] = [];
@@ -88,7 +88,7 @@ export class WorkloadCache {
   nodeSink(): Sink {
     const name = (node: JsonObject): string => textAt(node, "metadata", "name");
     return this.#sink({
-      put: (node, mark) => this.#nodes.set(name(node), { node: keptNode(node), mark }),
+      put: (node, mark) => this.#nodes.set(name(node), { node: trimNode(node), mark }),
       remove: (node) => this.#nodes.delete(name(node)),
       sweep: (mark) => {
         for (const [key, node] of this.#nodes) if (node.mark !== mark) this.#nodes.delete(key);
@@ -120,7 +120,7 @@ export class WorkloadCache {
    * Returns the same object within a second, unless the server sent news, so callers may cache what they render from
    * it.
    */
-  overview(scope: OverviewScope, sight: Sight | null = null): Overview | null {
+  overview(scope: OverviewScope, sight: CacheVisibility | null = null): Overview | null {
     if (!this.isWarm) return null;
     const part = sight === null || sight.isAll ? null : sight;
     const second = Math.floor(this.#now() / 1_000);
@@ -147,11 +147,11 @@ export class WorkloadCache {
     return this.#names;
   }
 
-  #lookAtPart(scope: OverviewScope, sight: Sight): Overview {
-    if (scope.kind === "workload") return partOfWorkload(this.#workload(scope.object), scope.object, sight);
+  #lookAtPart(scope: OverviewScope, sight: CacheVisibility): Overview {
+    if (scope.kind === "workload") return visibleWorkloadOverview(this.#workload(scope.object), scope.object, sight);
     const names = scope.kind === "namespace" ? [scope.namespace] : this.namespaces();
     const rows = names.map((name) => this.#namespaces.get(name)).filter((one) => one !== undefined);
-    const seen = partOf(rows, sight);
+    const seen = visibleRowsOf(rows, sight);
     const overview = this.#answer(seen.rows, seen.pods, seen.troubles);
     return { ...overview, isPartial: true, nodes: sight.nodes ? overview.nodes : null };
   }
@@ -164,7 +164,7 @@ export class WorkloadCache {
       }
       case "namespace": {
         const rows = this.#namespaces.get(scope.namespace);
-        if (rows === undefined) return this.#answer([], new Counter().counts(), []);
+        if (rows === undefined) return this.#answer([], new PodCounter().counts(), []);
         return this.#answer(rows.rows(), rows.counts(), rows.troubles());
       }
       case "workload":
@@ -177,7 +177,7 @@ export class WorkloadCache {
     return namespace === null ? this.#wholeCluster().rows : (this.#namespaces.get(namespace)?.rows() ?? []);
   }
 
-  #answer(workloads: readonly WorkloadRow[], pods: PodCounts, troubles: readonly Trouble[]): Overview {
+  #answer(workloads: readonly WorkloadRow[], pods: PodCounts, troubles: readonly PodProblem[]): Overview {
     const broken = this.#sources.filter((source) => !source.live).map((source) => source.heardAt);
     // With a broken watch, the data is as old as the oldest broken one. Otherwise it is as fresh as the last response.
     const lastWord = Math.max(this.#answeredAt, ...this.#sources.map((source) => source.heardAt));
@@ -198,8 +198,8 @@ export class WorkloadCache {
     const rows = this.#namespaces.get(object.namespace ?? "");
     const key = `${object.kind.kind}/${object.name}`;
     const kept = rows?.workloads.get(key);
-    const counter = new Counter();
-    const troubles: Trouble[] = [];
+    const counter = new PodCounter();
+    const troubles: PodProblem[] = [];
     for (const pod of rows?.pods.values() ?? []) {
       if (pod.workload !== key) continue;
       counter.add(pod, 1);
@@ -212,7 +212,7 @@ export class WorkloadCache {
     if (this.#whole !== null) return this.#whole;
     const sorted = [...this.#namespaces.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
     const pods = { total: 0, ready: 0, pending: 0, failed: 0 };
-    for (const rows of sorted) add(pods, rows.counts());
+    for (const rows of sorted) addPodCounts(pods, rows.counts());
     const troubles = sorted.flatMap((rows) => rows.troubles()).sort(worstFirst);
     this.#whole = { rows: sorted.flatMap((rows) => rows.rows()), troubles, pods };
     return this.#whole;

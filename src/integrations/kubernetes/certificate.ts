@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { PublicCertificate } from "../../core/ports/clusters.ts";
 
-const longestChain = 10;
+const maxChainLength = 10;
 
 /**
  * Takes a Secret's `tls.crt`, in which the server's certificate comes first. Returns null if that is not a certificate.
@@ -12,7 +12,7 @@ export function certificateIn(base64: string): PublicCertificate | null {
   const bytes = Buffer.from(base64, "base64");
   const blocks = bytes
     .toString("latin1")
-    .split("-----BEGIN CERTIFICATE-----", longestChain + 1)
+    .split("-----BEGIN CERTIFICATE-----", maxChainLength + 1)
     .slice(1);
   const [own, ...issuers] = blocks.length === 0 ? [parsed(bytes)] : blocks.map(parsedBlock);
   if (!own) return null;

@@ -9,11 +9,11 @@ import type { Caller, Cluster, ClusterInfo, ListQuery, OverviewScope } from "../
 import type { Log } from "../../core/ports/log.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { tagSecret } from "../../kubernetes/redact.ts";
-import { hideWords, knownSecrets } from "../../kubernetes/redact-known.ts";
+import { hideSecretsInOutcome, knownSecrets } from "../../kubernetes/redact-known.ts";
 import { canI, mayWrite } from "./access.ts";
 import type { Api } from "./api.ts";
 import { AppCache } from "./app-cache.ts";
-import { isApplied, mendAnnotation } from "./apply.ts";
+import { isApplied, fixLastApplied } from "./apply.ts";
 import { BackOff } from "./back-off.ts";
 import { WorkloadCache } from "./cache.ts";
 import { certificateIn } from "./certificate.ts";
@@ -21,19 +21,19 @@ import type { Endpoint } from "./connect.ts";
 import { Discovery } from "./discovery.ts";
 import { Expiries } from "./expiries.ts";
 import { find } from "./find.ts";
-import { follow } from "./follow.ts";
+import { watchGoal } from "./watch-goal.ts";
 import { helmManifestIn } from "./helm-manifest.ts";
 import { Identity } from "./identity.ts";
-import { type Who, whoIs } from "./impersonate.ts";
+import { type Who, clusterIdentityOf } from "./impersonate.ts";
 import { list, table } from "./lists.ts";
 import { logs } from "./logs.ts";
-import { gettable, Namespaces } from "./namespaces.ts";
+import { readableNamespaces, Namespaces } from "./namespaces.ts";
 import { RecentChanges } from "./recent/recent.ts";
-import { seenBy as changesSeenBy } from "./recent/sight.ts";
+import { visibleChanges as changesSeenBy } from "./recent/visibility.ts";
 import { Reviews } from "./reviews.ts";
-import { RightsNow } from "./rights-now.ts";
+import { CurrentAccess } from "./current-access.ts";
 import { SharedReads } from "./shared-reads.ts";
-import { listing, sight, sightNow } from "./sight.ts";
+import { listAccess, loadVisibility, cachedVisibility } from "./visibility.ts";
 import { tokenFor } from "./token.ts";
 import { usage } from "./usage.ts";
 import { preview, write } from "./write.ts";
@@ -89,14 +89,14 @@ export function openCluster(parts: ClusterParts): OpenCluster {
   const reads = new SharedReads(clock);
   const apps = new AppCache(parts);
   const shared = { parts, apps, cache, recent, expiries, discovery, namespaces, identity, reviews, reads };
-  return { as: (caller) => seenBy(shared, caller), apps, cache, recent, expiries, discovery };
+  return { as: (caller) => clusterFor(shared, caller), apps, cache, recent, expiries, discovery };
 }
 
 /** Reads for display never use the approved role: that role is only for the approved call. */
-function seenBy(shared: Shared, caller: Caller): Cluster {
+function clusterFor(shared: Shared, caller: Caller): Cluster {
   const { parts, discovery, identity } = shared;
   const { api, clock, info } = parts;
-  const whoOf = (one: Caller): Who => whoIs(info.name, parts.impersonation, one);
+  const whoOf = (one: Caller): Who => clusterIdentityOf(info.name, parts.impersonation, one);
   const actor = whoOf(caller);
   // If the caller may not write, reads return that same refusal, so the person learns the real reason at once.
   const reader = api.asking(isRefusal(actor) || caller.kind === "bot" ? actor : whoOf({ ...caller, role: null }));
@@ -161,20 +161,20 @@ function seenBy(shared: Shared, caller: Caller): Cluster {
     mayWrite: (call) => mayWrite(writer, call),
     preview: async (call) => {
       known.learn(call.body);
-      return hideWords(known, await preview(writer, call, shown));
+      return hideSecretsInOutcome(known, await preview(writer, call, shown));
     },
     write: async (call, options) => {
       known.learn(call.body);
-      return hideWords(known, await write({ api: writer, shown }, call, options));
+      return hideSecretsInOutcome(known, await write({ api: writer, shown }, call, options));
     },
     finish: async (call, options) => {
       const live = isApplied(call) ? await writer.get(call.path) : null;
-      if (isJsonObject(live)) await mendAnnotation(writer, call, options, live);
+      if (isJsonObject(live)) await fixLastApplied(writer, call, options, live);
     },
     hide: known.hide,
     follow: async (goal, signal, progress) => {
       const backOff = new BackOff(api.timing, parts.random);
-      return await follow({ api: writer, clock, backOff, signal, progress }, goal).finally(() => shared.reads.forget());
+      return await watchGoal({ api: writer, clock, backOff, signal, progress }, goal).finally(() => shared.reads.forget());
     },
     identity: () => identity.uid(),
     health: () => health(api),
@@ -185,7 +185,7 @@ function seenBy(shared: Shared, caller: Caller): Cluster {
 function sharedReads(shared: Shared, reader: Api, readsOf: (api: Api) => Cluster["shared"]): Cluster["shared"] {
   const { who } = reader;
   if (isRefusal(who)) return readsOf(reader);
-  const rights = who === null ? null : new RightsNow(reader, who, shared.reviews, shared.parts.clock);
+  const rights = who === null ? null : new CurrentAccess(reader, who, shared.reviews, shared.parts.clock);
   const own = shared.reads.of(rights);
   const reads = readsOf(reader.through(own.through));
   return {
@@ -194,7 +194,7 @@ function sharedReads(shared: Shared, reader: Api, readsOf: (api: Api) => Cluster
     list: async (query) => {
       const isOfNodes = query.kind.kind === "Node" && query.kind.group === "";
       const nodes = isOfNodes && isWhole(query) ? shared.cache.nodes() : null;
-      const isSeen = nodes !== null && (rights === null || (await rights.allowed(listing("nodes", null))));
+      const isSeen = nodes !== null && (rights === null || (await rights.allowed(listAccess("nodes", null))));
       return isSeen ? { items: nodes, resourceVersion: "", remaining: 0 } : await reads.list(query);
     },
   };
@@ -221,16 +221,16 @@ function fromCaches(shared: Shared, reader: Api): FromCaches {
     find: (words, resources) => find(found, words, resources),
     namespaces: async () => {
       const names = await namespaces.names();
-      return reviews === null || isRefusal(names) ? names : await gettable(names, reviews);
+      return reviews === null || isRefusal(names) ? names : await readableNamespaces(names, reviews);
     },
     overview: (scope) => {
       if (reviews === null || !cache.isWarm) return expiries.addKnown(cache.overview(scope), scope, reviews);
-      const seen = sightNow(reviews, scope, holding);
+      const seen = cachedVisibility(reviews, scope, holding);
       return seen === null || seen.isNothing ? null : expiries.addKnown(cache.overview(scope, seen), scope, reviews);
     },
     lookOver: async (scope) => {
       if (reviews === null || !cache.isWarm) return expiries.addKnown(cache.overview(scope), scope, reviews);
-      const seen = await sight(reviews, scope, holding);
+      const seen = await loadVisibility(reviews, scope, holding);
       if (isRefusal(seen)) return seen;
       return seen.isNothing ? nothingSeen(name, scope) : expiries.add(cache.overview(scope, seen), scope, reviews);
     },

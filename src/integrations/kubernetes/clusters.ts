@@ -8,13 +8,13 @@ import type { Caller, Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { certificateKind } from "../../kubernetes/cert-manager.ts";
-import { Api, type Timing, usualTiming } from "./api.ts";
+import { Api, type Timing, defaultTiming } from "./api.ts";
 import { BackOff } from "./back-off.ts";
 import type { CacheFreshness } from "./cache.ts";
 import { type ClusterParts, type OpenCluster, openCluster } from "./cluster.ts";
 import { type Connection, connect } from "./connect.ts";
-import { feelPulse } from "./pulse.ts";
-import { type KeptChanges, keepChanges, watchSettings } from "./recent/keep.ts";
+import { pingServer } from "./ping.ts";
+import { type RecentChangesStore, persistChanges, watchSettings } from "./recent/persist.ts";
 import { reflect, type Sink } from "./reflector.ts";
 import { ClusterHttp } from "./request.ts";
 import { watchExpiries } from "./watch-expiries.ts";
@@ -32,7 +32,7 @@ export interface ClustersOptions {
   readonly searchPath?: string | undefined;
   readonly timing?: Partial<Timing>;
   /** Stores recent changes across restarts. Without it they are lost at shutdown. */
-  readonly keptChanges?: KeptChanges;
+  readonly keptChanges?: RecentChangesStore;
 }
 
 export interface OpenClusters extends Clusters {
@@ -49,7 +49,7 @@ export interface OpenClusters extends Clusters {
 interface Opened extends OpenCluster {
   readonly connection: Connection;
   readonly parts: ClusterParts;
-  readonly keptChanges: KeptChanges | null;
+  readonly keptChanges: RecentChangesStore | null;
   /** The kinds whose expiry `status` warns of. */
   readonly expiring: readonly string[];
 }
@@ -104,7 +104,7 @@ const bot: Caller = { kind: "bot" };
 async function open(config: ClusterConfig, options: ClustersOptions): Promise<Opened> {
   const connection = await connect(config.access, config.publicServer);
   const http = new ClusterHttp(connection, options.clock, options.version);
-  const timing = { ...usualTiming, ...options.timing };
+  const timing = { ...defaultTiming, ...options.timing };
   const api = new Api(config.name, http, timing);
   const info = { name: config.name, environment: config.environment, isDefault: config.isDefault };
   const { clock, random, log, secretTagKey } = options;
@@ -146,21 +146,21 @@ async function fill(opened: Opened, signal: AbortSignal, warm: PromiseWithResolv
     const mayBeForbidden = path === "/api/v1/nodes";
     await reflect({ api, clock, log, backOff, path, sink: telling, mayBeForbidden }, AbortSignal.any([signal]));
   });
-  const pulse = feelPulse({ api, clock }, (isAnswering) => cache.answers(isAnswering), AbortSignal.any([signal]));
+  const pulse = pingServer({ api, clock }, (isAnswering) => cache.answers(isAnswering), AbortSignal.any([signal]));
   const expiries = opened.expiring.map((kind) =>
     warm.promise.then(() => watchExpiries(opened, kind, AbortSignal.any([signal]))),
   );
-  await Promise.all([...reflections, ...expiries, pulse, warm.promise.then(() => followChanges(opened, signal))]);
+  await Promise.all([...reflections, ...expiries, pulse, warm.promise.then(() => watchChanges(opened, signal))]);
 }
 
 /** Starts once the caches are warm, so that these watches do not delay the start. */
-async function followChanges({ parts, recent, cache, keptChanges }: Opened, signal: AbortSignal): Promise<void> {
+async function watchChanges({ parts, recent, cache, keptChanges }: Opened, signal: AbortSignal): Promise<void> {
   const changes = { ...parts, recent, cache };
   const settings = (["ConfigMap", "Secret"] as const).map((kind) => {
     const backOff = new BackOff(parts.api.timing, parts.random);
     return watchSettings(changes, kind, { backOff, signal: AbortSignal.any([signal]) });
   });
-  await Promise.all([...settings, keptChanges === null ? null : keepChanges(changes, keptChanges, signal)]);
+  await Promise.all([...settings, keptChanges === null ? null : persistChanges(changes, keptChanges, signal)]);
 }
 
 /** Feeds one collection to two sinks. */

@@ -7,7 +7,7 @@ import { Agent, type Dispatcher, ProxyAgent } from "undici";
 import type { ClusterConfig } from "../../core/config/config.ts";
 import { readLimited } from "../../core/files/read-limited.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { textOrThrow } from "../../core/text/written.ts";
+import { textOrThrow } from "../../core/text/decode-text.ts";
 
 export interface Endpoint {
   readonly server: string;
@@ -68,10 +68,10 @@ export async function connect(
 }
 
 function load(access: ClusterConfig["access"]): KubeConfig {
-  const config = new AsKubectl();
+  const config = new KubectlConfig();
   if (access.kind === "in-cluster") config.loadFromCluster();
   // client-node reads the later files of KUBECONFIG by itself, and does not say which one failed.
-  else if (access.file === null) withoutQuotes("one of the later files in KUBECONFIG", () => config.loadFromDefault());
+  else if (access.file === null) withSafeYamlErrors("one of the later files in KUBECONFIG", () => config.loadFromDefault());
   else config.loadFromFile(access.file);
   if (access.kind === "kubeconfig" && access.context !== null) {
     if (config.getContextObject(access.context) === null)
@@ -89,7 +89,7 @@ function load(access: ClusterConfig["access"]): KubeConfig {
 }
 
 /** js-yaml's error quotes the lines around the fault, and they may hold a token. So it is not kept as the cause either. */
-function withoutQuotes(file: string, read: () => void): void {
+function withSafeYamlErrors(file: string, read: () => void): void {
   try {
     read();
   } catch (error) {
@@ -107,10 +107,10 @@ const nobody = "nobody of the kubeconfig";
  * client-node knows the key only under another name, and would call anonymously. All ways of loading use these two
  * methods.
  */
-class AsKubectl extends KubeConfig {
+class KubectlConfig extends KubeConfig {
   override loadFromFile(file: string, options?: Parameters<KubeConfig["loadFromFile"]>[1]): void {
     const text = textOrThrow(readLimited(file), file);
-    withoutQuotes(`the kubeconfig ${file}`, () => this.loadFromString(text, options));
+    withSafeYamlErrors(`the kubeconfig ${file}`, () => this.loadFromString(text, options));
     this.makePathsAbsolute(dirname(file));
   }
 

@@ -7,7 +7,7 @@ import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Api } from "./api.ts";
-import { kindsMeant, withNamesakes } from "./kinds-meant.ts";
+import { matchingKinds, withNamesakes } from "./match-kinds.ts";
 
 /** Aggregated discovery (KEP-3352) in one answer; servers before 1.27 answer with the group list instead. */
 const aggregated = [
@@ -39,7 +39,7 @@ export class Discovery {
   }
 
   async kindOf(word: string): Promise<Kind | Refusal> {
-    const kinds = await this.#found((all) => kindsMeant(all, word));
+    const kinds = await this.#found((all) => matchingKinds(all, word));
     if (isRefusal(kinds)) return kinds;
     const [first, ...others] = kinds.found;
     if (first !== undefined)

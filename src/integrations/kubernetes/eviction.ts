@@ -6,10 +6,10 @@ import type { Answer } from "./answer.ts";
 import { statusSentence } from "./refusals.ts";
 
 /** kubectl's retry interval. */
-const againMs = 5_000;
+const retryIntervalMs = 5_000;
 
 /** Returns a delay if a disruption budget blocks the eviction or the pod's namespace is terminating; otherwise null. */
-export function evictionLater(call: Call, answer: Answer): { readonly afterMs: number; readonly says: string } | null {
+export function evictionRetry(call: Call, answer: Answer): { readonly afterMs: number; readonly says: string } | null {
   if (!isEviction(call)) return null;
   const causes = listAt(answer.body, "details", "causes");
   const isEnding = answer.status === 403 && causes.some((cause) => textAt(cause, "reason") === "NamespaceTerminating");
@@ -17,5 +17,5 @@ export function evictionLater(call: Call, answer: Answer): { readonly afterMs: n
   // Only the cause names the budget.
   const budget = causes.find((cause) => textAt(cause, "reason") === "DisruptionBudget");
   const says = visible(textAt(budget, "message")) || statusSentence(answer, call.path);
-  return { afterMs: againMs, says: says.endsWith(".") ? says : `${says}.` };
+  return { afterMs: retryIntervalMs, says: says.endsWith(".") ? says : `${says}.` };
 }

@@ -8,25 +8,25 @@ import { statusTime, warnFrom } from "../../kubernetes/cert-manager.ts";
 import { certificateIn } from "./certificate.ts";
 import type { Sink } from "./reflector.ts";
 import type { SubjectReviews } from "./reviews.ts";
-import { listing } from "./sight.ts";
+import { listAccess } from "./visibility.ts";
 
-interface Kept extends Expiry {
+interface CachedExpiry extends Expiry {
   readonly warnFrom: number;
   /** `namespace/name` of the Secret that holds it. */
   readonly secret: string;
 }
 
 /** Each one may cost an access review and a policy decision. */
-const mostOffered = 20;
+const maxOffered = 20;
 
-const accessOf = ({ object }: Expiry): Access => listing(object.kind.resource, object.namespace, object.kind.group);
+const accessOf = ({ object }: Expiry): Access => listAccess(object.kind.resource, object.namespace, object.kind.group);
 
 export class Expiries {
   readonly #cluster: ClusterName;
   readonly #now: () => number;
-  readonly #kept = new Map<string, Map<string, Kept>>();
+  readonly #kept = new Map<string, Map<string, CachedExpiry>>();
   /** Computed again after a change, or when the next one becomes due. */
-  #due: { readonly all: readonly Kept[]; readonly until: number } | null = null;
+  #due: { readonly all: readonly CachedExpiry[]; readonly until: number } | null = null;
   /** Answers are rendered once for each overview, so the same facts must be the same object. */
   readonly #joined = new WeakMap<Overview, Overview>();
 
@@ -37,12 +37,12 @@ export class Expiries {
 
   /** For Certificates or for TLS Secrets. */
   sink(kind: Kind): Sink {
-    let filling = new Map<string, Kept>();
+    let filling = new Map<string, CachedExpiry>();
     const show = (): void => {
       this.#kept.set(kind.kind, filling);
       this.#due = null;
     };
-    const set = (object: JsonObject, kept: Kept | null): void => {
+    const set = (object: JsonObject, kept: CachedExpiry | null): void => {
       const uid = textAt(object, "metadata", "uid");
       if (kept === null) filling.delete(uid);
       else filling.set(uid, kept);
@@ -57,7 +57,7 @@ export class Expiries {
         filling.clear();
         show();
       },
-      put: (object) => set(object, keptOf(this.#cluster, kind, object)),
+      put: (object) => set(object, cachedExpiryOf(this.#cluster, kind, object)),
       remove: (object) => set(object, null),
       heard() {},
     };
@@ -95,7 +95,7 @@ export class Expiries {
     return joined;
   }
 
-  #dueIn(scope: OverviewScope): readonly Kept[] {
+  #dueIn(scope: OverviewScope): readonly CachedExpiry[] {
     if (scope.kind === "workload" || this.#kept.size === 0) return [];
     const now = this.#now();
     if (this.#due === null || now >= this.#due.until) {
@@ -109,11 +109,11 @@ export class Expiries {
     }
     const { all } = this.#due;
     const there = scope.kind === "cluster" ? all : all.filter(({ object }) => object.namespace === scope.namespace);
-    return there.slice(0, mostOffered);
+    return there.slice(0, maxOffered);
   }
 }
 
-function keptOf(cluster: ClusterName, kind: Kind, object: JsonObject): Kept | null {
+function cachedExpiryOf(cluster: ClusterName, kind: Kind, object: JsonObject): CachedExpiry | null {
   const held = kind.kind === "Secret" ? certificateIn(textAt(object, "data", "tls.crt")) : null;
   const endsAt = held?.chainEndsAt ?? held?.notAfter ?? statusTime(object, "notAfter");
   if (endsAt === null) return null;

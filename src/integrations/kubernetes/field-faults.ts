@@ -4,7 +4,7 @@ import type { FieldFault } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Answer } from "./answer.ts";
 
-const mostFaults = 10;
+const maxFaults = 10;
 const maxSentence = 200;
 const maxValue = 60;
 
@@ -17,7 +17,7 @@ export function fieldFaults({ body }: Pick<Answer, "body">): readonly FieldFault
   // The server also validates an immutable field against its other rules. Those errors don't help, so they are dropped.
   const fixed = found.filter(({ says }) => says === cannotChange);
   const told = found.filter((one) => fixed.every(({ field }) => one.field === field || !one.field.startsWith(field)));
-  return told.slice(0, mostFaults);
+  return told.slice(0, maxFaults);
 }
 
 const cannotChange = "can't be changed once the object exists";
@@ -40,12 +40,12 @@ function schemaFaults(message: string): readonly FieldFault[] {
   const listed = /^failed to create typed patch object \(.*?\): (?:errors:\n)?(.*)$/s.exec(message)?.[1] ?? "";
   return listed.split("\n").flatMap((line) => {
     const [, field = "", says = ""] = /^\s*(\.\S+): (.*)$/.exec(line) ?? [];
-    return field === "" ? [] : [{ field, says: schemaWords(says) }];
+    return field === "" ? [] : [{ field, says: formatSchemaError(says) }];
   });
 }
 
 /** Never shows the value: it may be a password that lacks its quotes. */
-function schemaWords(says: string): string {
+function formatSchemaError(says: string): string {
   if (says === "field not declared in schema") return "is not a field of this kind";
   const [, wanted = "", got = ""] = /^expected (.*), got (.*)$/.exec(says) ?? [];
   if (wanted === "") return visible(says).slice(0, maxSentence);

@@ -3,20 +3,20 @@
 import type { ClusterName } from "../../core/ids.ts";
 import { at, isJsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { collectionPath, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
-import type { TargetWords } from "../../core/ports/clusters.ts";
-import { isRefusal, mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import type { TargetQuery } from "../../core/ports/clusters.ts";
+import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import type { WorkloadCache } from "./cache.ts";
 import type { Discovery } from "./discovery.ts";
 import type { SubjectReviews } from "./reviews.ts";
-import { listing } from "./sight.ts";
+import { listAccess } from "./visibility.ts";
 
-const most = 50;
+const maxResults = 50;
 /** A prefix is looked for among at most this many objects of a kind that is not cached. */
 const pageSize = 500;
-const mostPages = 10;
+const maxPages = 10;
 /** A person who may not list a kind cluster-wide needs one call per namespace. */
-const mostPlaces = 30;
+const maxNamespaces = 30;
 const namesOnly = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json";
 
 const workloadResources = ["deployments.apps", "statefulsets.apps", "daemonsets.apps"] as const;
@@ -34,7 +34,7 @@ export interface FindParts {
 /** At most 50, exact names before prefixes, then by namespace and name. */
 export async function find(
   parts: FindParts,
-  words: TargetWords,
+  words: TargetQuery,
   resources: readonly string[],
 ): Promise<readonly ObjectRef[] | Refusal> {
   const kinds = await kindsOf(parts, words.kind, resources);
@@ -52,10 +52,10 @@ export async function find(
   if (first !== undefined && forbidden.length === kinds.length) return first;
   const name = words.name ?? "";
   if (name !== "" && !found.some((object) => object.name === name))
-    found.push(...(await madeJustNow(parts, kinds, words)));
+    found.push(...(await findUncached(parts, kinds, words)));
   const place = (object: ObjectRef): string =>
     `${object.name === name ? 0 : 1} ${object.namespace ?? ""}/${object.name}`;
-  return found.sort((a, b) => (place(a) < place(b) ? -1 : place(a) > place(b) ? 1 : 0)).slice(0, most);
+  return found.sort((a, b) => (place(a) < place(b) ? -1 : place(a) > place(b) ? 1 : 0)).slice(0, maxResults);
 }
 
 const resourceName = (kind: Kind): string => (kind.group === "" ? kind.resource : `${kind.resource}.${kind.group}`);
@@ -90,12 +90,12 @@ function isCachedKind(cache: WorkloadCache, kind: Kind): boolean {
   return workloadResources.some((resource) => resource === resourceName(kind)) && cache.isWarm;
 }
 
-async function ofKind(parts: FindParts, kind: Kind, words: TargetWords): Promise<readonly ObjectRef[] | Refusal> {
+async function ofKind(parts: FindParts, kind: Kind, words: TargetQuery): Promise<readonly ObjectRef[] | Refusal> {
   const isCached = isCachedKind(parts.cache, kind);
   if (parts.reviews === null && !isCached) return await fromServer(parts, kind, words);
   const places = await listable(parts, kind, words.namespace ?? null);
   if (isRefusal(places)) return places;
-  if (!isCached) return await fromPlaces(parts, kind, { words, places });
+  if (!isCached) return await fromNamespaces(parts, kind, { words, places });
   return places
     .flatMap((place) => parts.cache.workloads(place))
     .map((row) => row.object)
@@ -106,24 +106,24 @@ async function ofKind(parts: FindParts, kind: Kind, words: TargetWords): Promise
  * Asks the server before reporting "not found", because a new object may not be in the cache yet. If the server refuses
  * or does not answer, the cache's result stands.
  */
-async function madeJustNow(
+async function findUncached(
   parts: FindParts,
   kinds: readonly Kind[],
-  words: TargetWords,
+  words: TargetQuery,
 ): Promise<readonly ObjectRef[]> {
   const query = { fieldSelector: `metadata.name=${words.name}` };
   const cached = kinds.filter((kind) => isCachedKind(parts.cache, kind));
   const found = await Promise.all(
     cached.map(async (kind) => {
       const places = await listable(parts, kind, words.namespace ?? null);
-      if (isRefusal(places) || places.length > mostPlaces) return [];
+      if (isRefusal(places) || places.length > maxNamespaces) return [];
       const there: ObjectRef[] = [];
       for (const place of places)
         await pages(
           parts,
           collectionPath(kind, place),
           query,
-          (item) => there.push(refOf(parts.name, kind, item)) < most,
+          (item) => there.push(refOf(parts.name, kind, item)) < maxResults,
         );
       return there;
     }),
@@ -139,7 +139,7 @@ async function listable(
 ): Promise<readonly (string | null)[] | Refusal> {
   if (reviews === null) return [namespace];
   const may = (place: string | null): Promise<boolean | Refusal> =>
-    reviews.allowed(listing(kind.resource, place, kind.group));
+    reviews.allowed(listAccess(kind.resource, place, kind.group));
   const there = await may(kind.namespaced ? namespace : null);
   if (isRefusal(there)) return there;
   if (there) return [namespace];
@@ -164,13 +164,13 @@ function notListed(cluster: string, kind: Kind, namespace: string | null): Refus
   );
 }
 
-async function fromPlaces(
+async function fromNamespaces(
   parts: FindParts,
   kind: Kind,
-  { words, places }: { readonly words: TargetWords; readonly places: readonly (string | null)[] },
+  { words, places }: { readonly words: TargetQuery; readonly places: readonly (string | null)[] },
 ): Promise<readonly ObjectRef[] | Refusal> {
-  if (places.length > mostPlaces)
-    return mendedBy(
+  if (places.length > maxNamespaces)
+    return withFixes(
       [{ namespace: "NAMESPACE" }],
       refuse(
         "missing-argument",
@@ -188,7 +188,7 @@ async function fromPlaces(
   return found;
 }
 
-async function fromServer(parts: FindParts, kind: Kind, words: TargetWords): Promise<readonly ObjectRef[] | Refusal> {
+async function fromServer(parts: FindParts, kind: Kind, words: TargetQuery): Promise<readonly ObjectRef[] | Refusal> {
   const name = words.name ?? "";
   const path = collectionPath(kind, words.namespace ?? null);
   const found = new Map<string, ObjectRef>();
@@ -197,7 +197,7 @@ async function fromServer(parts: FindParts, kind: Kind, words: TargetWords): Pro
     const refusal = await pages(parts, path, query, (item) => {
       const ref = refOf(parts.name, kind, item);
       if (ref.name.startsWith(name)) found.set(ref.uid, ref);
-      return found.size < most;
+      return found.size < maxResults;
     });
     if (refusal !== null) return refusal;
   }
@@ -212,7 +212,7 @@ async function pages(
   take: (item: unknown) => boolean,
 ): Promise<Refusal | null> {
   let next = "";
-  for (let page = 0; page < mostPages; page++) {
+  for (let page = 0; page < maxPages; page++) {
     const asked = { ...query, limit: String(pageSize), ...(next === "" ? {} : { continue: next }) };
     const body = await parts.api.get(path, asked, namesOnly);
     if (isRefusal(body) || body === null) return body;

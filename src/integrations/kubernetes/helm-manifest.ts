@@ -4,9 +4,9 @@
 import { gunzipSync } from "node:zlib";
 import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { type JsonResult, jsonLimits, notJson, readJson } from "../../core/json/read-json.ts";
-import { parsed } from "./request.ts";
+import { parseClusterJson } from "./request.ts";
 
-export const mostReleaseBytes = 16_000_000;
+export const maxReleaseBytes = 16_000_000;
 
 /** From `data.release` of its Secret, secrets included. */
 export function readHelmRelease(base64: string): JsonResult {
@@ -35,10 +35,10 @@ export function helmManifestIn(base64: string, kinds: readonly string[]): string
 
 /** The values of a release that `helmReleaseIn` has read, with each integer beyond 2^53 as the text of its digits. */
 export function configDigitsIn(base64: string): JsonObject {
-  return mapAt(parsed(unpack(base64), jsonLimits.helmRelease), "config");
+  return mapAt(parseClusterJson(unpack(base64), jsonLimits.helmRelease), "config");
 }
 
 function unpack(base64: string): string {
   const packed = Buffer.from(Buffer.from(base64, "base64").toString(), "base64");
-  return gunzipSync(packed, { maxOutputLength: mostReleaseBytes }).toString();
+  return gunzipSync(packed, { maxOutputLength: maxReleaseBytes }).toString();
 }

@@ -1,5 +1,5 @@
 // Maps a caller to a Kubernetes identity: the bot's own account, or a person through impersonation headers.
-import { accountCannot, isReservedName } from "../../core/account.ts";
+import { accountReadOnlyRefusal, isReservedName } from "../../core/account.ts";
 import type { ImpersonationConfig } from "../../core/config/config.ts";
 import type { ClusterNames } from "../../core/kube/access.ts";
 import { claimOf } from "../../core/kube/link-claim.ts";
@@ -7,7 +7,7 @@ import { approvedGroup } from "../../core/kube/role.ts";
 import type { Link, Person } from "../../core/person.ts";
 import type { Caller } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { fitsAny } from "../../core/text/glob.ts";
+import { matchesAnyWildcard } from "../../core/text/glob.ts";
 
 /** A person's identity in a cluster. */
 export interface Impersonation {
@@ -33,27 +33,27 @@ export type Headers = Readonly<Record<string, string | readonly string[]>>;
  * also restrict its members.
  * An account (`runsAs`) acts as itself even without a mapping, and never gets the approved group.
  */
-export function whoIs(cluster: string, mapping: ImpersonationConfig | null, caller: Caller): Who {
+export function clusterIdentityOf(cluster: string, mapping: ImpersonationConfig | null, caller: Caller): Who {
   if (caller.kind === "bot") return null;
   const { link, runsAs } = caller.person;
-  if (runsAs !== undefined) return accountIs(cluster, runsAs, caller);
+  if (runsAs !== undefined) return accountIdentity(cluster, runsAs, caller);
   if (mapping === null) return null;
   const own =
     link === undefined
       ? unlinked(cluster, mapping, caller.person)
       : linked(cluster, mapping, { ...caller.person, link });
   if (isRefusal(own)) return own;
-  if (isWithoutGroups(mapping, caller.person) && caller.role !== null) return tooOld(cluster, caller.person);
+  if (hasExpiredGroups(mapping, caller.person) && caller.role !== null) return groupsExpired(cluster, caller.person);
   const bad = badName(own);
   if (bad !== null) return badlyNamed(cluster, bad);
   return caller.role === null ? own : { ...own, groups: [...own.groups, approvedGroup(caller.role)] };
 }
 
-function accountIs(cluster: string, { user, groups }: ClusterNames, { role, person }: PersonCaller): Who {
+function accountIdentity(cluster: string, { user, groups }: ClusterNames, { role, person }: PersonCaller): Who {
   const own = { user, uid: null, groups, extra: {} };
   const bad = badName(own);
   if (bad !== null) return badlyNamed(cluster, bad);
-  return role === null || person.runsAs?.isStep === true ? own : accountCannot(person.name);
+  return role === null || person.runsAs?.isStep === true ? own : accountReadOnlyRefusal(person.name);
 }
 
 function unlinked(cluster: string, { unlinked: them }: ImpersonationConfig, person: Person): Impersonation | Refusal {
@@ -82,17 +82,17 @@ function linked(cluster: string, mapping: ImpersonationConfig, person: Linked): 
   return {
     user: `${mapping.user.prefix}${name}`,
     uid,
-    groups: isWithoutGroups(mapping, person) ? [] : groupsOf(mapping, link),
+    groups: hasExpiredGroups(mapping, person) ? [] : groupsOf(mapping, link),
     extra: Object.fromEntries(extra.filter(([, value]) => value !== "")),
   };
 }
 
 /** Whether the mapping uses groups and the groups from the person's sign-in have expired. */
-export function isWithoutGroups({ groups }: ImpersonationConfig, { link, isLapsed }: Person): boolean {
+export function hasExpiredGroups({ groups }: ImpersonationConfig, { link, isLapsed }: Person): boolean {
   return groups !== null && link !== undefined && isLapsed === true;
 }
 
-function tooOld(cluster: string, { name }: Person): Refusal {
+function groupsExpired(cluster: string, { name }: Person): Refusal {
   return refuse(
     "groups-too-old",
     `The groups of ${name} from the identity provider have expired, so the bot can't act as them on ${cluster}.`,
@@ -105,7 +105,7 @@ function groupsOf({ groups }: ImpersonationConfig, link: Link): readonly string[
   const { from, only, prefix } = groups;
   const one = from === "idp" ? "" : claimOf(link, from);
   const named = from === "idp" ? link.groups : one === "" ? [] : [one];
-  const counted = only === null ? named : named.filter((name) => fitsAny(only, name));
+  const counted = only === null ? named : named.filter((name) => matchesAnyWildcard(only, name));
   return [...new Set(counted.map((name) => `${prefix}${name}`))];
 }
 

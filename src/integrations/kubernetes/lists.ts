@@ -6,12 +6,12 @@ import type { KubeList, KubeTable, ListQuery } from "../../core/ports/clusters.t
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import { outlineOf } from "./certificate.ts";
-import type { Shown } from "./write.ts";
+import type { MaskSecrets } from "./write.ts";
 
 const asTable = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 
 /** At most `limit` objects, each with its apiVersion and kind, which a list leaves out. */
-export async function list(api: Api, query: ListQuery, shown: Shown): Promise<KubeList | Refusal> {
+export async function list(api: Api, query: ListQuery, shown: MaskSecrets): Promise<KubeList | Refusal> {
   const body = await api.get(collectionPath(query.kind, query.namespace), queryOf(query));
   if (isRefusal(body)) return body;
   const next = textAt(body ?? undefined, "metadata", "continue");

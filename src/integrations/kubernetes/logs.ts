@@ -6,7 +6,7 @@ import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import { refusalOf, unreachable } from "./refusals.ts";
-import { collect, parsed, type Stream } from "./request.ts";
+import { readStreamText, parseClusterJson, type Stream } from "./request.ts";
 
 const defaultContainer = "kubectl.kubernetes.io/default-container";
 
@@ -37,7 +37,7 @@ interface Tail {
 }
 
 /** The most that is read to find the newest lines. */
-const mostBytes = 32_000_000;
+const maxReadBytes = 32_000_000;
 
 /**
  * Does not send `limitBytes`, and keeps the end of the response instead: the kubelet starts with the oldest requested
@@ -73,9 +73,9 @@ async function tailOf(
     );
   }
   if (stream.status !== 200) {
-    const text = (await collect(stream.chunks)) ?? "";
+    const text = (await readStreamText(stream.chunks)) ?? "";
     const { status, header } = stream;
-    return refusalOf(api.cluster, { kind: "answer", status, header, text, body: parsed(text) }, path);
+    return refusalOf(api.cluster, { kind: "answer", status, header, text, body: parseClusterJson(text) }, path);
   }
   const { bytes, seen, isWhole } = await lastOf(stream, limitBytes);
   if (seen === 0 && !isWhole)
@@ -90,7 +90,7 @@ async function tailOf(
 /** The last bytes of an answer, however long it is. */
 async function lastOf(
   stream: Stream,
-  most: number,
+  maxBytes: number,
 ): Promise<{ readonly bytes: Buffer; readonly seen: number; readonly isWhole: boolean }> {
   const chunks: Uint8Array[] = [];
   let [seen, kept, isWhole] = [0, 0, true];
@@ -99,11 +99,11 @@ async function lastOf(
       chunks.push(chunk);
       seen += chunk.length;
       kept += chunk.length;
-      for (let first = chunks[0]; first !== undefined && kept - first.length >= most; first = chunks[0]) {
+      for (let first = chunks[0]; first !== undefined && kept - first.length >= maxBytes; first = chunks[0]) {
         kept -= first.length;
         chunks.shift();
       }
-      if (seen < mostBytes) continue;
+      if (seen < maxReadBytes) continue;
       isWhole = false;
       stream.cancel();
       break;
@@ -113,7 +113,7 @@ async function lastOf(
     isWhole = false;
   }
   const all = Buffer.concat(chunks);
-  return { bytes: all.subarray(Math.max(0, all.length - most)), seen, isWhole };
+  return { bytes: all.subarray(Math.max(0, all.length - maxBytes)), seen, isWhole };
 }
 
 async function containerOf(api: Api, podPath: string, query: LogQuery): Promise<string | Refusal> {

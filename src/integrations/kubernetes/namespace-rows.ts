@@ -1,8 +1,8 @@
 // Holds the cached pods, workloads, pod counts and pod problems of one namespace.
 import type { PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
-import { Counter, type PodRow, type Trouble, worstFirst } from "./pod-rows.ts";
+import { PodCounter, type PodRow, type PodProblem, worstFirst } from "./pod-rows.ts";
 
-export interface KeptWorkload {
+export interface CachedWorkload {
   readonly row: WorkloadRow;
   mark: number;
 }
@@ -11,12 +11,12 @@ export class NamespaceRows {
   readonly name: string;
   readonly pods = new Map<string, PodRow>();
   /** By `Deployment/checkout`. */
-  readonly workloads = new Map<string, KeptWorkload>();
-  readonly #counter = new Counter();
+  readonly workloads = new Map<string, CachedWorkload>();
+  readonly #counter = new PodCounter();
   readonly #troubled = new Map<string, PodRow>();
   #rolloutPods = 0;
   #rows: readonly WorkloadRow[] | null = null;
-  #troubles: readonly Trouble[] | null = null;
+  #troubles: readonly PodProblem[] | null = null;
 
   constructor(name: string) {
     this.name = name;
@@ -41,7 +41,7 @@ export class NamespaceRows {
     if (this.#troubled.delete(name)) this.#troubles = null;
   }
 
-  putWorkload(key: string, workload: KeptWorkload): void {
+  putWorkload(key: string, workload: CachedWorkload): void {
     this.workloads.set(key, workload);
     this.#rows = null;
   }
@@ -68,7 +68,7 @@ export class NamespaceRows {
     return this.#rows;
   }
 
-  troubles(): readonly Trouble[] {
+  troubles(): readonly PodProblem[] {
     this.#troubles ??= [...this.#troubled.values()].map((pod) => ({ namespace: this.name, pod })).sort(worstFirst);
     return this.#troubles;
   }

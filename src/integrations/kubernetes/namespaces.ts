@@ -48,7 +48,7 @@ export class Namespaces {
 }
 
 /** Filters to the namespaces that the subject may get: all if it may list them, otherwise each that a review allows. */
-export async function gettable(
+export async function readableNamespaces(
   names: readonly string[],
   reviews: SubjectReviews,
 ): Promise<readonly string[] | Refusal> {

@@ -1,8 +1,8 @@
 // Reduces pods to small rows for the cache, so that ten thousand of them take a few megabytes.
 import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import type { PodCounts, TroubledPod } from "../../core/ports/clusters.ts";
+import type { PodCounts, UnhealthyPod } from "../../core/ports/clusters.ts";
 import { rolloutHash } from "../../kubernetes/argo-rollout.ts";
-import { podState } from "../../kubernetes/pod-trouble.ts";
+import { podState } from "../../kubernetes/pod-state.ts";
 
 export interface PodRow {
   readonly name: string;
@@ -22,7 +22,7 @@ export interface PodRow {
 }
 
 /** Interns strings that many pods share. */
-export class Words {
+export class StringPool {
   readonly #known = new Map<string, string>();
 
   one(word: string): string {
@@ -35,7 +35,7 @@ export class Words {
   }
 }
 
-export function podRow(pod: JsonObject, words: Words, mark: number): PodRow {
+export function podRow(pod: JsonObject, words: StringPool, mark: number): PodRow {
   const { phase, ready, restarts, trouble } = podState(pod);
   return {
     name: textAt(pod, "metadata", "name"),
@@ -64,7 +64,7 @@ function workloadOf(pod: JsonObject): string {
 }
 
 /** Counts of pods that have not finished their work; kept up to date one pod at a time. */
-export class Counter {
+export class PodCounter {
   #total = 0;
   #ready = 0;
   #pending = 0;
@@ -83,13 +83,13 @@ export class Counter {
   }
 }
 
-export interface Trouble {
+export interface PodProblem {
   readonly namespace: string;
   readonly pod: PodRow;
 }
 
 /** Worst first, then those with most restarts, then by name. */
-export function worstFirst(a: Trouble, b: Trouble): number {
+export function worstFirst(a: PodProblem, b: PodProblem): number {
   return (
     a.pod.rank - b.pod.rank ||
     b.pod.restarts - a.pod.restarts ||
@@ -98,8 +98,8 @@ export function worstFirst(a: Trouble, b: Trouble): number {
 }
 
 /** Returns the pods whose grace period is over at `now`. `sinceMs` is how long the problem has lasted. */
-export function troubledNow(sorted: readonly Trouble[], now: number): readonly TroubledPod[] {
-  const pods: TroubledPod[] = [];
+export function troubledNow(sorted: readonly PodProblem[], now: number): readonly UnhealthyPod[] {
+  const pods: UnhealthyPod[] = [];
   for (const { namespace, pod } of sorted) {
     const sinceMs = now - pod.sinceSeconds * 1_000;
     if (sinceMs < pod.graceSeconds * 1_000) continue;

@@ -13,7 +13,7 @@ export function statusSentence(answer: Answer, path: string): string {
   const reason = textAt(answer.body, "reason") || `HTTP ${answer.status}`;
   if (textAt(answer.body, "kind") !== "Status") return `HTTP ${answer.status}`;
   if (isAboutSecret(path)) {
-    if (answer.status === 403) return whoMayNot(textAt(answer.body, "message")) ?? placeOf(path);
+    if (answer.status === 403) return extractDenial(textAt(answer.body, "message")) ?? formatSecretScope(path);
     // Validation quotes the value that it refuses.
     const fields = listAt(answer.body, "details", "causes").map((cause) => textAt(cause, "field"));
     const known = fields.filter((field) => field !== "");
@@ -27,7 +27,7 @@ export function statusSentence(answer: Answer, path: string): string {
  * Extracts the authorizer's "User … cannot …" sentence, which holds only names, and drops what admission plugins add
  * (apiserver pkg/endpoints/handlers/responsewriters/errors.go).
  */
-function whoMayNot(message: string): string | null {
+function extractDenial(message: string): string | null {
   const found =
     /User "[^"]*" cannot [a-z]+ resource "[^"]*" in API group "[^"]*" (?:in the namespace "[^"]*"|at the cluster scope)/.exec(
       message,
@@ -35,7 +35,7 @@ function whoMayNot(message: string): string | null {
   return found === null ? null : visible(found[0]).slice(0, maxSentence);
 }
 
-function placeOf(path: string): string {
+function formatSecretScope(path: string): string {
   const namespace = /\/namespaces\/([^/]+)\/secrets/.exec(path)?.[1];
   return namespace === undefined
     ? "secrets of all namespaces"

@@ -11,7 +11,7 @@ import type { Connection } from "./connect.ts";
 import type { Headers } from "./impersonate.ts";
 import { retryAfterMs } from "./retry-after.ts";
 
-export interface Ask {
+export interface ApiRequest {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
@@ -75,27 +75,27 @@ export class ClusterHttp {
    * throttled call had no effect, and is retried within the deadline unless it has a `requestId`. Nothing else is ever
    * sent twice.
    */
-  async send(ask: Ask): Promise<Answer | NoAnswer> {
+  async send(ask: ApiRequest): Promise<Answer | NoAnswer> {
     const until = this.#clock.now() + ask.deadlineMs;
     for (let left = ask.deadlineMs; ; left = until - this.#clock.now()) {
       const answer = await this.#sendPatiently({ ...ask, deadlineMs: left });
-      const waitMs = answer.kind === "answer" ? roomInMs(ask, answer) : null;
+      const waitMs = answer.kind === "answer" ? retryDelayMs(ask, answer) : null;
       if (waitMs === null || this.#clock.now() + waitMs >= until || ask.signal?.aborted === true) return answer;
       await this.#clock.wait(waitMs, ask.signal);
     }
   }
 
-  async #sendPatiently(ask: Ask): Promise<Answer | NoAnswer> {
+  async #sendPatiently(ask: ApiRequest): Promise<Answer | NoAnswer> {
     const answer = await this.#sendOnce(ask);
     const mayAgain = ask.method === "GET" && ask.signal?.aborted !== true;
     if (answer.kind === "answer" || !mayAgain || !brokenConnection.test(answer.says)) return answer;
     return await this.#sendOnce(ask);
   }
 
-  async #sendOnce(ask: Ask): Promise<Answer | NoAnswer> {
+  async #sendOnce(ask: ApiRequest): Promise<Answer | NoAnswer> {
     return await this.#within(ask, async (signal, sending): Promise<Answer | NoAnswer> => {
       const data = await this.#dispatch(ask, signal, sending);
-      const text = await collect(data.body);
+      const text = await readStreamText(data.body);
       if (text === null) return overLimit(`is larger than ${maxAnswerBytes / 2 ** 20} MiB`);
       const read = await readLargeJson(text, limitsOf(ask), { reviver: reviverFor(text) });
       if (read.kind === "over-limit") return overLimit(read.problem);
@@ -105,7 +105,7 @@ export class ClusterHttp {
   }
 
   /** The answer's head, with its body as it arrives; the deadline is for the head alone. */
-  async open(ask: Ask): Promise<Stream | NoAnswer> {
+  async open(ask: ApiRequest): Promise<Stream | NoAnswer> {
     const stop = new AbortController();
     const signal = ask.signal === undefined ? stop.signal : AbortSignal.any([stop.signal, ask.signal]);
     return await this.#within({ ...ask, signal }, async (until, sending) => {
@@ -126,7 +126,7 @@ export class ClusterHttp {
     });
   }
 
-  async #within<T>(ask: Ask, work: (signal: AbortSignal, sending: Sending) => Promise<T>): Promise<T | NoAnswer> {
+  async #within<T>(ask: ApiRequest, work: (signal: AbortSignal, sending: Sending) => Promise<T>): Promise<T | NoAnswer> {
     const sending: Sending = { begun: false };
     const late = new AbortController();
     const over = new AbortController();
@@ -146,7 +146,7 @@ export class ClusterHttp {
     }
   }
 
-  async #dispatch(ask: Ask, signal: AbortSignal, sending: Sending): Promise<Dispatcher.ResponseData> {
+  async #dispatch(ask: ApiRequest, signal: AbortSignal, sending: Sending): Promise<Dispatcher.ResponseData> {
     const query = new URLSearchParams(ask.query).toString();
     const request = ask.requestId === undefined ? "" : ` (request/${ask.requestId})`;
     const headers: Record<string, string | string[]> = {
@@ -173,9 +173,9 @@ export class ClusterHttp {
   }
 }
 
-function roomInMs({ path, requestId }: Ask, answer: Answer): number | null {
+function retryDelayMs({ path, requestId }: ApiRequest, answer: Answer): number | null {
   // A change is not retried here: its caller must check after the wait whether it may still be made.
-  return requestId === undefined ? turnedAwayMs(path, answer) : null;
+  return requestId === undefined ? throttleDelayMs(path, answer) : null;
 }
 
 /**
@@ -183,7 +183,7 @@ function roomInMs({ path, requestId }: Ask, answer: Answer): number | null {
  * (kubernetes.io/docs/concepts/cluster-administration/flow-control). For an eviction, 429 means that a disruption
  * budget forbids it.
  */
-export function turnedAwayMs(path: string, answer: Answer): number | null {
+export function throttleDelayMs(path: string, answer: Answer): number | null {
   if (answer.status !== 429 || path.endsWith("/eviction")) return null;
   return Math.max(retryAfterMs(answer) ?? 0, 100);
 }
@@ -191,11 +191,11 @@ export function turnedAwayMs(path: string, answer: Answer): number | null {
 const overLimit = (says: string): NoAnswer => ({ kind: "no-answer", mayHaveLanded: true, says, isOverLimit: true });
 
 /** The `managedFields` in metadata are as deep as their object. */
-const limitsOf = ({ limits, accept = "" }: Ask): JsonLimits =>
+const limitsOf = ({ limits, accept = "" }: ApiRequest): JsonLimits =>
   limits ?? (accept.includes(";as=") ? jsonLimits.clusterAnyDepth : jsonLimits.cluster);
 
 /** The text of a stream; null beyond the limit of an answer. */
-export async function collect(chunks: AsyncIterable<Uint8Array>): Promise<string | null> {
+export async function readStreamText(chunks: AsyncIterable<Uint8Array>): Promise<string | null> {
   // Decoded as it comes, so that the bytes need not be kept.
   const decoder = new StringDecoder();
   let [text, size] = ["", 0];
@@ -210,7 +210,7 @@ export async function collect(chunks: AsyncIterable<Uint8Array>): Promise<string
 const longInteger = /[[:,]\s*-?\d{16}/;
 
 /** Parses JSON. Integers that JavaScript would round, such as 64-bit ids, become strings with the server's digits. */
-export function parsed(text: string, limits: JsonLimits = jsonLimits.usual): Json | undefined {
+export function parseClusterJson(text: string, limits: JsonLimits = jsonLimits.usual): Json | undefined {
   return tryJson(text, limits, reviverFor(text));
 }
 

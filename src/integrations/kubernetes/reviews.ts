@@ -9,8 +9,8 @@ import type { Impersonation } from "./impersonate.ts";
 /** Counted from the request, so a revoked permission takes effect within this time. */
 const maxAgeMs = 30_000;
 /** Some 10 MB; the longest unused go first. */
-const most = 50_000;
-const atOnce = 16;
+const maxEntries = 50_000;
+const maxConcurrent = 16;
 
 interface Verdict {
   readonly allowed: boolean;
@@ -63,7 +63,7 @@ export class Reviews {
 
   /** A refusal is not cached. */
   async #askOne(key: string, ask: () => Promise<Allowed | Refusal>): Promise<boolean | Refusal> {
-    while (this.#running >= atOnce) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    while (this.#running >= maxConcurrent) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#running += 1;
     try {
       const at = this.#clock.now();
@@ -81,7 +81,7 @@ export class Reviews {
     this.#kept.delete(key);
     this.#kept.set(key, verdict);
     for (const oldest of this.#kept.keys()) {
-      if (this.#kept.size <= most) return;
+      if (this.#kept.size <= maxEntries) return;
       this.#kept.delete(oldest);
     }
   }

@@ -6,12 +6,12 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Http } from "./api.ts";
-import type { RightsNow } from "./rights-now.ts";
+import type { CurrentAccess } from "./current-access.ts";
 
 /** Counted from when it was asked for. */
 const maxAgeMs = 1_000;
 /** The limit for the whole cache. The oldest entry is dropped first. */
-const mostBytes = 64 * 2 ** 20;
+const maxCacheBytes = 64 * 2 ** 20;
 
 interface Recent {
   readonly answer: Promise<unknown>;
@@ -40,7 +40,7 @@ export class SharedReads {
   }
 
   /** `rights` are null for the bot's own account, which shares with itself alone. */
-  of(rights: RightsNow | null): SharedWith {
+  of(rights: CurrentAccess | null): SharedWith {
     const read = <T>(reading: Reading<T>): Promise<T> => this.#read(rights, reading);
     return {
       through: (http) => ({
@@ -76,7 +76,7 @@ export class SharedReads {
   }
 
   /** A caller whose permission is missing or unknown calls the cluster itself, and gets the reason from there. */
-  async #read<T>(rights: RightsNow | null, { key, accesses, ask, bytesOf }: Reading<T>): Promise<T> {
+  async #read<T>(rights: CurrentAccess | null, { key, accesses, ask, bytesOf }: Reading<T>): Promise<T> {
     const place = `${rights === null ? "bot" : "people"} ${key}`;
     const recent = this.#recent(place);
     if (recent === null) return await this.#keep(place, ask(), bytesOf);
@@ -104,7 +104,7 @@ export class SharedReads {
     recent.bytes = bytesOf(found) ?? 0;
     this.#bytes += recent.bytes;
     for (const oldest of this.#kept.keys()) {
-      if (this.#bytes <= mostBytes) break;
+      if (this.#bytes <= maxCacheBytes) break;
       this.#drop(oldest);
     }
     return found;

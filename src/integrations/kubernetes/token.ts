@@ -1,7 +1,7 @@
 // Requests an expiring service account token (TokenRequest), bound to a Secret whose deletion revokes it.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { textAt } from "../../core/json/json.ts";
-import type { IssuedToken, TokenWanted } from "../../core/ports/clusters.ts";
+import type { IssuedToken, TokenSpec } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import type { Endpoint } from "./connect.ts";
@@ -11,7 +11,7 @@ import type { Endpoint } from "./connect.ts";
  * (--service-account-max-token-expiration): what it says in its answer is what counts.
  * The answer is read for its token only; nothing of it is kept in a message.
  */
-export async function tokenFor(api: Api, endpoint: Endpoint, wanted: TokenWanted): Promise<IssuedToken | Refusal> {
+export async function tokenFor(api: Api, endpoint: Endpoint, wanted: TokenSpec): Promise<IssuedToken | Refusal> {
   const { namespace, serviceAccount, secret, expiresInSeconds } = wanted;
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/serviceaccounts/${encodeURIComponent(serviceAccount)}/token`;
   const answer = await api.send({

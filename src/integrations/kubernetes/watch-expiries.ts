@@ -7,7 +7,7 @@ import type { Api } from "./api.ts";
 import { BackOff } from "./back-off.ts";
 import type { ClusterParts, OpenCluster } from "./cluster.ts";
 import { reflect } from "./reflector.ts";
-import { listing } from "./sight.ts";
+import { listAccess } from "./visibility.ts";
 
 const askAgainMs = 10 * 60_000;
 
@@ -31,7 +31,7 @@ export async function watchExpiries(
 
 async function mayWatch(api: Api, { resource, group }: Kind): Promise<boolean> {
   const rights = await Promise.all(
-    ["list", "watch"].map((verb) => canI(api, null, { ...listing(resource, null, group), verb })),
+    ["list", "watch"].map((verb) => canI(api, null, { ...listAccess(resource, null, group), verb })),
   );
   return rights.every((right) => !isRefusal(right) && right.allowed);
 }

@@ -7,7 +7,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { isExpired } from "./refusals.ts";
-import { collect, maxAnswerBytes, parsed, type Stream } from "./request.ts";
+import { readStreamText, maxAnswerBytes, parseClusterJson, type Stream } from "./request.ts";
 import { retryAfterMs } from "./retry-after.ts";
 
 export interface WatchEvent {
@@ -61,9 +61,9 @@ export async function watchOnce(api: Api, clock: Clock, options: WatchOptions): 
 async function refused(api: Api, clock: Clock, stream: Stream): Promise<WatchEnd> {
   const over = new AbortController();
   void clock.wait(api.timing.callMs, over.signal).then(() => stream.cancel());
-  const text = (await collect(stream.chunks).catch(() => null)) ?? "";
+  const text = (await readStreamText(stream.chunks).catch(() => null)) ?? "";
   over.abort();
-  const answer: Answer = { kind: "answer", status: stream.status, header: stream.header, text, body: parsed(text) };
+  const answer: Answer = { kind: "answer", status: stream.status, header: stream.header, text, body: parseClusterJson(text) };
   if (isExpired(answer)) return { kind: "expired" };
   const says = `HTTP ${stream.status}`;
   return { kind: "broken", status: stream.status, says, waitMs: retryAfterMs(answer) };
@@ -110,7 +110,7 @@ async function readEvents(stream: Stream, line: (text: string) => WatchEnd | nul
 
 function handle(line: string, event: (event: WatchEvent) => void): WatchEnd | null {
   if (line === "") return null;
-  const value = parsed(line, jsonLimits.clusterAnyDepth);
+  const value = parseClusterJson(line, jsonLimits.clusterAnyDepth);
   const object = isJsonObject(value) ? value.object : undefined;
   const type = textAt(value, "type");
   if (!isJsonObject(object)) return { kind: "broken", status: 0, says: "not a watch event", waitMs: null };

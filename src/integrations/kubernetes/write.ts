@@ -7,21 +7,21 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { isApplied, isOwnConflict, previewTakenOver, takeOver } from "./apply.ts";
-import { evictionLater } from "./eviction.ts";
+import { evictionRetry } from "./eviction.ts";
 import { guardedBody, objectPath } from "./guard.ts";
 import { fieldConflicts, isRejection, refusalOf, statusSentence, unreachable } from "./refusals.ts";
-import { type Ask, turnedAwayMs } from "./request.ts";
+import { type ApiRequest, throttleDelayMs } from "./request.ts";
 
 /** Masks the Secret values of an object before it leaves the adapter. */
-export type Shown = (object: KubeObject) => KubeObject;
+export type MaskSecrets = (object: KubeObject) => KubeObject;
 
 /**
  * Runs the call as a server-side dry run, which changes nothing and is safe to repeat. Returns null for a deletion that
  * would succeed, and for an eviction that would succeed now or later.
  */
-export async function preview(api: Api, call: Call, shown: Shown): Promise<KubeObject | null | Refusal> {
+export async function preview(api: Api, call: Call, shown: MaskSecrets): Promise<KubeObject | null | Refusal> {
   const strict: Readonly<Record<string, string>> = call.method === "DELETE" ? {} : { fieldValidation: "Strict" };
-  const ask: Ask = {
+  const ask: ApiRequest = {
     method: call.method,
     path: call.path,
     query: { ...call.query, ...strict, dryRun: "All" },
@@ -33,7 +33,7 @@ export async function preview(api: Api, call: Call, shown: Shown): Promise<KubeO
   if (isRefusal(answer)) return answer;
   if (isApplied(call) && answer.kind === "answer" && isOwnConflict(answer))
     answer = await api.send({ ...ask, query: { ...ask.query, force: "true" } });
-  if (answer.kind === "answer" && isEviction(call) && (answer.status === 404 || evictionLater(call, answer) !== null))
+  if (answer.kind === "answer" && isEviction(call) && (answer.status === 404 || evictionRetry(call, answer) !== null))
     return null;
   const body = api.bodyOf(answer, call.path);
   if (isRefusal(body) || call.method === "DELETE" || !isJsonObject(body)) return isRefusal(body) ? body : null;
@@ -51,7 +51,7 @@ function dryDeletion(call: Call): Json {
 
 /** Sent once, never again. See WriteOutcome for what each end means. */
 export async function write(
-  by: { readonly api: Api; readonly shown: Shown },
+  by: { readonly api: Api; readonly shown: MaskSecrets },
   call: Call,
   options: WriteOptions,
 ): Promise<WriteOutcome> {
@@ -59,7 +59,7 @@ export async function write(
   const taken = isApplied(call) ? await takeOver(api, call, options) : options;
   if ("ended" in taken) return taken.ended;
   const { fresh } = taken;
-  const ask: Ask = {
+  const ask: ApiRequest = {
     method: call.method,
     path: call.path,
     query: call.query,
@@ -78,7 +78,7 @@ export async function write(
   return await notWritten(api, call, { ...options, fresh }, answer);
 }
 
-function written(api: Api, answer: Answer, shown: Shown): WriteOutcome {
+function written(api: Api, answer: Answer, shown: MaskSecrets): WriteOutcome {
   const body: Json | undefined = answer.body;
   if (!isJsonObject(body)) {
     return { kind: "unknown", says: `Cluster ${api.cluster} answered ${answer.status} with an unreadable body.` };
@@ -88,9 +88,9 @@ function written(api: Api, answer: Answer, shown: Shown): WriteOutcome {
 }
 
 async function notWritten(api: Api, call: Call, options: WriteOptions, answer: Answer): Promise<WriteOutcome> {
-  const afterMs = turnedAwayMs(call.path, answer);
+  const afterMs = throttleDelayMs(call.path, answer);
   if (afterMs !== null) return { kind: "turned-away", afterMs };
-  const later = evictionLater(call, answer);
+  const later = evictionRetry(call, answer);
   if (later !== null) return { kind: "turned-away", ...later };
   const says = statusSentence(answer, call.path);
   const refused: WriteOutcome = { kind: "refused", refusal: refusalOf(api.cluster, answer, call.path) };
@@ -106,7 +106,7 @@ async function notWritten(api: Api, call: Call, options: WriteOptions, answer: A
 }
 
 async function hasChanged(api: Api, call: Call, fresh: KubeObject | null): Promise<boolean> {
-  const ask: Ask = { method: "GET", path: objectPath(call.path), deadlineMs: api.timing.callMs };
+  const ask: ApiRequest = { method: "GET", path: objectPath(call.path), deadlineMs: api.timing.callMs };
   const answer = await api.send(ask);
   if (isRefusal(answer) || answer.kind === "no-answer") return false;
   if (answer.status === 404) return true;

@@ -3,7 +3,7 @@
 
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
-import type { Kept, LogLine, Sought } from "../../core/ports/log-search.ts";
+import type { LogSearchResult, LogLine, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
@@ -29,7 +29,7 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   open: (api, { fields: named, tenant }) => searchIn(searching(api, tenant), named),
   examine: (port) => port.examine(),
   logs: (port) => port,
-  standIn: async () => (await import("./stand-in.ts")).standIn,
+  fakeSystem: async () => (await import("./fake.ts")).fakeLoki,
 });
 
 const dayMs = 86_400_000;
@@ -86,7 +86,7 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
 }
 
 /** A sample counts the minute that ends with it, its end included: each is asked for a moment before the next minute begins. */
-function timesOf({ fromMs, untilMs }: Sought): Readonly<Record<string, string>> {
+function timesOf({ fromMs, untilMs }: LogSearchQuery): Readonly<Record<string, string>> {
   return { start: nanoseconds(fromMs + minuteMs - 1), end: nanoseconds(untilMs + minuteMs - 1) };
 }
 
@@ -110,6 +110,6 @@ function linesOf(stream: Json, fields: Fields): readonly { readonly at: bigint; 
   });
 }
 
-function kept<Of>(answer: Json, found: Of): Kept<Of> {
+function kept<Of>(answer: Json, found: Of): LogSearchResult<Of> {
   return { found, warnings: listAt(answer, "warnings").map(String) };
 }

@@ -4,7 +4,7 @@ import { isIP, isIPv6 } from "node:net";
 import { checkServerIdentity, type PeerCertificate } from "node:tls";
 import { connect, type NatsConnection } from "@nats-io/transport-node";
 import { type BrokerAddress, BrokerFailure } from "../../core/ports/broker.ts";
-import { whyNoAddress } from "../https/addresses.ts";
+import { checkIpAddress } from "../https/addresses.ts";
 
 export const deadlineMs = 8_000;
 
@@ -39,10 +39,10 @@ export async function connectTo({ url, token, user, ca, privateAddresses }: Brok
   });
 }
 
-async function allowedAddresses(host: string, allowed: Parameters<typeof whyNoAddress>[1]): Promise<readonly string[]> {
+async function allowedAddresses(host: string, allowed: Parameters<typeof checkIpAddress>[1]): Promise<readonly string[]> {
   const found = await lookup(host, { all: true }).catch(() => []);
   if (found.length === 0) throw new BrokerFailure("unreachable", "its name does not resolve");
-  const why = found.map(({ address }) => whyNoAddress(address, allowed)).find((one) => one !== null);
+  const why = found.map(({ address }) => checkIpAddress(address, allowed)).find((one) => one !== null);
   if (why !== undefined) throw new BrokerFailure("unreachable", why.replace("with http", "with nats"));
   return found.map(({ address }) => address);
 }

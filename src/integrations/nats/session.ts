@@ -19,13 +19,13 @@ export async function openSession(address: BrokerAddress): Promise<Session> {
   return {
     ended: connection.closed(),
     close: () => connection.close(),
-    makeStream: ({ stream, subject }, { mostMessages, duplicateWindowMs }) =>
+    makeStream: ({ stream, subject }, { maxMessages, duplicateWindowMs }) =>
       call(async () => {
         const { streams } = await js.jetstreamManager(false);
         if ((await streams.info(stream).catch(unless(codes.noStream))) !== null) return;
         await streams.add({
           ...{ name: stream, subjects: [subject], retention: RetentionPolicy.Workqueue },
-          ...{ max_msgs: mostMessages, discard: DiscardPolicy.New, duplicate_window: nanos(duplicateWindowMs) },
+          ...{ max_msgs: maxMessages, discard: DiscardPolicy.New, duplicate_window: nanos(duplicateWindowMs) },
         });
       }),
     publish: ({ stream, subject }, id, text) =>

@@ -7,7 +7,7 @@ import { addressProblem } from "./address.ts";
 import type { ProviderSettings } from "./settings.ts";
 
 /** A discovery document has some 5 kB, a key set some 10; groups make ID tokens large. */
-const mostBytes = 256 * 1024;
+const maxResponseBytes = 256 * 1024;
 
 /** A call without a usable response. `says` completes "Example Corp sign-in …" and quotes nothing from the provider. */
 export class CallError extends Error {
@@ -21,7 +21,7 @@ export class CallError extends Error {
 }
 
 /** Returns the fetch function for the SDK. It throws `CallError`, and opens a new connection for every call. */
-export function callerOf(settings: ProviderSettings): CustomFetch {
+export function providerFetch(settings: ProviderSettings): CustomFetch {
   const { callMs, ca, allowsLoopbackHttp, isSlack } = settings;
   const connect = { timeout: callMs, ...(ca === null ? {} : { ca }) };
   // Sign-ins are rare: no connection is worth keeping.
@@ -58,7 +58,7 @@ async function answerOf(address: string, options: Options): Promise<Response> {
   let size = 0;
   for await (const part of body) {
     size += part.length;
-    if (size > mostBytes) throw new CallError(`answered with more than ${mostBytes / 1024} KiB`);
+    if (size > maxResponseBytes) throw new CallError(`answered with more than ${maxResponseBytes / 1024} KiB`);
     parts.push(part);
   }
   const bytes = Buffer.concat(parts);

@@ -5,7 +5,7 @@ import { addressProblem } from "./address.ts";
 import type { Endpoints, ProviderSettings } from "./settings.ts";
 
 /** A change at the provider is noticed within this time. */
-const keptMs = 3_600_000;
+const cacheTtlMs = 3_600_000;
 
 /** The document is there but cannot be used. `says` completes "Example Corp sign-in …". */
 export class DiscoveryError extends Error {
@@ -25,7 +25,7 @@ export function openDiscovery(settings: ProviderSettings, fetch: CustomFetch, cl
   let kept: { readonly endpoints: Promise<Endpoints>; readonly at: number } | null = null;
   return async () => {
     const now = clock.now();
-    if (kept !== null && now >= kept.at && now - kept.at < keptMs) return await kept.endpoints;
+    if (kept !== null && now >= kept.at && now - kept.at < cacheTtlMs) return await kept.endpoints;
     const asked = { endpoints: ask(settings, fetch), at: now };
     kept = asked;
     try {

@@ -4,7 +4,7 @@ import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { SigningAlgorithm } from "./settings.ts";
 
 /** A sign-in takes seconds; a token that was issued long before it was made for something else. */
-const oldestMs = 600_000;
+const maxTokenAgeMs = 600_000;
 
 export interface IdTokenFacts {
   readonly claims: JsonObject;
@@ -30,7 +30,7 @@ export function idTokenProblem(facts: IdTokenFacts): string | null {
   if (typeof exp !== "number" || typeof iat !== "number") return `without usable "exp" and "iat"`;
   if (exp * 1000 <= now - skewMs) return `whose "exp" is over`;
   if (iat * 1000 > now + skewMs) return `whose "iat" lies in the future`;
-  if (iat * 1000 < now - oldestMs - skewMs) return `whose "iat" is too long ago`;
+  if (iat * 1000 < now - maxTokenAgeMs - skewMs) return `whose "iat" is too long ago`;
   return atHashProblem(facts);
 }
 
@@ -46,7 +46,7 @@ function atHashProblem({ claims, algorithm, accessToken }: IdTokenFacts): string
   return given === right ? null : `whose "at_hash" is not that of the access token`;
 }
 
-export type Kept =
+export type ExtractedClaims =
   | { readonly kind: "kept"; readonly claims: Readonly<Record<string, string>>; readonly groups: readonly string[] }
   | { readonly kind: "problem"; readonly says: string };
 
@@ -55,16 +55,16 @@ interface Wanted {
   readonly groupsClaim: string | null;
 }
 
-const mostGroups = 2_000;
-const longest = 512;
+const maxGroups = 2_000;
+const maxClaimLength = 512;
 
 /** The named claims as text, and the groups. Fails closed: a group that cannot be read might be one that restricts. */
-export function keptOf(claims: JsonObject, wanted: Wanted): Kept {
+export function extractClaims(claims: JsonObject, wanted: Wanted): ExtractedClaims {
   const texts: Record<string, string> = {};
   for (const name of wanted.claims) {
     const value = Object.hasOwn(claims, name) ? claims[name] : undefined;
     if (value === undefined || value === null) continue;
-    if (typeof value === "object" || String(value).length > longest)
+    if (typeof value === "object" || String(value).length > maxClaimLength)
       return problem(`whose "${name}" is not a short text`);
     texts[name] = String(value);
   }
@@ -73,7 +73,7 @@ export function keptOf(claims: JsonObject, wanted: Wanted): Kept {
   return typeof groups === "string" ? problem(groups) : { kind: "kept", claims: texts, groups };
 }
 
-const problem = (says: string): Kept => ({ kind: "problem", says });
+const problem = (says: string): ExtractedClaims => ({ kind: "problem", says });
 
 function groupsOf(claims: JsonObject, name: string): readonly string[] | string {
   const value = Object.hasOwn(claims, name) ? claims[name] : undefined;
@@ -84,9 +84,9 @@ function groupsOf(claims: JsonObject, name: string): readonly string[] | string 
     return isElsewhere || claims.hasgroups === true ? `that leaves out "${name}": there are too many for it` : [];
   }
   const list = typeof value === "string" ? [value] : value;
-  if (!Array.isArray(list) || list.length > mostGroups) return `whose "${name}" is not a list of groups`;
+  if (!Array.isArray(list) || list.length > maxGroups) return `whose "${name}" is not a list of groups`;
   const isGroup = (group: unknown): group is string =>
-    typeof group === "string" && group !== "" && group.length <= longest;
+    typeof group === "string" && group !== "" && group.length <= maxClaimLength;
   return list.every(isGroup) ? [...new Set(list)] : `whose "${name}" is not a list of groups`;
 }
 

@@ -3,13 +3,13 @@ import { type Configuration, getJwksCache, setJwksCache } from "openid-client";
 import type { Clock } from "../../core/ports/clock.ts";
 
 /** How long a key that the provider withdrew may still be accepted. */
-export const keysKeptMs = 180_000;
+export const keyCacheTtlMs = 180_000;
 
 /**
  * The SDK asks again for an unknown key only when its key set is a minute old, and never takes one of five minutes. Told that
  * ours is a minute old, it asks once for any unknown key: a provider that rotates its keys is understood at once.
  */
-const saidAgeSeconds = 60;
+const claimedAgeSeconds = 60;
 
 export interface Keys {
   /** Gives the cached keys to the SDK before a token exchange. */
@@ -26,8 +26,8 @@ export function openKeys(clock: Clock, systemSeconds: () => number): Keys {
   return {
     lend(configuration) {
       const now = clock.now();
-      if (kept === null || now < kept.at || now - kept.at >= keysKeptMs) return;
-      const said = systemSeconds() - saidAgeSeconds;
+      if (kept === null || now < kept.at || now - kept.at >= keyCacheTtlMs) return;
+      const said = systemSeconds() - claimedAgeSeconds;
       setJwksCache(configuration, { jwks: kept.set, uat: said });
       lent.set(configuration, said);
     },

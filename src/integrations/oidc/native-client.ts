@@ -1,8 +1,8 @@
 // A public OAuth client for a program on a person's machine (RFC 8252): gets, refreshes and revokes tokens.
 import * as sdk from "openid-client";
 import { addressProblem } from "./address.ts";
-import { CallError, callerOf } from "./call.ts";
-import { explained } from "./native-errors.ts";
+import { CallError, providerFetch } from "./call.ts";
+import { withProviderErrors } from "./native-errors.ts";
 import { settingsOf } from "./settings.ts";
 
 export interface NativeClientSettings {
@@ -43,7 +43,7 @@ const callMs = 15_000;
 
 export async function openNativeClient(given: NativeClientSettings): Promise<NativeClient> {
   const { issuer, allowsLoopbackHttp } = given;
-  const told = <T>(work: () => Promise<T>): Promise<T> => explained(issuer, work);
+  const told = <T>(work: () => Promise<T>): Promise<T> => withProviderErrors(issuer, work);
   const configuration = await told(() => discovered(given));
   const server = configuration.serverMetadata();
   const target = given.resource === null ? {} : { resource: given.resource };
@@ -90,7 +90,7 @@ async function discovered({ issuer, clientId, allowsLoopbackHttp }: NativeClient
   if (wrong !== null) throw new CallError(`is not called: ${wrong}`);
   const configuration = await sdk.discovery(new URL(issuer), clientId, undefined, sdk.None(), {
     timeout: callMs / 1000,
-    [sdk.customFetch]: callerOf(settingsOf({ issuer, title: issuer, clientId, allowsLoopbackHttp, callMs })),
+    [sdk.customFetch]: providerFetch(settingsOf({ issuer, title: issuer, clientId, allowsLoopbackHttp, callMs })),
     execute: allowsLoopbackHttp ? [sdk.allowInsecureRequests] : [],
   });
   if (configuration.serverMetadata().issuer !== issuer)

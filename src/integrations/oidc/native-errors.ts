@@ -24,7 +24,7 @@ const meanings: ReadonlyMap<string, string> = new Map([
   ["invalid_grant", "says that the sign-in has expired or was revoked"],
 ]);
 
-export async function explained<T>(issuer: string, work: () => Promise<T>): Promise<T> {
+export async function withProviderErrors<T>(issuer: string, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {

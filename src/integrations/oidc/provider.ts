@@ -10,20 +10,20 @@ import type {
   SignInSecrets,
 } from "../../core/ports/identity-provider.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { callerOf } from "./call.ts";
+import { providerFetch } from "./call.ts";
 import { openDiscovery } from "./discovery.ts";
-import { idTokenProblem, keptOf, nameOf } from "./id-token.ts";
+import { idTokenProblem, extractClaims, nameOf } from "./id-token.ts";
 import { openKeys } from "./keys.ts";
-import { notDiscovered, notFinished, refused } from "./refusals.ts";
+import { discoveryRefusal, exchangeRefusal, refused } from "./refusals.ts";
 import { checkSecrets, configurationOf, parametersOf, redirectAddress, systemSeconds } from "./request.ts";
 import type { ProviderSettings } from "./settings.ts";
-import { unmet } from "./step-up.ts";
+import { checkStepUp } from "./step-up.ts";
 import { classOf, methodsOf } from "./strength.ts";
 
 /** Calls nothing until the first sign-in. Settings come checked, from `settingsOf` or `slackSettings`. */
 export function openProvider(settings: ProviderSettings, clock: Clock): IdentityProvider {
   const { issuer, title } = settings;
-  const fetch = callerOf(settings);
+  const fetch = providerFetch(settings);
   const discover = openDiscovery(settings, fetch, clock);
   const keys = openKeys(clock, systemSeconds);
 
@@ -31,7 +31,7 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
     try {
       return configurationOf(settings, await discover(), { fetch, clock });
     } catch (error) {
-      return notDiscovered(title, error);
+      return discoveryRefusal(title, error);
     }
   };
 
@@ -55,7 +55,7 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
         const exchanged = await exchange(configuration, { settings, answer, secrets });
         return authenticationFrom(settings, exchanged, { demands, now: clock.now() });
       } catch (error) {
-        return notFinished(title, error);
+        return exchangeRefusal(title, error);
       } finally {
         keys.keep(configuration);
       }
@@ -108,9 +108,9 @@ function authenticationFrom(
   const { now, demands } = against;
   const wrong = idTokenProblem({ claims: idToken, clientId, algorithm, accessToken, now, skewMs });
   if (wrong !== null) return refused(title, `sent an ID token ${wrong}`);
-  const weak = demands.stepUp === undefined ? null : unmet({ claims: idToken, stepUp: demands.stepUp, now, skewMs });
+  const weak = demands.stepUp === undefined ? null : checkStepUp({ claims: idToken, stepUp: demands.stepUp, now, skewMs });
   if (weak !== null) return refused("Your sign-in", weak.says, weak.hint);
-  const kept = keptOf(claims, settings);
+  const kept = extractClaims(claims, settings);
   if (kept.kind === "problem") return refused(title, `sent an ID token ${kept.says}`);
   const slack = slackOf(idToken);
   if (settings.isSlack && slack === null) return refused(title, "sent an ID token that names no Slack team and user");

@@ -17,7 +17,7 @@ export function unavailable(title: string, says: string): Refusal {
 }
 
 /** For `begin`: any error there means that sign-in is unavailable. */
-export function notDiscovered(title: string, error: unknown): Refusal {
+export function discoveryRefusal(title: string, error: unknown): Refusal {
   const call = inChain(error, CallError) ?? inChain(error, DiscoveryError);
   if (call !== undefined) return unavailable(title, call.says);
   const { code, attribute } = partsOf(error);
@@ -29,14 +29,14 @@ export function notDiscovered(title: string, error: unknown): Refusal {
  * For `finish`: no answer means "unavailable". A wrong answer, or one that the SDK can't parse, means "refused".
  * The SDK's errors about its own arguments (`ERR_INVALID_ARG_…`) are our fault, and are rethrown.
  */
-export function notFinished(title: string, error: unknown): Refusal {
+export function exchangeRefusal(title: string, error: unknown): Refusal {
   const call = inChain(error, CallError);
   if (call !== undefined) return unavailable(title, call.says);
   if (error instanceof AuthorizationResponseError) return declined(title, error.error);
   if (error instanceof ResponseBodyError) return declined(title, error.error);
   const parts = partsOf(error);
   if (parts.code.startsWith("ERR_")) throw error;
-  return refused(title, saysOf(parts));
+  return refused(title, formatSdkError(parts));
 }
 
 /** RFC 6749, sections 4.1.2.1 and 5.2; OpenID Connect Core 1.0, section 3.1.2.6; Slack's method page. */
@@ -56,7 +56,7 @@ const errors: Readonly<Record<string, string>> = {
   bad_redirect_uri: "rejected the bot's redirect URI: the bot's admin must register it there",
 };
 
-const passing: ReadonlySet<string> = new Set([
+const transientErrors: ReadonlySet<string> = new Set([
   "server_error",
   "temporarily_unavailable",
   "internal_error",
@@ -66,7 +66,7 @@ const passing: ReadonlySet<string> = new Set([
 
 function declined(title: string, error: string): Refusal {
   const code = /^[a-z][a-z_]{1,60}$/.test(error) ? error : "an unreadable error";
-  if (passing.has(code)) return unavailable(title, `is temporarily unavailable (${code})`);
+  if (transientErrors.has(code)) return unavailable(title, `is temporarily unavailable (${code})`);
   const known = Object.hasOwn(errors, code) ? errors[code] : undefined;
   return refused(title, known === undefined ? `answered with ${code}` : `${known} (${code})`);
 }
@@ -121,7 +121,7 @@ const readings: readonly (readonly [RegExp, string])[] = [
   [/Invalid JWT|JWT Header|JWT Payload/, "sent an ID token that cannot be read"],
 ];
 
-function saysOf({ code, words, claim, attribute }: Parts): string {
+function formatSdkError({ code, words, claim, attribute }: Parts): string {
   if (attribute === "sub") return `answered for another "sub" at its userinfo endpoint`;
   if (claim !== "") return `sent an ID token whose "${claim}" is not right`;
   const about = /^(?:unexpected )?JWT "(\w{1,20})" \([\w ]+\) claim (missing|type)|ID Token "(\w{1,20})"/.exec(words);

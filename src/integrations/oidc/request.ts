@@ -46,13 +46,13 @@ function clientAuthentication(secret: string | null, endpoints: Endpoints): sdk.
   return posts ? sdk.ClientSecretPost(secret) : sdk.ClientSecretBasic(secret);
 }
 
-export interface Visit {
+export interface SignInAttempt {
   readonly secrets: SignInSecrets;
   readonly redirectUri: string;
   readonly demands: SignInDemands;
 }
 
-export async function parametersOf(settings: ProviderSettings, visit: Visit): Promise<Record<string, string>> {
+export async function parametersOf(settings: ProviderSettings, visit: SignInAttempt): Promise<Record<string, string>> {
   const { secrets, demands } = visit;
   const { stepUp, loginHint } = demands;
   checkSecrets(secrets);

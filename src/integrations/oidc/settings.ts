@@ -67,7 +67,7 @@ type Needed = "issuer" | "title" | "clientId";
 export type GivenSettings = Pick<ProviderSettings, Needed> & Partial<Omit<ProviderSettings, Needed>>;
 
 /** Five seconds a call: somebody is looking at a blank page meanwhile. */
-const usual: Omit<ProviderSettings, Needed> = {
+const defaults: Omit<ProviderSettings, Needed> = {
   clientSecret: null,
   scopes: ["openid", "profile"],
   algorithm: "RS256",
@@ -85,11 +85,11 @@ const usual: Omit<ProviderSettings, Needed> = {
 };
 
 /** More than this is a wrong clock, not a slow one. */
-const mostSkewMs = 300_000;
+const maxSkewMs = 300_000;
 
 /** Adds the defaults, and throws with the setting's name for an invalid value. Makes no call. */
 export function settingsOf(given: GivenSettings): ProviderSettings {
-  const settings = { ...usual, ...given };
+  const settings = { ...defaults, ...given };
   const wrong = addressProblem(settings.issuer, settings.allowsLoopbackHttp);
   if (wrong !== null) throw new Error(`issuer ${settings.issuer}: ${wrong}`);
   if (new URL(settings.issuer).search !== "") throw new Error(`issuer ${settings.issuer}: it has a query`);
@@ -99,7 +99,7 @@ export function settingsOf(given: GivenSettings): ProviderSettings {
   if (!(signingAlgorithms as readonly string[]).includes(settings.algorithm)) {
     throw new Error(`algorithm ${settings.algorithm} is not supported: use ${signingAlgorithms.join(", ")}`);
   }
-  if (!(settings.skewMs >= 0 && settings.skewMs <= mostSkewMs)) throw new Error("skewMs is not within 0 to 300000");
+  if (!(settings.skewMs >= 0 && settings.skewMs <= maxSkewMs)) throw new Error("skewMs is not within 0 to 300000");
   if (!(settings.callMs > 0)) throw new Error("callMs is not a time");
   return { ...settings, scopes: [...new Set(["openid", ...settings.scopes])] };
 }

@@ -3,14 +3,14 @@ import type { JsonObject } from "../../core/json/json.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
 import { classOf, methodsOf } from "./strength.ts";
 
-export interface Demanded {
+export interface StepUpCheck {
   readonly claims: JsonObject;
   readonly stepUp: StepUp;
   readonly now: number;
   readonly skewMs: number;
 }
 
-export interface Unmet {
+export interface StepUpFailure {
   /** Completes "Your sign-in …". */
   readonly says: string;
   readonly hint: string;
@@ -20,13 +20,13 @@ export interface Unmet {
  * Null when all demands are met. A claim that is missing meets nothing: `max_age` obliges the provider to send `auth_time`,
  * `acr_values` obliges it to nothing, so `acr` decides (OpenID Connect Core 1.0, sections 2, 3.1.2.1 and 5.5.1.1).
  */
-export function unmet(demanded: Demanded): Unmet | null {
+export function checkStepUp(demanded: StepUpCheck): StepUpFailure | null {
   const lacks = freshness(demanded) ?? strength(demanded);
   const { otherwise = [] } = demanded.stepUp;
-  return otherwise.some((stepUp) => unmet({ ...demanded, stepUp }) === null) ? null : lacks;
+  return otherwise.some((stepUp) => checkStepUp({ ...demanded, stepUp }) === null) ? null : lacks;
 }
 
-function freshness({ claims, stepUp, now, skewMs }: Demanded): Unmet | null {
+function freshness({ claims, stepUp, now, skewMs }: StepUpCheck): StepUpFailure | null {
   const { auth_time: seconds } = claims;
   if (typeof seconds !== "number") {
     return {
@@ -43,12 +43,12 @@ function freshness({ claims, stepUp, now, skewMs }: Demanded): Unmet | null {
   }
   if (age <= stepUp.maxAgeMs + skewMs) return null;
   return {
-    says: `is ${spoken(age)} old, and the limit is ${spoken(stepUp.maxAgeMs)}`,
+    says: `is ${formatAge(age)} old, and the limit is ${formatAge(stepUp.maxAgeMs)}`,
     hint: "Start again in Slack, and enter your password or use your key again when you are asked.",
   };
 }
 
-function strength({ claims, stepUp }: Demanded): Unmet | null {
+function strength({ claims, stepUp }: StepUpCheck): StepUpFailure | null {
   const shown = classOf(claims, stepUp.acr);
   const hint = "Start again in Slack, and use your security key or second factor when you are asked.";
   if (stepUp.acr.length > 0 && !(shown !== null && stepUp.acr.includes(shown))) {
@@ -67,7 +67,7 @@ function oneOf(list: readonly string[]): string {
   return list.length === 1 ? quoted(list[0] ?? "") : `one of ${list.map(quoted).join(", ")}`;
 }
 
-function spoken(ms: number): string {
+function formatAge(ms: number): string {
   const seconds = Math.round(ms / 1000);
   if (seconds < 120) return seconds === 1 ? "1 second" : `${seconds} seconds`;
   const minutes = Math.round(seconds / 60);

@@ -7,7 +7,7 @@ import { applyDraft, placeFor, specRefusal } from "./plan-resource.ts";
 import { readRegistry } from "./registry.ts";
 import { serverNamed } from "./resources.ts";
 import { system } from "./system.ts";
-import { manifestForm, placeOf, workspaceParam } from "./words.ts";
+import { manifestForm, placeOf, workspaceParam } from "./params.ts";
 
 const form: Form = {
   type: "resource",

@@ -5,7 +5,7 @@ import { document, wordOf } from "../../core/verbs/params.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { readOperator } from "./manifest/operator.ts";
 import { linesOf, markOf } from "./operator-effect.ts";
-import { whyNotDeleted, whyNotRegistered } from "./operator-rules.ts";
+import { checkCanDelete, checkCanRegister } from "./operator-rules.ts";
 import {
   dependentsOf,
   findOperator,
@@ -17,7 +17,7 @@ import {
 } from "./registry.ts";
 import { listOf } from "./resources.ts";
 import { system } from "./system.ts";
-import { counted, manifestForm, readName } from "./words.ts";
+import { counted, manifestForm, readName } from "./params.ts";
 
 export const applyOperator = system.change({
   name: "operator apply",
@@ -51,7 +51,7 @@ export const applyOperator = system.change({
     const dependents = dependentsOf(registry, name).length;
     const unchecked = `It has ${counted(dependents, "resource")}. A changed schema is checked at their next apply or re-run.`;
     return (
-      whyNotRegistered(registry, operator) ?? {
+      checkCanRegister(registry, operator) ?? {
         title: `${old === null ? "Register" : "Change"} the operator ${name}`,
         ...{ effect: "operator-apply", on: name, input: linesOf(operator, schemas), before },
         notes: dependents === 0 ? notes : [...notes, unchecked],
@@ -83,7 +83,7 @@ export const deleteOperator = system.change({
     const ids = listed.flatMap(({ rows }) => (isRefusal(rows) ? [] : rows.map(idOf)));
     const silent = listed.map(({ rows }) => rows).find(isRefusal);
     const before =
-      whyNotDeleted(registry, name, ids) ?? (silent && notAsked(name, silent)) ?? (await wholeOf(on, operator));
+      checkCanDelete(registry, name, ids) ?? (silent && notAsked(name, silent)) ?? (await wholeOf(on, operator));
     return isRefusal(before) ? before : { before };
   },
   decide: ({ before }, { name }) => ({

@@ -12,10 +12,10 @@ import { idOf, readRegistry, schemaOf } from "./registry.ts";
 import { findResource, notThere, serverNamed } from "./resources.ts";
 import { fieldsOf, formFieldOf, pairsIn, specOf } from "./schema/fields.ts";
 import { system } from "./system.ts";
-import * as words from "./words.ts";
+import * as words from "./params.ts";
 
 /** The most fields that a form's memo in Slack can hold. */
-const mostFields = 25;
+const maxFields = 25;
 
 const valueParams = {
   values: {
@@ -145,14 +145,14 @@ async function checkedSpec(on: Connected, read: Values, base: JsonObject): Promi
 }
 
 function inForm({ fields, hint }: Values): Refusal {
-  if (fields.length <= mostFields) return refuse("missing-argument", "The values must be entered in a form.", hint);
-  const message = `The spec has ${fields.length} fields, and a form holds ${mostFields}.`;
+  if (fields.length <= maxFields) return refuse("missing-argument", "The values must be entered in a form.", hint);
+  const message = `The spec has ${fields.length} fields, and a form holds ${maxFields}.`;
   return refuse("over-limit", message, "Give the values as KEY=VALUE, or send a manifest: `/ops resource apply`");
 }
 
 function formOf(read: Values, reason: string | null | undefined): Omit<OwnForm, "title"> | Refusal {
   const { server, fields, pairs, command } = read;
-  if (fields.length > mostFields) return inForm(read);
+  if (fields.length > maxFields) return inForm(read);
   return {
     intro: `Type ${server.type.name} of the operator ${server.operator.name}. Each value is one line.`,
     text: command,

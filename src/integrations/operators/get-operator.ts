@@ -9,7 +9,7 @@ import { dependentsOf, operatorNamed, type Registered, readRegistry, schemaOf } 
 import { type Listed, listOf } from "./resources.ts";
 import { type Field, fieldsOf } from "./schema/fields.ts";
 import { system } from "./system.ts";
-import { counted, defaultWorkspace, readName } from "./words.ts";
+import { counted, defaultWorkspace, readName } from "./params.ts";
 
 export const getOperator = system.read({
   name: "operator get",

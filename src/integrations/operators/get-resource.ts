@@ -9,7 +9,7 @@ import { isRunning } from "./plan-resource.ts";
 import { idOf, type Registry, readRegistry } from "./registry.ts";
 import { type Found, findResource, type Listed, listOf, notThere } from "./resources.ts";
 import { system } from "./system.ts";
-import { commandOn, counted, defaultWorkspace, readName, workspaceParam } from "./words.ts";
+import { commandOn, counted, defaultWorkspace, readName, workspaceParam } from "./params.ts";
 
 const columns = ["NAME", "VERSION", "TYPE", "WORKSPACE", "STATUS", "RUNTIME", "OWNER"];
 

@@ -7,7 +7,7 @@ import { getOperator } from "./get-operator.ts";
 import { getResource } from "./get-resource.ts";
 import { deleteResource, rerunResource, stopResource } from "./on-resource.ts";
 import { system } from "./system.ts";
-import { withWorkspace } from "./words.ts";
+import { withWorkspace } from "./params.ts";
 
 const reading = (kind: string) => ({ words: [`get ${kind}`, `get ${kind}s`, `describe ${kind}`] });
 

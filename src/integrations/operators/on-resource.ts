@@ -8,7 +8,7 @@ import { asVerb, isRunning, onResource, specRefusal, stillRuns } from "./plan-re
 import { idOf } from "./registry.ts";
 import { type Found, findResource, notThere } from "./resources.ts";
 import { system } from "./system.ts";
-import { commandOn, placeOf, placeParams } from "./words.ts";
+import { commandOn, placeOf, placeParams } from "./params.ts";
 
 const called = ({ state, operator }: Found): string => `the resource ${idOf(state)} of ${operator.name}`;
 

@@ -1,17 +1,17 @@
 // Registers, changes or deletes an operator in the registry for an approved request, by compare-and-set.
 import { digestOf } from "../../core/json/digest.ts";
 import { type Json, type JsonObject, mapAt } from "../../core/json/json.ts";
-import type { Effect, Sent } from "../../core/ports/effects.ts";
+import type { Effect, SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { asking, natsOf } from "./asking.ts";
-import { whyNotDeleted, whyNotRegistered } from "./operator-rules.ts";
+import { refuseOnBrokerFailure, natsOf } from "./broker-refusals.ts";
+import { checkCanDelete, checkCanRegister } from "./operator-rules.ts";
 import {
   bucket,
   changeRegistry,
   findOperator,
-  keepSchema,
+  storeSchema,
   type Registered,
   type Registry,
   readRegistry,
@@ -57,12 +57,12 @@ export function operatorEffect(on: Connected, { effect, on: name, input, before 
         `See \`/ops operator get ${name}\``,
       );
     const others = registry.operators.filter((one) => one.name !== name);
-    const wrong = next === null ? whyNotDeleted(registry, name) : whyNotRegistered(registry, next);
+    const wrong = next === null ? checkCanDelete(registry, name) : checkCanRegister(registry, next);
     return wrong ?? { ...registry, operators: next === null ? others : [...others, next] };
   }
   async function prepare(): Promise<void> {
     await on.broker.makeBucket(bucket);
-    for (const schema of fromLines(input).schemas) await keepSchema(on, schema);
+    for (const schema of fromLines(input).schemas) await storeSchema(on, schema);
   }
   return {
     again: "if-undone",
@@ -70,8 +70,8 @@ export function operatorEffect(on: Connected, { effect, on: name, input, before 
       const registry = await readRegistry(on);
       return isRefusal(registry) ? registry : judge(registry);
     },
-    async send(): Promise<Sent> {
-      const prepared = next === null ? null : await asking(natsOf(on), prepare());
+    async send(): Promise<SendOutcome> {
+      const prepared = next === null ? null : await refuseOnBrokerFailure(natsOf(on), prepare());
       const changed = isRefusal(prepared) ? prepared : await changeRegistry(on, step);
       if (isRefusal(changed)) return { kind: "refused", refusal: changed };
       return changed.kind === "written" ? { kind: "done" } : changed;

@@ -3,16 +3,16 @@
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { dependentsOf, findOperator, type Registered, type Registry } from "./registry.ts";
 import { serves } from "./resources.ts";
-import { commandOn, counted } from "./words.ts";
+import { commandOn, counted } from "./params.ts";
 
-const mostOperators = 200;
+const maxOperators = 200;
 
-export function whyNotRegistered(registry: Registry, next: Registered): Refusal | null {
+export function checkCanRegister(registry: Registry, next: Registered): Refusal | null {
   const others = registry.operators.filter(({ name }) => name !== next.name);
-  if (others.length >= mostOperators)
+  if (others.length >= maxOperators)
     return refuse(
       "over-limit",
-      `${mostOperators} operators are registered. That is the limit.`,
+      `${maxOperators} operators are registered. That is the limit.`,
       "List: `/ops operator get`",
     );
   const subjects = ({ types }: Registered) => types.flatMap(({ command, query }) => [command, query]);
@@ -40,7 +40,7 @@ export function whyNotRegistered(registry: Registry, next: Registered): Refusal 
 }
 
 /** `listed`: the resources that the operator itself reports. */
-export function whyNotDeleted(registry: Registry, name: string, listed: readonly string[] = []): Refusal | null {
+export function checkCanDelete(registry: Registry, name: string, listed: readonly string[] = []): Refusal | null {
   const ids = new Set([...dependentsOf(registry, name).map(([id]) => id), ...listed]);
   return hasDependents(`The operator ${name} can't be deleted`, [...ids]);
 }

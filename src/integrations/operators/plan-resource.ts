@@ -6,15 +6,15 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Action, type Declared, isUnderWay, type Place } from "../../operator-kit/protocol.ts";
 import type { SystemDraft } from "../system/change.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { followedForMs } from "./follow.ts";
+import { watchTimeoutMs } from "./watch.ts";
 import { below, credentialIn, loadValidation, refusalFor } from "./manifest/faults.ts";
 import { askState, type Server } from "./queries.ts";
 import { idOf, type Registry, schemaOf } from "./registry.ts";
 import { linesOf, registrationOf } from "./resource-effect.ts";
 import { claimedBy, type Found, serves } from "./resources.ts";
-import { commandOn } from "./words.ts";
+import { commandOn } from "./params.ts";
 
-const mostSpecBytes = 32_768;
+const maxSpecBytes = 32_768;
 
 /** Rules see the workspace and the operator even if nobody typed them. */
 export const asVerb = (verb: string, { operator, type, state }: Found): Invocation => ({
@@ -41,7 +41,7 @@ export function onResource(found: Found, action: Action) {
         ? ["Its last run may have started and may still run. Check the platform first."]
         : [],
     undo: { kind: "none", because: "what a run did can't be taken back." },
-    plan: { verifyWithinMs: followedForMs, decidedAs: asVerb(`resource ${action}`, found) },
+    plan: { verifyWithinMs: watchTimeoutMs, decidedAs: asVerb(`resource ${action}`, found) },
   } satisfies Omit<SystemDraft, "title">;
 }
 
@@ -59,7 +59,7 @@ export async function specRefusal(
   server: Server,
   { spec, hint }: { spec: JsonObject; hint: string },
 ): Promise<Refusal | null> {
-  if (Buffer.byteLength(JSON.stringify(spec)) > mostSpecBytes)
+  if (Buffer.byteLength(JSON.stringify(spec)) > maxSpecBytes)
     return refuse(
       "manifest-too-large",
       "resource.spec is larger than 32 kB.",

@@ -3,7 +3,7 @@ import { at, isJsonObject, type Json, type JsonObject } from "../../core/json/js
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import * as wire from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { asking, unreachable } from "./asking.ts";
+import { refuseOnBrokerFailure, unreachable } from "./broker-refusals.ts";
 import type { Registered, ResourceType } from "./registry.ts";
 
 /** The operator and type that serve a resource. */
@@ -17,7 +17,7 @@ const notUnderstood = (server: Server): Refusal => unreachable(whom(server), "it
 
 async function ask({ broker }: Connected, server: Server, query: JsonObject): Promise<{ reply: JsonObject } | Refusal> {
   const envelope = { protocol: wire.protocol, operator: server.operator.name, type: server.type.name };
-  const text = await asking(whom(server), broker.request(server.type.query, JSON.stringify({ ...envelope, ...query })));
+  const text = await refuseOnBrokerFailure(whom(server), broker.request(server.type.query, JSON.stringify({ ...envelope, ...query })));
   if (isRefusal(text)) return text;
   const reply = wire.messageIn(text);
   if (reply === null || reply.operator !== envelope.operator || reply.type !== envelope.type)

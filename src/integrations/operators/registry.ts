@@ -6,12 +6,12 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { messageIn, type Place, protocol } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { asking, natsOf, unreachable } from "./asking.ts";
+import { refuseOnBrokerFailure, natsOf, unreachable } from "./broker-refusals.ts";
 
 export const bucket = "countersign-operators";
 const registryKey = "registry";
 /** Below NATS's default `max_payload`: some 8,000 resources. */
-const mostBytes = 900_000;
+const maxRegistryBytes = 900_000;
 
 export type ResourceType = {
   readonly name: string;
@@ -46,7 +46,7 @@ export interface Registry {
 export const idOf = ({ workspace, name }: Place): string => `${workspace}/${name}`;
 
 export async function readRegistry(on: Connected): Promise<(Registry & { readonly revision: number }) | Refusal> {
-  const entry = await asking(natsOf(on), on.broker.get(bucket, registryKey));
+  const entry = await refuseOnBrokerFailure(natsOf(on), on.broker.get(bucket, registryKey));
   if (isRefusal(entry)) return entry;
   if (entry === null) return { operators: [], claims: {}, revision: 0 };
   const read = messageIn(entry.text);
@@ -71,9 +71,9 @@ export async function changeRegistry(
     const next = step(before);
     if (isRefusal(next)) return next;
     const text = JSON.stringify({ protocol, operators: next.operators, claims: next.claims });
-    if (Buffer.byteLength(text) > mostBytes)
+    if (Buffer.byteLength(text) > maxRegistryBytes)
       return refuse("over-limit", "The registry of operators is full.", "Delete resources that are no longer used.");
-    const isSet = await asking(natsOf(on), on.broker.set(bucket, registryKey, { text, revision: before.revision }));
+    const isSet = await refuseOnBrokerFailure(natsOf(on), on.broker.set(bucket, registryKey, { text, revision: before.revision }));
     if (isRefusal(isSet)) return isSet.code === "target-refuses" ? isSet : { kind: "unknown", says: isSet.message };
     if (isSet) return { kind: "written", before };
   }
@@ -98,12 +98,12 @@ export const dependentsOf = ({ claims }: Registry, operator: string): readonly (
 const schemaKey = (digest: string): string => `schema.${digest.replace(":", ".")}`;
 
 /** Stores a schema under its digest, so that a second write is the same and no approval covers another schema. */
-export async function keepSchema({ broker }: Connected, schema: JsonObject): Promise<void> {
+export async function storeSchema({ broker }: Connected, schema: JsonObject): Promise<void> {
   await broker.set(bucket, schemaKey(digestOf(schema)), { text: JSON.stringify({ protocol, schema }), revision: 0 });
 }
 
 export async function schemaOf(on: Connected, type: ResourceType): Promise<JsonObject | Refusal> {
-  const entry = await asking(natsOf(on), on.broker.get(bucket, schemaKey(type.schema)));
+  const entry = await refuseOnBrokerFailure(natsOf(on), on.broker.get(bucket, schemaKey(type.schema)));
   if (isRefusal(entry)) return entry;
   const schema = messageIn(entry?.text ?? "")?.schema;
   if (isJsonObject(schema) && digestOf(schema) === type.schema) return schema;

@@ -1,13 +1,13 @@
 // Sends one command to a resource's operator for an approved request, with the effect's key as the message id.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { BrokerFailure } from "../../core/ports/broker.ts";
-import type { Effect, EffectKey, Sent } from "../../core/ports/effects.ts";
+import type { Effect, EffectKey, SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Action, type Command, commandLifeMs, type Declared, protocol } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { natsOf, refusalOf } from "./asking.ts";
-import { following } from "./follow.ts";
+import { natsOf, refusalOf } from "./broker-refusals.ts";
+import { watchCommand } from "./watch.ts";
 import { markOf } from "./operator-effect.ts";
 import { askState, type Server } from "./queries.ts";
 import { changeRegistry, type Registry, readRegistry } from "./registry.ts";
@@ -69,7 +69,7 @@ export function resourceEffect(
       const { [id]: now, ...others } = registry.claims;
       return now?.[2] !== key ? registry : { ...registry, claims: earlier ? { ...others, [id]: earlier } : others };
     });
-  async function send(_deadlineMs: number, now: number): Promise<Sent> {
+  async function send(_deadlineMs: number, now: number): Promise<SendOutcome> {
     const claimed = await changeRegistry(on, claim);
     if (isRefusal(claimed)) return { kind: "refused", refusal: claimed };
     if (claimed.kind === "unknown") return claimed;
@@ -99,6 +99,6 @@ export function resourceEffect(
       return now.generation === command.after ? "undone" : "other";
     },
     send,
-    follow: following(command, { state, release: () => putBack(undefined) }),
+    follow: watchCommand(command, { state, release: () => putBack(undefined) }),
   };
 }

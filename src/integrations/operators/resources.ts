@@ -1,13 +1,13 @@
 // Finds operators' resources: all in a workspace, or one by name.
 
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Place, Row, State } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { askRows, askState, type Server } from "./queries.ts";
 import { findOperator, idOf, operatorNamed, type Registered, type Registry, readRegistry } from "./registry.ts";
-import { commandOn } from "./words.ts";
+import { commandOn } from "./params.ts";
 
 export interface Listed {
   readonly server: Server;
@@ -25,7 +25,7 @@ export function listOf(
   const servers = operators
     .filter((operator) => workspace === null || serves(operator, workspace))
     .flatMap((operator) => operator.types.map((type) => ({ operator, type })));
-  return severalAtOnce(servers, 100, async (server) => ({ server, rows: await askRows(on, server, workspace) }));
+  return mapConcurrently(servers, 100, async (server) => ({ server, rows: await askRows(on, server, workspace) }));
 }
 
 /** The type may be left out where the operator has only one. */

@@ -21,5 +21,5 @@ export const system = defineNatsSystem<Connected>({
       return action === undefined ? null : resourceEffect(on, change, { action, key });
     },
   }),
-  natsStandIn: async () => (await import("./stand-in.ts")).standIn(),
+  fakeNats: async () => (await import("./fake.ts")).fakeOperators(),
 });

@@ -1,6 +1,6 @@
 // Defines the PagerDuty integration, which reads on-call schedules.
 import { defineSystem } from "../system/define.ts";
-import { examineShifts, schedules } from "../system/schedule.ts";
+import { checkShiftSource, schedules } from "../system/schedule.ts";
 import { onCalls } from "./on-calls.ts";
 
 export const pagerduty = defineSystem({
@@ -12,7 +12,7 @@ export const pagerduty = defineSystem({
   headers: { accept: "application/vnd.pagerduty+json;version=2", "content-type": "application/json" },
   authorization: (token) => `Token token=${token}`,
   open: onCalls,
-  examine: examineShifts,
+  examine: checkShiftSource,
   shifts: (source) => source,
-  standIn: async () => (await import("./stand-in.ts")).pagerDutyStandIn([]),
+  fakeSystem: async () => (await import("./fake.ts")).fakePagerDuty([]),
 });

@@ -19,7 +19,7 @@ const timeoutMs = 5_000;
 /** The largest that PagerDuty accepts. */
 const pageSize = 100;
 /** Classic pagination ends at 10,000 entries; a month of one schedule has a few dozen. */
-const pagesMost = 20;
+const maxPages = 20;
 
 interface Time {
   readonly from: number;
@@ -45,7 +45,7 @@ export function onCalls(api: JsonApi, of: PagerDutySettings): ShiftSource {
 /** A schedule in several escalation policies returns each shift several times. They count as one. */
 async function fromPolicies(settings: Asked, time: Time): Promise<readonly Shift[] | Refusal> {
   const shifts: Shift[] = [];
-  for (let page = 0; page < pagesMost; page += 1) {
+  for (let page = 0; page < maxPages; page += 1) {
     const paged = { "schedule_ids[]": settings.schedule, limit: String(pageSize), offset: String(page * pageSize) };
     const body = await ask(settings, "/oncalls", { ...during(time), ...paged });
     if (isRefusal(body)) return body;

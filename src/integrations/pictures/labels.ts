@@ -1,14 +1,14 @@
 // Shortens and places the labels of a plot, so that none covers another.
 import type { Picture } from "../../core/messages/picture.ts";
 
-export const short = (text: string, most: number): string =>
-  text.length > most ? `${text.slice(0, most - 1)}…` : text;
+export const truncateEnd = (text: string, maxLength: number): string =>
+  text.length > maxLength ? `${text.slice(0, maxLength - 1)}…` : text;
 
 /** Cuts in the middle, because the names of pods and series differ at their ends. */
-export const shortInside = (text: string, most: number): string =>
-  text.length > most ? `${text.slice(0, Math.floor(most / 2) - 1)}…${text.slice(-Math.ceil(most / 2))}` : text;
+export const truncateMiddle = (text: string, maxLength: number): string =>
+  text.length > maxLength ? `${text.slice(0, Math.floor(maxLength / 2) - 1)}…${text.slice(-Math.ceil(maxLength / 2))}` : text;
 
-export interface Placed {
+export interface PlacedLabel {
   readonly atMs: number;
   readonly says: string;
   /** 0 is next to the plot; null if there is no room for the label. */
@@ -22,12 +22,12 @@ const rows = [0, 1, 2];
 const letter = 1 / 80;
 
 /** The newest moments are placed first. */
-export function placed({ moments, fromMs, untilMs }: Picture): readonly Placed[] {
+export function placeLabels({ moments, fromMs, untilMs }: Picture): readonly PlacedLabel[] {
   const taken: { readonly row: number | null; readonly left: number; readonly right: number }[] = [];
   return moments
     .toSorted((a, b) => b.atMs - a.atMs)
     .map(({ atMs, says: whole }) => {
-      const says = short(whole, 30);
+      const says = truncateEnd(whole, 30);
       const [at, width] = [(atMs - fromMs) / (untilMs - fromMs), (says.length + 1) * letter];
       const align = at < width ? "left" : "right";
       const [left, right] = align === "left" ? [at, at + width] : [at - width, at];

@@ -3,7 +3,7 @@ import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { Asked, Drawn } from "./worker.ts";
+import type { DrawRequest, Drawn } from "./worker.ts";
 
 export interface Pictures {
   /** PNG. Rejects when it can't be drawn in time. */
@@ -66,7 +66,7 @@ export function openPictures(clock: Clock): Pictures {
         // Whatever keeps it busy would keep it busy for the next one too.
         if (waiting.has(id)) void end("it took too long");
       });
-      worker.postMessage({ id, picture } satisfies Asked);
+      worker.postMessage({ id, picture } satisfies DrawRequest);
       try {
         return await png;
       } finally {

@@ -4,7 +4,7 @@
 import { init } from "echarts/dist/echarts.esm.min.mjs";
 import type { Line, Picture } from "../../core/messages/picture.ts";
 import { valueText } from "../../core/text/value-text.ts";
-import { placed, short, shortInside } from "./labels.ts";
+import { placeLabels, truncateEnd, truncateMiddle } from "./labels.ts";
 import { daysText, monthText, monthTicks, ticksOf, tickText } from "./times.ts";
 
 /** What a phone shows in its width, at the size in which text can be read there. */
@@ -13,8 +13,8 @@ export const fontFamily = "Inter";
 
 /** A palette that colour-blind people can tell apart: Okabe and Ito, “Color universal design”. */
 const colours = ["#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9"];
-const linesMost = colours.length;
-const nameMost = 36;
+const maxLines = colours.length;
+const maxNameLength = 36;
 const rowHeight = 18;
 const ink = { text: "#1d1c1d", soft: "#616061", grid: "#e8e8e8", bound: "#b3261e" } as const;
 const font = { fontFamily, color: ink.soft, fontSize: 14 } as const;
@@ -29,12 +29,12 @@ export function svgOf(picture: Picture): string {
 
 function optionOf(picture: Picture) {
   const { title, fromMs, untilMs, zone, unit, series, bounds, months } = picture;
-  const shown = series.slice(0, linesMost);
+  const shown = series.slice(0, maxLines);
   const more = series.length - shown.length;
   const highest = Math.max(...shown.flatMap(valuesOf));
   const bound = Math.max(...bounds.map(({ value }) => value));
   const legend = legendOf(shown);
-  const rowsAbove = Math.max(0, ...placed(picture).map(({ row }) => row ?? 0));
+  const rowsAbove = Math.max(0, ...placeLabels(picture).map(({ row }) => row ?? 0));
   const [top, bottom] = [76 + rowsAbove * rowHeight, 18 + Math.ceil(legend.length / 2) * rowHeight];
   const customValues = months === undefined ? ticksOf(picture) : monthTicks(months);
   const place = `${months === undefined ? daysText(picture) : "By month"}, ${zone}${more > 0 ? `, ${more} more lines are lower` : ""}`;
@@ -44,7 +44,7 @@ function optionOf(picture: Picture) {
     color: colours,
     textStyle: { fontFamily },
     title: {
-      ...{ text: short(title, 70), subtext: place, left: 14, top: 10, itemGap: 4 },
+      ...{ text: truncateEnd(title, 70), subtext: place, left: 14, top: 10, itemGap: 4 },
       textStyle: { fontFamily, fontSize: 18, fontWeight: "normal", color: ink.text },
       subtextStyle: { fontFamily, fontSize: 13, color: ink.soft },
     },
@@ -91,7 +91,7 @@ function legendOf(lines: readonly Line[]) {
   if (lines.length < 2) return [];
   const lastRow = Math.ceil(lines.length / 2) - 1;
   return lines.map(({ name }, index) => ({
-    ...{ data: [String(index)], formatter: () => shortInside(name, nameMost) },
+    ...{ data: [String(index)], formatter: () => truncateMiddle(name, maxNameLength) },
     ...{ left: index % 2 === 0 ? 14 : size.width / 2, bottom: 4 + (lastRow - Math.floor(index / 2)) * rowHeight },
     ...{ icon: "roundRect", itemHeight: 4, textStyle: font },
   }));
@@ -113,7 +113,7 @@ function marks(picture: Picture) {
     precision: -1,
     symbol: "none",
     data: [
-      ...placed(picture).map(({ atMs, says, row, align }) => ({
+      ...placeLabels(picture).map(({ atMs, says, row, align }) => ({
         xAxis: atMs,
         lineStyle: { color: ink.soft, type: "dashed", width: 1.5 },
         label: {
@@ -127,7 +127,7 @@ function marks(picture: Picture) {
         label: {
           ...label,
           color: ink.bound,
-          formatter: () => `${short(says, 30)} ${valueText(value, unit)}`,
+          formatter: () => `${truncateEnd(says, 30)} ${valueText(value, unit)}`,
           position: "insideStartTop",
         },
       })),

@@ -7,15 +7,15 @@ type Span = Pick<Picture, "fromMs" | "untilMs" | "zone">;
 const minuteMs = 60_000;
 const dayMinutes = 1_440;
 const stepsInMinutes = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720];
-const ticksMost = 7;
+const maxTicks = 7;
 
 /** Round times, or midnights where it spans more than a few days. */
 export function ticksOf({ fromMs, untilMs, zone }: Span): readonly number[] {
-  const least = (untilMs - fromMs) / minuteMs / ticksMost;
+  const least = (untilMs - fromMs) / minuteMs / maxTicks;
   const step = stepsInMinutes.find((one) => one >= least) ?? Math.ceil(least / dayMinutes) * dayMinutes;
   const { year, month, day, minute } = zonedAt(fromMs, zone);
   const first = Math.ceil(minute / step);
-  const ticks = Array.from({ length: ticksMost + 1 }, (_, index) =>
+  const ticks = Array.from({ length: maxTicks + 1 }, (_, index) =>
     momentIn(zone, Date.UTC(year, month - 1, day), (first + index) * step),
   );
   return [...new Set(ticks)].filter((ms) => ms >= fromMs && ms <= untilMs);
@@ -35,7 +35,7 @@ export function daysText({ fromMs, untilMs, zone }: Span): string {
 }
 
 export const monthTicks = (months: readonly number[]): readonly number[] =>
-  months.filter((_, index) => index % Math.ceil(months.length / ticksMost) === 0);
+  months.filter((_, index) => index % Math.ceil(months.length / maxTicks) === 0);
 
 export const monthText = (ms: number, zone: string): string =>
   new Intl.DateTimeFormat("en-US", { timeZone: zone, month: "short", year: "numeric" }).format(ms);

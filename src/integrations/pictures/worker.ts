@@ -15,13 +15,13 @@ function read(asset: string): Uint8Array<ArrayBuffer> {
 await initWasm(read(assets.renderer));
 const fontBuffers = [read(assets.font)];
 
-export interface Asked {
+export interface DrawRequest {
   readonly id: number;
   readonly picture: Picture;
 }
 export type Drawn = { readonly id: number } & ({ readonly png: Uint8Array } | { readonly why: string });
 
-parentPort?.on("message", ({ id, picture }: Asked) => {
+parentPort?.on("message", ({ id, picture }: DrawRequest) => {
   parentPort?.postMessage(drawn(id, picture));
 });
 

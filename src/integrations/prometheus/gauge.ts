@@ -4,7 +4,7 @@ import type { Gauge } from "../../core/ports/gauge.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { portForQuery } from "./in-view.ts";
 import { placeOf } from "./place.ts";
-import type { Answered, Prometheus } from "./port.ts";
+import type { PromqlResult, Prometheus } from "./port.ts";
 import { requestQueries, requestSelectors } from "./requests.ts";
 
 /** Holds two samples at Prometheus's default scrape interval of a minute. */
@@ -51,5 +51,5 @@ export function gauge(port: Prometheus): Gauge {
   };
 }
 
-const sureValue = ({ series, warnings }: Answered): number =>
+const sureValue = ({ series, warnings }: PromqlResult): number =>
   (warnings.length === 0 ? series[0]?.samples[0]?.[1] : undefined) ?? Number.NaN;

@@ -7,25 +7,25 @@ import { portForQuery } from "./in-view.ts";
 import { isNamed, namedQuery, needsPlace } from "./named.ts";
 import { type Place, placeOf } from "./place.ts";
 import type { Prometheus, Range } from "./port.ts";
-import { type Seen, seriesMessage } from "./render.ts";
+import { type MetricsResult, seriesMessage } from "./render.ts";
 import { system } from "./system.ts";
 import { thresholdOf } from "./threshold.ts";
-import { overOrStep, type Typed, whyTooMany } from "./too-many.ts";
+import { overOrStep, type Typed, checkPointCount } from "./too-many.ts";
 
 const since = { usage: "DURATION", summary: "over this time until now; 1h by default where the query has a name" };
 const step = { usage: "DURATION", summary: "one value in each such time" };
 
 const usualMs = 3_600_000;
 /** Enough that a peak of a few minutes is seen in a day. */
-const samplesMost = 240;
+const maxSamples = 240;
 /** Prometheus rarely scrapes its targets more often. */
-const stepLeastMs = 15_000;
+const minStepMs = 15_000;
 /** Most servers retain only weeks, and one line says too little about a longer time. */
-const sinceMostMs = 90 * 86_400_000;
+const maxSinceMs = 90 * 86_400_000;
 
 /** The named queries whose equivalent can be recognised in an alerting rule. */
 const alertedOn = ["errors", "latency"];
-const rulesMostMs = 1_000;
+const rulesTimeoutMs = 1_000;
 
 const kinds = [
   ...["deployments.apps", "statefulsets.apps", "daemonsets.apps", "replicasets.apps"],
@@ -61,9 +61,9 @@ export const metrics = system.read({
     const place = isOfNone ? null : placeOf(target);
     if (!isOfNone && place === null) return needsPlace(query);
     const time = given ?? (place === null && every === undefined ? null : usualMs);
-    const stepMs = every ?? Math.max(stepLeastMs, Math.ceil((time ?? 0) / samplesMost / 1_000) * 1_000);
+    const stepMs = every ?? Math.max(minStepMs, Math.ceil((time ?? 0) / maxSamples / 1_000) * 1_000);
     const range = { fromMs: requestedAt - (time ?? 0), untilMs: requestedAt, stepMs };
-    const tooMany = time === null ? null : whyTooMany(prometheus, range, typed);
+    const tooMany = time === null ? null : checkPointCount(prometheus, range, typed);
     if (tooMany !== null) return tooMany;
     const shown = time === null ? null : { ...range, zone: person.zone };
     if (place !== null) return aboutPlace(prometheus, typed, { place, range, shown });
@@ -90,14 +90,14 @@ export const metrics = system.read({
 async function aboutPlace(
   prometheus: Prometheus,
   typed: Typed,
-  { place, range, shown }: { readonly place: Place; readonly range: Range; readonly shown: Seen["range"] },
-): Promise<Seen | Refusal> {
+  { place, range, shown }: { readonly place: Place; readonly range: Range; readonly shown: MetricsResult["range"] },
+): Promise<MetricsResult | Refusal> {
   const named = await namedQuery(prometheus, typed.query, { place, range });
   if (isRefusal(named)) return named;
   const [found, limits, rules] = await Promise.all([
     overOrStep(prometheus, named.query, { range, typed }),
     named.limit === null ? null : prometheus.at(named.limit, range.untilMs),
-    alertedOn.includes(typed.query) ? prometheus.rules(AbortSignal.timeout(rulesMostMs)) : [],
+    alertedOn.includes(typed.query) ? prometheus.rules(AbortSignal.timeout(rulesTimeoutMs)) : [],
   ]);
   if (isRefusal(found)) return found;
   // The plot is still useful without limits and thresholds.
@@ -111,7 +111,7 @@ async function aboutPlace(
 
 function readSince(text: string): number | Refusal {
   const ms = readDuration(text);
-  if (isRefusal(ms) || (ms > 0 && ms <= sinceMostMs)) return ms;
+  if (isRefusal(ms) || (ms > 0 && ms <= maxSinceMs)) return ms;
   return refuse("bad-argument", `“${text}” can't be shown.`, "Give a time up to 90d.");
 }
 

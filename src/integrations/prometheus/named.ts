@@ -4,14 +4,14 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Unit } from "../../core/text/value-text.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
-import { filled, needsWorkload } from "./own-queries.ts";
+import { fillTemplate, needsWorkload } from "./own-queries.ts";
 import { type Place, placeText, selector } from "./place.ts";
 import type { Prometheus, Range } from "./port.ts";
 import { type RequestQueries, requestQueries, requestSelectors } from "./requests.ts";
 import { throttledQuery } from "./throttling.ts";
 import { unitOfQuery } from "./unit.ts";
 
-export interface Named {
+export interface NamedQuery {
   readonly query: string;
   /** "failed requests" */
   readonly says: string;
@@ -22,9 +22,9 @@ export interface Named {
   readonly needs: string;
 }
 
-type Words = Pick<Named, "says" | "unit">;
+type QueryDescription = Pick<NamedQuery, "says" | "unit">;
 
-const ofRequests: Readonly<Record<keyof RequestQueries, Words>> = {
+const ofRequests: Readonly<Record<keyof RequestQueries, QueryDescription>> = {
   errors: { says: "failed requests", unit: "share" },
   rate: { says: "requests per second", unit: "" },
   latency: { says: "response time, 95th percentile", unit: "seconds" },
@@ -34,7 +34,7 @@ const running = ['container!=""', 'image!=""'];
 const kubelet = "It comes from the kubelet's metrics (cAdvisor).";
 
 /** Of several pods the highest counts: that one reaches its limit first. */
-const ofContainers: Readonly<Record<string, (place: Place) => Omit<Named, "limit"> & Partial<Named>>> = {
+const ofContainers: Readonly<Record<string, (place: Place) => Omit<NamedQuery, "limit"> & Partial<NamedQuery>>> = {
   cpu: (place) => ({
     ...{ says: "CPU cores, the busiest pod", unit: "", needs: kubelet, limit: limitOf(place, "cpu") },
     query: `max by (container) (rate(container_cpu_usage_seconds_total${selector(place, ...running)}[5m]))`,
@@ -68,7 +68,7 @@ export async function namedQuery(
   prometheus: Prometheus,
   name: string,
   { place, range }: { readonly place: Place; readonly range: Omit<Range, "stepMs"> },
-): Promise<Named | Refusal> {
+): Promise<NamedQuery | Refusal> {
   if (Object.hasOwn(prometheus.queries, name)) return ownQuery(prometheus.queries[name] ?? "", name, place);
   if (isOfRequests(name)) {
     const known = await prometheus.names(requestSelectors(place), range);
@@ -81,11 +81,11 @@ export async function namedQuery(
   return make === undefined ? noQuery(prometheus, name, place) : { limit: null, ...make(place) };
 }
 
-function ownQuery(query: string, name: string, place: Place): Named | Refusal {
+function ownQuery(query: string, name: string, place: Place): NamedQuery | Refusal {
   if (place.workload === null && needsWorkload(query))
     return refuse("missing-argument", `“${name}” is about one workload, not a namespace.`, "Name the workload.");
   const needs = "The query is the configuration's own.";
-  return { query: filled(query, place), says: name, unit: unitOfQuery(query), limit: null, needs };
+  return { query: fillTemplate(query, place), says: name, unit: unitOfQuery(query), limit: null, needs };
 }
 
 function noRequests({ title }: Prometheus, name: string, place: Place): Refusal {

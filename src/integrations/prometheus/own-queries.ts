@@ -45,7 +45,7 @@ const isVariable = (name: string): name is Variable => variables.some((one) => o
 /** True if the query uses `$workload`, and so cannot run on a whole namespace. */
 export const needsWorkload = (query: string): boolean => /\$workload\b/.test(query);
 
-export function filled(query: string, { namespace, workload, pods }: Place): string {
+export function fillTemplate(query: string, { namespace, workload, pods }: Place): string {
   const values: Readonly<Record<Variable, string>> = { namespace, workload: workload ?? "", pods: pods ?? ".*" };
   return query.replaceAll(pieces, (piece) => {
     const [first] = piece;

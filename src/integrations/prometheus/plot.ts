@@ -2,7 +2,7 @@
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Line, Picture } from "../../core/messages/picture.ts";
 import type { Unit } from "../../core/text/value-text.ts";
-import { toldApart } from "./apart.ts";
+import { compareSeriesLabels } from "./series-labels.ts";
 import type { Series } from "./series.ts";
 
 export interface Plotted extends Pick<Picture, "fromMs" | "untilMs" | "zone" | "title"> {
@@ -26,7 +26,7 @@ export function plotOf(plotted: Plotted): Attachment {
 
 export function pictureOf(plotted: Plotted): Picture {
   const { fromMs, untilMs, stepMs, zone, title, unit, series, limits, thresholds = [] } = plotted;
-  const { nameOf } = toldApart(series);
+  const { nameOf } = compareSeriesLabels(series);
   return {
     ...{ fromMs, untilMs, zone, title, unit, moments: [], bounds: [...boundsOf(limits), ...thresholds] },
     series: series.map((one) => ({
@@ -47,7 +47,7 @@ function pointsOf({ samples }: Series, stepMs: number): Line["points"] {
 
 /** Equal limits are one line. */
 function boundsOf(limits: readonly Series[]): Picture["bounds"] {
-  const { nameOf } = toldApart(limits);
+  const { nameOf } = compareSeriesLabels(limits);
   const values = Map.groupBy(limits, ({ samples }) => samples.at(-1)?.[1] ?? Number.NaN);
   return [...values]
     .filter(([value]) => Number.isFinite(value))

@@ -4,7 +4,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import type { Series } from "./series.ts";
 import type { Rule, ScrapeTarget } from "./state.ts";
 
-export interface Answered {
+export interface PromqlResult {
   readonly series: readonly Series[];
   /** Prometheus's own warnings, such as a remote storage that did not answer. */
   readonly warnings: readonly string[];
@@ -25,9 +25,9 @@ export interface Prometheus {
   /** The configured queries: name → PromQL. */
   readonly queries: Readonly<Record<string, string>>;
   /** An instant query: each series has one sample. `signal` is a deadline shared with other calls. */
-  at(query: string, ms: number, signal?: AbortSignal): Promise<Answered | Refusal>;
+  at(query: string, ms: number, signal?: AbortSignal): Promise<PromqlResult | Refusal>;
   /** Each series has a sample for each step in which it had a value. */
-  over(query: string, range: Range, signal?: AbortSignal): Promise<Answered | Refusal>;
+  over(query: string, range: Range, signal?: AbortSignal): Promise<PromqlResult | Refusal>;
   /** Returns the names of the metrics that match one of the selectors. */
   names(
     selectors: readonly string[],

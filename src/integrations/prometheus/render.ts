@@ -1,20 +1,20 @@
 // Renders Prometheus series as a short table, highest first, with their shared labels shown once above it.
 
 import type { ClusterView } from "../../core/config/cluster-scope.ts";
-import { course } from "../../core/messages/course.ts";
+import { formatSparkline } from "../../core/messages/sparkline.ts";
 import { bold, code, type Message, message, type Part, type Text } from "../../core/messages/message.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import { type Unit, unitOf, valueText } from "../../core/text/value-text.ts";
 import { durationText } from "../../core/verbs/params.ts";
-import { labelText, toldApart } from "./apart.ts";
-import type { Named } from "./named.ts";
+import { labelText, compareSeriesLabels } from "./series-labels.ts";
+import type { NamedQuery } from "./named.ts";
 import { type Place, placeText } from "./place.ts";
 import { plotOf } from "./plot.ts";
-import type { Answered, Range } from "./port.ts";
+import type { PromqlResult, Range } from "./port.ts";
 import type { Series } from "./series.ts";
 import { unitOfQuery } from "./unit.ts";
 
-export interface Shown extends Omit<Seen, "view"> {
+export interface SeriesView extends Omit<MetricsResult, "view"> {
   /** PromQL. */
   readonly query: string;
   /** Follows the title: " (production)". */
@@ -23,9 +23,9 @@ export interface Shown extends Omit<Seen, "view"> {
 }
 
 /** What a phone shows without scrolling. */
-const rowsMost = 10;
+const maxRows = 10;
 
-export function seriesMessage(shown: Shown): Message {
+export function seriesMessage(shown: SeriesView): Message {
   const { series: answered, warnings, query, on, range, named, place, limits, thresholds, clusters = "" } = shown;
   const when = range === null ? "now" : `over ${durationText(range.untilMs - range.fromMs)}`;
   const title = `${named === null || place === null ? query : `${placeText(place)}: ${named.says}`}${clusters}`;
@@ -70,9 +70,9 @@ function tableOf(
   series: readonly Series[],
   { unit, isOverTime }: { readonly unit: Unit; readonly isOverTime: boolean },
 ): readonly Part[] {
-  const { shared, label, nameOf } = toldApart(series);
+  const { shared, label, nameOf } = compareSeriesLabels(series);
   const isOne = series.length === 1;
-  const shown = series.slice(0, rowsMost);
+  const shown = series.slice(0, maxRows);
   const rows = shown.map((one) => [
     ...(isOne ? [] : [nameOf(one)]),
     lastText(one, unit),
@@ -95,9 +95,9 @@ function tableOf(
 }
 
 function limitText(limits: readonly Series[], unit: Unit): readonly Part[] {
-  const { nameOf } = toldApart(limits);
+  const { nameOf } = compareSeriesLabels(limits);
   const texts = limits.map((one) => `${nameOf(one)} ${valueText(one.samples.at(-1)?.[1] ?? Number.NaN, unit)}`.trim());
-  return texts.length === 0 ? [] : [{ kind: "small", text: [`Limit: ${texts.slice(0, rowsMost).join(", ")}`] }];
+  return texts.length === 0 ? [] : [{ kind: "small", text: [`Limit: ${texts.slice(0, maxRows).join(", ")}`] }];
 }
 
 function highestFirst(series: readonly Series[]): readonly Series[] {
@@ -123,14 +123,14 @@ function overTime(one: Series, unit: Unit): readonly string[] {
   const values = one.samples.map(([, value]) => value).filter(Number.isFinite);
   if (values.length === 0) return ["–", "–", ""];
   const [low, high] = [Math.min(...values), Math.max(...values)];
-  return [valueText(low, unitIn(one, unit)), valueText(high, unitIn(one, unit)), course(values, { low, high })];
+  return [valueText(low, unitIn(one, unit)), valueText(high, unitIn(one, unit)), formatSparkline(values, { low, high })];
 }
 
-export interface Seen extends Answered {
+export interface MetricsResult extends PromqlResult {
   /** null for an instant query. */
   readonly range: (Range & { readonly zone: string }) | null;
   /** null if the query was typed as PromQL. */
-  readonly named: Named | null;
+  readonly named: NamedQuery | null;
   readonly place: Place | null;
   readonly view: ClusterView;
   readonly limits: readonly Series[];

@@ -7,7 +7,7 @@ export interface Limits {
   /** Higher values always are. */
   readonly surely: number;
   /** If true, nothing is reported without a baseline, as for something new. */
-  readonly asksUsual: boolean;
+  readonly needsBaseline: boolean;
 }
 
 export interface Rise {
@@ -18,22 +18,22 @@ export interface Rise {
 
 const timesUsual = 3;
 /** One value alone may be chance. */
-const leastInARow = 2;
+const minInARow = 2;
 
 /** The samples before `fromMs` are the baseline. */
 export function riseOf(
   samples: readonly Sample[],
   { fromMs, untilMs, stepMs }: { readonly fromMs: number; readonly untilMs: number; readonly stepMs: number },
-  { least, surely, asksUsual }: Limits,
+  { least, surely, needsBaseline }: Limits,
 ): Rise | null {
   const known = samples.filter(([, value]) => Number.isFinite(value));
   const last = known.at(-1);
   if (last === undefined || last[0] < untilMs - 3 * stepMs) return null;
   const usual = median(known.filter(([at]) => at < fromMs).map(([, value]) => value));
-  if (usual === null && asksUsual) return null;
+  if (usual === null && needsBaseline) return null;
   const high = Math.min(surely, Math.max(least, timesUsual * (usual ?? 0)));
   const before = known.findLastIndex(([, value]) => value < high);
-  if (known.length - 1 - before < leastInARow) return null;
+  if (known.length - 1 - before < minInARow) return null;
   return { value: last[1], since: before === -1 ? null : (known[before + 1]?.[0] ?? null) };
 }
 

@@ -1,7 +1,7 @@
 // Parses Prometheus query results into series.
 // Source: prometheus.io/docs/prometheus/latest/querying/api, “Expression query result formats”.
 
-import { mapInSlices } from "../../core/async/turns.ts";
+import { mapInSlices } from "../../core/async/event-loop.ts";
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 
 /** Numbers come as text, since JSON has no NaN and no infinity. */

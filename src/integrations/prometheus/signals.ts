@@ -26,7 +26,7 @@ interface Watched {
 const errors: Watched = {
   title: "failed requests",
   unit: "share",
-  limits: { least: 0.02, surely: 0.2, asksUsual: false },
+  limits: { least: 0.02, surely: 0.2, needsBaseline: false },
   says: (value) => `${value} of requests fail`,
   harmed: (value) => value,
 };
@@ -35,24 +35,24 @@ const errors: Watched = {
 const latency: Watched = {
   title: "response time, 95th percentile",
   unit: "seconds",
-  limits: { least: 0.25, surely: Number.POSITIVE_INFINITY, asksUsual: true },
+  limits: { least: 0.25, surely: Number.POSITIVE_INFINITY, needsBaseline: true },
   says: (value) => `One of 20 requests takes over ${value}`,
   harmed: () => 1 / 20,
 };
 
 /** The timeout for all queries together. A diagnosis continues without later answers. */
-const mostMs = 2_000;
+const timeoutMs = 2_000;
 const stepMs = 120_000;
 
 /** With few requests, a single failure is a large share and means nothing. */
-const leastHarmed = 5;
+const minAffectedRequests = 5;
 
 export const signals = (port: Prometheus): Signals => ({
   async about({ namespace, ...asked }) {
     if (namespace === null || asked.workload === null) return [];
     const mixed = checkOneCluster(port.title, port.view);
     if (mixed !== null) return mixed;
-    const [place, time] = [{ ...asked, namespace }, AbortSignal.timeout(mostMs)];
+    const [place, time] = [{ ...asked, namespace }, AbortSignal.timeout(timeoutMs)];
     const [noticed, throttled] = await Promise.all([symptoms(port, place, time), throttling(port, place, time)]);
     if (isRefusal(noticed)) return noticed;
     // Symptoms are still reported if the throttling query failed.
@@ -90,7 +90,7 @@ async function symptoms(
   const [rules, rate] = await Promise.all([port.rules(time), port.at(queries.rate ?? "vector(1)", untilMs, time)]);
   const perSecond = isRefusal(rate) ? Number.POSITIVE_INFINITY : (rate.series[0]?.samples[0]?.[1] ?? 0);
   return risen
-    .filter(({ of, rise }) => of.harmed(rise.value) * perSecond * 300 >= leastHarmed)
+    .filter(({ of, rise }) => of.harmed(rise.value) * perSecond * 300 >= minAffectedRequests)
     .map((one) => {
       const picture = pictureFor(one, { place, fromMs, untilMs, zone });
       const bounds = isRefusal(rules) ? [] : thresholdOf(rules, one.query, place);

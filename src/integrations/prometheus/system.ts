@@ -6,11 +6,11 @@ import type { Json } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { type Asking, ask } from "./ask.ts";
+import { type CallOptions, callPrometheus } from "./api-call.ts";
 import { gauge } from "./gauge.ts";
 import { inView } from "./in-view.ts";
 import { ownQueries } from "./own-queries.ts";
-import type { Answered, Prometheus, Range } from "./port.ts";
+import type { PromqlResult, Prometheus, Range } from "./port.ts";
 import { seriesOf } from "./series.ts";
 import { signals } from "./signals.ts";
 import { rulesIn, targetsIn } from "./state.ts";
@@ -27,7 +27,7 @@ export const system = defineSystem<Prometheus, s.ValueOf<typeof settings>>({
   name: "prometheus",
   title: "Prometheus",
   settings,
-  open: (api, { queries, tenant }) => ({ title: api.system, queries, view: emptyView, ...asking(api, tenant) }),
+  open: (api, { queries, tenant }) => ({ title: api.system, queries, view: emptyView, ...clientOf(api, tenant) }),
   inView,
   labelValues: (port, label) => port.labelValues(label),
   examine: async (port) => {
@@ -36,7 +36,7 @@ export const system = defineSystem<Prometheus, s.ValueOf<typeof settings>>({
   },
   signals,
   gauge,
-  standIn: async () => (await import("./stand-in.ts")).standIn,
+  fakeSystem: async () => (await import("./fake.ts")).fakePrometheus,
 });
 
 /** Less than the client waits for the whole answer. */
@@ -44,16 +44,16 @@ const timeout = "7s";
 
 const seconds = (ms: number): string => String(ms / 1_000);
 
-function asking(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "title" | "queries" | "view"> {
+function clientOf(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "title" | "queries" | "view"> {
   const headers = tenant === undefined ? {} : { "x-scope-orgid": tenant, "thanos-tenant": tenant };
-  const series = async (path: string, query: Asked, signal?: AbortSignal): Promise<Answered | Refusal> => {
-    const told = await ask(api, path, { query: { ...query, timeout }, signal, headers });
+  const series = async (path: string, query: Asked, signal?: AbortSignal): Promise<PromqlResult | Refusal> => {
+    const told = await callPrometheus(api, path, { query: { ...query, timeout }, signal, headers });
     if (isRefusal(told)) return told;
     const found = await seriesOf(told.data);
     return found === null ? notUnderstood(api) : { series: found, warnings: told.warnings };
   };
   const read = async <T>(asked: Reading<T>): Promise<T | Refusal> => {
-    const told = await ask(api, asked.path, { ...asked, headers });
+    const told = await callPrometheus(api, asked.path, { ...asked, headers });
     return isRefusal(told) ? told : (asked.reader(told.data) ?? notUnderstood(api));
   };
   return {
@@ -76,7 +76,7 @@ function asking(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "tit
 
 type Asked = Readonly<Record<string, string | readonly string[]>>;
 
-interface Reading<T> extends Omit<Asking, "headers"> {
+interface Reading<T> extends Omit<CallOptions, "headers"> {
   readonly path: string;
   readonly reader: (data: Json) => T | null;
 }

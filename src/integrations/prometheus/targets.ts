@@ -7,7 +7,7 @@ import type { ScrapeTarget } from "./state.ts";
 import { system } from "./system.ts";
 
 /** The limit per job: its other targets mostly fail in the same way. */
-const ofOneMost = 3;
+const maxPerJob = 3;
 
 export const targets = system.read({
   name: "targets",
@@ -62,13 +62,13 @@ interface Job {
 
 function rowOf({ job, all, down }: Job): readonly Piece[] {
   const isWhole = down.length === all.length;
-  const more = down.length - ofOneMost;
+  const more = down.length - maxPerJob;
   return [
     {
       ...{ kind: "text", icon: isWhole ? "high" : "medium" },
       text: [bold(job), `: ${all.length === 1 ? "" : `${isWhole ? "all" : `${down.length} of`} ${all.length} `}down`],
     },
-    ...down.slice(0, ofOneMost).map(
+    ...down.slice(0, maxPerJob).map(
       ({ instance, error, scrapedMs }): Piece => ({
         kind: "small",
         text: [

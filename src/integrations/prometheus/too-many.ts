@@ -3,15 +3,15 @@
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
-import { durationWord, type Target } from "../../core/verbs/params.ts";
+import { formatDurationArg, type Target } from "../../core/verbs/params.ts";
 import type { Chosen } from "../system/choose.ts";
-import { isTooMuch } from "./ask.ts";
-import type { Answered, Prometheus, Range } from "./port.ts";
+import { isTooMuch } from "./api-call.ts";
+import type { PromqlResult, Prometheus, Range } from "./port.ts";
 
 /** The limit per series; Prometheus refuses more (prometheus/web/api/v1/api.go, queryRange). */
-const pointsMost = 11_000;
+const maxPoints = 11_000;
 /** The limit for all series, at some 40 bytes a value in the 4 MB that an answer may have. */
-const valuesMost = 100_000;
+const maxValues = 100_000;
 /** The labels of a series take the room of so many values. */
 const labelsAsValues = 12;
 
@@ -25,7 +25,7 @@ export async function overOrStep(
   prometheus: Prometheus,
   query: string,
   { range, typed }: { readonly range: Range; readonly typed: Typed },
-): Promise<Answered | Refusal> {
+): Promise<PromqlResult | Refusal> {
   const found = await prometheus.over(query, range);
   if (!isRefusal(found) || !isTooMuch(found)) return found;
   // The query may end with a comment.
@@ -33,23 +33,23 @@ export async function overOrStep(
   const series = isRefusal(counted) ? undefined : counted.series[0]?.samples[0]?.[1];
   if (series === undefined) return found;
   const says = `This gives ${series} series, with more values than can be shown.`;
-  const steps = Math.floor(valuesMost / series) - labelsAsValues - 1;
+  const steps = Math.floor(maxValues / series) - labelsAsValues - 1;
   if (steps < 1) return refuse("bad-argument", says, "Name labels, or use sum(…) by (…).");
   const fits = roundedUp(Math.max((range.untilMs - range.fromMs) / steps, 2 * range.stepMs));
   const command = commandWith(typed, range.untilMs - range.fromMs, fits);
   return refuse("bad-argument", says, `Name labels, use sum(…) by (…), or type ${orCommands([command])}`);
 }
 
-export function whyTooMany({ title }: Prometheus, { fromMs, untilMs, stepMs }: Range, typed: Typed): Refusal | null {
+export function checkPointCount({ title }: Prometheus, { fromMs, untilMs, stepMs }: Range, typed: Typed): Refusal | null {
   const time = untilMs - fromMs;
   const points = Math.floor(time / stepMs) + 1;
-  if (points <= pointsMost) return null;
-  const [least, longest] = [time / (pointsMost - 1), (pointsMost - 1) * stepMs];
+  if (points <= maxPoints) return null;
+  const [least, longest] = [time / (maxPoints - 1), (maxPoints - 1) * stepMs];
   const fits = roundedUp(least);
   const shorter = Math.floor(longest / unitFor(longest)) * unitFor(longest);
   return refuse(
     "bad-argument",
-    `This gives ${points} values of each series, and ${title} gives ${pointsMost} at most.`,
+    `This gives ${points} values of each series, and ${title} gives ${maxPoints} at most.`,
     `Type ${orCommands([commandWith(typed, time, fits), commandWith(typed, shorter, stepMs)])}`,
   );
 }
@@ -59,7 +59,7 @@ function commandWith({ query, target, cluster, instance }: Typed, sinceMs: numbe
   return [
     // Neither can stand between the backticks of a command.
     ...["metrics", /[`\n]/.test(query) ? "QUERY" : query, ...(place === null ? [] : [place])],
-    ...["--since", durationWord(sinceMs), "--step", durationWord(stepMs)],
+    ...["--since", formatDurationArg(sinceMs), "--step", formatDurationArg(stepMs)],
     ...(cluster === undefined || place !== null ? [] : ["--cluster", cluster]),
     ...(instance === undefined ? [] : ["--instance", instance]),
   ].join(" ");

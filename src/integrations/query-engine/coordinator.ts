@@ -1,6 +1,6 @@
 // API client for a Trino or Presto coordinator. It sends no SQL, which would wait in the queue that it asks about.
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
-import type { Sent } from "../../core/ports/effects.ts";
+import type { SendOutcome } from "../../core/ports/effects.ts";
 import type { Load, QueryEngine } from "../../core/ports/query-engine.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
@@ -9,7 +9,7 @@ import { type Dialect, dialects, runningStates } from "./dialects.ts";
 import { type Query, queryOf } from "./query.ts";
 import type { Settings } from "./settings.ts";
 
-export type Fate =
+export type QueryStatus =
   | { readonly kind: "active"; readonly query: Query }
   | { readonly kind: "killed" | "finished" | "unknown" }
   | { readonly kind: "failed"; readonly error: string };
@@ -17,12 +17,12 @@ export type Fate =
 export interface Coordinator extends QueryEngine {
   /** Returns the queued and running queries that the engine lets the bot's user see. */
   active(): Promise<readonly Query[] | Refusal>;
-  fateOf(id: string): Promise<Fate | Refusal>;
+  fateOf(id: string): Promise<QueryStatus | Refusal>;
   /** The query's client receives `message`. */
-  kill(id: string, message: string, deadlineMs: number): Promise<Sent>;
+  kill(id: string, message: string, deadlineMs: number): Promise<SendOutcome>;
 }
 
-interface Line {
+interface Connection {
   readonly api: JsonApi;
   readonly dialect: Dialect;
   readonly headers: Readonly<Record<string, string>>;
@@ -47,7 +47,7 @@ export function openCoordinator(api: JsonApi, { engine, user, workers, acceptabl
  * Lists state by state, since the whole list also holds all that ended in the last 15 minutes. It goes in lifecycle
  * order, so a query that advances meanwhile is seen twice and never missed.
  */
-async function active({ api, dialect, headers }: Line, signal: AbortSignal): Promise<readonly Query[] | Refusal> {
+async function active({ api, dialect, headers }: Connection, signal: AbortSignal): Promise<readonly Query[] | Refusal> {
   const found = new Map<string, Query>();
   for (const state of [...dialect.queuedStates, ...runningStates]) {
     const list = await api.read("/v1/query", { query: { state }, headers, signal });
@@ -63,7 +63,7 @@ async function active({ api, dialect, headers }: Line, signal: AbortSignal): Pro
   return [...found.values()];
 }
 
-async function load(line: Line, signal: AbortSignal): Promise<Load | Refusal> {
+async function load(line: Connection, signal: AbortSignal): Promise<Load | Refusal> {
   const { api, dialect, headers } = line;
   const queries = await active(line, signal);
   if (isRefusal(queries)) return queries;
@@ -81,7 +81,7 @@ async function load(line: Line, signal: AbortSignal): Promise<Load | Refusal> {
 }
 
 /** The lists come first: a large query's own page has megabytes. They hide what the bot may not see, so only that page proves an end. */
-async function fateOf(line: Line, id: string): Promise<Fate | Refusal> {
+async function fateOf(line: Connection, id: string): Promise<QueryStatus | Refusal> {
   const { api, dialect, headers } = line;
   const queries = await active(line, AbortSignal.timeout(withinMs));
   if (isRefusal(queries)) return queries;
@@ -95,7 +95,7 @@ async function fateOf(line: Line, id: string): Promise<Fate | Refusal> {
   return query === null ? notUnderstood(api) : { kind: "active", query };
 }
 
-function endOf(info: Json): Fate {
+function endOf(info: Json): QueryStatus {
   if (textAt(info, "state") === "FINISHED") return { kind: "finished" };
   // Its name only: an error's message may quote the query's values.
   const error = oneLine(textAt(info, "errorCode", "name"), 60) || "no error code";
@@ -103,12 +103,12 @@ function endOf(info: Json): Fate {
 }
 
 async function kill(
-  { api, headers }: Line,
+  { api, headers }: Connection,
   { id, message }: { readonly id: string; readonly message: string },
   signal: AbortSignal,
-): Promise<Sent> {
+): Promise<SendOutcome> {
   const answer = await api.send({ method: "PUT", path: `/v1/query/${id}/killed`, body: message, headers, signal });
-  const no = (why: string): Sent => ({ kind: "refused", refusal: api.says(why) });
+  const no = (why: string): SendOutcome => ({ kind: "refused", refusal: api.says(why) });
   if (answer.kind === "answer") return answer.status === 404 ? no("it has no API to kill a query") : { kind: "done" };
   if (answer.status === 409) return no("the query has already ended");
   return answer.status === 410 ? no("it no longer knows the query") : answer;

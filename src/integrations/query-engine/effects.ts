@@ -1,9 +1,9 @@
 // Kills a Trino or Presto query for an approved request, and confirms that it has ended.
 import { textAt } from "../../core/json/json.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
-import type { Effect, EffectsOf, Look } from "../../core/ports/effects.ts";
+import type { Effect, EffectsOf, EffectState } from "../../core/ports/effects.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Coordinator, Fate } from "./coordinator.ts";
+import type { Coordinator, QueryStatus } from "./coordinator.ts";
 
 export const killEffect = "kill";
 
@@ -41,13 +41,13 @@ function killing(coordinator: Coordinator, id: string, message: string): Effect 
   };
 }
 
-function lookOf(fate: Fate): Look {
+function lookOf(fate: QueryStatus): EffectState {
   if (fate.kind === "failed") return { stays: `the query has failed by itself (${fate.error})` };
   return ({ active: "undone", killed: "done", finished: "other", unknown: "other" } as const)[fate.kind];
 }
 
 /** A query that finished may have written what it was killed for: that is never "done". */
-function outcomeOf(fate: Fate, id: string): GoalOutcome | null {
+function outcomeOf(fate: QueryStatus, id: string): GoalOutcome | null {
   switch (fate.kind) {
     case "active":
       return null;

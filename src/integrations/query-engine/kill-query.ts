@@ -1,8 +1,8 @@
 // `kill query`: ends a query that is running or queued, whoever started it.
-import { askerName } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { wordOf } from "../../core/verbs/params.ts";
-import type { Fate } from "./coordinator.ts";
+import type { QueryStatus } from "./coordinator.ts";
 import { killEffect } from "./effects.ts";
 import { isQueryId } from "./query.ts";
 import { stateText } from "./render.ts";
@@ -31,7 +31,7 @@ export const killQuery = system.change({
   // No text of the query: everybody in the approvals channel reads the card, and the audit log keeps it.
   decide: (query, _args, { person }) => ({
     title: `Kill query ${query.id} of ${query.user}`,
-    ...{ effect: killEffect, on: `query ${query.id}`, input: { query: query.id, by: askerName(person) } },
+    ...{ effect: killEffect, on: `query ${query.id}`, input: { query: query.id, by: formatRequester(person) } },
     before: { user: query.user },
     notes: [
       `When requested: ${[query.type, stateText(query)].filter(Boolean).join(", ")}.`,
@@ -41,7 +41,7 @@ export const killQuery = system.change({
   }),
 });
 
-function notActive(fate: Fate, id: string, product: string): Refusal {
+function notActive(fate: QueryStatus, id: string, product: string): Refusal {
   if (fate.kind === "unknown") return refuse("no-such-target", `${product} knows no query ${id}.`, see);
   const how = fate.kind === "failed" ? `failed (${fate.error})` : fate.kind === "killed" ? "been killed" : "finished";
   return refuse("already-so", `Query ${id} has already ${how}.`, see);

@@ -13,7 +13,7 @@ interface About {
 }
 
 /** The limit for running queries, and again for queued ones. */
-const mostShown = 5;
+const maxShown = 5;
 
 export function queriesMessage(queries: readonly Query[], about: About): Message {
   const running = queries.filter(({ isQueued }) => !isQueued).toSorted((a, b) => ranMs(b) - ranMs(a));
@@ -33,7 +33,7 @@ export function queriesMessage(queries: readonly Query[], about: About): Message
 
 function listed(title: string, queries: readonly Query[], { instance }: About): readonly Part[] {
   if (queries.length === 0) return [];
-  const rows = queries.slice(0, mostShown).map((query) => rowOf(query, instance));
+  const rows = queries.slice(0, maxShown).map((query) => rowOf(query, instance));
   const toSee = "For one user's: `/ops queries --user USER`";
   return [
     { kind: "text", text: [bold(title)] },

@@ -20,5 +20,5 @@ export const system = defineSystem<Coordinator, Settings>({
     const found = await coordinator.active();
     return isRefusal(found) ? found : null;
   },
-  standIn: async () => (await import("./stand-in.ts")).standIn(),
+  fakeSystem: async () => (await import("./fake.ts")).fakeQueryEngine(),
 });

@@ -15,5 +15,5 @@ export const scim = defineSystem({
   open: scimTarget,
   examine: (target) => target.examine(),
   members: (target) => target,
-  standIn: async () => (await import("./stand-in.ts")).scimStandIn(),
+  fakeSystem: async () => (await import("./fake.ts")).fakeScim(),
 });

@@ -4,7 +4,7 @@ import type { Person } from "../../core/person.ts";
 import type { Member, Membership, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
-import { toldId } from "../https/told-id.ts";
+import { idFromClaim } from "../https/claimed-id.ts";
 
 export interface ScimSettings {
   readonly name: string;
@@ -63,7 +63,7 @@ async function observe(api: JsonApi, member: Member, group: string): Promise<Mem
 /** Exactly one active user, or nobody. */
 async function findUser(api: JsonApi, settings: ScimSettings, person: Person): Promise<Member | Refusal> {
   const { claim, userAttribute } = settings;
-  const value = toldId(person, { system: api.system, claim, form: /^.{1,512}$/u });
+  const value = idFromClaim(person, { system: api.system, claim, form: /^.{1,512}$/u });
   if (isRefusal(value)) return value;
   const filter = `${userAttribute} eq ${quoted(value)}`;
   const found = await api.read("/Users", { query: { filter, attributes: "id,userName,active", count: "2" } });

@@ -25,14 +25,14 @@ export interface Api {
 }
 
 /** Called after each response with null if Slack accepted the token, or else with the error code. */
-export type TokenHeard = (refusedWith: string | null) => void;
+export type TokenListener = (refusedWith: string | null) => void;
 
 export interface ClientSettings {
   readonly botToken: string;
   /** Slack's own when left out. */
   readonly apiUrl?: string;
   readonly log: Log;
-  readonly token?: TokenHeard;
+  readonly token?: TokenListener;
 }
 
 export function makeClients(settings: ClientSettings): Clients {

@@ -5,7 +5,7 @@ import { within } from "./within.ts";
 
 /** Slack waits three seconds for an acknowledgement, so a later one is useless. */
 export const acknowledgedWithinMs = 3_000;
-const lookMs = 50;
+const pollMs = 50;
 
 /** Call once the server accepts no new connections. Keep-alive connections would hold it open forever. */
 export async function closeServer(server: Server, clock: Clock): Promise<void> {
@@ -17,7 +17,7 @@ export async function closeServer(server: Server, clock: Clock): Promise<void> {
   const idle = async (): Promise<void> => {
     while (!over.signal.aborted) {
       server.closeIdleConnections();
-      await clock.wait(lookMs, over.signal);
+      await clock.wait(pollMs, over.signal);
     }
   };
   const closing = idle();

@@ -10,21 +10,21 @@ import type { Surface } from "../../core/ports/surface.ts";
 import { type Clients, makeClients } from "./clients.ts";
 import { acknowledgedWithinMs, closeServer } from "./close-server.ts";
 import { directChannels } from "./direct-channels.ts";
-import { type Home, whereAmI } from "./home.ts";
-import { type Beside, httpReceiver, serverLimits } from "./http-receiver.ts";
+import { type SlackWorkspace, fetchWorkspace } from "./workspace.ts";
+import { type OtherPathHandler, httpReceiver, serverLimits } from "./http-receiver.ts";
 import { slackLogger } from "./logger.ts";
-import { inOwnWords } from "./own-command.ts";
+import { withCommandPrefix } from "./command-prefix.ts";
 import { makeOwnPosts, type OwnPosts } from "./own-posts.ts";
-import { makePeopleFirst, type PeopleFirst } from "./people-first.ts";
+import { makeReplyPriority, type ReplyPriority } from "./priority.ts";
 import { handle } from "./receive/handle.ts";
-import type { Ack, Talk } from "./receive/talk.ts";
+import type { Ack, SlackContext } from "./receive/context.ts";
 import { respondTo } from "./respond.ts";
 import { makeSeen, type Seen } from "./seen.ts";
 import { socketReceiver } from "./socket-receiver.ts";
 import { tokenRefused, watchToken } from "./token-watch.ts";
-import { untilAnswered, type Waits } from "./until-answered.ts";
+import { untilAnswered, type WaitListener } from "./until-answered.ts";
 import { within } from "./within.ts";
-import { makeWorks } from "./works.ts";
+import { makeBackgroundTasks } from "./background-tasks.ts";
 
 export interface SlackSettings {
   readonly botToken: string;
@@ -44,15 +44,15 @@ export interface SlackSettings {
 }
 
 /** A verified Slack session: the token works, and the bot's user and workspace are known. */
-export interface Reached {
+export interface SlackSession {
   readonly mode: Connection["mode"];
   readonly settings: SlackSettings;
   readonly clients: Clients;
   /** Why Slack rejects the bot's token, as text for people; null while it accepts it. */
   readonly tokenRefusal: () => Promise<string | null>;
-  readonly home: Home;
+  readonly home: SlackWorkspace;
   readonly ownPosts: OwnPosts;
-  readonly peopleFirst: PeopleFirst;
+  readonly peopleFirst: ReplyPriority;
   /** The channel of direct messages with a person. Throws Slack's errors. */
   readonly directChannel: (userId: string) => Promise<string>;
   readonly clock: Clock;
@@ -83,10 +83,10 @@ export interface Connection {
  * Retries while Slack does not answer or asks to wait, and reports each wait to `waits`. Throws Slack's error if the
  * token is rejected. Also throws if neither kind of secret is set.
  */
-export async function reachSlack(
+export async function openSlackSession(
   settings: SlackSettings,
-  ports: { readonly clock: Clock; readonly log: Log; readonly waits?: Waits },
-): Promise<Reached> {
+  ports: { readonly clock: Clock; readonly log: Log; readonly waits?: WaitListener },
+): Promise<SlackSession> {
   if ((settings.appToken ?? "") === "" && (settings.signingSecret ?? "") === "") {
     throw new Error(
       "neither SLACK_APP_TOKEN (Socket Mode) nor SLACK_SIGNING_SECRET (HTTP mode) is set: set one of them",
@@ -95,7 +95,7 @@ export async function reachSlack(
   const { clock, log } = ports;
   const token = watchToken({ clock, log });
   const clients = makeClients({ ...settings, log, token: token.heard });
-  const home = await untilAnswered(ports, () => whereAmI(clients.lookup));
+  const home = await untilAnswered(ports, () => fetchWorkspace(clients.lookup));
   return {
     settings,
     mode: (settings.appToken ?? "") === "" ? "http" : "socket",
@@ -106,7 +106,7 @@ export async function reachSlack(
     },
     home,
     ownPosts: makeOwnPosts(5_000),
-    peopleFirst: makePeopleFirst(clock),
+    peopleFirst: makeReplyPriority(clock),
     directChannel: directChannels(clients.lookup),
     ...{ clock, log },
   };
@@ -114,18 +114,18 @@ export async function reachSlack(
 
 /** `beside` answers other paths than Slack's own in HTTP mode; Socket Mode listens nowhere. */
 export async function connectSlack(
-  reached: Reached,
+  slackSession: SlackSession,
   surface: Surface,
-  beside: Beside = () => false,
+  beside: OtherPathHandler = () => false,
   acknowledged: (ms: number) => void = () => undefined,
 ): Promise<Connection> {
-  const { settings, mode, clock, log } = reached;
+  const { settings, mode, clock, log } = slackSession;
   const ended = Promise.withResolvers<string>();
-  const works = makeWorks(500, clock, log);
+  const works = makeBackgroundTasks(500, clock, log);
   const leaving = new AbortController();
   const desk = {
-    talk: { ...makeTalk(reached, surface), leaving: leaving.signal },
-    seen: makeSeen(deliveriesInMind, 3_600_000),
+    talk: { ...makeSlackContext(slackSession, surface), leaving: leaving.signal },
+    seen: makeSeen(maxRememberedDeliveries, 3_600_000),
     works,
   };
   let sockets: readonly number[] = [];
@@ -134,17 +134,17 @@ export async function connectSlack(
     sockets = openedAt;
     appSockets = ofApp;
   };
-  const receiver = mode === "socket" ? socketFor(reached, ended.resolve, heard) : httpFor(reached, beside);
+  const receiver = mode === "socket" ? socketFor(slackSession, ended.resolve, heard) : httpFor(slackSession, beside);
   const app = new App({
     receiver,
     // Who the bot is was asked once; a token here would make Bolt ask and keep clients of its own.
-    authorize: async () => ({ botId: reached.home.botId, botUserId: reached.home.botUserId }),
+    authorize: async () => ({ botId: slackSession.home.botId, botUserId: slackSession.home.botUserId }),
     ignoreSelf: false,
     convoStore: false,
     logger: slackLogger(log),
   });
   const taking = new Set<Promise<void>>();
-  takeEverything(app, {
+  handleAllPayloads(app, {
     handle: (body, ack) => {
       const one = handle(desk, body, ack).finally(() => taking.delete(one));
       taking.add(one);
@@ -171,7 +171,7 @@ export async function connectSlack(
         await (server instanceof Server ? closeServer(server, clock) : within(clock, 500, stopped, () => undefined));
         await works.settled(answersWithinMs);
         leaving.abort();
-        await works.settled(lastWordsMs);
+        await works.settled(stopNoticeMs);
       })();
       return stopped;
     },
@@ -179,14 +179,14 @@ export async function connectSlack(
 }
 
 /** Just under half of a power of two: a Map doubles its memory once more than half of its capacity is in use. */
-const deliveriesInMind = 16_000;
+const maxRememberedDeliveries = 16_000;
 
 /** How long acknowledged commands may still run after the bot is told to stop. */
 const answersWithinMs = 10_000;
 /** Time to notify those whose command took longer. */
-const lastWordsMs = 3_000;
+const stopNoticeMs = 3_000;
 
-interface WayIn {
+interface InboundHandler {
   readonly handle: (body: Json, ack: Ack) => Promise<void>;
   readonly replays: Seen;
   readonly clock: Clock;
@@ -195,7 +195,7 @@ interface WayIn {
 }
 
 /** One listener for all: whatever Slack sends is acknowledged, known or not. */
-function takeEverything(app: App, way: WayIn): void {
+function handleAllPayloads(app: App, way: InboundHandler): void {
   app.use(async (args) => {
     const from = performance.now();
     const give: unknown = "ack" in args ? args.ack : null;
@@ -217,26 +217,26 @@ function takeEverything(app: App, way: WayIn): void {
 }
 
 function socketFor(
-  reached: Reached,
+  slackSession: SlackSession,
   onEnd: (code: string) => void,
   onSockets: (openedAt: readonly number[], ofApp: number | null) => void,
 ): Receiver {
-  const { settings, clock, log } = reached;
+  const { settings, clock, log } = slackSession;
   const url = settings.apiUrl === undefined ? {} : { apiUrl: settings.apiUrl };
   return socketReceiver({ appToken: settings.appToken ?? "", ...url, clock, log, onEnd, onSockets });
 }
 
-function httpFor(reached: Reached, beside: Beside): Receiver {
-  const { settings, clock, log } = reached;
+function httpFor(slackSession: SlackSession, beside: OtherPathHandler): Receiver {
+  const { settings, clock, log } = slackSession;
   return httpReceiver({ signingSecret: settings.signingSecret ?? "", clock, log, beside });
 }
 
-function makeTalk(reached: Reached, surface: Surface): Omit<Talk, "leaving"> {
-  const { settings, clients, home, clock, log, ownPosts, peopleFirst } = reached;
+function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<SlackContext, "leaving"> {
+  const { settings, clients, home, clock, log, ownPosts, peopleFirst } = slackSession;
   const hosts = new Set(["files.slack.com"]);
   if (settings.apiUrl !== undefined) hosts.add(new URL(settings.apiUrl).host);
   return {
-    surface: inOwnWords(surface, settings.command),
+    surface: withCommandPrefix(surface, settings.command),
     clients,
     home,
     clock,
@@ -251,7 +251,7 @@ function makeTalk(reached: Reached, surface: Surface): Omit<Talk, "leaving"> {
       allowHttp: settings.apiUrl?.startsWith("http:") ?? false,
       maxBytes: settings.maxFileBytes,
     },
-    directChannel: reached.directChannel,
+    directChannel: slackSession.directChannel,
     draw: settings.draw,
     respond: (url, body) => respondTo(url, body, log),
   };

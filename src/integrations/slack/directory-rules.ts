@@ -3,7 +3,7 @@
 import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import type { Home } from "./home.ts";
+import type { SlackWorkspace } from "./workspace.ts";
 import { tokenRefused } from "./token-watch.ts";
 
 /** Reduces an account to the fields that are checked or shown, because thousands are cached. */
@@ -27,7 +27,7 @@ const accountKeys = [
  * Why this account may neither request nor vote, as words that precede "account". Null for a full member of the
  * workspace.
  */
-export function whyNotMember(user: Json, home: Home): string | null {
+export function checkMembership(user: Json, home: SlackWorkspace): string | null {
   if (textAt(user, "id") === "") return "an unknown";
   if (at(user, "deleted") !== false) return "a deactivated";
   if (textAt(user, "id") === "USLACKBOT" || at(user, "is_bot") !== false || at(user, "is_workflow_bot") === true)
@@ -42,7 +42,7 @@ export function whyNotMember(user: Json, home: Home): string | null {
 }
 
 /** Whether other organisations can read the channel, or are invited to. */
-export function isShared(channel: Json, home: Home): boolean {
+export function isShared(channel: Json, home: SlackWorkspace): boolean {
   if (at(channel, "is_ext_shared") === true || at(channel, "is_pending_ext_shared") === true) return true;
   if (listAt(channel, "pending_shared").length > 0 || listAt(channel, "pending_connected_team_ids").length > 0)
     return true;

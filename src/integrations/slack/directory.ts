@@ -23,12 +23,12 @@ import {
   sharedChannel,
   unknownChannel,
   unknownIdentity,
-  whyNotMember,
+  checkMembership,
 } from "./directory-rules.ts";
 import { failureOf, failureText, isTokenFailure } from "./failure.ts";
-import type { Home } from "./home.ts";
-import { manyUsers } from "./many-users.ts";
-import { patientApi } from "./patient-api.ts";
+import type { SlackWorkspace } from "./workspace.ts";
+import { makeUserBatcher } from "./batch-users.ts";
+import { retryingApi } from "./retrying-api.ts";
 import { makeUserGroups, NoSuchUserGroup } from "./user-groups.ts";
 
 export interface Directory extends People {
@@ -43,7 +43,7 @@ export interface Directory extends People {
 
 export interface DirectorySettings {
   readonly api: Api;
-  readonly home: Home;
+  readonly home: SlackWorkspace;
   readonly clock: Clock;
   readonly log: Log;
   /** From the current policy, which may change while the bot runs. */
@@ -62,12 +62,12 @@ const freshMs = 5_000;
 /** A missing group is not requested again for every lookup of a person. */
 const askAgainMs = 15_000;
 /** Slack asks for waits of some seconds, and users give up on an answer after a minute. */
-const patienceMs = 45_000;
+const retryForMs = 45_000;
 
 export function makeDirectory(settings: DirectorySettings): Directory {
   const { home, clock, log, groupMaxAgeMs } = settings;
-  const api = patientApi(settings.api, { clock, forMs: patienceMs });
-  const many = manyUsers({
+  const api = retryingApi(settings.api, { clock, forMs: retryForMs });
+  const many = makeUserBatcher({
     ...{ api, clock },
     learnt: (userId, user, askedAt) => users.learn(userId, factsOf(user), askedAt),
   });
@@ -119,7 +119,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
 
   function withGroups(user: Json, memberOf: readonly GroupName[]): Person | Refusal {
     const userId = textAt(user, "id");
-    const why = whyNotMember(user, home);
+    const why = checkMembership(user, home);
     if (why !== null) return notAMember(userId, why);
     const account = { enterpriseId: home.enterpriseId, teamId: home.teamId, userId };
     const name =
@@ -229,7 +229,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   };
 }
 
-function channelFacts(channel: Json, home: Home): Channel | Refusal {
+function channelFacts(channel: Json, home: SlackWorkspace): Channel | Refusal {
   const id = textAt(channel, "id");
   if (id === "") return unknownChannel(id, "");
   const isDirect = at(channel, "is_im") === true || at(channel, "is_mpim") === true;

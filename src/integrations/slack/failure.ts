@@ -23,7 +23,7 @@ export const isUnclear = (code: string): boolean => unclear.has(code);
 const codePattern = /^[a-z][a-z0-9_]{1,80}$/;
 
 /** A failed upload. The upload URL is not a Web API method, and answers only with an HTTP status. */
-export class UploadNotTaken extends Error {
+export class UploadRejected extends Error {
   override readonly name = "UploadNotTaken";
   readonly status: number;
   readonly retryAfter: number | null;
@@ -36,7 +36,7 @@ export class UploadNotTaken extends Error {
 }
 
 export function failureOf(error: unknown): Failure {
-  if (error instanceof UploadNotTaken) {
+  if (error instanceof UploadRejected) {
     if (error.status === 429) return { kind: "rate-limited", afterMs: Math.max(1, error.retryAfter ?? 5) * 1000 };
     return { kind: "unknown", says: `HTTP ${error.status}` };
   }

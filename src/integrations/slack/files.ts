@@ -5,10 +5,10 @@ import type { Attachment } from "../../core/messages/message.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { writtenText } from "../../core/text/written.ts";
+import { decodeText } from "../../core/text/decode-text.ts";
 import type { Api } from "./clients.ts";
-import { UploadNotTaken } from "./failure.ts";
-import { insist, type Patience } from "./insist.ts";
+import { UploadRejected } from "./failure.ts";
+import { retrySlackCall, type SlackRetryOptions } from "./retry.ts";
 import type { FileRef } from "./receive/incoming.ts";
 
 export interface FileAccess {
@@ -63,7 +63,7 @@ export async function readFile(file: FileRef, access: FileAccess): Promise<FileT
     }
     const bytes = await readAtMost(response.body, access.maxBytes);
     if (bytes === null) return tooLarge();
-    const text = writtenText(bytes);
+    const text = decodeText(bytes);
     if (typeof text === "string") return { text, authorUserId };
     return refuse("unreadable-file", `The file ${file.name} ${text.says}.`, text.hint);
   } catch {
@@ -112,7 +112,7 @@ export function authorsOf(sharedByUserId: string, file: FileText): readonly stri
   return [...new Set([sharedByUserId, file.authorUserId])];
 }
 
-export interface FilePlace {
+export interface FileDestination {
   readonly channelId: string;
   readonly threadTs: string | null;
 }
@@ -145,7 +145,7 @@ export async function uploadOf(
 }
 
 /** Uploads one file and shares it in a thread or channel. Not idempotent: the caller must check first. */
-export async function shareFile(api: Api, file: Upload, place: FilePlace): Promise<void> {
+export async function shareFile(api: Api, file: Upload, place: FileDestination): Promise<void> {
   await complete(api, { id: await upload(api, file), title: file.title }, place);
 }
 
@@ -153,11 +153,11 @@ export async function shareFile(api: Api, file: Upload, place: FilePlace): Promi
 export async function shareFileOnce(
   api: Api,
   file: Upload,
-  { patience, ...place }: FilePlace & { readonly patience: Patience },
+  { patience, ...place }: FileDestination & { readonly patience: SlackRetryOptions },
 ): Promise<void> {
   // An unshared upload is invisible, so a failed one is abandoned and retried at a new URL.
-  const id = await insist(patience, () => upload(api, file));
-  await insist(patience, async (mayHaveArrived) => {
+  const id = await retrySlackCall(patience, () => upload(api, file));
+  await retrySlackCall(patience, async (mayHaveArrived) => {
     if (mayHaveArrived && (await isSharedIn(api, id, place.channelId))) return;
     await complete(api, { id, title: file.title }, place);
   });
@@ -174,14 +174,14 @@ async function upload(api: Api, { name, bytes }: Upload): Promise<string> {
     signal: AbortSignal.timeout(uploadMs),
   });
   await response.body?.cancel();
-  if (!response.ok) throw new UploadNotTaken(response.status, response.headers.get("retry-after"));
+  if (!response.ok) throw new UploadRejected(response.status, response.headers.get("retry-after"));
   return textAt(ticket, "file_id");
 }
 
 async function complete(
   api: Api,
   file: { readonly id: string; readonly title: string },
-  { channelId, threadTs }: FilePlace,
+  { channelId, threadTs }: FileDestination,
 ): Promise<void> {
   await api.call("files.completeUploadExternal", {
     files: [file],

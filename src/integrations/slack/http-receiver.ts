@@ -18,10 +18,10 @@ export interface HttpSettings {
   readonly clock: Clock;
   readonly log: Log;
   /** Handles other paths, and returns true if it answered. It is never called for Slack's path. */
-  readonly beside?: Beside;
+  readonly beside?: OtherPathHandler;
 }
 
-export type Beside = (request: IncomingMessage, response: ServerResponse) => boolean;
+export type OtherPathHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
 /** Every body still goes through Bolt's verification. The added checks can only reject a request. */
 export function httpReceiver(settings: HttpSettings): HTTPReceiver {

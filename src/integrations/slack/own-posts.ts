@@ -14,7 +14,7 @@ export interface OwnPosts {
 /** Events may come late: the last few versions of a post all count as ours. */
 const versionsKept = 4;
 
-export function makeOwnPosts(most: number): OwnPosts {
+export function makeOwnPosts(maxPosts: number): OwnPosts {
   const posts = new Map<string, readonly string[]>();
   return {
     wrote: (channelId, ts, blocks) => {
@@ -24,7 +24,7 @@ export function makeOwnPosts(most: number): OwnPosts {
       posts.delete(key);
       posts.set(key, versions.slice(0, versionsKept));
       const oldest = posts.keys().next();
-      if (posts.size > most && oldest.done !== true) posts.delete(oldest.value);
+      if (posts.size > maxPosts && oldest.done !== true) posts.delete(oldest.value);
     },
     isOurs: (channelId, ts, letters) => posts.get(`${channelId}/${ts}`)?.includes(digestOf(letters)) ?? null,
   };

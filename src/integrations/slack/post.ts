@@ -1,10 +1,10 @@
 // Posts an answer to a channel or a direct message exactly once, even if Slack's response to the post is lost.
 import { textAt } from "../../core/json/json.ts";
 import { failureOf, failureText } from "./failure.ts";
-import { insist, type Patience } from "./insist.ts";
-import { findPosted, type Spot } from "./outbox/find-posted.ts";
+import { retrySlackCall, type SlackRetryOptions } from "./retry.ts";
+import { findPosted, type PostLocation } from "./outbox/find-posted.ts";
 import { metadataOf } from "./outbox/metadata.ts";
-import type { Talk } from "./receive/talk.ts";
+import type { SlackContext } from "./receive/context.ts";
 import type { Fitted } from "./render/fit.ts";
 
 /** Arguments of every post: no unfurling, no parsing of names or links. */
@@ -21,7 +21,7 @@ export function sayArguments(fitted: Pick<Fitted, "text" | "blocks">): Readonly<
 }
 
 /** The retry options for a call that a person waits for. At shutdown it is tried once more. */
-export function patienceOf(talk: Pick<Talk, "clock" | "leaving" | "log">, forMs: number, what: string): Patience {
+export function retryOptionsOf(talk: Pick<SlackContext, "clock" | "leaving" | "log">, forMs: number, what: string): SlackRetryOptions {
   return {
     clock: talk.clock,
     forMs,
@@ -31,14 +31,14 @@ export function patienceOf(talk: Pick<Talk, "clock" | "leaving" | "log">, forMs:
 }
 
 /** Opens the direct message channel, retrying for as long as anybody would wait for the answer. */
-export function directChannelOf(talk: Talk, userId: string): Promise<string> {
-  return insist(patienceOf(talk, directlyMs, "conversations.open"), () => talk.directChannel(userId));
+export function directChannelOf(talk: SlackContext, userId: string): Promise<string> {
+  return retrySlackCall(retryOptionsOf(talk, directMessageRetryMs, "conversations.open"), () => talk.directChannel(userId));
 }
 
 /** After this long the requester has moved on, and knows of Slack's outage. */
-export const directlyMs = 600_000;
+export const directMessageRetryMs = 600_000;
 
-export interface Posting extends Spot {
+export interface Posting extends PostLocation {
   /** Unique for each post, so that the post can be found again after a lost response. */
   readonly key: string;
   readonly forMs: number;
@@ -48,12 +48,12 @@ export interface Posting extends Spot {
  * Returns the post's ts. Throws Slack's refusal, or the last failure when the retries end. After an unknown failure the
  * post may exist.
  */
-export async function postOnce(talk: Talk, fitted: Fitted, posting: Posting): Promise<string> {
+export async function postOnce(talk: SlackContext, fitted: Fitted, posting: Posting): Promise<string> {
   const { clients, home, clock, ownPosts } = talk;
   const { channelId, threadTs, key, forMs } = posting;
   const since = clock.now();
   const mark = { key, row: null, otherThan: null };
-  const ts = await insist(patienceOf(talk, forMs, "chat.postMessage"), async (mayHaveArrived) => {
+  const ts = await retrySlackCall(retryOptionsOf(talk, forMs, "chat.postMessage"), async (mayHaveArrived) => {
     const found = mayHaveArrived ? await findPosted({ api: clients.lookup, home }, posting, { since, mark }) : null;
     if (found !== null) return found.ts;
     const post = {
@@ -69,7 +69,7 @@ export async function postOnce(talk: Talk, fitted: Fitted, posting: Posting): Pr
 }
 
 /** A public channel that the bot is not in is joined, as the outbox does it. */
-async function joining<T>({ clients }: Talk, channelId: string, post: () => Promise<T>): Promise<T> {
+async function joining<T>({ clients }: SlackContext, channelId: string, post: () => Promise<T>): Promise<T> {
   try {
     return await post();
   } catch (error) {

@@ -7,16 +7,16 @@ export interface Seen {
 }
 
 /** Keeps at most `maxKeys` keys, each for `forMs`. When full, it drops the oldest. */
-export function makeSeen(most: number, forMs: number): Seen {
+export function makeSeen(maxKeys: number, forMs: number): Seen {
   const ends = new Map<string, number>();
   return {
     first: (key, now, until = now + forMs) => {
       const known = ends.get(key);
       if (known !== undefined && known > now) return false;
       ends.delete(key);
-      ends.set(ofItsOwn(key), until);
+      ends.set(copyString(key), until);
       for (const [oldest, end] of ends) {
-        if (end > now && ends.size <= most) break;
+        if (end > now && ends.size <= maxKeys) break;
         ends.delete(oldest);
       }
       return true;
@@ -28,6 +28,6 @@ export function makeSeen(most: number, forMs: number): Seen {
 }
 
 /** Copies the string, because a substring keeps its whole payload in memory. */
-function ofItsOwn(key: string): string {
+function copyString(key: string): string {
   return Buffer.from(key, "utf16le").toString("utf16le");
 }

@@ -1,10 +1,10 @@
 // Keeps two Socket Mode connections to Slack open, and reconnects them at different times.
 // It leaves no promise rejection unhandled.
 import type { App, Receiver } from "@slack/bolt";
-import { closeLine, type Line, type LineSettings, openLine } from "./socket-line.ts";
+import { closeSlackSocket, type SlackSocket, type SlackSocketSettings, openSlackSocket } from "./socket.ts";
 import { within } from "./within.ts";
 
-export interface SocketSettings extends LineSettings {
+export interface SocketSettings extends SlackSocketSettings {
   /** Called once when no reconnecting can help: the app token no longer works. */
   readonly onEnd: (code: string) => void;
   /** Called with the opening time of each open socket, and the app's total as reported to the newest. */
@@ -31,10 +31,10 @@ export function socketReceiver(settings: SocketSettings): Receiver {
   let app: App | null = null;
   let keeping: Promise<unknown> = Promise.resolve();
   let turn: Promise<unknown> = Promise.resolve();
-  const open = new Map<Line, number>();
+  const open = new Map<SlackSocket, number>();
   /** Sockets that Slack is about to close. */
-  const leaving = new Set<Line>();
-  const told = (): void => {
+  const leaving = new Set<SlackSocket>();
+  const reportSockets = (): void => {
     const byAge = [...open].sort(([, one], [, other]) => one - other);
     settings.onSockets?.(
       byAge.map(([, at]) => at),
@@ -42,21 +42,21 @@ export function socketReceiver(settings: SocketSettings): Receiver {
     );
   };
 
-  function opened(line: Line): Line {
-    open.set(line, clock.now());
-    told();
-    line.leaving.then(() => leaving.add(line));
-    line.lost.then(() => {
-      leaving.delete(line);
-      if (open.delete(line)) told();
+  function opened(socket: SlackSocket): SlackSocket {
+    open.set(socket, clock.now());
+    reportSockets();
+    socket.leaving.then(() => leaving.add(socket));
+    socket.lost.then(() => {
+      leaving.delete(socket);
+      if (open.delete(socket)) reportSockets();
     });
-    return line;
+    return socket;
   }
 
-  async function untilOpen(): Promise<Line | null> {
+  async function untilOpen(): Promise<SlackSocket | null> {
     for (let failures = 0; !signal.aborted; failures += 1) {
-      const tried = await openLine(settings, app);
-      if (signal.aborted && tried.kind === "open") closeLine(tried.line, log);
+      const tried = await openSlackSocket(settings, app);
+      if (signal.aborted && tried.kind === "open") closeSlackSocket(tried.line, log);
       if (signal.aborted) return null;
       if (tried.kind === "open") return opened(tried.line);
       if (tried.kind === "end") throw new TokenRefused(tried.code);
@@ -68,34 +68,34 @@ export function socketReceiver(settings: SocketSettings): Receiver {
   /** Resolves once no remaining socket is younger than `apartMs`; at once if there is none. */
   async function apart(): Promise<void> {
     while (!signal.aborted) {
-      const others = [...open].filter(([line]) => !leaving.has(line));
+      const others = [...open].filter(([socket]) => !leaving.has(socket));
       const waitMs = Math.max(0, ...others.map(([, at]) => at + apartMs - clock.now()));
       if (waitMs === 0) return;
       const over = new AbortController();
-      const gone = others.flatMap(([line]) => [line.lost, line.leaving]);
+      const gone = others.flatMap(([socket]) => [socket.lost, socket.leaving]);
       await Promise.race([...gone, clock.wait(waitMs, AbortSignal.any([signal, over.signal]))]);
       over.abort();
     }
   }
 
   /** One after the other, so that two that were lost together do not come back together. */
-  function next(): Promise<Line | null> {
+  function next(): Promise<SlackSocket | null> {
     const opening = turn.then(apart).then(untilOpen);
     turn = opening.catch(() => undefined);
     return opening;
   }
 
   /** Keeps one slot filled. The old socket stays open until Slack closes it, and its payloads are still handled. */
-  async function keepOpen(first: Line | null): Promise<void> {
-    let line = first ?? (await next());
-    while (line !== null && !signal.aborted) {
-      await Promise.race([line.lost, line.leaving, aborted(signal)]);
+  async function keepOpen(first: SlackSocket | null): Promise<void> {
+    let socket = first ?? (await next());
+    while (socket !== null && !signal.aborted) {
+      await Promise.race([socket.lost, socket.leaving, aborted(signal)]);
       if (signal.aborted) return;
       log.info("Slack socket ended: opening another");
-      const old: Line = line;
-      line = await next();
+      const old: SlackSocket = socket;
+      socket = await next();
       void within(clock, lingerMs, Promise.race([old.lost, aborted(signal)]), () => undefined).then(() =>
-        closeLine(old, log),
+        closeSlackSocket(old, log),
       );
     }
   }
@@ -115,7 +115,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
     },
     stop: async () => {
       stopping.abort();
-      for (const line of open.keys()) closeLine(line, log);
+      for (const socket of open.keys()) closeSlackSocket(socket, log);
       await within(clock, 2_000, keeping, () => undefined);
     },
   };

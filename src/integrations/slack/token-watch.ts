@@ -1,10 +1,10 @@
 // Tracks whether Slack still accepts the bot's token, so that a revocation is noticed at once.
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
-import type { Api, TokenHeard } from "./clients.ts";
+import type { Api, TokenListener } from "./clients.ts";
 
 export interface TokenWatch {
-  readonly heard: TokenHeard;
+  readonly heard: TokenListener;
   /** The code with which Slack refuses the token, or null. Asks Slack where it has not answered for a while. */
   refusedWith(api: Api): Promise<string | null>;
 }

@@ -2,18 +2,18 @@
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { failureText } from "./failure.ts";
-import { insist } from "./insist.ts";
+import { retrySlackCall } from "./retry.ts";
 
 /** Called before each wait, with the reason. */
-export type Waits = (why: string) => void;
+export type WaitListener = (why: string) => void;
 
 /** Throws Slack's refusals, which a retry can't fix. */
 export function untilAnswered<T>(
-  ports: { readonly clock: Clock; readonly log: Log; readonly waits?: Waits },
+  ports: { readonly clock: Clock; readonly log: Log; readonly waits?: WaitListener },
   ask: () => Promise<T>,
 ): Promise<T> {
   const { clock, log, waits } = ports;
-  return insist(
+  return retrySlackCall(
     {
       clock,
       forMs: Number.POSITIVE_INFINITY,

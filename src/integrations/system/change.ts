@@ -7,7 +7,7 @@ import type { Draft, EffectChange, Invocation, Undo } from "../../core/records/p
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { OwnForm } from "../../core/verbs/action.ts";
 import { type AnyAction, defineChange } from "../../core/verbs/action.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import type { ArgsOf, Params } from "../../core/verbs/params.ts";
 import type { ChangeTraits } from "../../core/verbs/verb-traits.ts";
 import { type Chosen, chooseInstance, instanceParams, type NamedSystem, portFor } from "./choose.ts";
@@ -32,13 +32,13 @@ export interface SystemChange<Port, P extends Params, F> extends ChangeTraits {
   readonly params: P;
   /** The form that asks for the verb's `document` param if the command has none. */
   readonly documentForm?: Omit<OwnForm, "text">;
-  readonly observe: (port: Port, args: ArgsOf<P>, asking: Asking, manifests: Manifests) => Promise<F | Refusal>;
+  readonly observe: (port: Port, args: ArgsOf<P>, asking: CommandContext, manifests: Manifests) => Promise<F | Refusal>;
   /** `decide` gets the prices of the server's first cluster, or else those of the command's. */
   readonly isPriced?: true;
   /** Pure. */
-  readonly decide: (facts: F, args: ArgsOf<P>, asking: Asking, prices: Prices | null) => SystemDraft | Refusal;
+  readonly decide: (facts: F, args: ArgsOf<P>, asking: CommandContext, prices: Prices | null) => SystemDraft | Refusal;
   /** Opened where `observe` refuses with `missing-argument`. */
-  readonly form?: (port: Port, args: ArgsOf<P>, asking: Asking) => Promise<OwnForm | Refusal>;
+  readonly form?: (port: Port, args: ArgsOf<P>, asking: CommandContext) => Promise<OwnForm | Refusal>;
 }
 
 /** How long a change may take to become visible in the system. */

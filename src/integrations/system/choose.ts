@@ -2,7 +2,7 @@
 
 import { type ClusterView, viewOf } from "../../core/config/cluster-scope.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
-import { mendedBy, type Refusal, refuse } from "../../core/refusal.ts";
+import { withFixes, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
 import { clusterIn, flag, type Param, type Target } from "../../core/verbs/params.ts";
@@ -61,7 +61,7 @@ export function chooseInstance(
   const [first] = fitting;
   if (first === undefined) {
     const clusters = [...new Set(all.flatMap((one) => one.clusters))];
-    return mendedBy(
+    return withFixes(
       clusters.map((one) => ({ cluster: one })),
       refuse(
         "no-such-system",
@@ -72,7 +72,7 @@ export function chooseInstance(
   }
   if (fitting.length === 1) return first;
   const choices = fitting.map(({ name }) => `--instance ${name}`).join(" or ");
-  return mendedBy(
+  return withFixes(
     fitting.map(({ name }) => ({ instance: name })),
     refuse("ambiguous-target", `${fitting.length} servers of ${title} could be meant.`, `Add ${choices}.`),
   );
@@ -87,7 +87,7 @@ export function placesOfInstance(system: string, { clusters }: SystemInstance): 
 function noneNamed(title: string, named: string, names: readonly string[]): Refusal {
   const near = nearest(named, names);
   const hint = `Add --instance ${(near.length > 0 ? near : names).join(" or ")}.`;
-  return mendedBy(
+  return withFixes(
     (near.length > 0 ? near : names).map((instance) => ({ instance })),
     refuse("no-such-system", `There is no ${title} “${named}”.`, hint),
   );

@@ -23,7 +23,7 @@ import type { JsonApi } from "../https/json.ts";
 import { changeOf, type SystemChange } from "./change.ts";
 import type { Logs } from "./log-search.ts";
 import { readOf, type SystemRead } from "./read.ts";
-import type { StandIn } from "./stand-in.ts";
+import type { FakeSystem } from "./fake.ts";
 import type { Traces } from "./trace-search.ts";
 
 /** One server of a system, wherever the configuration names it. */
@@ -101,7 +101,7 @@ export interface SystemDefinition<Port, Settings> {
   /** For a system that grants temporary membership. */
   readonly members?: (port: Port) => AccessTarget;
   /** Loads the system's fake, for the demo and the tests. */
-  readonly standIn: () => Promise<StandIn<Settings>>;
+  readonly fakeSystem: () => Promise<FakeSystem<Settings>>;
 }
 
 /**
@@ -136,7 +136,7 @@ export interface AnySystem {
   engine?(port: unknown): QueryEngine;
   tracker?(port: unknown): Tracker;
   members?(port: unknown): AccessTarget;
-  standIn(): Promise<StandIn<unknown>>;
+  fakeSystem(): Promise<FakeSystem<unknown>>;
 }
 
 export interface System<Port, Settings> extends SystemDefinition<Port, Settings> {

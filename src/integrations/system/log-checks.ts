@@ -1,5 +1,5 @@
 // Queries a log system for lines, counts and patterns, and drops results from outside the requested scope.
-import type { Kept, LogLine, LogPattern, Sought } from "../../core/ports/log-search.ts";
+import type { LogSearchResult, LogLine, LogPattern, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
 import type { Fields } from "./log-fields.ts";
@@ -7,7 +7,7 @@ import { isSoughtOrigin, leftOutWarning, soughtLines } from "./log-origin.ts";
 import type { LogSystem } from "./log-system.ts";
 
 interface Search {
-  readonly sought: Sought;
+  readonly sought: LogSearchQuery;
   readonly fields: Fields;
 }
 
@@ -19,7 +19,7 @@ export async function checkedLines(
   system: LogSystem,
   search: Search,
   maxLines: number,
-): Promise<Kept<readonly LogLine[]> | Refusal> {
+): Promise<LogSearchResult<readonly LogLine[]> | Refusal> {
   const read = await linesThatFit(system, search, maxLines);
   if (isRefusal(read)) return read;
   const own = soughtLines(search.sought, read.found);
@@ -43,7 +43,7 @@ async function linesThatFit(system: LogSystem, { sought, fields }: Search, maxLi
 export async function checkedCounts(
   system: LogSystem,
   { sought, fields }: Search,
-): Promise<Kept<readonly number[]> | Refusal> {
+): Promise<LogSearchResult<readonly number[]> | Refusal> {
   const read = await system.perMinute(sought, fields);
   if (isRefusal(read)) return read;
   const groups = read.found.filter(({ counts }) => counts.length > 0);
@@ -57,7 +57,7 @@ export async function checkedPatterns(
   system: LogSystem,
   { sought, fields }: Search,
   maxPatterns: number,
-): Promise<Kept<readonly LogPattern[]> | null | Refusal> {
+): Promise<LogSearchResult<readonly LogPattern[]> | null | Refusal> {
   const read = await system.patterns(sought, fields, maxPatterns);
   if (read === null || isRefusal(read)) return read;
   const own = read.found.filter((one) => isSoughtOrigin(sought, one));
@@ -72,7 +72,7 @@ export async function checkedPatterns(
 
 /** Sums timestamped counts into one bucket per minute from `fromMs`. */
 function byMinute(
-  { fromMs, untilMs }: Pick<Sought, "fromMs" | "untilMs">,
+  { fromMs, untilMs }: Pick<LogSearchQuery, "fromMs" | "untilMs">,
   counts: Iterable<readonly [atMs: number, count: number]>,
 ): readonly number[] {
   const minutes = Array.from({ length: Math.ceil((untilMs - fromMs) / minuteMs) }, () => 0);

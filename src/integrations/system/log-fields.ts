@@ -43,15 +43,15 @@ const usual = {
 
 /** All candidate field names, for servers that must be asked about each one. */
 export function candidates(named: NamedFields): readonly string[] {
-  return [...Object.values(usual).flat(), ...Object.values(named)].flatMap((one) => [one, whole(one)]);
+  return [...Object.values(usual).flat(), ...Object.values(named)].flatMap((one) => [one, keywordField(one)]);
 }
 
 /** Elasticsearch's exact-match twin of a tokenized field. */
-const whole = (field: string): string => `${field}.keyword`;
+const keywordField = (field: string): string => `${field}.keyword`;
 
 /** Refuses if the server lacks a configured field, or has no namespace or pod field. */
 export function fieldsAmong(title: string, known: ReadonlySet<string>, named: NamedFields): Fields | Refusal {
-  const there = (field: string): string | undefined => [field, whole(field)].find((one) => known.has(one));
+  const there = (field: string): string | undefined => [field, keywordField(field)].find((one) => known.has(one));
   const lost = Object.entries(named).find(([, field]) => there(field) === undefined);
   if (lost !== undefined) return noField(title, `no field “${lost[1]}”`, lost[0]);
   const find = (what: keyof typeof usual): string | null => {

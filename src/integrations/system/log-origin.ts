@@ -1,5 +1,5 @@
 // Checks a log system's results against the namespace, cluster and pods that were requested.
-import type { LogLine, Sought } from "../../core/ports/log-search.ts";
+import type { LogLine, LogSearchQuery } from "../../core/ports/log-search.ts";
 import type { Fields } from "./log-fields.ts";
 
 /** Where a line came from, as the server reports it; "" if it does not. Never copied from the query. */
@@ -15,22 +15,22 @@ export function originOf(read: (field: string) => string, { namespace, cluster }
 }
 
 /** The fields to group counts and patterns by, so that each group can be checked. */
-export function originFields({ namespace }: Sought, fields: Fields): readonly string[] {
+export function originFields({ namespace }: LogSearchQuery, fields: Fields): readonly string[] {
   return [...(namespace === null ? [] : [fields.namespace]), ...(fields.cluster === null ? [] : [fields.cluster])];
 }
 
-export function isSoughtOrigin({ namespace, cluster }: Sought, origin: Origin): boolean {
+export function isSoughtOrigin({ namespace, cluster }: LogSearchQuery, origin: Origin): boolean {
   return (namespace ?? origin.namespace) === origin.namespace && (cluster?.values.includes(origin.cluster) ?? true);
 }
 
-export function soughtLines(sought: Sought, lines: readonly (LogLine & Origin)[]): readonly LogLine[] {
+export function soughtLines(sought: LogSearchQuery, lines: readonly (LogLine & Origin)[]): readonly LogLine[] {
   // The bot writes this pattern itself.
   const pods = sought.pods === null ? null : new RegExp(`^(?:${sought.pods})$`);
   return lines.filter((line) => isSoughtOrigin(sought, line) && (pods?.test(line.pod) ?? true));
 }
 
 /** Gives no number: that would count another namespace's lines. */
-export function leftOutWarning(title: string, { namespace, cluster }: Sought): string {
+export function leftOutWarning(title: string, { namespace, cluster }: LogSearchQuery): string {
   const place = namespace === null ? "cluster" : `namespace${cluster === null ? "" : ", cluster"} or workload`;
   return `Some lines were left out: ${title} sent lines of another ${place}, or lines that name none.`;
 }

@@ -2,14 +2,14 @@
 // A search finds single lines, so a bare row does not show what it is part of.
 
 import { isOfDocument, isOfResult, leftOut } from "../../core/messages/without-rows.ts";
-import type { LogLine, LogSearch, Sought } from "../../core/ports/log-search.ts";
+import type { LogLine, LogSearch, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal } from "../../core/refusal.ts";
 
 /** Every result contains one of these: the first for a validation, the second for a checkpoint. */
 const marks = ["expectation_config", "expectation_type"];
 /** A result may have been printed across the edge of the time that is searched. */
 const marginMs = 60_000;
-const mostPods = 10;
+const maxPods = 10;
 const plainName = /^[a-z0-9][a-z0-9.-]{0,252}$/;
 
 export function searchWithoutRows(logs: LogSearch): LogSearch {
@@ -35,10 +35,10 @@ export function searchWithoutRows(logs: LogSearch): LogSearch {
 const keyOf = ({ namespace, pod }: LogLine): string => `${namespace}/${pod}`;
 
 /** Returns a test for pods that printed no validation result. Only pods with a document fragment are checked. */
-async function clearPods(logs: LogSearch, sought: Sought, lines: readonly LogLine[]) {
+async function clearPods(logs: LogSearch, sought: LogSearchQuery, lines: readonly LogLine[]) {
   const pieces = lines.filter(({ text }) => isOfDocument(text));
   if (pieces.length === 0 || (await hasNoResult(logs, sought))) return () => true;
-  const asked = [...new Map(pieces.map((line) => [keyOf(line), line]))].slice(0, mostPods);
+  const asked = [...new Map(pieces.map((line) => [keyOf(line), line]))].slice(0, maxPods);
   const clear = new Set<string>();
   await Promise.all(
     asked.map(async ([key, { namespace, pod }]) => {
@@ -49,7 +49,7 @@ async function clearPods(logs: LogSearch, sought: Sought, lines: readonly LogLin
 }
 
 /** False if the server gives no clear answer. */
-async function hasNoResult(logs: LogSearch, { fromMs, untilMs, ...place }: Sought): Promise<boolean> {
+async function hasNoResult(logs: LogSearch, { fromMs, untilMs, ...place }: LogSearchQuery): Promise<boolean> {
   const around = { ...place, level: null, fromMs: fromMs - marginMs, untilMs: untilMs + marginMs };
   const found = await Promise.all(marks.map((text) => logs.lines({ ...around, text }, 1)));
   return found.every((one) => !isRefusal(one) && one.found.length === 0 && one.warnings.length === 0);

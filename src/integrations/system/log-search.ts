@@ -1,5 +1,5 @@
 // The log search that all log systems share: discovers fields once, and checks results for namespace and cluster.
-import type { LogLevel, LogSearch, Sought } from "../../core/ports/log-search.ts";
+import type { LogLevel, LogSearch, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkedCounts, checkedLines, checkedPatterns } from "./log-checks.ts";
 import { type Fields, fieldsAmong, type NamedFields } from "./log-fields.ts";
@@ -34,8 +34,8 @@ function wholeSearchIn(system: LogSystem, named: NamedFields): Logs {
     cache.set(label, found);
     return found;
   };
-  const within = async <T>(sought: Sought, ask: (fields: Fields) => Promise<T>): Promise<T | Refusal> => {
-    const wrong = whyNot(sought);
+  const within = async <T>(sought: LogSearchQuery, ask: (fields: Fields) => Promise<T>): Promise<T | Refusal> => {
+    const wrong = checkQuery(sought);
     if (wrong !== null) return wrong;
     const found = await fields(sought.cluster?.label);
     return isRefusal(found) ? found : ask(found);
@@ -46,7 +46,7 @@ function wholeSearchIn(system: LogSystem, named: NamedFields): Logs {
       const isAsked = !cache.has(undefined);
       const found = await fields();
       if (isAsked || isRefusal(found)) return isRefusal(found) ? found : null;
-      const asked = await system.lines(nothing, found, 1);
+      const asked = await system.lines(emptyLogQuery, found, 1);
       return isRefusal(asked) ? asked : null;
     },
     lines: (sought, most) => within(sought, (found) => checkedLines(system, { sought, fields: found }, most)),
@@ -56,7 +56,7 @@ function wholeSearchIn(system: LogSystem, named: NamedFields): Logs {
 }
 
 /** A query for a minute in which no server has lines, so it costs nothing. */
-export const nothing: Sought = {
+export const emptyLogQuery: LogSearchQuery = {
   text: "",
   level: null,
   namespace: null,
@@ -67,7 +67,7 @@ export const nothing: Sought = {
 };
 
 /** In most log systems an empty name means every line that has none. */
-function whyNot({ namespace, pods }: Sought): Refusal | null {
+function checkQuery({ namespace, pods }: LogSearchQuery): Refusal | null {
   if ((namespace === null || /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(namespace)) && pods !== "") return null;
   return refuse(
     "bad-argument",
@@ -80,7 +80,7 @@ const worst = ["fatal", "critical", "crit", "panic", "alert", "emergency", "emer
 const levels = { error: ["error", "err", ...worst], warn: ["warn", "warning"], info: ["info", "notice"] } as const;
 
 /** The spellings that programs use for this level and all more severe ones. */
-export function levelWords(level: LogLevel): readonly string[] {
+export function levelKeywords(level: LogLevel): readonly string[] {
   const words = [...levels.error, ...(level === "error" ? [] : levels.warn), ...(level === "info" ? levels.info : [])];
   return words.flatMap((word) => [word, word.toUpperCase(), `${word[0]?.toUpperCase()}${word.slice(1)}`]);
 }

@@ -1,5 +1,5 @@
 // Defines what a log system must provide to be searched.
-import type { Kept, LogLine, LogPattern, Sought } from "../../core/ports/log-search.ts";
+import type { LogSearchResult, LogLine, LogPattern, LogSearchQuery } from "../../core/ports/log-search.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { Fields, NamedFields } from "./log-fields.ts";
 import type { Origin } from "./log-origin.ts";
@@ -11,7 +11,7 @@ export interface CountedGroup {
   readonly counts: readonly (readonly [atMs: number, count: number])[];
 }
 
-type Answer<Of> = Kept<readonly Of[]> | Refusal;
+type Answer<Of> = LogSearchResult<readonly Of[]> | Refusal;
 
 /** The adapter of one log system. It builds the query, in which only `sought.text` is user input. */
 export interface LogSystem {
@@ -19,7 +19,7 @@ export interface LogSystem {
   readonly title: string;
   /** The field names in recent lines. */
   fieldNames(named: NamedFields): Promise<readonly string[] | Refusal>;
-  lines(sought: Sought, fields: Fields, most: number): Promise<Answer<LogLine & Origin>>;
-  perMinute(sought: Sought, fields: Fields): Promise<Answer<CountedGroup>>;
-  patterns(sought: Sought, fields: Fields, most: number): Promise<Answer<LogPattern & Origin> | null>;
+  lines(sought: LogSearchQuery, fields: Fields, most: number): Promise<Answer<LogLine & Origin>>;
+  perMinute(sought: LogSearchQuery, fields: Fields): Promise<Answer<CountedGroup>>;
+  patterns(sought: LogSearchQuery, fields: Fields, most: number): Promise<Answer<LogPattern & Origin> | null>;
 }

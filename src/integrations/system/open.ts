@@ -51,13 +51,13 @@ export interface OpenedSystems extends Systems {
 }
 
 /** Looks up a secret by the name of its environment variable. */
-export type Named = (name: string) => string | undefined;
+export type SecretLookup = (name: string) => string | undefined;
 
 /** Makes no call. Throws, naming the server and the culprit, if a variable is not set or a file can't be read. */
 export function openSystems(
   systems: readonly ListedSystem[],
   config: Config,
-  named: Named = () => undefined,
+  named: SecretLookup = () => undefined,
   openBroker: OpenBroker = openNats,
 ): OpenedSystems {
   const all = systems.flatMap((system) =>
@@ -89,7 +89,7 @@ export function configuredOf(system: ListedSystem, config: Config): readonly Con
 export function openInstance(
   system: ListedSystem,
   configured: Configured<unknown>,
-  named: Named,
+  named: SecretLookup,
   openBroker: OpenBroker = openNats,
 ): OpenedInstance {
   const { name, title, called, clusters, url } = configured;
@@ -118,14 +118,14 @@ export function openInstance(
 function portOf(
   system: ListedSystem,
   configured: Configured<unknown>,
-  { named, openBroker }: { readonly named: Named; readonly openBroker: OpenBroker },
+  { named, openBroker }: { readonly named: SecretLookup; readonly openBroker: OpenBroker },
 ): Pick<OpenedInstance, "port" | "close"> {
   if (!isOverNats(system)) return { port: system.open(apiOf(system, configured, named), configured.settings, named) };
   const broker = openBroker(brokerAddressOf(configured, named));
   return { port: system.openOverNats({ broker, title: configured.title }), close: () => broker.close() };
 }
 
-function brokerAddressOf(configured: Configured<unknown>, named: Named): BrokerAddress {
+function brokerAddressOf(configured: Configured<unknown>, named: SecretLookup): BrokerAddress {
   const { called, user, caFile, privateAddresses } = configured;
   const { base, token } = filledIn(configured, named);
   return {
@@ -142,7 +142,7 @@ export type Credentials = Pick<AnySystem, "headers" | "authorization" | "hasSecr
 export function apiOf(
   { headers = { accept: "application/json" }, authorization = (token) => `Bearer ${token}`, ...more }: Credentials,
   configured: Configured<unknown>,
-  named: Named,
+  named: SecretLookup,
 ): JsonApi {
   const { title, called, caFile, privateAddresses } = configured;
   const { base, token, secrets } = filledIn(configured, named);
@@ -160,7 +160,7 @@ export function apiOf(
 }
 
 /** Returns the URL and the token, and all values that came from the environment as secrets. */
-function filledIn({ called, url, tokenEnv }: Configured<unknown>, named: Named) {
+function filledIn({ called, url, tokenEnv }: Configured<unknown>, named: SecretLookup) {
   const secrets: string[] = [];
   const secretIn = (variable: string): string => {
     const value = named(variable) ?? "";

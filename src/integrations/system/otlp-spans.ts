@@ -1,10 +1,10 @@
 // Parses spans from OpenTelemetry's JSON format.
 // Source: opentelemetry.io/docs/specs/otlp, “JSON Protobuf Encoding”.
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
-import type { KeptSpan } from "./trace-spans.ts";
+import type { StoredSpan } from "./trace-spans.ts";
 
 /** `resourceSpans`: the list of that name. */
-export function spansIn(resourceSpans: readonly Json[]): readonly KeptSpan[] {
+export function spansIn(resourceSpans: readonly Json[]): readonly StoredSpan[] {
   return resourceSpans.flatMap((resource) => {
     const attribute = attributesOf(at(resource, "resource"));
     const whose = { service: attribute("service.name"), attribute };
@@ -14,7 +14,7 @@ export function spansIn(resourceSpans: readonly Json[]): readonly KeptSpan[] {
   });
 }
 
-export function attributesOf(owner: Json | undefined): KeptSpan["attribute"] {
+export function attributesOf(owner: Json | undefined): StoredSpan["attribute"] {
   const attributes = listAt(owner, "attributes");
   return (key) =>
     textAt(
@@ -24,7 +24,7 @@ export function attributesOf(owner: Json | undefined): KeptSpan["attribute"] {
     );
 }
 
-function spanOf(span: Json): Omit<KeptSpan, "service" | "attribute"> {
+function spanOf(span: Json): Omit<StoredSpan, "service" | "attribute"> {
   const [start, end] = [nanosecondsAt(span, "startTimeUnixNano"), nanosecondsAt(span, "endTimeUnixNano")];
   return {
     ...{ traceId: textAt(span, "traceId"), id: textAt(span, "spanId"), parentId: textAt(span, "parentSpanId") },

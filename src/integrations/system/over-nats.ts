@@ -13,15 +13,15 @@ export interface Connected {
 }
 
 /** An in-memory broker, with the fake services that run on it. */
-export interface NatsStandIn {
+export interface FakeNats {
   readonly broker: Broker;
   stop(): Promise<void>;
 }
 
-export interface NatsSystem extends Omit<AnySystem, "open" | "standIn"> {
+export interface NatsSystem extends Omit<AnySystem, "open" | "fakeSystem"> {
   /** Makes no call. `closeSystems` closes the broker. */
   openOverNats(connected: Connected): unknown;
-  natsStandIn(): Promise<NatsStandIn>;
+  fakeNats(): Promise<FakeNats>;
 }
 
 /** An entry in the list of systems. */
@@ -32,7 +32,7 @@ export const isOverHttps = (system: ListedSystem): system is AnySystem => !isOve
 
 interface Definition<Port> extends Pick<SystemDefinition<Port, undefined>, "name" | "title" | "examine" | "effects"> {
   readonly openOverNats: (connected: Connected) => Port;
-  readonly natsStandIn: NatsSystem["natsStandIn"];
+  readonly fakeNats: NatsSystem["fakeNats"];
 }
 
 export function defineNatsSystem<Port>(system: Definition<Port>) {

@@ -5,7 +5,7 @@ import type { Message } from "../../core/messages/message.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { type AnyAction, defineRead } from "../../core/verbs/action.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import type { ArgsOf, Params } from "../../core/verbs/params.ts";
 import type { ReadTraits } from "../../core/verbs/verb-traits.ts";
 import { type Chosen, chooseInstance, instanceParams, type NamedSystem, placesOfInstance, portFor } from "./choose.ts";
@@ -15,7 +15,7 @@ export interface SystemRead<Port, P extends Params, F> extends ReadTraits {
   readonly summary: string;
   readonly examples: readonly string[];
   readonly params: P;
-  readonly observe: (port: Port, args: ArgsOf<P>, asking: Asking) => Promise<F | Refusal>;
+  readonly observe: (port: Port, args: ArgsOf<P>, asking: CommandContext) => Promise<F | Refusal>;
   /** Pure. `on` is the server that was asked. */
   readonly answer: (facts: F, args: ArgsOf<P>, on: Pick<SystemInstance, "name" | "title">) => Message | Refusal;
 }

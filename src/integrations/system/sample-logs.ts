@@ -1,5 +1,5 @@
 // Generates the last hour of the sample shop's logs, for fakes. Its newest checkout crashes, and logs why.
-import type { StandInCall } from "./stand-in.ts";
+import type { FakeSystemCall } from "./fake.ts";
 
 export interface SampleLine {
   readonly atMs: number;
@@ -23,7 +23,7 @@ const crashing = ["checkout-7c9d5f6b8b-h5z9w", "checkout-7c9d5f6b8b-q8rtj"];
 type Said = Omit<SampleLine, "atMs" | "namespace"> & { readonly namespace?: string };
 
 /** `released` and `fixed` are in minutes before the end. */
-function saidIn(minute: number, released: number, mended: number): readonly Said[] {
+function linesInMinute(minute: number, released: number, fixed: number): readonly Said[] {
   const ms = 3 + ((minute * 7) % 23);
   const served = running.map((pod) => ({ pod, level: "info", text: `order ${9_000 - minute} placed in ${ms} ms` }));
   return [
@@ -33,7 +33,7 @@ function saidIn(minute: number, released: number, mended: number): readonly Said
       ? [{ pod: "payments-5f7d8c6b9c-tz6vn", level: "error", text: `card network timeout after ${ms * 100} ms` }]
       : []),
     { namespace: "data", pod: "postgres-0", level: "error", text: `duplicate key: customer ${400 + minute} exists` },
-    ...(minute > released || minute < mended ? [] : crashing.flatMap((pod) => crashOf(pod, released - minute + 1))),
+    ...(minute > released || minute < fixed ? [] : crashing.flatMap((pod) => crashOf(pod, released - minute + 1))),
   ];
 }
 
@@ -44,12 +44,12 @@ const crashOf = (pod: string, attempt: number): readonly Said[] => [
 ];
 
 /** In the order in which they were written. */
-export function sampleLines(untilMs: number, trouble?: StandInCall["trouble"]): readonly SampleLine[] {
+export function sampleLines(untilMs: number, trouble?: FakeSystemCall["trouble"]): readonly SampleLine[] {
   const before = (ms: number): number => Math.floor((untilMs - ms) / minuteMs);
   const released = trouble === undefined ? usually : before(trouble.fromMs);
-  const mended = typeof trouble?.untilMs === "number" ? before(trouble.untilMs) : 0;
+  const fixed = typeof trouble?.untilMs === "number" ? before(trouble.untilMs) : 0;
   return Array.from({ length: begins }, (_, index) => begins - index).flatMap((minute) =>
-    saidIn(minute, released, mended).map((said, index) => ({
+    linesInMinute(minute, released, fixed).map((said, index) => ({
       ...{ namespace: "shop", ...said },
       atMs: untilMs - minute * minuteMs + index * 1_000,
     })),

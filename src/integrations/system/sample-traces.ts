@@ -1,6 +1,6 @@
 // Generates traces of the sample shop for fakes: one for each minute of the requested time range.
 import { sampleCluster } from "./sample-logs.ts";
-import type { StandInCall } from "./stand-in.ts";
+import type { FakeSystemCall } from "./fake.ts";
 
 export interface SampleSpan {
   readonly traceId: string;
@@ -15,19 +15,19 @@ export interface SampleSpan {
   readonly hasFailed: boolean;
 }
 
-export interface AskedTraces {
+export interface SampleTraceQuery {
   readonly service: string;
   /** "" is any. */
   readonly operation: string;
   readonly namespace: string;
   readonly cluster: string;
-  readonly leastMs: number;
+  readonly minMs: number;
   /** null: either. */
   readonly hasFailed: boolean | null;
   readonly fromMs: number;
   readonly untilMs: number;
   readonly most: number;
-  readonly trouble?: StandInCall["trouble"];
+  readonly trouble?: FakeSystemCall["trouble"];
 }
 
 interface MadeUp {
@@ -64,7 +64,7 @@ function brokenOrder(minute: number): MadeUp {
 }
 
 /** During the sample cluster's outage a third of the orders fail, as in the metrics, and nothing else does. */
-function requestAt(minute: number, startMs: number, trouble: StandInCall["trouble"]): MadeUp {
+function requestAt(minute: number, startMs: number, trouble: FakeSystemCall["trouble"]): MadeUp {
   const usual = special.get(minute) ?? quick(minute);
   if (trouble === undefined) return usual;
   const isBroken = startMs >= trouble.fromMs && (trouble.untilMs === null || startMs < trouble.untilMs);
@@ -79,7 +79,7 @@ export function sampleTraces({
   fromMs,
   untilMs,
   trouble,
-}: Pick<AskedTraces, "fromMs" | "untilMs" | "trouble">): readonly SampleSpan[][] {
+}: Pick<SampleTraceQuery, "fromMs" | "untilMs" | "trouble">): readonly SampleSpan[][] {
   return Array.from({ length: Math.floor((untilMs - fromMs) / minuteMs) }, (_, index) => {
     const startMs = untilMs - (index + 1) * minuteMs;
     const id = Math.floor(startMs / 1_000).toString(16);
@@ -88,24 +88,24 @@ export function sampleTraces({
   });
 }
 
-type SpanAsked = Omit<AskedTraces, "fromMs" | "untilMs" | "most">;
+type SpanAsked = Omit<SampleTraceQuery, "fromMs" | "untilMs" | "most">;
 
 export function isLike(
   span: SampleSpan,
-  { service, namespace, cluster, operation, leastMs, hasFailed }: SpanAsked,
+  { service, namespace, cluster, operation, minMs, hasFailed }: SpanAsked,
 ): boolean {
   return (
     sampleCluster === (cluster || sampleCluster) &&
     span.service === service &&
     span.name === (operation || span.name) &&
     span.namespace === (namespace || span.namespace) &&
-    span.ms >= leastMs &&
+    span.ms >= minMs &&
     span.hasFailed === (hasFailed ?? span.hasFailed)
   );
 }
 
 /** The traces in which one span meets all criteria, as real servers search. */
-export function tracesLike(asked: AskedTraces): readonly SampleSpan[][] {
+export function tracesLike(asked: SampleTraceQuery): readonly SampleSpan[][] {
   return sampleTraces(asked)
     .filter((trace) => trace.some((span) => isLike(span, asked)))
     .slice(0, asked.most);

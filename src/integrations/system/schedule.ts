@@ -4,11 +4,11 @@ import type { ShiftSource } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Configured } from "./define.ts";
 
-type Kept = Exclude<ScheduleConfig, { readonly kind: "static" }>;
-type Schedule<Kind> = Extract<Kept, { readonly kind: Kind }>;
+type HostedSchedule = Exclude<ScheduleConfig, { readonly kind: "static" }>;
+type Schedule<Kind> = Extract<HostedSchedule, { readonly kind: Kind }>;
 
 /** Selects the schedules of one kind. `read` adds the URL, token and settings that are specific to the system. */
-export function schedules<Kind extends Kept["kind"], Settings>(
+export function schedules<Kind extends HostedSchedule["kind"], Settings>(
   kind: Kind,
   read: (schedule: Schedule<Kind>) => Pick<Configured<Settings>, "url" | "tokenEnv" | "settings">,
 ): (config: Config) => readonly Configured<Settings>[] {
@@ -22,7 +22,7 @@ export function schedules<Kind extends Kept["kind"], Settings>(
 }
 
 /** The health check of a schedule: it must answer for any time range. */
-export async function examineShifts(source: ShiftSource): Promise<Refusal | null> {
+export async function checkShiftSource(source: ShiftSource): Promise<Refusal | null> {
   const shifts = await source.between(0, 1);
   return isRefusal(shifts) ? shifts : null;
 }

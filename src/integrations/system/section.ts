@@ -70,9 +70,9 @@ export function sectionOf(system: Sectioned): s.Section {
   const check = settings?.[s.check];
   const one = { ...base, ...(check && { [s.check]: check }), required, properties: { ...base.properties, ...own } };
   const servers = s.list(`Servers of ${title}, for instance one for each cluster.`, one, {
-    check: (written) => [...twice(written, key, title), ...unsafe(written)],
+    check: (written) => [...duplicateNames(written, key, title), ...unsafe(written)],
   });
-  return { name: key, setting: servers, isCountersigned: effects !== undefined };
+  return { name: key, setting: servers, needsApprovalToChange: effects !== undefined };
 }
 
 /** Reads the servers from a validated file. Throws for a cluster that is not configured, naming it. */
@@ -103,7 +103,7 @@ export function serversOf(system: Sectioned, { file, clusters }: Config): readon
   });
 }
 
-function twice(written: Json, key: string, title: string): readonly s.Problem[] {
+function duplicateNames(written: Json, key: string, title: string): readonly s.Problem[] {
   const names = listAt(written).map((one) => textAt(one, "name") || key);
   return names.flatMap((one, index) =>
     names.indexOf(one) === index

@@ -1,16 +1,16 @@
 // Finds failed and slow traces in any trace system.
 // None sorts by duration, so each is asked for ever slower traces, which are sorted here.
-import type { Kept } from "../../core/ports/log-search.ts";
-import type { FoundTrace, FoundTraces, SoughtTraces, TraceSearch } from "../../core/ports/trace-search.ts";
+import type { LogSearchResult } from "../../core/ports/log-search.ts";
+import type { FoundTrace, FoundTraces, TraceSearchQuery, TraceSearch } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
-import { isReadable, type KeptSpan, namespaceKey, type Trace, tracesOf } from "./trace-spans.ts";
+import { isReadable, type StoredSpan, namespaceKey, type Trace, tracesOf } from "./trace-spans.ts";
 
-export interface WantedTraces extends SoughtTraces {
+export interface WantedTraces extends TraceSearchQuery {
   /** The attributes that a span of the service must have: its namespace and its cluster. */
   readonly attributes: Readonly<Record<string, string>>;
   /** Only traces in which a span of the service took at least this long; 0 for any. */
-  readonly leastMs: number;
+  readonly minMs: number;
   /** Only those in which a span of the service failed. */
   readonly isFailed: boolean;
   /** The most traces to return, newest first. */
@@ -23,19 +23,19 @@ export interface TraceSystem {
   readonly title: string;
   services(): Promise<readonly string[] | Refusal>;
   /** Returns all spans that the system gives. Some may not match the query. */
-  search(wanted: WantedTraces): Promise<Kept<readonly KeptSpan[]> | Refusal>;
+  search(wanted: WantedTraces): Promise<LogSearchResult<readonly StoredSpan[]> | Refusal>;
   /** For systems whose search returns only the matching spans: fetches one whole trace. */
-  whole?(id: string): Promise<Kept<readonly KeptSpan[]> | Refusal>;
+  whole?(id: string): Promise<LogSearchResult<readonly StoredSpan[]> | Refusal>;
   page(trace: Trace): string | null;
   /** Converts a name to the system's own spelling, if it changes names. */
   named?(name: string): string;
 }
 
-const searchMost = 40;
+const maxPerSearch = 40;
 /** Each search leaves about an eighth of the traces. */
-const searchesMost = 5;
+const maxSearches = 5;
 
-interface Read extends Kept<readonly Trace[]> {
+interface Read extends LogSearchResult<readonly Trace[]> {
   /** Whether the result is certainly complete. */
   readonly isAll: boolean;
 }
@@ -58,7 +58,7 @@ export function tracesIn(system: TraceSystem): Traces {
       const named = (name: string): string => system.named?.(name) ?? name;
       const sought = { ...given, service: named(service), operation: operation === null ? null : named(operation) };
       const [failed, slow] = await Promise.all([
-        read(system, { ...sought, leastMs: 0, isFailed: true }),
+        read(system, { ...sought, minMs: 0, isFailed: true }),
         slowest(system, sought, most),
       ]);
       if (isRefusal(failed)) return failed;
@@ -70,7 +70,7 @@ export function tracesIn(system: TraceSystem): Traces {
 
 async function sorted(
   system: TraceSystem,
-  sought: SoughtTraces,
+  sought: TraceSearchQuery,
   { failed, slow, most }: { readonly failed: Read; readonly slow: Read; readonly most: number },
 ): Promise<FoundTraces> {
   const all = [...new Map([...slow.found, ...failed.found].map((trace) => [trace.id, trace])).values()];
@@ -96,21 +96,21 @@ async function sorted(
 }
 
 /** A search gives the newest. Where there are more, it is repeated for those at least as slow as the slowest so far. */
-async function slowest(system: TraceSystem, sought: SoughtTraces, most: number): Promise<Read | Refusal> {
+async function slowest(system: TraceSystem, sought: TraceSearchQuery, most: number): Promise<Read | Refusal> {
   const found = new Map<string, Trace>();
   const warnings: string[] = [];
   const answer = (isAll: boolean): Read => ({ found: [...found.values()], warnings, isAll });
-  let leastMs = 0;
-  for (let searches = 0; searches < searchesMost; searches += 1) {
-    const more = await read(system, { ...sought, leastMs, isFailed: false });
+  let minMs = 0;
+  for (let searches = 0; searches < maxSearches; searches += 1) {
+    const more = await read(system, { ...sought, minMs, isFailed: false });
     if (isRefusal(more)) return more;
     for (const trace of more.found) found.set(trace.id, trace);
     warnings.push(...more.warnings);
     if (more.isAll) return answer(true);
     const times = [...found.values()].map(({ span }) => span.tookMs);
     const next = times.toSorted((a, b) => b - a)[most - 1] ?? 0;
-    if (next <= leastMs) break;
-    leastMs = next;
+    if (next <= minMs) break;
+    minMs = next;
   }
   return answer(false);
 }
@@ -135,7 +135,7 @@ async function read(system: TraceSystem, search: Search): Promise<Read | Refusal
 
 /** If the response is too large, retries with fewer traces, down to the newest alone. */
 async function readOnce(system: TraceSystem, wanted: Omit<WantedTraces, "most">): Promise<Read | Refusal> {
-  for (let most = searchMost; ; most = Math.ceil(most / 10)) {
+  for (let most = maxPerSearch; ; most = Math.ceil(most / 10)) {
     const answer = await system.search({ ...wanted, most });
     if (isRefusal(answer)) {
       if (most > 1 && answer.message.includes(tooLarge)) continue;
@@ -148,7 +148,7 @@ async function readOnce(system: TraceSystem, wanted: Omit<WantedTraces, "most">)
   }
 }
 
-function leftOutWarning({ title }: TraceSystem, { namespace, cluster }: SoughtTraces): string {
+function leftOutWarning({ title }: TraceSystem, { namespace, cluster }: TraceSearchQuery): string {
   const place = [...(namespace === null ? [] : ["namespace"]), ...(cluster === null ? [] : ["cluster"])].join(" or ");
   return `Some traces were left out: ${title} sent traces of another ${place}, or traces that name none.`;
 }

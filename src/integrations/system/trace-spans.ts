@@ -1,8 +1,8 @@
 // Finds the span that failed or took longest in a trace, for any trace system.
-import type { FoundTrace, SoughtTraces, Span } from "../../core/ports/trace-search.ts";
+import type { FoundTrace, TraceSearchQuery, Span } from "../../core/ports/trace-search.ts";
 
 /** A span as a trace system returns it. */
-export interface KeptSpan extends Span {
+export interface StoredSpan extends Span {
   readonly traceId: string;
   readonly id: string;
   readonly parentId: string;
@@ -15,15 +15,15 @@ export type Trace = Omit<FoundTrace, "page">;
 /** The attribute or tag that holds a span's namespace. */
 export const namespaceKey = "k8s.namespace.name";
 
-type Wanted = Pick<SoughtTraces, "service" | "operation" | "namespace" | "cluster">;
+type Wanted = Pick<TraceSearchQuery, "service" | "operation" | "namespace" | "cluster">;
 
-export function isReadable({ attribute }: KeptSpan, { namespace, cluster }: Wanted): boolean {
+export function isReadable({ attribute }: StoredSpan, { namespace, cluster }: Wanted): boolean {
   const isInCluster = cluster?.values.includes(attribute(cluster.label)) ?? true;
   return isInCluster && (namespace === null || attribute(namespaceKey) === namespace);
 }
 
 /** Spans of other namespaces and clusters are not looked at, whatever the server gave. */
-export function tracesOf(spans: readonly KeptSpan[], wanted: Wanted): readonly Trace[] {
+export function tracesOf(spans: readonly StoredSpan[], wanted: Wanted): readonly Trace[] {
   const { service, operation } = wanted;
   const readable = spans.filter((span) => isReadable(span, wanted));
   return [...Map.groupBy(readable, ({ traceId }) => traceId)].flatMap(([id, all]) => {
@@ -33,12 +33,12 @@ export function tracesOf(spans: readonly KeptSpan[], wanted: Wanted): readonly T
   });
 }
 
-function causeOf(span: KeptSpan, all: readonly KeptSpan[]): KeptSpan {
+function causeOf(span: StoredSpan, all: readonly StoredSpan[]): StoredSpan {
   const below = Map.groupBy(all, ({ parentId }) => parentId);
   // A span that is its own ancestor is bad data, and must not cause an endless loop.
-  const seen = new Set<KeptSpan>();
+  const seen = new Set<StoredSpan>();
   let cause = span;
-  for (let next: KeptSpan | undefined = span; next !== undefined && !seen.has(next); ) {
+  for (let next: StoredSpan | undefined = span; next !== undefined && !seen.has(next); ) {
     cause = next;
     seen.add(cause);
     const { id, hasFailed, tookMs } = cause;
@@ -48,4 +48,4 @@ function causeOf(span: KeptSpan, all: readonly KeptSpan[]): KeptSpan {
   return cause;
 }
 
-const longest = (spans: readonly KeptSpan[]): KeptSpan | undefined => spans.toSorted((a, b) => b.tookMs - a.tookMs)[0];
+const longest = (spans: readonly StoredSpan[]): StoredSpan | undefined => spans.toSorted((a, b) => b.tookMs - a.tookMs)[0];

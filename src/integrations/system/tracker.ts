@@ -58,7 +58,7 @@ export function numberedTicket(number: number, url: string): Ticket | null {
 }
 
 const perPage = 50;
-const pagesMost = 20;
+const maxPages = 20;
 
 /** Reads the list itself, because labels may be dropped and search lags. `read` answers null for other issues. */
 export async function findListed(
@@ -66,12 +66,12 @@ export async function findListed(
   { path, query }: { readonly path: string; readonly query: Readonly<Record<string, string>> },
   read: (issue: Json) => Ticket | null,
 ): Promise<Ticket | Refusal | null> {
-  for (let page = 1; page <= pagesMost; page += 1) {
+  for (let page = 1; page <= maxPages; page += 1) {
     const issues = await mustRead(api, path, "such project", { ...query, per_page: `${perPage}`, page: `${page}` });
     if (isRefusal(issues)) return issues;
     if (!Array.isArray(issues)) return api.unreachable("its answer is not understood");
     const found = issues.map(read).find((one) => one !== null) ?? null;
     if (found !== null || issues.length < perPage) return found;
   }
-  return api.unreachable(`it has more than ${perPage * pagesMost} recent issues to look through`);
+  return api.unreachable(`it has more than ${perPage * maxPages} recent issues to look through`);
 }

@@ -9,13 +9,13 @@ const quoted = (text: string): string =>
     .replaceAll(/[\\"]/g, "\\$&")}"`;
 
 /** All conditions apply to one span. Failed spans are queried separately, because the answer does not mark them. */
-export function queryOf({ service, operation, attributes, leastMs, isFailed }: WantedTraces): string {
+export function queryOf({ service, operation, attributes, minMs, isFailed }: WantedTraces): string {
   const conditions = [
     `resource.service.name=${quoted(service)}`,
     ...(operation === null ? [] : [`name=${quoted(operation)}`]),
     ...Object.entries(attributes).map(([key, value]) => `resource.${key}=${quoted(value)}`),
     isFailed ? "status=error" : "status!=error",
-    ...(leastMs === 0 ? [] : [`duration>=${Math.floor(leastMs * 1_000)}us`]),
+    ...(minMs === 0 ? [] : [`duration>=${Math.floor(minMs * 1_000)}us`]),
   ];
   // Without `most_recent`, Tempo stops at the first matches.
   return `{${conditions.join(" && ")}} with (most_recent=true)`;

@@ -9,7 +9,7 @@ import { defineSystem } from "../system/define.ts";
 import { attributesOf, msAt, spansIn } from "../system/otlp-spans.ts";
 import { pageAddress } from "../system/trace-page.ts";
 import { type TraceSystem, type Traces, tracesIn, type WantedTraces } from "../system/trace-search.ts";
-import type { KeptSpan, Trace } from "../system/trace-spans.ts";
+import type { StoredSpan, Trace } from "../system/trace-spans.ts";
 import { queryOf } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {
@@ -37,11 +37,11 @@ export const system = defineSystem<Traces, Settings>({
     return isRefusal(known) ? known : null;
   },
   traces: (port) => port,
-  standIn: async () => (await import("./stand-in.ts")).standIn,
+  fakeSystem: async () => (await import("./fake.ts")).fakeTempo,
 });
 
 /** The limit per trace: enough to find the longest matching span. */
-const spansMost = "20";
+const maxSpans = "20";
 
 function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceSystem {
   const headers = tenant === undefined ? {} : { "x-scope-orgid": tenant };
@@ -57,7 +57,7 @@ function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceS
       const { fromMs, untilMs, most } = wanted;
       // In whole seconds: none of the time that is asked for may be left out.
       const times = { start: String(Math.floor(fromMs / 1_000)), end: String(Math.ceil(untilMs / 1_000)) };
-      const answer = await read("search", { q: queryOf(wanted), ...times, limit: String(most), spss: spansMost });
+      const answer = await read("search", { q: queryOf(wanted), ...times, limit: String(most), spss: maxSpans });
       if (isRefusal(answer)) return answer;
       // Tempo omits the list if it found no trace.
       if ((at(answer, "traces") ?? at(answer, "metrics")) === undefined)
@@ -87,7 +87,7 @@ function leftOut(answer: Json, title: string): readonly string[] {
 }
 
 /** A span comes with the attributes that the query names. Source: grafana/tempo, pkg/traceql/engine.go, asTraceSearchMetadata. */
-function hitsOf(trace: Json, { service, operation, isFailed }: WantedTraces): readonly KeptSpan[] {
+function hitsOf(trace: Json, { service, operation, isFailed }: WantedTraces): readonly StoredSpan[] {
   return listAt(trace, "spanSets").flatMap((set) =>
     listAt(set, "spans").map((span) => ({
       ...{ traceId: textAt(trace, "traceID"), id: textAt(span, "spanID"), parentId: "", service },

@@ -1,19 +1,19 @@
 // Defines VictoriaLogs as a log source: settings and API client.
 // Source: docs.victoriametrics.com/victorialogs/querying, “HTTP API”.
 
-import { timeSlices } from "../../core/async/turns.ts";
+import { timeSlices } from "../../core/async/event-loop.ts";
 import * as s from "../../core/config/settings.ts";
 import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
-import type { Kept, Sought } from "../../core/ports/log-search.ts";
+import type { LogSearchResult, LogSearchQuery } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { JsonApi, JsonAsk } from "../https/json.ts";
+import type { JsonApi, JsonRequest } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { type Fields, fields } from "../system/log-fields.ts";
 import { originFields, originOf } from "../system/log-origin.ts";
 import { type Logs, searchIn } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
-import { confined, filterOf } from "./query.ts";
+import { scopeFilters, filterOf } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {
   fields,
@@ -30,22 +30,22 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   open: (api, { fields: named, tenant }) => searchIn(searching(api, tenant), named),
   examine: (port) => port.examine(),
   logs: (port) => port,
-  standIn: async () => (await import("./stand-in.ts")).standIn,
+  fakeSystem: async () => (await import("./fake.ts")).fakeVictoriaLogs,
 });
 
 /** Less than the client waits for the whole answer. */
 const timeout = "7s";
 
-type Query = NonNullable<JsonAsk["query"]>;
+type Query = NonNullable<JsonRequest["query"]>;
 
 function searching(api: JsonApi, tenant = "0:0"): LogSystem {
   const [accountid = "", projectid = ""] = tenant.split(":");
   const read = (path: string, query: Query) =>
     rowsOf(api, { method: "GET", path: `/select/logsql/${path}`, query, headers: { accountid, projectid } });
   /** Every call has a time range: without one the server reads all that it keeps. */
-  const ask = (path: string, query: string, sought: Sought, found: Fields, more: Query = {}) =>
+  const ask = (path: string, query: string, sought: LogSearchQuery, found: Fields, more: Query = {}) =>
     read(path, {
-      ...{ query, timeout, ...confined(sought, found), ...more },
+      ...{ query, timeout, ...scopeFilters(sought, found), ...more },
       ...{ start: new Date(sought.fromMs).toISOString(), end: new Date(sought.untilMs).toISOString() },
     });
   return {
@@ -105,7 +105,7 @@ const quotedFields = (names: readonly string[]): readonly string[] =>
   [...new Set(names)].map((name) => JSON.stringify(name));
 
 /** VictoriaLogs returns a complete result or an error. */
-const whole = <T>(found: T): Kept<T> => ({ found, warnings: [] });
+const whole = <T>(found: T): LogSearchResult<T> => ({ found, warnings: [] });
 
 function countsOf(series: Json): readonly (readonly [number, number])[] {
   return listAt(series, "timestamps").map((time, index) => [
@@ -115,7 +115,7 @@ function countsOf(series: Json): readonly (readonly [number, number])[] {
 }
 
 /** JSON lines, of which no line may be missing or cut off. */
-async function rowsOf(api: JsonApi, ask: JsonAsk): Promise<readonly Json[] | Refusal> {
+async function rowsOf(api: JsonApi, ask: JsonRequest): Promise<readonly Json[] | Refusal> {
   const answer = await api.send(ask);
   if (answer.kind === "refused") return answer.refusal;
   if (answer.kind === "unknown" || answer.status === 404) return api.unreachable("its answer is not understood");

@@ -1,16 +1,16 @@
 // Turns parsed YAML documents into Kubernetes objects: expands lists, and checks the required fields and names.
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import type { ManifestDocument, ReadAs } from "../../core/ports/manifests.ts";
+import type { ManifestDocument, ReinterpretedValue } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { hiddenCharacter } from "./hidden.ts";
 import { otherFile } from "./other-files.ts";
 import { templateInObject } from "./templates.ts";
-import type { Read } from "./to-json.ts";
-import { type Path, pathText } from "./wrong.ts";
+import type { ParsedDocument } from "./to-json.ts";
+import { type Path, pathText } from "./errors.ts";
 
 /** An object within a document. */
 interface Part {
-  readonly read: Read;
+  readonly read: ParsedDocument;
   readonly path: Path;
   readonly where: string;
 }
@@ -21,12 +21,12 @@ export interface Located extends ManifestDocument {
 }
 
 /** `List` and every other kind that ends in List and has items is taken apart, as kubectl does; also one within another. */
-export function takeApart(read: Read, index: number): readonly Located[] | Refusal {
+export function expandObjects(read: ParsedDocument, index: number): readonly Located[] | Refusal {
   return objectsIn(read.value, { read, path: [], where: "" }, index);
 }
 
 /** A document of an outside system: any map, as it stands. */
-export function asMap(read: Read, index: number): readonly Located[] | Refusal {
+export function asMap(read: ParsedDocument, index: number): readonly Located[] | Refusal {
   const { value } = read;
   const line = read.lineOf(value);
   if (!isJsonObject(value))
@@ -62,7 +62,7 @@ function objectsIn(value: Json, { read, path }: Part, index: number): readonly L
 }
 
 /** The values that YAML reads differently from how they were typed. A Secret's are never shown. */
-function readOtherwise({ kind }: JsonObject, { read, path }: Part): readonly ReadAs[] {
+function readOtherwise({ kind }: JsonObject, { read, path }: Part): readonly ReinterpretedValue[] {
   if (kind === "Secret") return [];
   return read.otherwise
     .filter((one) => path.every((step, index) => one.path[index] === step))

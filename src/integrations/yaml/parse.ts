@@ -1,17 +1,17 @@
 // Parses a manifest's text into Kubernetes objects. Runs in the worker thread.
-import type { ManifestDocument, ReadWay } from "../../core/ports/manifests.ts";
+import type { ManifestDocument, ManifestReadMode } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { stepsOf } from "../../kubernetes/field-path.ts";
 import type { ManifestLimits } from "./limits.ts";
-import { asMap, type Located, takeApart } from "./objects.ts";
+import { asMap, type Located, expandObjects } from "./objects.ts";
 import { readDocuments } from "./read.ts";
-import { Unreadable } from "./wrong.ts";
+import { Unreadable } from "./errors.ts";
 
 /** Pure. Reads YAML as kubectl does. Refuses what kubectl refuses, and what the API server would read differently. */
 export function parseManifest(
   text: string,
   limits: ManifestLimits,
-  as: ReadWay = "objects",
+  as: ManifestReadMode = "objects",
 ): readonly ManifestDocument[] | Refusal {
   try {
     const read = objectsIn(text, limits, as);
@@ -23,7 +23,7 @@ export function parseManifest(
 }
 
 /** Pure. Returns the line of each field in one document of a text that was parsed before. */
-export function linesOf(text: string, limits: ManifestLimits, { index, fields }: Asked): readonly (number | null)[] {
+export function linesOf(text: string, limits: ManifestLimits, { index, fields }: LinesQuery): readonly (number | null)[] {
   const read = objectsIn(text, limits);
   const document = isRefusal(read) ? undefined : read[index - 1];
   return fields.map((field) => {
@@ -32,15 +32,15 @@ export function linesOf(text: string, limits: ManifestLimits, { index, fields }:
   });
 }
 
-export interface Asked {
+export interface LinesQuery {
   readonly index: number;
   readonly fields: readonly string[];
 }
 
-function objectsIn(text: string, limits: ManifestLimits, as: ReadWay = "objects"): readonly Located[] | Refusal {
+function objectsIn(text: string, limits: ManifestLimits, as: ManifestReadMode = "objects"): readonly Located[] | Refusal {
   const documents: Located[] = [];
   for (const read of readDocuments(text, limits)) {
-    const objects = (as === "maps" ? asMap : takeApart)(read, documents.length + 1);
+    const objects = (as === "maps" ? asMap : expandObjects)(read, documents.length + 1);
     if (isRefusal(objects)) return objects;
     documents.push(...objects);
     if (documents.length > limits.documents)

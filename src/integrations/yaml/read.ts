@@ -1,16 +1,16 @@
 // Parses a manifest's text into the values of its YAML documents, as kubectl reads them.
 import { Composer, type Document, LineCounter, type ParsedNode, Parser } from "yaml";
-import { causeNear, type Found } from "../../core/text/yaml-causes.ts";
+import { causeNear, type YamlMistake } from "../../core/text/yaml-causes.ts";
 import type { ManifestLimits } from "./limits.ts";
-import { movedIn } from "./moved-in.ts";
-import { plainWords } from "./parser-words.ts";
+import { reindented } from "./reindent.ts";
+import { formatParserError } from "./parser-errors.ts";
 import { type Piece, splitManifest } from "./split.ts";
 import { templateIn } from "./templates.ts";
-import { type Read, toJson } from "./to-json.ts";
-import { lost, Unreadable, unreadable } from "./wrong.ts";
+import { type ParsedDocument, toJson } from "./to-json.ts";
+import { unexplainedError, Unreadable, unreadable } from "./errors.ts";
 
 /** Empty documents are left out. Throws Unreadable. */
-export function* readDocuments(text: string, limits: ManifestLimits): Iterable<Read> {
+export function* readDocuments(text: string, limits: ManifestLimits): Iterable<ParsedDocument> {
   for (const piece of splitManifest(withoutFence(text))) {
     const read = readOrExplain(piece, limits);
     if (read !== null && read.value !== null) yield read;
@@ -23,7 +23,7 @@ function withoutFence(text: string): string {
   return inside === undefined || inside.includes("\n```") ? text : `${before}${inside}${after}`;
 }
 
-function readOrExplain(piece: Piece, limits: ManifestLimits): Read | null {
+function readOrExplain(piece: Piece, limits: ManifestLimits): ParsedDocument | null {
   try {
     return readPiece(piece, limits);
   } catch (error) {
@@ -34,18 +34,18 @@ function readOrExplain(piece: Piece, limits: ManifestLimits): Read | null {
   }
 }
 
-function template(text: string): Found | null {
+function template(text: string): YamlMistake | null {
   const found = templateIn(text);
   return found === null ? null : { says: found.message.replace(/\.$/, ""), hint: found.hint };
 }
 
-function readPiece(piece: Piece, limits: ManifestLimits): Read | null {
-  const text = movedIn(piece);
+function readPiece(piece: Piece, limits: ManifestLimits): ParsedDocument | null {
+  const text = reindented(piece);
   const lines = new LineCounter();
   const lineAt = (offset: number) => Math.max(lines.linePos(offset).line, 1) + piece.linesBefore;
   const documents = [...compose(text, lines)];
   const fault = documents.find(({ errors }) => errors.length > 0)?.errors[0];
-  if (fault !== undefined) throw lost({ line: lineAt(fault.pos[0]), path: [] }, ...plainWords(fault.message));
+  if (fault !== undefined) throw unexplainedError({ line: lineAt(fault.pos[0]), path: [] }, ...formatParserError(fault.message));
   const [document, ...others] = documents;
   if (document === undefined) return null;
   const other = others.find(({ contents }) => contents !== null);

@@ -3,7 +3,7 @@ import type { Scalar } from "yaml";
 import type { Json } from "../../core/json/json.ts";
 import { hiddenCharacter } from "./hidden.ts";
 import { type PlainValue, plainValue } from "./plain.ts";
-import { lost, type Spot, type Unreadable, unreadable } from "./wrong.ts";
+import { unexplainedError, type SourceLocation, type Unreadable, unreadable } from "./errors.ts";
 
 const ownTags = "tag:yaml.org,2002:";
 
@@ -11,9 +11,9 @@ const ownTags = "tag:yaml.org,2002:";
 const otherSpaces = /^[^\S ]|[^\S ]$/;
 const keyAndOtherSpace = /^[\w./-]+:[^\S ]/;
 
-export function scalarJson(node: Scalar, spot: Spot): Json {
+export function scalarJson(node: Scalar, spot: SourceLocation): Json {
   const value = meaning(node, spot);
-  if (node.type === "PLAIN" && keyAndOtherSpace.test(sourceOf(node))) throw lost(spot, "it has no plain space");
+  if (node.type === "PLAIN" && keyAndOtherSpace.test(sourceOf(node))) throw unexplainedError(spot, "it has no plain space");
   if (typeof value === "bigint") return wholeNumber(value, spot);
   if (typeof value !== "number") return value;
   if (/^[-+]?\d+$/.test(sourceOf(node)) && BigInt(value) !== BigInt(sourceOf(node).replace("+", "")))
@@ -25,12 +25,12 @@ export function scalarJson(node: Scalar, spot: Spot): Json {
 }
 
 /** JSON knows texts as keys only: `8080` is “8080”, and `y` is “true”. */
-export function keyName(node: Scalar, spot: Spot): string {
+export function keyName(node: Scalar, spot: SourceLocation): string {
   const value = meaning(node, spot);
   if (value === null) throw unreadable(spot, "a key is empty", "Write the key before the colon.");
   const name = typeof value === "number" ? shortFloat(value) : String(value);
   if (name === "__proto__") throw unreadable(spot, "the key “__proto__” means nothing to Kubernetes", "Delete it.");
-  if (node.type === "PLAIN" && otherSpaces.test(name)) throw lost(spot, "a key begins or ends with a strange space");
+  if (node.type === "PLAIN" && otherSpaces.test(name)) throw unexplainedError(spot, "a key begins or ends with a strange space");
   const hidden = hiddenCharacter(name);
   if (hidden !== null) throw unreadable(spot, `a key holds the invisible character ${hidden}`, "Type the key by hand.");
   return name;
@@ -41,7 +41,7 @@ export function sourceOf(node: Scalar): string {
 }
 
 /** kubectl drops a tag that it does not know: of the password `!Pa55word` nothing would be left. */
-function meaning(node: Scalar, spot: Spot): PlainValue {
+function meaning(node: Scalar, spot: SourceLocation): PlainValue {
   const source = sourceOf(node);
   if (node.tag === undefined) return node.type === "PLAIN" ? plainValue(source) : source;
   if (/^!./.test(node.tag))
@@ -63,7 +63,7 @@ const tagged: ReadonlyMap<string, (value: PlainValue) => boolean> = new Map<stri
   ["null", (value) => value === null],
 ]);
 
-function decoded(source: string, spot: Spot): string {
+function decoded(source: string, spot: SourceLocation): string {
   const bytes = Buffer.from(source, "base64");
   try {
     return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
@@ -73,13 +73,13 @@ function decoded(source: string, spot: Spot): string {
   }
 }
 
-function wholeNumber(value: bigint, spot: Spot): number {
+function wholeNumber(value: bigint, spot: SourceLocation): number {
   const number = Number(value);
   if (BigInt(number) === value) return number;
   throw rounded(value, spot);
 }
 
-function rounded(value: bigint | string, spot: Spot): Unreadable {
+function rounded(value: bigint | string, spot: SourceLocation): Unreadable {
   return unreadable(
     spot,
     `the number ${value} has more digits than can be carried without rounding`,

@@ -1,6 +1,6 @@
 // Splits a manifest's text into documents as kubectl does: at `---` lines, or after each JSON object.
 import { hiddenCharacter } from "./hidden.ts";
-import { unreadable } from "./wrong.ts";
+import { unreadable } from "./errors.ts";
 
 export interface Piece {
   readonly text: string;

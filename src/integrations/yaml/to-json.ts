@@ -2,12 +2,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, type Node, type Scalar, type YAMLMap } from "yaml";
 import type { Json, JsonObject } from "../../core/json/json.ts";
-import { refuseEscapedEnd, refuseInBrackets } from "./disputed.ts";
+import { refuseEscapedEnd, refuseInBrackets } from "./ambiguous.ts";
 import type { ManifestLimits } from "./limits.ts";
 import { keyName, scalarJson, sourceOf } from "./scalar.ts";
-import { lost, overLimit, type Path, type Spot, unreadable } from "./wrong.ts";
+import { unexplainedError, overLimit, type Path, type SourceLocation, unreadable } from "./errors.ts";
 
-export interface Read {
+export interface ParsedDocument {
   readonly value: Json;
   /** The line where a map of this document starts; 1 for any other value. */
   readonly lineOf: (value: Json) => number;
@@ -16,10 +16,10 @@ export interface Read {
   /** Where its key stands, or the item of a list; null where it came by an alias. */
   readonly lineAt: (path: Path) => number | null;
   /** The values that YAML reads differently from how they were typed. */
-  readonly otherwise: readonly Otherwise[];
+  readonly otherwise: readonly ReinterpretedValue[];
 }
 
-export interface Otherwise {
+export interface ReinterpretedValue {
   readonly path: Path;
   readonly typed: string;
   readonly value: number | boolean;
@@ -41,7 +41,7 @@ interface Anchored {
 
 interface Walk extends Reading {
   readonly lines: Map<Json, number>;
-  readonly otherwise: Otherwise[];
+  readonly otherwise: ReinterpretedValue[];
   /** null while the value is being read: an alias within it would never end. */
   readonly anchors: Map<string, Anchored | null>;
   nodes: number;
@@ -50,7 +50,7 @@ interface Walk extends Reading {
 }
 
 /** Throws Unreadable. */
-export function toJson(document: Document.Parsed, reading: Reading): Read {
+export function toJson(document: Document.Parsed, reading: Reading): ParsedDocument {
   const lines = new Map<Json, number>();
   const counted = { nodes: 0, aliases: 0, deepest: 0 };
   const walk: Walk = { ...reading, ...counted, lines, otherwise: [], anchors: new Map() };
@@ -74,7 +74,7 @@ function convert(node: Node | null, path: Path, walk: Walk): Json {
     : anchored(anchor, () => content(node, spot, walk), spot, walk);
 }
 
-function content(node: Node, spot: Spot, walk: Walk): Json {
+function content(node: Node, spot: SourceLocation, walk: Walk): Json {
   const { path } = spot;
   if (isMap(node) || isSeq(node)) refuseInBrackets(node, walk.text, spot);
   if (isMap(node)) {
@@ -83,16 +83,16 @@ function content(node: Node, spot: Spot, walk: Walk): Json {
     return map;
   }
   if (isSeq(node)) return node.items.map((item, index) => convert(item as Node | null, [...path, index], walk));
-  if (!isScalar(node)) throw lost(spot, "it is neither a map, a list nor a value");
+  if (!isScalar(node)) throw unexplainedError(spot, "it is neither a map, a list nor a value");
   refuseEscapedEnd(node, walk.text, spot);
   const value = scalarJson(node, spot);
   const isOther = (typeof value === "number" || typeof value === "boolean") && !isSpelled(sourceOf(node), value);
-  if (isOther && walk.otherwise.length < mostTold) walk.otherwise.push({ path, typed: sourceOf(node), value });
+  if (isOther && walk.otherwise.length < maxReported) walk.otherwise.push({ path, typed: sourceOf(node), value });
   return value;
 }
 
 /** Nobody reads more than this many. */
-const mostTold = 50;
+const maxReported = 50;
 
 /** `True` is true to everybody; `yes`, `0400` and `1.10` are not what they look like. */
 const isSpelled = (typed: string, value: number | boolean): boolean => typed.toLowerCase() === String(value);
@@ -111,11 +111,11 @@ function lineAt(document: Document.Parsed, path: Path, reading: Reading): number
   return offset === undefined ? null : reading.lineAt(offset);
 }
 
-function spotOf(node: Node | null, path: Path, walk: Walk): Spot {
+function spotOf(node: Node | null, path: Path, walk: Walk): SourceLocation {
   return { line: walk.lineAt(node?.range?.[0] ?? 0), path };
 }
 
-function count(nodes: number, levels: number, { walk, spot }: { readonly walk: Walk; readonly spot: Spot }): void {
+function count(nodes: number, levels: number, { walk, spot }: { readonly walk: Walk; readonly spot: SourceLocation }): void {
   const { limits } = walk;
   walk.nodes += nodes;
   walk.deepest = Math.max(walk.deepest, levels);
@@ -124,7 +124,7 @@ function count(nodes: number, levels: number, { walk, spot }: { readonly walk: W
   if (levels > limits.depth) throw overLimit({ line: spot.line, path: [] }, `more than ${limits.depth} levels`);
 }
 
-function anchored(name: string, read: () => Json, { path }: Spot, walk: Walk): Json {
+function anchored(name: string, read: () => Json, { path }: SourceLocation, walk: Walk): Json {
   walk.anchors.set(name, null);
   const { nodes, deepest } = walk;
   walk.deepest = path.length;
@@ -134,7 +134,7 @@ function anchored(name: string, read: () => Json, { path }: Spot, walk: Walk): J
   return value;
 }
 
-function aliased({ source }: Alias, spot: Spot, walk: Walk): Json {
+function aliased({ source }: Alias, spot: SourceLocation, walk: Walk): Json {
   walk.aliases += 1;
   if (walk.aliases > walk.limits.aliases) throw overLimit(spot, `more than ${walk.limits.aliases} aliases`);
   const target = walk.anchors.get(source);
@@ -168,19 +168,19 @@ function convertMap(map: YAMLMap<Node, Node | null>, path: Path, walk: Walk): Js
 }
 
 /** A key may have a name of its own, or be an alias of a value read before. */
-function keyOf(key: Node | null, spot: Spot, walk: Walk): string {
+function keyOf(key: Node | null, spot: SourceLocation, walk: Walk): string {
   if (isAlias(key)) {
     const value = aliased(key, spot, walk);
-    if (typeof value === "object") throw lost(spot, `the alias *${key.source} cannot be a key`);
+    if (typeof value === "object") throw unexplainedError(spot, `the alias *${key.source} cannot be a key`);
     return String(value);
   }
-  if (!isScalar(key)) throw lost(spot, "a key is a map or a list");
+  if (!isScalar(key)) throw unexplainedError(spot, "a key is a map or a list");
   if (key.anchor !== undefined) anchored(key.anchor, () => scalarJson(key, spot), spot, walk);
   return keyName(key, spot);
 }
 
 /** kubectl takes the last of two values, the API server refuses both, and other readers take the first. */
-function put(entries: Map<string, Entry>, name: string, entry: Entry, spot: Spot): void {
+function put(entries: Map<string, Entry>, name: string, entry: Entry, spot: SourceLocation): void {
   const before = entries.get(name);
   const isOverride = before?.isMerged === true && !entry.isMerged;
   if (before !== undefined && !isOverride && !isDeepStrictEqual(before.value, entry.value))
@@ -203,7 +203,7 @@ function isMergeKey(key: Scalar): boolean {
 }
 
 /** Of several maps in a list, the first counts. */
-function mergedEntries(value: Node | null, spot: Spot, walk: Walk): ReadonlyMap<string, Json> {
+function mergedEntries(value: Node | null, spot: SourceLocation, walk: Walk): ReadonlyMap<string, Json> {
   const read = convert(value, spot.path, walk);
   const entries = new Map<string, Json>();
   for (const source of Array.isArray(read) ? (read as readonly Json[]).toReversed() : [read]) {

@@ -1,25 +1,25 @@
 // The worker thread that parses manifests, so that bad input can't block the main thread.
 import { parentPort } from "node:worker_threads";
-import type { ReadWay } from "../../core/ports/manifests.ts";
+import type { ManifestReadMode } from "../../core/ports/manifests.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { ManifestLimits } from "./limits.ts";
-import { type Asked, linesOf, parseManifest } from "./parse.ts";
-import { withoutValues } from "./unquoted.ts";
+import { type LinesQuery, linesOf, parseManifest } from "./parse.ts";
+import { withoutValues } from "./redact-refusal.ts";
 
 /** With `asked`, the lines of fields are answered, else the documents. */
 export interface Job {
   readonly text: string;
   readonly limits: ManifestLimits;
-  readonly as?: ReadWay;
-  readonly asked?: Asked;
+  readonly as?: ManifestReadMode;
+  readonly asked?: LinesQuery;
 }
 
 parentPort?.on("message", ({ text, limits, asked, as }: Job) => {
   parentPort?.postMessage(asked === undefined ? parsed(text, limits, as) : linesOf(text, limits, asked));
 });
 
-function parsed(text: string, limits: ManifestLimits, as?: ReadWay): ReturnType<typeof parseManifest> {
+function parsed(text: string, limits: ManifestLimits, as?: ManifestReadMode): ReturnType<typeof parseManifest> {
   try {
     const read = parseManifest(text, limits, as);
     return isRefusal(read) ? withoutValues(text, read) : read;

@@ -7,7 +7,7 @@ import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { pageAddress } from "../system/trace-page.ts";
 import { type TraceSystem, type Traces, tracesIn, type WantedTraces } from "../system/trace-search.ts";
-import type { KeptSpan } from "../system/trace-spans.ts";
+import type { StoredSpan } from "../system/trace-spans.ts";
 
 const settings = s.object("Its own settings.", [], {
   page: pageAddress("The address of its page for people, where it is not `url`. `/zipkin/traces/ID` is added to it.", {
@@ -25,7 +25,7 @@ export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
     return isRefusal(known) ? known : null;
   },
   traces: (port) => port,
-  standIn: async () => (await import("./stand-in.ts")).standIn,
+  fakeSystem: async () => (await import("./fake.ts")).fakeZipkin,
 });
 
 function searching(api: JsonApi, page: string | undefined): TraceSystem {
@@ -51,20 +51,20 @@ function searching(api: JsonApi, page: string | undefined): TraceSystem {
 }
 
 function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
-  const { service, operation, attributes, fromMs, untilMs, leastMs, isFailed, most } = wanted;
+  const { service, operation, attributes, fromMs, untilMs, minMs, isFailed, most } = wanted;
   const tags = [...(isFailed ? ["error"] : []), ...Object.entries(attributes).map((tag) => tag.join("="))];
   return {
     serviceName: service,
     ...(operation === null ? {} : { spanName: operation }),
     // In ms, while durations are in µs.
     ...{ endTs: String(untilMs), lookback: String(untilMs - fromMs), limit: String(most) },
-    ...(leastMs === 0 ? {} : { minDuration: String(Math.floor(leastMs * 1_000)) }),
+    ...(minMs === 0 ? {} : { minDuration: String(Math.floor(minMs * 1_000)) }),
     ...(tags.length === 0 ? {} : { annotationQuery: tags.join(" and ") }),
   };
 }
 
 /** Both sides of a call may share one id: the one that was called then stands below the other. */
-function spansOf(trace: readonly Json[]): readonly KeptSpan[] {
+function spansOf(trace: readonly Json[]): readonly StoredSpan[] {
   const shared = new Set(trace.filter((span) => at(span, "shared") === true).map((span) => textAt(span, "id")));
   return trace.map((span) => {
     const [id, parentId] = [textAt(span, "id"), textAt(span, "parentId")];

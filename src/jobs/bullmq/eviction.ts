@@ -11,13 +11,13 @@ const keeping = "noeviction";
  * BullMQ still gets the rest of INFO, which it needs for the version. `report` is called each time an evicting policy
  * is read.
  */
-export function tellEviction(client: Informed, tell: (policy: string) => void): void {
+export function reportEviction(client: Informed, report: (policy: string) => void): void {
   const info = client.info.bind(client);
   const quiet = async (): Promise<string> => {
     const said = await info();
     const policy = policyLine.exec(said)?.[1]?.trim() ?? keeping;
     if (policy === keeping) return said;
-    tell(policy);
+    report(policy);
     return said.replace(policyLine, `maxmemory_policy:${keeping}`);
   };
   // ioredis asks with a callback while it connects.

@@ -1,7 +1,7 @@
 // Opens a BullMQ queue and worker for each job pool, the same way on Redis and on PostgreSQL.
 import type { BackendClasses, Job as BullJob, Queue as BullQueue, IQueueBackend, Worker } from "bullmq";
-import { handsOf, type Lane, lanes } from "../lanes.ts";
-import { type Hint, type Queue, type QueueNeeds, within } from "../queue.ts";
+import { concurrencyOf, type JobPool, jobPools } from "../pools.ts";
+import { type Hint, type Queue, type QueueDeps, within } from "../queue.ts";
 
 export interface BullBackend<B extends IQueueBackend, C> {
   readonly classes: BackendClasses<B, C>;
@@ -25,25 +25,25 @@ const closeWithinMs = 3_000;
 /** After this time, the hints of a dead worker go to others. The jobs that they point to have their own claims. */
 const lockMs = 30_000;
 /** BullMQ keeps a stream of events, which nobody reads here. */
-const mostEvents = 100;
+const maxEvents = 100;
 
-type Lanes<T> = Readonly<Record<Lane, T>>;
+type Lanes<T> = Readonly<Record<JobPool, T>>;
 
 export async function openBullMq<B extends IQueueBackend, C>(
   backend: BullBackend<B, C>,
-  needs: QueueNeeds,
+  needs: QueueDeps,
 ): Promise<Queue> {
   const queues = forEach((lane) => queueOf(backend, lane, needs));
   const workers = forEach((lane) => workerOf(backend, lane, needs));
   const check = (): Promise<void> => within(addWithinMs, "asking the queue", backend.check());
   const close = async (): Promise<void> => {
     // BullMQ would wait forever to close a connection that is reconnecting.
-    const isAway = await check().then(
+    const isDown = await check().then(
       () => false,
       () => true,
     );
     const closing = [
-      ...Object.values(workers).map((worker) => worker.close(isAway)),
+      ...Object.values(workers).map((worker) => worker.close(isDown)),
       ...Object.values(queues).map((queue) => queue.close()),
     ];
     await within(closeWithinMs, "closing the queue", Promise.all(closing)).catch(() => undefined);
@@ -72,8 +72,8 @@ export async function openBullMq<B extends IQueueBackend, C>(
   };
 }
 
-function forEach<T>(make: (lane: Lane) => T): Lanes<T> {
-  return Object.fromEntries(lanes.map((lane) => [lane, make(lane)])) as Record<Lane, T>;
+function forEach<T>(make: (lane: JobPool) => T): Lanes<T> {
+  return Object.fromEntries(jobPools.map((lane) => [lane, make(lane)])) as Record<JobPool, T>;
 }
 
 type Adding = Pick<BullQueue<Hint>, "add" | "addBulk" | "close" | "waitUntilReady">;
@@ -100,10 +100,10 @@ function bulk(hint: Hint, now: number) {
 
 function queueOf<B extends IQueueBackend, C>(
   { classes, producer, prefix }: BullBackend<B, C>,
-  lane: Lane,
-  { log }: QueueNeeds,
+  lane: JobPool,
+  { log }: QueueDeps,
 ): Adding {
-  const streams = { events: { maxLen: mostEvents } };
+  const streams = { events: { maxLen: maxEvents } };
   const queue = new classes.Queue<Hint>(nameOf(lane), { connection: producer, prefix, streams });
   queue.on("error", (error: Error) => log.debug("the queue of jobs had trouble", { lane, says: error.message }));
   return queue;
@@ -111,12 +111,12 @@ function queueOf<B extends IQueueBackend, C>(
 
 function workerOf<B extends IQueueBackend, C>(
   { classes, consumer, prefix }: BullBackend<B, C>,
-  lane: Lane,
-  { log, take, limits }: QueueNeeds,
+  lane: JobPool,
+  { log, take, limits }: QueueDeps,
 ): Pick<Worker<Hint>, "close" | "waitUntilReady"> {
-  const look = ({ data }: BullJob<Hint>): Promise<void> => take(lane, data);
-  const worker = new classes.Worker<Hint>(nameOf(lane), look, {
-    ...{ connection: consumer, prefix, concurrency: handsOf(lane, limits) },
+  const takeHint = ({ data }: BullJob<Hint>): Promise<void> => take(lane, data);
+  const worker = new classes.Worker<Hint>(nameOf(lane), takeHint, {
+    ...{ connection: consumer, prefix, concurrency: concurrencyOf(lane, limits) },
     ...{ lockDuration: lockMs, stalledInterval: lockMs, maxStalledCount: 1, drainDelay: 5 },
     // Retries this soon after an outage, instead of BullMQ's 15 s.
     runRetryDelay: 1_000,
@@ -125,6 +125,6 @@ function workerOf<B extends IQueueBackend, C>(
   return worker;
 }
 
-function nameOf(lane: Lane): string {
+function nameOf(lane: JobPool): string {
   return `countersign-${lane}`;
 }

@@ -1,7 +1,7 @@
 // Runs the BullMQ job queue on PostgreSQL, in its own schema and with tables that BullMQ creates.
 import { createPostgresBackend, type PgPool, runMigrations, withBackend } from "bullmq";
 import pg from "pg";
-import { lanes } from "../lanes.ts";
+import { jobPools } from "../pools.ts";
 import type { QueueSource } from "../queue.ts";
 import { openBullMq } from "./open.ts";
 
@@ -25,7 +25,7 @@ export function postgresQueue({ pool: how, where }: PostgresQueueOptions): Queue
     async open(needs) {
       const pool = new pg.Pool({
         ...how,
-        max: lanes.length + working,
+        max: jobPools.length + working,
         keepAlive: true,
         // Not by `options` while connecting, which PgBouncer does not pass on.
         onConnect: async (client) => {

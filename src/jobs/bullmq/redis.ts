@@ -2,8 +2,8 @@
 import { createRedisBackend, withBackend } from "bullmq";
 import { Cluster, type ClusterOptions, Redis, type RedisOptions } from "ioredis";
 import { type QueueSource, within } from "../queue.ts";
-import { tellEviction } from "./eviction.ts";
-import { hangUp, isSilence } from "./hang-up.ts";
+import { reportEviction } from "./eviction.ts";
+import { forceReconnect, isCommandTimeout } from "./reconnect.ts";
 import { openBullMq } from "./open.ts";
 import type { RedisAddress } from "./redis-address.ts";
 
@@ -41,9 +41,9 @@ export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource 
       };
       try {
         const says = (error: Error): void => needs.log.debug("Redis had trouble", { says: error.message });
-        const heard = { says, evicts };
-        const producer = await connected(keep(made, redisClient(address, adding), heard));
-        const consumer = await connected(keep(made, redisClient(address, fetching), heard));
+        const listeners = { says, evicts };
+        const producer = await connected(trackWithCopies(made, redisClient(address, adding), listeners));
+        const consumer = await connected(trackWithCopies(made, redisClient(address, fetching), listeners));
         const classes = withBackend(createRedisBackend);
         // BullMQ's scripts touch several keys at once: in a cluster they must lie together.
         const before = address.kind === "cluster" ? `{${prefix}}` : prefix;
@@ -51,7 +51,7 @@ export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource 
           try {
             await producer.set(`${before}:alive`, "1", "PX", 60_000);
           } catch (error) {
-            if (isSilence(error)) hangUp(made);
+            if (isCommandTimeout(error)) forceReconnect(made);
             throw error;
           }
         };
@@ -113,28 +113,28 @@ function loginOf({ user, password }: RedisAddress["login"]): { username?: string
   return { ...(user === null ? {} : { username: user }), ...(secret === null ? {} : { password: secret }) };
 }
 
-interface Heard {
+interface Listeners {
   readonly says: (error: Error) => void;
   readonly evicts: (policy: string) => void;
 }
 
 /** Also tracks the copies that BullMQ makes for fetching, so that all can be closed whatever BullMQ waits for. */
-function keep(made: RedisClient[], client: RedisClient, heard: Heard): RedisClient {
-  note(made, client, heard);
+function trackWithCopies(made: RedisClient[], client: RedisClient, listeners: Listeners): RedisClient {
+  note(made, client, listeners);
   if (client instanceof Redis) {
     const copy = client.duplicate.bind(client);
-    client.duplicate = (over) => note(made, copy(over), heard);
+    client.duplicate = (over) => note(made, copy(over), listeners);
   } else {
     const copy = client.duplicate.bind(client);
-    client.duplicate = (...args: Parameters<Cluster["duplicate"]>) => note(made, copy(...args), heard);
+    client.duplicate = (...args: Parameters<Cluster["duplicate"]>) => note(made, copy(...args), listeners);
   }
   return client;
 }
 
-function note<C extends RedisClient>(made: RedisClient[], client: C, { says, evicts }: Heard): C {
+function note<C extends RedisClient>(made: RedisClient[], client: C, { says, evicts }: Listeners): C {
   made.push(client);
   client.on("error", says);
-  tellEviction(client, evicts);
+  reportEviction(client, evicts);
   return client;
 }
 

@@ -1,7 +1,7 @@
 // Reads from the status of an Argo CD or Flux app whether it is in sync, and why not.
 
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { AppRow } from "../../core/kube/app.ts";
+import type { AppRow } from "../../core/kube/gitops-app.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 
 export const isArgo = (app: JsonObject): boolean => textAt(app, "kind") === "Application";

@@ -2,13 +2,13 @@
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { appKinds, type Deployed } from "../../core/kube/app.ts";
+import { appKinds, type Deployed } from "../../core/kube/gitops-app.ts";
 import type { Locator } from "../../core/kube/kube.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { isArgo } from "./app.ts";
 
 /** With more objects the policy is asked about their namespaces instead. */
-const mostObjects = 100;
+const maxObjects = 100;
 
 const kindWord = (kind: string, group: string): string => `${kind.toLowerCase()}${group && `.${group}`}`;
 
@@ -49,7 +49,7 @@ export function listsObject(app: JsonObject, { kind, namespace, name }: Locator)
 /** `anything`: the list of objects says too little, since the revision may bring others. */
 export function deployedBy(app: JsonObject, reach: "listed" | "anything" = "listed"): readonly Deployed[] {
   const objects = inventory(app);
-  if (reach === "listed" && !isRemote(app) && objects.length > 0 && objects.length <= mostObjects) return objects;
+  if (reach === "listed" && !isRemote(app) && objects.length > 0 && objects.length <= maxObjects) return objects;
   const destination =
     textAt(app, "spec", "destination", "namespace") ||
     textAt(app, "spec", "targetNamespace") ||
@@ -103,7 +103,7 @@ function reachOfChild(app: JsonObject): readonly Deployed[] {
   if (isSet(app)) return reachOfSet(app);
   const namespaces = deployedBy(app, "anything");
   const unscoped = inventory(app).filter(({ namespace }) => namespace === null);
-  if (isRemote(app) || unscoped.length === 0 || unscoped.length > mostObjects) return namespaces;
+  if (isRemote(app) || unscoped.length === 0 || unscoped.length > maxObjects) return namespaces;
   return [...namespaces.filter(({ namespace }) => namespace !== null), ...unscoped];
 }
 
@@ -122,7 +122,7 @@ function reachOfSet(set: JsonObject): readonly Deployed[] {
 const namespacesOf = (deployed: readonly Deployed[]): string =>
   [...new Set(deployed.map(({ namespace }) => namespace ?? "the whole cluster"))].sort().join(", ");
 
-export const destinationWords = (app: JsonObject): string =>
+export const formatAppDestination = (app: JsonObject): string =>
   `${namespacesOf(deployedBy(app))}${isRemote(app) ? " (in another cluster)" : ""}`;
 
 /** Empty for an app without children. */

@@ -1,7 +1,7 @@
 // Starts an Argo CD sync operation from a clean state, recognizes it by its token, and stops it.
 
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { appKinds } from "../../core/kube/app.ts";
+import { appKinds } from "../../core/kube/gitops-app.ts";
 import { type Call, requestAnnotation } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 

@@ -3,9 +3,9 @@
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import { type Kind, type Locator, labelsOf } from "../../core/kube/kube.ts";
-import { fits } from "../../core/text/glob.ts";
+import { matchesWildcard } from "../../core/text/glob.ts";
 import { fieldDifferences } from "../diff.ts";
-import { lastAppliedAnnotation, meaningOf } from "../normalise.ts";
+import { lastAppliedAnnotation, normalizeObject } from "../normalise.ts";
 import { onlyOwned, owns } from "../owned-fields.ts";
 import { appRow, healsItself, isArgo, syncsByItself } from "./app.ts";
 
@@ -27,7 +27,7 @@ export function contestedFields(app: JsonObject, { ref, live, after }: Edit): re
   if (optsOut(live) || (after !== null && optsOut(after))) return [];
   if (after === null) return [""];
   const manager = isArgo(app) ? argoManager : app.kind === "HelmRelease" ? "helm-controller" : "kustomize-controller";
-  const changed = new Set(fieldDifferences(meaningOf(live), after).map(({ path }) => path));
+  const changed = new Set(fieldDifferences(normalizeObject(live), after).map(({ path }) => path));
   const ignored = ignoredPaths(app, ref);
   return fieldDifferences(declaredBy(live, manager), after)
     .filter(({ path, before }) => before !== undefined && changed.has(path))
@@ -65,7 +65,7 @@ function declaredBy(live: JsonObject, manager: string): JsonObject {
 function ignoredPaths(app: JsonObject, { kind, name, namespace }: Locator): readonly string[] {
   const object = { kind: kind.kind, group: kind.group, name, namespace: namespace ?? "" };
   const argo = listAt(app, "spec", "ignoreDifferences")
-    .filter((rule) => Object.entries(object).every(([key, value]) => fits(textAt(rule, key) || "*", value)))
+    .filter((rule) => Object.entries(object).every(([key, value]) => matchesWildcard(textAt(rule, key) || "*", value)))
     .flatMap((rule) =>
       listAt(rule, "jqPathExpressions").length + listAt(rule, "managedFieldsManagers").length > 0
         ? [""]

@@ -1,6 +1,6 @@
 // Checks whether the Argo Rollouts controller has done what a verb asked for.
 import { at, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
-import { analysisLines, type RolloutState, rolloutState, standingWords } from "../argo-rollout.ts";
+import { analysisLines, type RolloutState, rolloutState, formatRolloutState } from "../argo-rollout.ts";
 import { imagesOf } from "../history.ts";
 import type { JobStatus } from "../job-status.ts";
 import type { Judge } from "./judge.ts";
@@ -25,7 +25,7 @@ export const argoRollout: Judge = {
   read(rollout, expected) {
     const state = rolloutState(rollout);
     const [kind, words] = verdictOf(rollout, state, expected);
-    const says = [words, standingWords(state), ...analysisLines(rollout)].join(" ").trim();
+    const says = [words, formatRolloutState(state), ...analysisLines(rollout)].join(" ").trim();
     return { kind, done: state.weight, total: 100, says };
   },
 };

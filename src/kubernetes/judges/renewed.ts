@@ -1,7 +1,7 @@
 // Checks whether cert-manager has issued a new certificate.
 // Source: its pkg/controller/certificates/issuing and readiness.
 import { type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
-import { conditionWords, isTrue } from "../cert-manager.ts";
+import { formatCondition, isTrue } from "../cert-manager.ts";
 import type { Judge } from "./judge.ts";
 
 /** The plan keeps this, to compare with. */
@@ -20,7 +20,7 @@ export const renewed: Judge = {
     if (now.revision <= numberAt(before, 0, "revision")) {
       if (now.failedAt === "" || now.failedAt === before.failedAt)
         return { kind: "running", done: 0, total: 2, says: `Waiting for cert-manager to issue ${name}.` };
-      const says = `The renewal of ${name} failed: ${conditionWords(object, "Issuing")}.`;
+      const says = `The renewal of ${name} failed: ${formatCondition(object, "Issuing")}.`;
       return { kind: "failed", done: 0, total: 2, says };
     }
     // One controller counts the revision. Another reads the dates from the Secret, and until then Ready is about the old one.

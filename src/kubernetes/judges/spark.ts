@@ -3,7 +3,7 @@
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { JobStatus } from "../job-status.ts";
-import { errorOf, exitIn, exitWords, hasEnded, isSuspended, stateOf, submissionOf } from "../spark/application.ts";
+import { errorOf, exitIn, formatExit, hasEnded, isSuspended, stateOf, submissionOf } from "../spark/application.ts";
 import type { Judge } from "./judge.ts";
 
 /** `name` is as people type it. `from` is the submission before the write. */
@@ -54,7 +54,7 @@ function run(app: JsonObject, { from, until, name }: JsonObject): Verdict {
 
 function failure(app: JsonObject, name: string): string {
   const exit = exitIn(errorOf(app));
-  return `The run failed${exit === null ? "" : ` with ${exitWords(exit)}`}. To see why: \`/ops diagnose ${name}\``;
+  return `The run failed${exit === null ? "" : ` with ${formatExit(exit)}`}. To see why: \`/ops diagnose ${name}\``;
 }
 
 function suspended(app: JsonObject, { isRestarted, name }: JsonObject): Verdict {

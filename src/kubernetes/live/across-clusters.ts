@@ -2,9 +2,9 @@
 
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Checking } from "../../core/verbs/check.ts";
+import type { CheckContext } from "../../core/verbs/check.ts";
 import { flag } from "../../core/verbs/params.ts";
-import { type InCluster, inClusters } from "./in-clusters.ts";
+import { type ClusterCheckContext, inClusters } from "./in-clusters.ts";
 import { clusterOf } from "./live.ts";
 
 /** A channel's defaults do not apply to these flags. A flag that is left out means all. */
@@ -16,7 +16,7 @@ export const acrossParams = {
 export function targetsAcross(
   clusters: Clusters,
   only: { readonly cluster?: string | undefined; readonly namespace?: string | undefined },
-): readonly Checking["target"][] | Refusal {
+): readonly CheckContext["target"][] | Refusal {
   const named = only.cluster === undefined ? null : clusterOf(clusters, only.cluster);
   if (isRefusal(named)) return named;
   const { namespace } = only;
@@ -25,12 +25,12 @@ export function targetsAcross(
   );
 }
 
-export type ClusterReader = Pick<Checking, "ports" | "person">;
+export type ClusterReader = Pick<CheckContext, "ports" | "person">;
 
 export async function readAcross<T>(
   reader: ClusterReader,
-  targets: readonly Checking["target"][],
-  read: (here: InCluster, missing: (says: string) => void) => Promise<readonly T[]>,
+  targets: readonly CheckContext["target"][],
+  read: (here: ClusterCheckContext, missing: (says: string) => void) => Promise<readonly T[]>,
 ): Promise<{ readonly found: readonly T[]; readonly gaps: readonly string[] }> {
   const each = await Promise.all(
     targets.map(async (target) => {

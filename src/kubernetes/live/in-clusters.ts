@@ -1,18 +1,18 @@
 // Runs a routine check in each cluster of the target, on the objects that the policy lets the requester read.
 
-import { ownTurn } from "../../core/async/turns.ts";
+import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { waitingFor } from "../../core/async/waiting.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import type { Check, Checking, Problem, Verdict } from "../../core/verbs/check.ts";
+import type { Check, CheckContext, Problem, Verdict } from "../../core/verbs/check.ts";
 import { clusterIn, type Target } from "../../core/verbs/params.ts";
-import { listerOf, type Narrowing } from "./list.ts";
+import { listerOf, type ListFilter } from "./list.ts";
 import { clusterOf, type Live } from "./live.ts";
-import { scopeIn } from "./place.ts";
+import { scopeIn } from "./cluster-scope.ts";
 
-export interface InCluster extends Checking {
+export interface ClusterCheckContext extends CheckContext {
   readonly cluster: Cluster;
   readonly namespace: string | null;
   /** The part of the target that is in this cluster. */
@@ -22,16 +22,16 @@ export interface InCluster extends Checking {
 }
 
 /** The context needed to list objects under the policy. */
-export interface Reading extends Pick<InCluster, "cluster" | "namespace" | "scope"> {
-  readonly ports: Pick<Checking["ports"], "checks">;
+export interface ListingContext extends Pick<ClusterCheckContext, "cluster" | "namespace" | "scope"> {
+  readonly ports: Pick<CheckContext["ports"], "checks">;
 }
 
 export const workloadKinds = ["deployments.apps", "statefulsets.apps", "daemonsets.apps", "cronjobs.batch"];
 
 /** Each page holds 500 objects. */
-const mostPages = 60;
+const maxPages = 60;
 
-export function inClusters(check: (here: InCluster) => Promise<readonly Verdict[]>): Check["run"] {
+export function inClusters(check: (here: ClusterCheckContext) => Promise<readonly Verdict[]>): Check["run"] {
   return async (checking) => {
     const { ports, target } = checking;
     const only = clusterIn(target);
@@ -41,13 +41,13 @@ export function inClusters(check: (here: InCluster) => Promise<readonly Verdict[
       const cluster = clusterOf(ports.clusters, name);
       if (isRefusal(cluster)) return [{ unchecked: cluster.message }];
       const gaps: Verdict[] = [];
-      const list: InCluster["list"] = async (...resources) => {
-        const lists = await Promise.all(resources.map((resource) => readable(here, resource)));
+      const list: ClusterCheckContext["list"] = async (...resources) => {
+        const lists = await Promise.all(resources.map((resource) => listReadable(here, resource)));
         const missing = lists.flatMap((one) => one.gaps);
         gaps.push(...missing.map((unchecked) => ({ unchecked })));
         return { items: lists.flatMap(({ items }) => items), isWhole: missing.length === 0 };
       };
-      const here: InCluster = { ...checking, cluster, namespace, scope: scopeIn(cluster, namespace), list };
+      const here: ClusterCheckContext = { ...checking, cluster, namespace, scope: scopeIn(cluster, namespace), list };
       const verdicts = await waitingFor(`the cluster ${name}`, check(here));
       const shown = (text: string): string => `${names.length > 1 ? `${name}: ` : ""}${cluster.hide(text)}`;
       return [...gaps, ...verdicts].map((one) =>
@@ -71,14 +71,14 @@ function hidden({ hide }: Cluster, problem: Problem): Problem {
 }
 
 /** Like `map`, but yields to the event loop so that other commands can run. */
-export async function inTurns<T, R>(items: readonly T[], work: (item: T) => R | Promise<R>): Promise<R[]> {
+export async function mapWithYield<T, R>(items: readonly T[], work: (item: T) => R | Promise<R>): Promise<R[]> {
   const done: R[] = [];
-  for (const item of items) if (done.push(await work(item)) % 200 === 0) await ownTurn();
+  for (const item of items) if (done.push(await work(item)) % 200 === 0) await yieldToEventLoop();
   return done;
 }
 
 /** The flags with which a person would type `get` or `top` here. */
-export const flagsOf = ({ cluster, namespace }: Reading) => ({
+export const flagsOf = ({ cluster, namespace }: ListingContext) => ({
   cluster: cluster.info.name,
   ...(namespace === null ? { allNamespaces: "" } : { namespace }),
 });
@@ -87,19 +87,19 @@ export const flagsOf = ({ cluster, namespace }: Reading) => ({
  * Lists the objects that the policy lets the person both `get` (see that they exist) and `describe` (see their
  * content).
  */
-export async function readable(
-  here: Reading,
+export async function listReadable(
+  here: ListingContext,
   resource: string,
-  only: Narrowing = {},
+  only: ListFilter = {},
 ): Promise<{ items: Live[]; gaps: string[] }> {
   const { checks } = here.ports;
   const [kind = "", group] = resource.split(".");
   const denied = checks.denies("get", [here.scope], { ...flagsOf(here), kind });
   if (denied !== null) return { items: [], gaps: [`${kind}: ${denied}`] };
-  const list = await listerOf(here.cluster, here.namespace, { mostPages, keep: kind === "pods" ? slimPod : slim });
+  const list = await listerOf(here.cluster, here.namespace, { maxPages, keep: kind === "pods" ? slimPod : slim });
   if (isRefusal(list)) return { items: [], gaps: [list.message] };
   const { items, gaps } = await list(group === undefined ? `${kind}.` : resource, only);
-  const denials = await inTurns(items, ({ ref }) => checks.denies("describe", [{ kind: "object", object: ref }]));
+  const denials = await mapWithYield(items, ({ ref }) => checks.denies("describe", [{ kind: "object", object: ref }]));
   return {
     items: items.filter((_, index) => denials[index] === null),
     gaps: [...gaps, ...[...new Set(denials)].flatMap((one) => (one === null ? [] : [`${kind}: ${one}`]))],

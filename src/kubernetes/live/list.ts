@@ -1,6 +1,6 @@
 // Lists all objects of a kind that the person may list, and reports what could not be read.
 
-import { severalAtOnce } from "../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Cluster, ListQuery } from "../../core/ports/clusters.ts";
@@ -17,30 +17,30 @@ export interface Listed {
 /** Lists by `resource.group`. A kind that is not installed gives no items and no gaps. */
 export type Lister = (
   resource: string,
-  only?: Narrowing & { readonly namespaces?: readonly (string | null)[] },
+  only?: ListFilter & { readonly namespaces?: readonly (string | null)[] },
 ) => Promise<Listed>;
 
-export type Narrowing = Partial<Pick<Query, "labelSelector" | "fieldSelector" | "outline" | "keep">>;
+export type ListFilter = Partial<Pick<Query, "labelSelector" | "fieldSelector" | "outline" | "keep">>;
 
-interface Reach {
-  readonly mostPages: number;
+interface ListLimits {
+  readonly maxPages: number;
   /** Reduces each object to the part that is held in memory. */
   readonly keep: (object: KubeObject) => KubeObject;
 }
 
-type Query = ListQuery & Reach;
+type Query = ListQuery & ListLimits;
 
 const limit = 500;
-const usual: Reach = { mostPages: 10, keep: (object) => object };
+const defaultLimits: ListLimits = { maxPages: 10, keep: (object) => object };
 /** If the person may not list a kind cluster-wide, each namespace costs one call. */
-const mostNamespaces = 30;
+const maxNamespaces = 30;
 const atOnce = 4;
 
-export function isWholeAt({ ref }: Live, ...lists: readonly Listed[]): boolean {
+export function isFullyListed({ ref }: Live, ...lists: readonly Listed[]): boolean {
   return lists.every(({ whole }) => whole.includes(null) || whole.includes(ref.namespace));
 }
 
-export async function listerOf(cluster: Cluster, scope: string | null, reach = usual): Promise<Lister | Refusal> {
+export async function listerOf(cluster: Cluster, scope: string | null, reach = defaultLimits): Promise<Lister | Refusal> {
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
   return async (resource, { namespaces = [scope], ...selector } = {}) => {
@@ -55,7 +55,7 @@ async function listEach(
   query: Omit<Query, "namespace">,
   namespaces: readonly (string | null)[],
 ): Promise<Listed> {
-  const lists = await severalAtOnce(namespaces, atOnce, (namespace) => listPages(cluster, { ...query, namespace }));
+  const lists = await mapConcurrently(namespaces, atOnce, (namespace) => listPages(cluster, { ...query, namespace }));
   return {
     items: lists.flatMap(({ items }) => items),
     gaps: lists.flatMap(({ gaps }) => gaps),
@@ -65,9 +65,9 @@ async function listEach(
 
 async function listPages(cluster: Cluster, query: Query): Promise<Listed> {
   const items: Live[] = [];
-  const { mostPages, keep, ...first } = query;
+  const { maxPages, keep, ...first } = query;
   let asked = first;
-  for (let count = 0; count < mostPages; count++) {
+  for (let count = 0; count < maxPages; count++) {
     const page = await cluster.list(asked);
     if (isRefusal(page)) return afterRefusal(cluster, query, page);
     for (const object of page.items) {
@@ -91,7 +91,7 @@ async function afterRefusal(cluster: Cluster, query: Query, { code, message, hin
   if (code !== "cluster-forbids" || query.namespace !== null || !query.kind.namespaced) return nothing;
   const names = await cluster.namespaces();
   if (isRefusal(names)) return nothing;
-  const some = await listEach(cluster, query, names.slice(0, mostNamespaces));
+  const some = await listEach(cluster, query, names.slice(0, maxNamespaces));
   if (some.whole.length === 0) return nothing;
   return { ...some, gaps: [`${what} outside ${some.whole.join(", ")}: you may not list them in all namespaces.`] };
 }

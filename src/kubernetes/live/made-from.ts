@@ -5,7 +5,7 @@ import { apiVersionOf, collectionPath, fieldManager, type Kind, type ObjectRef }
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { Asking } from "../../core/verbs/context.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { clusterOf, type Live, readLive } from "./live.ts";
 
 export interface Origin extends Live {
@@ -18,7 +18,7 @@ export interface Content {
 }
 
 /** The name must fit in a label value, because each pod carries it as one. */
-const longestName = 63;
+const maxNameLength = 63;
 /** How long work without a deadline of its own is watched. */
 export const runsWithinMs = 6 * 3_600_000;
 
@@ -35,12 +35,12 @@ export async function readOrigin(clusters: Clusters, target: ObjectRef, kind: st
 export function creationFrom(
   { ref, makes: kind }: Origin,
   { metadata, spec }: Content,
-  { requestId }: Asking,
+  { requestId }: CommandContext,
 ): ObjectChange {
   const { cluster, namespace } = ref;
   // The name includes the request id, so a second attempt is refused as already existing.
   const suffix = requestId ?? "manual";
-  const name = `${ref.name.slice(0, longestName - suffix.length - 1).replace(/[.-]+$/, "")}-${suffix}`;
+  const name = `${ref.name.slice(0, maxNameLength - suffix.length - 1).replace(/[.-]+$/, "")}-${suffix}`;
   return {
     kind: "object",
     object: { cluster, kind, namespace, name, uid: "" },

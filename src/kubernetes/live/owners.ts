@@ -1,17 +1,17 @@
 // Reads the GitOps app that an object names as its owner, and the app's source, with the person's own rights.
 
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { appKinds } from "../../core/kube/app.ts";
+import { appKinds } from "../../core/kube/gitops-app.ts";
 import type { Kind, KubeObject, Locator } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { isArgo, safeLine } from "../gitops/app.ts";
-import { type Claim, isName } from "../gitops/claims.ts";
+import { type Claim, isName } from "../gitops/claimed-owners.ts";
 import { listsObject } from "../gitops/deployed.ts";
 import type { Live } from "./live.ts";
 
 /** Where Argo CD's manifests install it. */
-const usualNamespace = "argocd";
+const defaultArgoNamespace = "argocd";
 
 type Wanted = Pick<Locator, "namespace" | "name"> & Pick<Kind, "group" | "kind">;
 
@@ -48,7 +48,7 @@ export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator
   const kind = kinds.find((one) => one.group === group && one.resource === resource);
   if (kind === undefined) return null;
   const { name, namespace } = claim;
-  const first = await cluster.read({ cluster: owned.cluster, kind, namespace: namespace ?? usualNamespace, name });
+  const first = await cluster.read({ cluster: owned.cluster, kind, namespace: namespace ?? defaultArgoNamespace, name });
   if (first !== null && !isRefusal(first) && listsObject(first, owned)) return liveOf(cluster, kind, first);
   if (namespace !== null) return isRefusal(first) ? first : null;
   const all = await cluster.list({ kind, namespace: null, fieldSelector: `metadata.name=${name}`, limit: 50 });
@@ -58,28 +58,28 @@ export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator
 }
 
 /** The repository and the path at which the app's objects are changed. */
-export async function sourceWords(cluster: Cluster, { object, ref }: Live): Promise<string> {
+export async function readSourceText(cluster: Cluster, { object, ref }: Live): Promise<string> {
   const spec = mapAt(object, "spec");
   if (isArgo(object)) {
     const sources =
       listAt(spec, "sources").length > 0
         ? listAt(spec, "sources")
         : [at(spec, "sourceHydrator", "drySource") ?? spec.source];
-    return sources.map((one) => placeWords(textAt(one, "repoURL"), one, textAt(one, "targetRevision"))).join(" and ");
+    return sources.map((one) => formatSource(textAt(one, "repoURL"), one, textAt(one, "targetRevision"))).join(" and ");
   }
   const holder = at(spec, "chart", "spec") ?? spec;
   const named = at(holder, "sourceRef") ?? spec.chartRef;
   const [kind, name] = [textAt(named, "kind"), textAt(named, "name")];
   const namespace = textAt(named, "namespace") || ref.namespace;
   const source = (await readIfPossible(cluster, { group: "source.toolkit.fluxcd.io", kind, namespace, name }))?.object;
-  return placeWords(
+  return formatSource(
     textAt(source, "spec", "url") || `${kind} ${namespace}/${name}`,
     holder,
     Object.values(mapAt(source, "spec", "ref")).join(" "),
   );
 }
 
-function placeWords(repository: string, source: Json | undefined, revision: string): string {
+function formatSource(repository: string, source: Json | undefined, revision: string): string {
   const inside = textAt(source, "chart") ? `chart ${textAt(source, "chart")}` : `path ${textAt(source, "path") || "."}`;
   return safeLine(`${repository} (${inside}${revision && `, at ${revision}`})`).replaceAll("`", "'");
 }

@@ -9,13 +9,13 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { podsOf } from "../pod-names.ts";
 
-export interface Told {
+export interface CollectedSignals {
   readonly signals: readonly Signalled[];
   readonly unread: readonly string[];
 }
 
 /** The cluster is read in parallel, so the whole answer is ready within three seconds. */
-const mostMs = 2_500;
+const timeoutMs = 2_500;
 /** Anything older is unlikely to be the cause of a current problem. */
 const backMs = 3_600_000;
 const maxUnknown = 3;
@@ -24,11 +24,11 @@ export async function signalsAbout(
   { systems, clock }: Pick<Ports, "systems" | "clock">,
   target: Target,
   { cluster, zone }: { readonly cluster: string; readonly zone: string },
-): Promise<Told> {
+): Promise<CollectedSignals> {
   const untilMs = clock.now();
   const place = { ...placeOf(target), cluster, zone, fromMs: untilMs - backMs, untilMs };
   const over = new AbortController();
-  const late = clock.wait(mostMs, over.signal).then(() => null);
+  const late = clock.wait(timeoutMs, over.signal).then(() => null);
   const servers = systems.signals().filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
   const asked = await Promise.all(servers.map((server) => askOne(server, place, late)));
   over.abort();
@@ -39,7 +39,7 @@ async function askOne(
   { signals, title, system }: SignalServer,
   place: SignalPlace,
   late: Promise<null>,
-): Promise<Told> {
+): Promise<CollectedSignals> {
   const found = await waitingFor(title, Promise.race([signals.about(place), late]));
   if (found === null) return { signals: [], unread: [`${title} did not answer in time.`] };
   if (isRefusal(found)) return { signals: [], unread: [found.message] };

@@ -4,7 +4,7 @@ import { sparkAmount } from "./memory.ts";
 import type { PodSize, RunSize } from "./size.ts";
 
 /** The JVM says when the heap is full. The kernel kills a pod whose memory outside the heap does not fit. */
-export type Short = "heap" | "overhead";
+export type MemoryShortage = "heap" | "overhead";
 
 export interface Advice {
   /** For `spark rerun`. */
@@ -15,16 +15,16 @@ export interface Advice {
 }
 
 /** A failed run shows only that it needs more, not how much. Doubling finds it in few runs. */
-export function adviceFor(role: Role, short: Short, size: PodSize): Advice {
+export function adviceFor(role: Role, shortage: MemoryShortage, size: PodSize): Advice {
   // Under a memoryLimit the pod had more than its overhead.
-  const had = short === "heap" ? size.heap : size.overhead + Math.max(0, size.limit - size.request);
+  const had = shortage === "heap" ? size.heap : size.overhead + Math.max(0, size.limit - size.request);
   const wanted = Math.max(1, Math.ceil((2 * had) / 256)) * 256;
   const amount = sparkAmount(wanted);
   const sum = `2 × ${sparkAmount(had)}${wanted === 2 * had ? "" : ", rounded up to a multiple of 256m"}`;
   return {
     amount,
-    flags: `--${role}-${short === "heap" ? "memory" : "overhead"} ${amount}`,
-    formula: `Advice: ${role} ${short} = ${sum} = ${amount}.`,
+    flags: `--${role}-${shortage === "heap" ? "memory" : "overhead"} ${amount}`,
+    formula: `Advice: ${role} ${shortage} = ${sum} = ${amount}.`,
   };
 }
 

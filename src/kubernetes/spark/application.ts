@@ -56,7 +56,7 @@ export function exitIn(text: string): Exit | null {
   return code === undefined ? null : { exitCode: Number(code), reason };
 }
 
-export const exitWords = ({ exitCode, reason }: Exit): string =>
+export const formatExit = ({ exitCode, reason }: Exit): string =>
   `exit code ${exitCode}${reason === "" || reason === "Error" ? "" : ` (${reason})`}`;
 
 /** The name of the schedule that made it; "" where none did. */

@@ -85,7 +85,7 @@ interface TlsQuestion {
 
 /** Without `sslmode`, the certificate and host name are verified, unless the database is on this machine. */
 function tlsOf({ given, host, name, caFile }: TlsQuestion): ConnectionOptions | null {
-  const mode = modeOf(given.get("sslmode") ?? (isHere(host) ? "disable" : "verify-full"), name);
+  const mode = modeOf(given.get("sslmode") ?? (isLocalHost(host) ? "disable" : "verify-full"), name);
   if (mode === "disable") return null;
   const caFrom = given.get("sslrootcert") ?? caFile;
   const ca = caFrom === null ? null : contentsOf(caFrom, "its CA's certificate", name);
@@ -118,7 +118,7 @@ function modeOf(text: string, name: string): SslMode {
 }
 
 /** A socket in the file system, or the loopback. */
-function isHere(host: string): boolean {
+function isLocalHost(host: string): boolean {
   return (
     host.startsWith("/") || host === "localhost" || host === "::1" || (isIP(host) === 4 && host.startsWith("127."))
   );

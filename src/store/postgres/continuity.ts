@@ -1,8 +1,8 @@
 // Detects that PostgreSQL lost audit records that this process saw, as after a failover to a lagging standby.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import type { Loss } from "../store-on.ts";
-import type { AuditHead } from "../under-way.ts";
+import type { AuditLoss } from "../store-on.ts";
+import type { AuditHead } from "../backend.ts";
 import type { Round } from "./round.ts";
 
 export class Continuity {
@@ -17,7 +17,7 @@ export class Continuity {
     if (client !== this.#client && known !== null && !(await holds(round, known))) {
       // The caller decides what follows. The next round starts from the log as it is.
       this.#known = null;
-      throw new WentBack(known, round.head);
+      throw new AuditRecordsLost(known, round.head);
     }
     this.#client = client;
     this.#known = round.head;
@@ -28,8 +28,8 @@ export class Continuity {
   }
 }
 
-export class WentBack extends StoreUnavailable {
-  readonly loss: Loss;
+export class AuditRecordsLost extends StoreUnavailable {
+  readonly loss: AuditLoss;
 
   constructor(known: AuditHead, { size }: AuditHead) {
     const why = `the database lost audit log entries: it held ${known.size}, and holds ${size} without the last of them`;

@@ -1,8 +1,8 @@
 // Handles the ways PostgreSQL differs from SQLite: column types, parameter placeholders and numeric results.
 import { PostgresAdapter, PostgresIntrospector, PostgresQueryCompiler } from "kysely";
-import type { Spoken } from "../dialect.ts";
+import type { DialectParts } from "../dialect.ts";
 
-export const postgres: Spoken = {
+export const postgres: DialectParts = {
   createAdapter: () => new PostgresAdapter(),
   createIntrospector: (db) => new PostgresIntrospector(db),
   createQueryCompiler: () => new PostgresQueryCompiler(),

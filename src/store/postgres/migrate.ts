@@ -1,13 +1,13 @@
 // Applies the pending migrations to PostgreSQL: one replica at a time, and each in its own transaction.
 import type { Client } from "pg";
-import type { Statement } from "../messages.ts";
+import type { Statement } from "../worker-messages.ts";
 import { checkKnown, type Migration } from "../migrate.ts";
 import { tablesIn } from "./dialect.ts";
 import { command, send, sendOne } from "./send.ts";
 
 /** "counters" in ASCII: any number that no other program takes in this database. */
 const lockNumber = "7165066875049337459";
-const patience: readonly Statement[] = [
+const timeouts: readonly Statement[] = [
   command("SET LOCAL lock_timeout = '60s'"),
   command("SET LOCAL statement_timeout = 0"),
   command("SET LOCAL idle_in_transaction_session_timeout = '60s'"),
@@ -18,8 +18,8 @@ const table = command(
 );
 
 /** Holds the lock until the transaction of `client` ends; others that migrate or move wait. */
-export async function beginAlone(client: Client): Promise<void> {
-  await send(client, [command("BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE"), ...patience, take]);
+export async function beginWithMigrationLock(client: Client): Promise<void> {
+  await send(client, [command("BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE"), ...timeouts, take]);
 }
 
 /** Names that are still to be applied, in order. Throws when the database was written by a newer version. */
@@ -44,7 +44,7 @@ export async function migrateOn(client: Client, list: readonly Migration[], now:
 
 async function applyNext(client: Client, list: readonly Migration[], now: number): Promise<string | null> {
   try {
-    await beginAlone(client);
+    await beginWithMigrationLock(client);
     const [next] = await pendingOn(client, list);
     if (next === undefined) {
       await send(client, [command("ROLLBACK")]);

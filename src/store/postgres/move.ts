@@ -1,13 +1,13 @@
 // Copies the SQLite store into an empty PostgreSQL database in one transaction, and verifies that both match.
 import { createHash } from "node:crypto";
 import type { Client } from "pg";
-import type { StoredTable } from "../at-rest.ts";
-import type { Row, SqlValue, Statement } from "../messages.ts";
+import type { StoredTable } from "../offline.ts";
+import type { Row, SqlValue, Statement } from "../worker-messages.ts";
 import { migrations } from "../migrations/index.ts";
-import { linesOn, rowsOn } from "./at-rest.ts";
-import { beginAlone, migrateOn } from "./migrate.ts";
+import { linesOn, rowsOn } from "./offline.ts";
+import { beginWithMigrationLock, migrateOn } from "./migrate.ts";
 import { command, send } from "./send.ts";
-import { alone, type PostgresOptions } from "./single-connection.ts";
+import { withOwnConnection, type PostgresOptions } from "./single-connection.ts";
 
 export interface Move {
   readonly tables: readonly StoredTable[];
@@ -26,9 +26,9 @@ const rowsAtOnce = 500;
 /** Others that migrate or start on the database wait meanwhile. Throws what the database says; then nothing was kept. */
 export function moveInto(options: Pick<PostgresOptions, "settings" | "name" | "local">, move: Move): Promise<Moved> {
   const { where } = options.settings.address;
-  return alone(options, async (client) => {
+  return withOwnConnection(options, async (client) => {
     await migrateOn(client, migrations, move.now);
-    await beginAlone(client);
+    await beginWithMigrationLock(client);
     const moved = await within(client, move, where);
     await send(client, [command(moved.kind === "moved" ? "COMMIT" : "ROLLBACK")]);
     return moved;

@@ -4,26 +4,26 @@ import type { RandomBytes } from "../../core/ids.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
 import { databaseOn } from "../dialect.ts";
-import type { Statement, StatementResult } from "../messages.ts";
+import type { Statement, StatementResult } from "../worker-messages.ts";
 import { migrations } from "../migrations/index.ts";
-import { keyOfStore } from "../same-key.ts";
-import { type Loss, type StoreOptions, storeOn } from "../store-on.ts";
-import type { AuditHead } from "../under-way.ts";
+import { keyOfStore } from "../key-fingerprint.ts";
+import { type AuditLoss, type StoreOptions, storeOn } from "../store-on.ts";
+import type { AuditHead } from "../backend.ts";
 import type { Address } from "./address.ts";
-import { hasRequestsOn, holdsRecord, storedHeadOn } from "./at-rest.ts";
+import { hasRequestsOn, holdsRecord, storedHeadOn } from "./offline.ts";
 import { askOn, type DatabaseClock, startClock } from "./clock.ts";
 import { postgres } from "./dialect.ts";
-import { examineDatabase } from "./examine.ts";
+import { inspectDatabase } from "./inspect.ts";
 import { faultOf } from "./faults.ts";
-import { Lane } from "./lane.ts";
-import { lookUpOn } from "./look-up.ts";
+import { WriteQueue } from "./write-queue.ts";
+import { commitLookUpOn } from "./commit-outcome.ts";
 import { migrateOn } from "./migrate.ts";
 import { send, sendOne } from "./send.ts";
 import type { PostgresSettings } from "./session.ts";
 import { poolConfig } from "./settings.ts";
-import { alone, ended, type PostgresOptions } from "./single-connection.ts";
+import { withOwnConnection, closeWithTimeout, type PostgresOptions } from "./single-connection.ts";
 
-export interface ReachedDatabase {
+export interface ConnectedDatabase {
   /** The database's time: the one that counts for every replica. */
   readonly clock: DatabaseClock;
   /** `host:port/database`. */
@@ -47,19 +47,19 @@ export interface OpenOnPostgres extends StoreOptions {
 }
 
 /** Throws `StoreUnavailable` with a message for the admin. */
-export async function reachDatabase(options: PostgresOptions): Promise<ReachedDatabase> {
+export async function connectDatabase(options: PostgresOptions): Promise<ConnectedDatabase> {
   const { settings, local, log } = options;
-  const { refusal, fsync } = await examineDatabase(options);
+  const { refusal, fsync } = await inspectDatabase(options);
   if (refusal !== null) throw new StoreUnavailable(refusal);
   if (!fsync) log.warn("the database runs with fsync = off: a crash of its machine loses committed data");
   const reads = poolOn(settings, { max: Math.max(1, settings.connections - 1), pipeline: false }, log);
   const clock = await startClock(askOn(reads), local, log).catch(async (error: unknown) => {
-    await ended(reads, local);
+    await closeWithTimeout(reads, local);
     throw faultOf(error, settings.address.where);
   });
   let closing: Promise<void> | null = null;
   const close = (): Promise<void> => {
-    closing ??= clock.close().then(() => ended(reads, local));
+    closing ??= clock.close().then(() => closeWithTimeout(reads, local));
     return closing;
   };
   return {
@@ -90,7 +90,7 @@ interface Opening extends OpenOnPostgres {
 async function openOn(options: PostgresOptions, { reads, close, ...how }: Opening): Promise<Store> {
   const { settings, local, log } = options;
   const { where } = settings.address;
-  const key = await alone(options, async (client) => {
+  const key = await withOwnConnection(options, async (client) => {
     const done = await migrateOn(client, migrations, how.clock.now()).catch((error: unknown) => {
       throw rightsMissing(error, settings.address) ?? error;
     });
@@ -99,12 +99,12 @@ async function openOn(options: PostgresOptions, { reads, close, ...how }: Openin
   });
   const sealer = { key, random: how.random };
   const pool = poolOn(settings, { max: 1, pipeline: true }, log);
-  const lookUp = lookUpOn({ pool, clock: local, tries: 4, pauseMs: 500 });
-  const wentBack = (loss: Loss): void => how.wentBack?.(loss);
-  const writer = new Lane({ pool, where, log, lookUp, wentBack });
+  const lookUp = commitLookUpOn({ pool, clock: local, tries: 4, pauseMs: 500 });
+  const wentBack = (loss: AuditLoss): void => how.wentBack?.(loss);
+  const writer = new WriteQueue({ pool, where, log, lookUp, wentBack });
   const database = databaseOn((statement) => readOn(reads, statement, where), postgres);
   const end = async (): Promise<void> => {
-    await ended(pool, local);
+    await closeWithTimeout(pool, local);
     await close();
   };
   // Space that is freed is overwritten by the server's own vacuum, in its own time.

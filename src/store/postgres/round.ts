@@ -1,13 +1,13 @@
 // One PostgreSQL transaction (a round), in which several units of work run in turn and are committed together.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import type { Statement, StatementResult } from "../messages.ts";
-import type { AuditHead } from "../under-way.ts";
+import type { Statement, StatementResult } from "../worker-messages.ts";
+import type { AuditHead } from "../backend.ts";
 import { faultOf } from "./faults.ts";
-import { command, send, together } from "./send.ts";
+import { command, send, corked } from "./send.ts";
 
 /** The facts that show afterwards whether a round was committed. */
-export interface Evidence {
+export interface CommitEvidence {
   /** The round's own transaction, as `pg_xact_status` knows it. */
   readonly transaction: string;
   /** The newest record that it appended; null when it appended none. */
@@ -18,10 +18,10 @@ export interface Evidence {
  * The first statement locks the audit log's head row until the transaction ends, so only one replica writes at a time.
  * It also turns `synchronous_commit` on if it is off; stronger settings, for standbys, stay as they are.
  */
-const lockLane = command(`SELECT size, hash, pg_current_xact_id()::text AS transaction,
+const lockAuditHead = command(`SELECT size, hash, pg_current_xact_id()::text AS transaction,
     CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) END AS durable
   FROM audit_head WHERE id = 1 FOR UPDATE`);
-export const beginLane: readonly Statement[] = [command("BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE"), lockLane];
+export const beginWrite: readonly Statement[] = [command("BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE"), lockAuditHead];
 
 export class Round {
   readonly #client: PoolClient;
@@ -45,7 +45,7 @@ export class Round {
 
   /** Throws `StoreUnavailable` if it does not get the write lock in time. The connection is then unusable. */
   static async begin(client: PoolClient, where: string): Promise<Round> {
-    const began = await send(client, beginLane).catch((error: unknown) => {
+    const began = await send(client, beginWrite).catch((error: unknown) => {
       throw faultOf(error, where);
     });
     const row = began.at(-1)?.rows[0];
@@ -78,7 +78,7 @@ export class Round {
     return this.#why;
   }
 
-  get evidence(): Evidence {
+  get evidence(): CommitEvidence {
     const { size, hash } = this.#head;
     const record = size === this.#began.size ? null : { seq: size - 1, hash };
     return { transaction: this.#transaction, record };
@@ -103,7 +103,7 @@ export class Round {
     this.#pending = [];
     this.#isUntouched = false;
     // One after the other on the wire, without waiting in between.
-    const [before, mine] = await together(this.#client, () =>
+    const [before, mine] = await corked(this.#client, () =>
       Promise.allSettled([send(this.#client, pending), send(this.#client, statements)]),
     );
     if (before.status === "rejected") {

@@ -1,6 +1,6 @@
 // Sends pipelined statements on one PostgreSQL connection, and checks how many rows each one changed.
 import type { Client } from "pg";
-import type { Row, Statement, StatementResult } from "../messages.ts";
+import type { Row, Statement, StatementResult } from "../worker-messages.ts";
 import { numbered } from "./dialect.ts";
 import { Conflict } from "./faults.ts";
 
@@ -27,7 +27,7 @@ function preparedOf(sql: string): { readonly text: string; readonly name?: strin
  * Throws the first error, or `Conflict`.
  */
 export async function send(client: Client, statements: readonly Statement[]): Promise<readonly StatementResult[]> {
-  const settled = await together(client, () => Promise.allSettled(statements.map((one) => sendOne(client, one))));
+  const settled = await corked(client, () => Promise.allSettled(statements.map((one) => sendOne(client, one))));
   return settled.map((one, index) => {
     if (one.status === "rejected") throw one.reason;
     const { mustChange, sql } = statements[index] ?? {};
@@ -38,7 +38,7 @@ export async function send(client: Client, statements: readonly Statement[]): Pr
 }
 
 /** Corks the socket so that the statements leave in one write. pg would write each separately. */
-export function together<T>({ connection: { stream } }: Pick<Client, "connection">, sending: () => T): T {
+export function corked<T>({ connection: { stream } }: Pick<Client, "connection">, sending: () => T): T {
   stream.cork();
   try {
     return sending();

@@ -15,13 +15,13 @@ export interface PostgresOptions {
   readonly log: Log;
 }
 
-const goodbyeMs = 2_000;
+const closeTimeoutMs = 2_000;
 
 /** Start-up does much at once, and a busy process must not be mistaken for a database that is down. */
 const firstConnectionMs = 10_000;
 
 /** Runs `work` on its own connection with long timeouts, for inspecting, migrating and moving. */
-export async function alone<T>(
+export async function withOwnConnection<T>(
   { settings, name, local }: Pick<PostgresOptions, "settings" | "name" | "local">,
   work: (client: pg.Client) => Promise<T>,
 ): Promise<T> {
@@ -38,19 +38,19 @@ export async function alone<T>(
     await client.connect();
     await beginSession(client, { ...patient, connectWithinMs: firstWithinMs });
   } catch (error) {
-    await ended(client, local);
+    await closeWithTimeout(client, local);
     throw cannotConnect(error, address, name);
   }
   try {
     return await work(client);
   } finally {
-    await ended(client, local);
+    await closeWithTimeout(client, local);
   }
 }
 
 /** Does not wait for an unanswered close: the sockets end with the process. */
-export async function ended(what: { end(): Promise<void> }, clock: Pick<LocalClock, "wait">): Promise<void> {
+export async function closeWithTimeout(what: { end(): Promise<void> }, clock: Pick<LocalClock, "wait">): Promise<void> {
   const stop = new AbortController();
   const end = what.end().catch(() => undefined);
-  await Promise.race([end.finally(() => stop.abort()), clock.wait(goodbyeMs, stop.signal)]);
+  await Promise.race([end.finally(() => stop.abort()), clock.wait(closeTimeoutMs, stop.signal)]);
 }

@@ -2,8 +2,8 @@
 // On failure it rolls back to its own savepoint, or rolls back the round if it was the first in it.
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import { type Database, databaseOn } from "../dialect.ts";
-import type { Statement, StatementResult } from "../messages.ts";
-import type { AuditHead, Transaction } from "../under-way.ts";
+import type { Statement, StatementResult } from "../worker-messages.ts";
+import type { AuditHead, Transaction } from "../backend.ts";
 import { postgres } from "./dialect.ts";
 import type { Round } from "./round.ts";
 import { command } from "./send.ts";
@@ -12,7 +12,7 @@ const enter = command("SAVEPOINT work");
 const leave = command("RELEASE SAVEPOINT work");
 const takeBack = command("ROLLBACK TO SAVEPOINT work");
 
-export class Work implements Transaction {
+export class UnitOfWork implements Transaction {
   readonly wrote = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
   readonly #round: Round;
   #kept: Statement[] = [];

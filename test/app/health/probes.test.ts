@@ -2,20 +2,20 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { probesOf, type Watched } from "../../../src/app/health/probes.ts";
-import type { Refusing } from "../../../src/core/parts.ts";
+import { probesOf, type ProbeSources } from "../../../src/app/health/probes.ts";
+import type { ChangeBlockers } from "../../../src/core/components.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { manualClock, temporaryStore } from "../../store/samples.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 import { pause } from "../../support/pause.ts";
 
 const now = 1_800_000_000_000;
-const nothingRefused: Refusing = {
+const nothingRefused: ChangeBlockers = {
   ...{ record: () => null, checkpoints: () => null, clock: () => null, store: () => null, restart: () => null },
 };
 const because = (message: string) => () => refuse("audit-unavailable", message, "");
 
-function watched(more: Partial<Watched>): Watched {
+function watched(more: Partial<ProbeSources>): ProbeSources {
   return {
     store: {
       settings: { get: async () => null },
@@ -23,7 +23,7 @@ function watched(more: Partial<Watched>): Watched {
       transact: async () => {
         throw new Error("nothing is written where nothing failed");
       },
-    } as unknown as Watched["store"],
+    } as unknown as ProbeSources["store"],
     lastCommitFailed: () => false,
     oldestDueJob: async () => null,
     queue: () => ({ kind: "none" }),
@@ -39,7 +39,7 @@ function watched(more: Partial<Watched>): Watched {
   };
 }
 
-async function away(more: Partial<Watched>): Promise<readonly string[]> {
+async function away(more: Partial<ProbeSources>): Promise<readonly string[]> {
   const looked = await Promise.all(
     probesOf(watched(more), ["production"]).map(async ({ kind, look }) => ({
       kind,
@@ -49,16 +49,16 @@ async function away(more: Partial<Watched>): Promise<readonly string[]> {
   return looked.filter(({ says }) => says !== null).map(({ kind }) => kind);
 }
 
-const oldest = (ageMs: number): Partial<Watched> => ({
+const oldest = (ageMs: number): Partial<ProbeSources> => ({
   store: {
     ...watched({}).store,
     outbox: { backlog: async () => ({ count: 1, oldestCreatedAt: now - ageMs }) },
-  } as unknown as Watched["store"],
+  } as unknown as ProbeSources["store"],
 });
 
 const gone = { kind: "away", what: "Redis", says: "ECONNREFUSED" } as const;
 
-const cases: readonly (readonly [string, Partial<Watched>, readonly string[]])[] = [
+const cases: readonly (readonly [string, Partial<ProbeSources>, readonly string[]])[] = [
   ["all is well", {}, []],
   ["a job that is due for a moment", { oldestDueJob: async () => now - 59_000 }, []],
   ["a job that nobody takes up", { oldestDueJob: async () => now - 61_000 }, ["jobs"]],

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setImmediate as turn } from "node:timers/promises";
-import { systemsLook } from "../../../src/app/health/systems.ts";
+import { systemsProbe } from "../../../src/app/health/systems.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 
 test("each is asked once a minute, a fault counts as no answer, and a slow one holds nobody up", async () => {
@@ -19,7 +19,7 @@ test("each is asked once a minute, a fault counts as no answer, and a slow one h
     { called: "access target github", examine: asksGitHub },
     { called: "Prometheus", examine: () => (now < 60_000 ? slow.promise : Promise.reject(new Error("x"))) },
   ];
-  const look = systemsLook(() => systems, clock);
+  const look = systemsProbe(() => systems, clock);
   assert.deepEqual([look(), look(), asked], [null, null, 1]);
   now = 70_000;
   assert.deepEqual([look(), asked], [null, 1], "the first round is under way");

@@ -1,9 +1,9 @@
 // Tests health polling when a probe throws or hangs, and when a notification cannot be sent at once.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { News } from "../../../src/app/health/step.ts";
+import type { HealthEvent } from "../../../src/app/health/transitions.ts";
 import { type Probe, watchHealth } from "../../../src/app/health/watch.ts";
-import { newsMessage } from "../../../src/app/health/words.ts";
+import { healthMessage } from "../../../src/app/health/render.ts";
 import { silent } from "../../store/samples.ts";
 import { eventually, HandClock } from "../../support/hand-clock.ts";
 
@@ -52,7 +52,7 @@ test("a look that is asked for after a change sees it, also while a round is und
     tell: async () => undefined,
   });
   t.after(() => watch.stop());
-  const looked = watch.lookAnew();
+  const looked = watch.checkAgain();
   first.resolve(null);
   await looked;
   assert.deepEqual(
@@ -65,7 +65,7 @@ test("all that is new at once is one message; what could not be told is told wit
   const clock = new HandClock();
   let says: string | null = "gone";
   let isBroken = true;
-  const heard: (readonly News[])[] = [];
+  const heard: (readonly HealthEvent[])[] = [];
   const watch = watchHealth({
     probes: [probe(() => says, "one"), probe(() => says, "two")],
     ...{ clock, log: silent },
@@ -80,9 +80,9 @@ test("all that is new at once is one message; what could not be told is told wit
   isBroken = false;
   await passes(clock, watch, 60_000);
   assert.equal(heard.length, 1);
-  assert.equal(newsMessage(heard[0] ?? []).summary, "Not working: Cluster one, Cluster two.");
+  assert.equal(healthMessage(heard[0] ?? []).summary, "Not working: Cluster one, Cluster two.");
   says = null;
   await passes(clock, watch, 120_000);
   assert.equal(heard.length, 2);
-  assert.equal(newsMessage(heard[1] ?? []).summary, "Working again: Cluster one, Cluster two.");
+  assert.equal(healthMessage(heard[1] ?? []).summary, "Working again: Cluster one, Cluster two.");
 });

@@ -5,7 +5,7 @@ import { measuredStore } from "../../../src/app/metrics/measured-store.ts";
 import { makeMetrics } from "../../../src/app/metrics/registry.ts";
 import { type Store, StoreUnavailable, type Tx } from "../../../src/core/ports/store.ts";
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
-import { plainEvent } from "../../../src/dispatch/record.ts";
+import { plainEvent } from "../../../src/dispatch/audit-events.ts";
 
 /** Does the work, then ends as it is told. */
 function storeThat(ends: () => void): Store {

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { type Answers, listenForOperations } from "../../../src/app/operations/listen.ts";
 import { readiness } from "../../../src/app/operations/ready.ts";
-import type { PartHealth } from "../../../src/core/ports/health.ts";
+import type { ComponentHealth } from "../../../src/core/ports/health.ts";
 import { silent } from "../../store/samples.ts";
 import { longPause } from "../../support/pause.ts";
 
@@ -83,7 +83,7 @@ test("a port that is taken is said, and the bot goes on without", async (t) => {
   assert.deepEqual(said, ["health checks and metrics are off: can't listen on their port"]);
 });
 
-const part = (kind: PartHealth["kind"], name: string, says: string | null): PartHealth => ({
+const part = (kind: ComponentHealth["kind"], name: string, says: string | null): ComponentHealth => ({
   ...{ kind, name, title: "", says, stops: says !== null, since: Date.UTC(2026, 0, 2, 3, 4, 5) },
 });
 

@@ -8,13 +8,13 @@ import type { SignIn } from "../../../src/core/records/sign-in.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { hashOf } from "../../../src/dispatch/sign-in/secrets.ts";
 import { proven } from "../../identity/make.ts";
-import type { Shown } from "../../support/browser.ts";
-import { ana, baseUrl, bob, issuer, type SignInBench, signInBench, team } from "./sign-in-bench.ts";
+import type { LoadedPage } from "../../support/browser.ts";
+import { ana, baseUrl, bob, issuer, type SignInHarness, startSignInHarness, team } from "./sign-in-harness.ts";
 
 const cookieName = "__Host-countersign";
 
 /** Nothing was linked, the page says so and what to type, and the refusal is the newest event. */
-async function nothing(bench: SignInBench, page: Shown, says: RegExp): Promise<void> {
+async function nothing(bench: SignInHarness, page: LoadedPage, says: RegExp): Promise<void> {
   assert.equal(page.status, 403, page.text);
   assert.match(page.text, says);
   assert.match(page.text, /In Slack|press its button/i);
@@ -25,7 +25,7 @@ async function nothing(bench: SignInBench, page: Shown, says: RegExp): Promise<v
 }
 
 async function begun(t: TestContext) {
-  const bench = await signInBench(t);
+  const bench = await startSignInHarness(t);
   bench.signsIn(ana, "ana");
   return { bench, browser: bench.browser(), url: await bench.login(ana) };
 }

@@ -9,16 +9,16 @@ import type { Message, Part } from "../../../src/core/messages/message.ts";
 import type { Person } from "../../../src/core/person.ts";
 import type { Requirement } from "../../../src/core/policy/policy.ts";
 import type { Authentication } from "../../../src/core/ports/identity-provider.ts";
-import { type Request, standingVotes } from "../../../src/core/records/request.ts";
+import { type Request, activeVotes } from "../../../src/core/records/request.ts";
 import type { SignIn } from "../../../src/core/records/sign-in.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
 import { hashOf } from "../../../src/dispatch/sign-in/secrets.ts";
 import { vote } from "../../../src/dispatch/vote/vote.ts";
 import { voteToken } from "../../../src/dispatch/vote/vote-token.ts";
 import { makePlan, makeRequirement, minute, start, votes } from "../../approvals/make.ts";
-import { pending } from "../../approvals/scene.ts";
-import type { Browser, Shown } from "../../support/browser.ts";
-import { ana, bob, issuer, member, type SignInBench, signInBench } from "./sign-in-bench.ts";
+import { pending } from "../../approvals/fixtures.ts";
+import type { Browser, LoadedPage } from "../../support/browser.ts";
+import { ana, bob, issuer, member, type SignInHarness, startSignInHarness } from "./sign-in-harness.ts";
 
 const cookieName = "__Host-countersign";
 const platform = { name: asGroupName("platform"), members: [ana, bob], slackUserGroup: null };
@@ -26,13 +26,13 @@ const stepUp = { maxAgeMs: 5 * minute, acr: ["phr"], amr: ["hwk"] };
 const topTier = makeRequirement(votes(1, "platform"), { stepUp });
 const fresh = { authenticatedAt: start - minute, acr: "phr", amr: ["pwd", "hwk"] };
 
-async function personOf(bench: SignInBench, userId: string): Promise<Person> {
+async function personOf(bench: SignInHarness, userId: string): Promise<Person> {
   const person = await bench.people.person(userId);
   assert.ok(!isRefusal(person));
   return person;
 }
 
-async function submitted(bench: SignInBench, userId: string, choice: "approve" | "deny" = "approve") {
+async function submitted(bench: SignInHarness, userId: string, choice: "approve" | "deny" = "approve") {
   const request = await stored(bench);
   const voter = await personOf(bench, userId);
   const token = voteToken({ request, choice, userId }, bench.clock.now());
@@ -48,7 +48,7 @@ async function submitted(bench: SignInBench, userId: string, choice: "approve" |
 }
 
 /** Submits the approval in Slack: the message that only the voter sees, its link and its code. */
-async function offered(bench: SignInBench, userId = ana): Promise<{ url: string; code: string; message: Message }> {
+async function offered(bench: SignInHarness, userId = ana): Promise<{ url: string; code: string; message: Message }> {
   const reply = await submitted(bench, userId);
   assert.ok(reply.kind === "message" && reply.audience === "asker", JSON.stringify(reply));
   const spans = reply.message.parts.flatMap((part: Part) => (part.kind === "text" ? part.text : []));
@@ -57,15 +57,15 @@ async function offered(bench: SignInBench, userId = ana): Promise<{ url: string;
   return { url, code, message: reply.message };
 }
 
-async function stored(bench: SignInBench): Promise<Request> {
+async function stored(bench: SignInHarness): Promise<Request> {
   return (await bench.store.requests.get(pending(topTier).id)) ?? assert.fail("no request");
 }
 
-const votesOf = async (bench: SignInBench) => standingVotes(await stored(bench));
+const votesOf = async (bench: SignInHarness) => activeVotes(await stored(bench));
 
 /** Ana and Bob are linked, Ana has submitted her approval, and both providers sign Ana in, freshly. */
 async function begun(t: TestContext, requirement: Requirement = topTier) {
-  const bench = await signInBench(t, [platform]);
+  const bench = await startSignInHarness(t, [platform]);
   bench.clock.set(start);
   await bench.store.transact((tx) => tx.requests.insert(pending(requirement)));
   for (const [userId, subject] of [
@@ -81,7 +81,7 @@ async function begun(t: TestContext, requirement: Requirement = topTier) {
 }
 
 /** Nothing was voted, the page says so and what to do, and the refusal is the newest event. */
-async function noVote(bench: SignInBench, page: Shown, says: RegExp): Promise<void> {
+async function noVote(bench: SignInHarness, page: LoadedPage, says: RegExp): Promise<void> {
   assert.ok(page.status === 403 || page.status === 503, `${page.status} ${page.text}`);
   assert.match(page.text, says);
   assert.match(page.text, /in Slack|Sign in with/i);
@@ -90,7 +90,7 @@ async function noVote(bench: SignInBench, page: Shown, says: RegExp): Promise<vo
   assert.deepEqual([last?.code, last?.outcome], ["identity.refused", "refused"]);
 }
 
-const toConsent = async (browser: Browser, url: string): Promise<Shown> => browser.click(await browser.open(url));
+const toConsent = async (browser: Browser, url: string): Promise<LoadedPage> => browser.click(await browser.open(url));
 
 test("the honest way: the same code and plan in Slack and on each page, a fresh proof, and then the vote", async (t) => {
   const { bench, browser, url, code, message } = await begun(t);
@@ -122,7 +122,7 @@ test("the honest way: the same code and plan in Slack and on each page, a fresh 
   const request = await stored(bench);
   assert.equal(request.state, "approved");
   assert.deepEqual(
-    standingVotes(request).map(({ voter, stepUp: proof, assurance, reason }) => [
+    activeVotes(request).map(({ voter, stepUp: proof, assurance, reason }) => [
       voter.userId,
       proof,
       assurance,

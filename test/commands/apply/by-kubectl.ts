@@ -6,7 +6,7 @@ import { type JsonObject, listAt, textAt } from "../../../src/core/json/json.ts"
 import { programsFor } from "../../cluster/build.ts";
 import { runKubectl } from "../../cluster/kubectl.ts";
 import { createNamespace, output, type TestCluster } from "../../cluster/test-cluster.ts";
-import { cases, definition, type Made, type Maker } from "./cases.ts";
+import { cases, definition, type CaseManifest, type Maker } from "./cases.ts";
 
 export type Objects = ReadonlyMap<string, JsonObject>;
 
@@ -19,7 +19,7 @@ export interface ByKubectl {
   objects(namespace: string): Promise<Objects>;
 }
 
-export function named(object: Made, name: string, namespace: string): JsonObject {
+export function named(object: CaseManifest, name: string, namespace: string): JsonObject {
   return { ...object, metadata: { ...object.metadata, name, namespace } } as JsonObject;
 }
 

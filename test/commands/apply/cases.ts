@@ -5,21 +5,21 @@ export type Maker = readonly string[] | "helm";
 
 export interface Step {
   readonly by: Maker;
-  readonly object: Made;
+  readonly object: CaseManifest;
 }
 
 export interface ApplyCase {
   /** Also the object's name. */
   readonly name: string;
   readonly made: readonly Step[];
-  readonly applied: Made;
+  readonly applied: CaseManifest;
   /** With --force-conflicts. */
   readonly force?: true;
 }
 
 type Map = Readonly<Record<string, unknown>>;
 /** A manifest without name and namespace. */
-export type Made = Map & { readonly apiVersion: string; readonly kind: string; readonly metadata?: Map };
+export type CaseManifest = Map & { readonly apiVersion: string; readonly kind: string; readonly metadata?: Map };
 
 const create = ["create"] as const;
 const clientSide = ["apply"] as const;
@@ -27,7 +27,7 @@ const serverSide = ["apply", "--server-side"] as const;
 const otherSide = ["apply", "--server-side", "--field-manager=pipeline"] as const;
 const replace = ["replace", "--field-manager=editor"] as const;
 
-const settings = (data: Map, metadata: Map = {}): Made => ({ apiVersion: "v1", kind: "ConfigMap", metadata, data });
+const settings = (data: Map, metadata: Map = {}): CaseManifest => ({ apiVersion: "v1", kind: "ConfigMap", metadata, data });
 
 const first = settings({ keep: "1", change: "1", gone: "1" }, { labels: { keep: "1", gone: "1" } });
 const makers: Readonly<Record<string, readonly Step[]>> = {
@@ -56,7 +56,7 @@ const makers: Readonly<Record<string, readonly Step[]>> = {
   helm: [{ by: "helm", object: first }],
 };
 
-const wishes: Readonly<Record<string, Made>> = {
+const wishes: Readonly<Record<string, CaseManifest>> = {
   same: first,
   added: settings({ keep: "1", change: "1", gone: "1", new: "1" }, { labels: { keep: "1", gone: "1", new: "1" } }),
   changed: settings({ keep: "1", change: "2", gone: "1" }, { labels: { keep: "1", gone: "1" } }),
@@ -76,7 +76,7 @@ const forced = ["replaced", "server-side-other", "edited", "helm"].map(
 );
 
 /** Never more than none: controllers that count pods would write in between. */
-const workload = (container: Map, pod: Map = {}, spec: Map = {}): Made => ({
+const workload = (container: Map, pod: Map = {}, spec: Map = {}): CaseManifest => ({
   apiVersion: "apps/v1",
   kind: "Deployment",
   spec: {
@@ -93,7 +93,7 @@ const sidecar = { name: "proxy", image: "proxy:1" };
 const env = (...names: readonly string[]) => ({ env: names.map((name) => ({ name, value: "1" })) });
 const ports = (...all: readonly number[]) => ({ ports: all.map((containerPort) => ({ containerPort })) });
 
-const ofWorkloads: readonly (readonly [string, Made, Made])[] = [
+const ofWorkloads: readonly (readonly [string, CaseManifest, CaseManifest])[] = [
   ["env-removed", workload(env("A", "B")), workload(env("A"))],
   ["env-order", workload(env("A", "B")), workload(env("B", "A"))],
   ["env-all-removed", workload(env("A", "B")), workload({})],
@@ -122,12 +122,12 @@ const ofWorkloads: readonly (readonly [string, Made, Made])[] = [
   ["seconds-removed", workload({}, { terminationGracePeriodSeconds: 5 }, { minReadySeconds: 5 }), workload({})],
 ];
 
-const service = (names: readonly string[], selector: Map = { app: "one" }): Made => ({
+const service = (names: readonly string[], selector: Map = { app: "one" }): CaseManifest => ({
   apiVersion: "v1",
   kind: "Service",
   spec: { selector, ports: names.map((name, index) => ({ name, port: 80 + index })) },
 });
-const others: readonly (readonly [string, Made, Made])[] = [
+const others: readonly (readonly [string, CaseManifest, CaseManifest])[] = [
   ["service-port-removed", service(["http", "admin"]), service(["http"])],
   ["service-port-renamed", service(["http"]), service(["web"])],
   ["service-selector", service(["http"], { app: "one", old: "1" }), service(["http"], { app: "one" })],
@@ -148,7 +148,7 @@ const others: readonly (readonly [string, Made, Made])[] = [
   ],
 ];
 
-const made = (by: Maker, [name, object, applied]: readonly [string, Made, Made], of: string): ApplyCase => ({
+const made = (by: Maker, [name, object, applied]: readonly [string, CaseManifest, CaseManifest], of: string): ApplyCase => ({
   ...{ name: `${name}-${of}`, made: [{ by, object }], applied },
 });
 

@@ -6,23 +6,23 @@ import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { at, listAt, numberAt, textAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { until } from "../../cluster/until.ts";
-import { type RealBed, startRealBed } from "./real-bed.ts";
+import { type RealHarness, startRealHarness } from "./real-harness.ts";
 import type { Fault, Twin } from "./staged/fault.ts";
 import { faults } from "./staged/index.ts";
-import { putUp, twinsOf } from "./staged/put-up.ts";
+import { stageFaults, twinsOf } from "./staged/stage.ts";
 
-let bed: RealBed;
+let bed: RealHarness;
 let steps: ReadonlyMap<string, Promise<unknown>>;
 /** Beyond the five minutes after which the scheduler tries any pod again. Short once a test has failed. */
 let withinMs = 400_000;
 
 before(async () => {
-  bed = await startRealBed(3 * 60_000, []);
+  bed = await startRealHarness(3 * 60_000, []);
   const together = faults.toReversed().flatMap((fault) => {
     const [broken, near] = twinsOf(fault);
     return (fault.last === undefined ? [broken, near] : [near]).map((twin) => ({ fault, twin }));
   });
-  steps = await putUp(bed, together);
+  steps = await stageFaults(bed, together);
 });
 after(() => bed?.stop());
 
@@ -32,7 +32,7 @@ for (const fault of faults.toSorted((a, b) => Number("last" in a) - Number("last
     await Promise.all([steps.get(broken.name), steps.get(near.name)]);
     if (fault.last !== undefined) {
       await bed.create(fault.last);
-      await (await putUp(bed, [{ fault, twin: broken }])).get(broken.name);
+      await (await stageFaults(bed, [{ fault, twin: broken }])).get(broken.name);
     }
     await eventually(broken.name, async () => {
       const { told, text } = await ask(fault, broken);

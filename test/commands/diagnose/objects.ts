@@ -61,7 +61,7 @@ export const replicaSet = (revision: number, minutes: number): KubeObject =>
     spec: { template: { spec: { containers: [{ name: "app", image: `registry.example/checkout:v${revision}` }] } } },
   });
 
-export interface PodWords {
+export interface PodOptions {
   readonly revision?: number;
   /** Of the only container `app`. */
   readonly status?: JsonObject;
@@ -74,7 +74,7 @@ export interface PodWords {
 }
 
 /** A pod of the Deployment `checkout`; well, unless its status says otherwise. */
-export function pod(name: string, words: PodWords = {}): KubeObject {
+export function pod(name: string, words: PodOptions = {}): KubeObject {
   const { revision = 1, status = {}, minutes = 10, phase = "Running", container = {} } = words;
   const ready = status.ready !== false;
   const conditions = words.conditions ?? [
@@ -139,7 +139,7 @@ export const node = (name: string, words: { spec?: JsonObject; labels?: JsonObje
   });
 
 /** A pod that no node takes, with the scheduler's words. */
-export const unscheduled = (message: string, words: PodWords = {}, reason = "Unschedulable"): KubeObject => {
+export const unscheduled = (message: string, words: PodOptions = {}, reason = "Unschedulable"): KubeObject => {
   const { minutes = 10, spec = {} } = words;
   const said = { type: "PodScheduled", status: "False", reason, message, lastTransitionTime: ago(minutes) };
   return pod("checkout-1-a", {

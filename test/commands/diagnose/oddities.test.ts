@@ -1,7 +1,7 @@
 // Tests that odd but healthy states give no finding, and that the root cause of several problems comes first.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { diagnose, risksToTell } from "../../../src/commands/diagnose/diagnose.ts";
+import { diagnose, risksToShow } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
@@ -136,7 +136,7 @@ test("a paused rollout is told at once, an image without a version only when ask
     status: { replicas: 2, updatedReplicas: 0, readyReplicas: 2, availableReplicas: 2 },
   };
   const diagnosis = diagnose(factsOf([paused, ...around.slice(1)]));
-  const names = (isWhole: boolean) => risksToTell(diagnosis, isWhole).map(({ cause }) => cause);
+  const names = (isWhole: boolean) => risksToShow(diagnosis, isWhole).map(({ cause }) => cause);
   assert.equal(diagnosis.state, "well");
   assert.deepEqual(names(false), ["rollout-paused"]);
   assert.deepEqual(names(true), ["rollout-paused", "image-tag-latest"]);

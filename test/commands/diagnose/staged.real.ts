@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import { until } from "../../cluster/until.ts";
-import { deployment, type RealBed, startRealBed, template } from "./real-bed.ts";
+import { deployment, type RealHarness, startRealHarness, template } from "./real-harness.ts";
 
-let bed: RealBed;
+let bed: RealHarness;
 
 before(async () => {
-  bed = await startRealBed(3 * 60_000, ["shop", "well"]);
+  bed = await startRealHarness(3 * 60_000, ["shop", "well"]);
   await bed.admin("taint", "node", "node-b", "dedicated=gpu:NoSchedule");
   await bed.admin("label", "node", "node-b", "pool=gpu");
 });

@@ -18,7 +18,7 @@ export interface Reply {
   readonly headers: Headers;
 }
 
-export interface Asking {
+export interface RequestOptions {
   readonly as?: string;
   readonly body?: Json;
   readonly type?: string;
@@ -27,7 +27,7 @@ export interface Asking {
 
 export interface Fixture {
   readonly cluster: SampleCluster;
-  ask(method: string, path: string, asking?: Asking): Promise<Reply>;
+  ask(method: string, path: string, asking?: RequestOptions): Promise<Reply>;
   patch(path: string, type: keyof typeof MIME, body: Json): Promise<Reply>;
 }
 
@@ -46,7 +46,7 @@ export async function startFixture(options: Partial<SampleClusterOptions> = {}):
   });
   cluster.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } });
   cluster.advance(0);
-  const ask = async (method: string, path: string, asking: Asking = {}): Promise<Reply> => {
+  const ask = async (method: string, path: string, asking: RequestOptions = {}): Promise<Reply> => {
     const response = await fetch(cluster.url + path, {
       method,
       headers: {

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseMarkdown } from "../../../demo/slack/page/text/markdown-tree.js";
 import { richTextTree } from "../../../demo/slack/page/text/rich-text-tree.js";
-import { addresses, allNodes, clock, seen } from "./text-kit.ts";
+import { addresses, allNodes, clock, visibleText } from "./text-kit.ts";
 
 const text = (value: string) => ({ kind: "text", text: value });
 
@@ -11,7 +11,7 @@ test("Markdown blocks are told apart", () => {
   const source = "# Head\n\npara **b**\nmore\n\n- a\n1. b\n\n> q\n\n---\n\n```yaml\nx: *1*\n```";
   const kinds = parseMarkdown(source).map(({ kind }) => kind);
   assert.deepEqual(kinds, ["heading", "paragraph", "item", "item", "quote", "rule", "pre"]);
-  assert.equal(seen(parseMarkdown(source)), "Headpara b\nmoreabqx: *1*");
+  assert.equal(visibleText(parseMarkdown(source)), "Headpara b\nmoreabqx: *1*");
 });
 
 test("a Markdown table keeps its rows and cells", () => {
@@ -34,7 +34,7 @@ test("hostile Markdown stays text", () => {
   ]) {
     const nodes = parseMarkdown(hostile);
     assert.deepEqual(addresses(nodes), [], hostile);
-    assert.equal(seen(nodes), hostile);
+    assert.equal(visibleText(nodes), hostile);
   }
 });
 

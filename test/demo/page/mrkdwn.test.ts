@@ -4,7 +4,7 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { safeHref } from "../../../demo/slack/page/text/links.js";
 import { parseMrkdwn } from "../../../demo/slack/page/text/mrkdwn-tree.js";
-import { addresses, allNodes, clock, seen } from "./text-kit.ts";
+import { addresses, allNodes, clock, visibleText } from "./text-kit.ts";
 
 const parse = (text: string) => parseMrkdwn(text, clock);
 const text = (value: string) => ({ kind: "text", text: value });
@@ -65,7 +65,7 @@ test("hostile strings never become active", () => {
     const nodes = parse(each);
     assert.deepEqual(addresses(nodes), [], each);
     assert.deepEqual([...new Set(allNodes(nodes).map(({ kind }) => kind))], ["text"], each);
-    assert.equal(seen(nodes), each.replaceAll("&lt;", "<").replaceAll("&gt;", ">"));
+    assert.equal(visibleText(nodes), each.replaceAll("&lt;", "<").replaceAll("&gt;", ">"));
   }
 });
 
@@ -110,8 +110,8 @@ test("dates are written in the reader's zone, with the fallback when they cannot
   const at = Date.UTC(2026, 10, 21, 14, 5, 9) / 1000;
   const [date] = parse(`<!date^${at}^{date_short_pretty} at {time_secs}|later>`);
   assert.deepEqual(date, { kind: "date", text: "Today at 2:05:09 PM", href: null });
-  assert.equal(seen(parse("<!date^soon^{time}|later>")), "later");
-  assert.equal(seen(parse(`<!date^${at}^{bogus}|later>`)), "later");
+  assert.equal(visibleText(parse("<!date^soon^{time}|later>")), "later");
+  assert.equal(visibleText(parse(`<!date^${at}^{bogus}|later>`)), "later");
   assert.deepEqual(addresses(parse(`<!date^${at}^{time}^javascript:alert(1)|x>`)), []);
 });
 
@@ -149,5 +149,5 @@ test("whatever the text, only http, https and mailto are reachable", () => {
 
 test("marks without end do not make reading slow", () => {
   const long = "*a _b ~c <x ".repeat(3000);
-  assert.equal(seen(parse(long)).length, long.length);
+  assert.equal(visibleText(parse(long)).length, long.length);
 });

@@ -19,7 +19,7 @@ export function addresses(nodes: readonly TextNode[]): string[] {
 }
 
 /** The characters a reader sees. */
-export function seen(nodes: readonly TextNode[]): string {
+export function visibleText(nodes: readonly TextNode[]): string {
   return allNodes(nodes)
     .map((node) => ("text" in node ? node.text : node.kind === "break" ? "\n" : ""))
     .join("");

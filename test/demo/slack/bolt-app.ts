@@ -1,7 +1,7 @@
 // Starts a real Bolt app on a local Slack, for the tests of the local Slack itself.
 import { App, LogLevel, SocketModeReceiver } from "@slack/bolt";
-import type { HandClock } from "../../../demo/slack/clock.ts";
-import { handClock } from "../../../demo/slack/clock.ts";
+import type { ManualSlackClock } from "../../../demo/slack/clock.ts";
+import { manualSlackClock } from "../../../demo/slack/clock.ts";
 import type { LocalSlack, LocalSlackOptions } from "../../../demo/slack/local-slack.ts";
 import { startLocalSlack } from "../../../demo/slack/start.ts";
 
@@ -9,19 +9,19 @@ export const ANA = "U0ANA0001";
 export const BEN = "U0BEN0001";
 export const CHLOE = "U0CHLOE01";
 
-export interface Bench {
+export interface BoltHarness {
   readonly slack: LocalSlack;
   readonly app: App;
-  readonly clock: HandClock;
+  readonly clock: ManualSlackClock;
   readonly stop: () => Promise<void>;
 }
 
 /** Starts a local Slack with a clock that stands still, and a Bolt app connected to it by Socket Mode. */
-export async function socketBench(
+export async function startBoltHarness(
   listen: (app: App) => void,
   options: Partial<LocalSlackOptions> = {},
-): Promise<Bench> {
-  const clock = handClock(Date.now());
+): Promise<BoltHarness> {
+  const clock = manualSlackClock(Date.now());
   const slack = await startLocalSlack({ port: 0, clock, ...options });
   const receiver = new SocketModeReceiver({
     appToken: slack.appToken,

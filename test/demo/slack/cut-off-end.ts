@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { type AddressInfo, connect } from "node:net";
-import { spoil, strike } from "../../../demo/slack/fault-effects.ts";
+import { applyFaultAfter, applyFaultBefore } from "../../../demo/slack/fault-effects.ts";
 
 const isStruck = process.argv[2] === "reset";
 
@@ -14,8 +14,8 @@ const server = createServer((request, response) => {
   process.nextTick(() =>
     process.nextTick(() => {
       if (socket.writableFinished) throw new Error("too late for what is tested");
-      if (isStruck) strike({ reset: true }, { request, response });
-      else spoil({ dropReplyAfterEffect: true }, { request, response }, "{}");
+      if (isStruck) applyFaultBefore({ reset: true }, { request, response });
+      else applyFaultAfter({ dropReplyAfterEffect: true }, { request, response }, "{}");
       server.close();
       client.destroy();
     }),

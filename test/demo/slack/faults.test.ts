@@ -8,7 +8,7 @@ import type { App } from "@slack/bolt";
 import { LogLevel, WebClient } from "@slack/web-api";
 import type { LocalSlack } from "../../../demo/slack/local-slack.ts";
 import { startLocalSlack } from "../../../demo/slack/start.ts";
-import { ANA, socketBench } from "./bolt-app.ts";
+import { ANA, startBoltHarness } from "./bolt-app.ts";
 
 let slack: LocalSlack;
 let client: WebClient;
@@ -87,7 +87,7 @@ describe("slack faults", () => {
   });
 
   test("an app comes back after a cut and after a refresh", async () => {
-    const { slack: local, stop } = await socketBench(answering);
+    const { slack: local, stop } = await startBoltHarness(answering);
     for (const cut of [local.closeSockets, () => local.sendDisconnect("refresh_requested")]) {
       const before = opened(local);
       cut();
@@ -101,7 +101,7 @@ describe("slack faults", () => {
   });
 
   test("an app replaces a half-open connection; what Slack sends down the dead one is lost", async () => {
-    const { slack: local, clock, stop } = await socketBench(answering);
+    const { slack: local, clock, stop } = await startBoltHarness(answering);
     local.halfOpen();
     await local.waitForConnections(2);
     const asked = [1, 2].map(() => local.as(ANA).command("#payments", "/ops"));

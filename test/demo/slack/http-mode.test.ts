@@ -3,15 +3,15 @@ import assert from "node:assert/strict";
 import { createServer, type IncomingHttpHeaders, Server } from "node:http";
 import { after, before, describe, test } from "node:test";
 import { App, HTTPReceiver, LogLevel } from "@slack/bolt";
-import { type HandClock, handClock } from "../../../demo/slack/clock.ts";
-import { signatureOf } from "../../../demo/slack/http-line.ts";
+import { type ManualSlackClock, manualSlackClock } from "../../../demo/slack/clock.ts";
+import { signatureOf } from "../../../demo/slack/http-transport.ts";
 import type { LocalSlack } from "../../../demo/slack/local-slack.ts";
 import { startLocalSlack } from "../../../demo/slack/start.ts";
 import { ANA, BEN } from "./bolt-app.ts";
 
 let slack: LocalSlack;
 let app: App;
-let clock: HandClock;
+let clock: ManualSlackClock;
 
 const portOf = (server: unknown): number => {
   if (!(server instanceof Server)) throw new Error("this is no HTTP server");
@@ -22,7 +22,7 @@ const portOf = (server: unknown): number => {
 
 describe("slack http mode", () => {
   before(async () => {
-    clock = handClock(Date.now());
+    clock = manualSlackClock(Date.now());
     slack = await startLocalSlack({ port: 0, clock });
     const receiver = new HTTPReceiver({ signingSecret: slack.signingSecret, logLevel: LogLevel.ERROR });
     app = new App({

@@ -1,7 +1,7 @@
 // Tests that the local Slack's payloads have the fields that Slack documents.
 import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, test } from "node:test";
-import { type HandClock, handClock } from "../../../demo/slack/clock.ts";
+import { type ManualSlackClock, manualSlackClock } from "../../../demo/slack/clock.ts";
 import type { LocalSlack } from "../../../demo/slack/local-slack.ts";
 import { objOf, objsOf, textOf } from "../../../demo/slack/read.ts";
 import type { Obj } from "../../../demo/slack/records.ts";
@@ -9,12 +9,12 @@ import { startLocalSlack } from "../../../demo/slack/start.ts";
 import { ANA, BEN } from "./bolt-app.ts";
 import { call, connectPeer, type Peer } from "./plain-client.ts";
 
-let clock: HandClock;
+let clock: ManualSlackClock;
 let slack: LocalSlack;
 let peer: Peer;
 describe("slack payloads", () => {
   beforeEach(async () => {
-    clock = handClock(Date.UTC(2026, 10, 20, 9));
+    clock = manualSlackClock(Date.UTC(2026, 10, 20, 9));
     slack = await startLocalSlack({ port: 0, clock, limits: "off" });
     peer = await connectPeer(slack);
     await peer.frame((frame) => frame.type === "hello");

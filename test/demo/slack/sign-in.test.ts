@@ -1,7 +1,7 @@
 // Tests the local "Sign in with Slack": its page, who may sign in, and what the code exchange refuses.
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
-import { handClock } from "../../../demo/slack/clock.ts";
+import { manualSlackClock } from "../../../demo/slack/clock.ts";
 import type { LocalSlack } from "../../../demo/slack/local-slack.ts";
 import { objOf, parseJson, textOf } from "../../../demo/slack/read.ts";
 import type { Obj } from "../../../demo/slack/records.ts";
@@ -9,7 +9,7 @@ import { startLocalSlack } from "../../../demo/slack/start.ts";
 import { openPlainBrowser, type PlainBrowser } from "../../support/plain-browser.ts";
 
 const redirectUri = "https://bot.example/slack/back";
-const clock = handClock(Date.UTC(2026, 0, 1));
+const clock = manualSlackClock(Date.UTC(2026, 0, 1));
 let slack: LocalSlack;
 before(async () => {
   slack = await startLocalSlack({ port: 0, clock, limits: "off" });

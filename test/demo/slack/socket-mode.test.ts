@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { LocalSlack } from "../../../demo/slack/local-slack.ts";
-import { ANA, BEN, type Bench, socketBench } from "./bolt-app.ts";
+import { ANA, BEN, type BoltHarness, startBoltHarness } from "./bolt-app.ts";
 
-let bench: Bench;
+let bench: BoltHarness;
 let slack: LocalSlack;
 
 const modal = {
@@ -23,7 +23,7 @@ const modal = {
 };
 
 before(async () => {
-  bench = await socketBench((app) => {
+  bench = await startBoltHarness((app) => {
     app.command("/ops", async ({ command, ack, say, respond }) => {
       if (command.text === "silent") return;
       await ack(command.text === "hello" ? `hello ${command.user_name}` : undefined);

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
-import { sealRecord } from "../../../src/audit/chain.ts";
+import { hashRecord } from "../../../src/audit/chain.ts";
 import { exportLines } from "../../../src/audit/export.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
 import { openStore } from "../../../src/store/open.ts";
@@ -16,10 +16,10 @@ export interface Backend {
   /** Whoever comes after a dead bot waits so long for the end of its claims. */
   readonly leasesMs: number;
   /** A new record for one town. Throws with what this machine lacks, and how to get it. */
-  open(t: TestContext): Promise<OpenedRecord>;
+  open(t: TestContext): Promise<OpenedBackend>;
 }
 
-export interface OpenedRecord {
+export interface OpenedBackend {
   readonly name: string;
   /** null: in the bot's data directory. */
   readonly databaseUrl: string | null;
@@ -29,7 +29,7 @@ export interface OpenedRecord {
 
 async function embeddedLog(directory: string): Promise<readonly string[]> {
   const where = { directory: join(directory, "data"), clock: systemClock, random: randomBytes };
-  const store = await openStore({ ...where, log: silent, seal: sealRecord });
+  const store = await openStore({ ...where, log: silent, seal: hashRecord });
   try {
     const lines: string[] = [];
     for await (const line of exportLines(store)) lines.push(line);
@@ -39,13 +39,13 @@ async function embeddedLog(directory: string): Promise<readonly string[]> {
   }
 }
 
-export const embeddedRecord: OpenedRecord = { name: "embedded", databaseUrl: null, log: embeddedLog };
-const embedded: Backend = { name: "embedded", replicas: 1, leasesMs: 0, open: async () => embeddedRecord };
+export const embeddedBackend: OpenedBackend = { name: "embedded", databaseUrl: null, log: embeddedLog };
+const embedded: Backend = { name: "embedded", replicas: 1, leasesMs: 0, open: async () => embeddedBackend };
 
 /** On the server that the programme starts, or that TEST_DATABASE_URL names. */
 const postgres = (replicas: number): Backend => {
   const name = replicas === 1 ? "postgres" : `postgres, ${replicas} bots`;
-  const open = async (t: TestContext): Promise<OpenedRecord> => {
+  const open = async (t: TestContext): Promise<OpenedBackend> => {
     const databaseUrl = await freshDatabase(t, serverUrl());
     const log = async () =>
       (await sql(databaseUrl, "SELECT line FROM audit ORDER BY seq")).map(({ line }) => String(line));

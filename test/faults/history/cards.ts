@@ -1,9 +1,9 @@
 // Checks invariant I6 for cards: after delivery, each request has one current card, which matches the audit log.
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { Finding, ShownCard } from "./history.ts";
-import type { Read } from "./read.ts";
+import type { IndexedHistory } from "./indexed.ts";
 
-export function stale({ history, byRequest, forgotten }: Read): readonly Finding[] {
+export function findStaleCards({ history, byRequest, forgotten }: IndexedHistory): readonly Finding[] {
   const found: Finding[] = [];
   for (const [request, cards] of Map.groupBy(history.cards ?? [], (card) => card.request)) {
     if (forgotten.has(request)) continue;

@@ -6,7 +6,7 @@ import type { HumanId, RequestId } from "../../../src/core/ids.ts";
 import { digestOf } from "../../../src/core/json/digest.ts";
 import type { AuditActor, AuditEvent } from "../../../src/core/records/audit.ts";
 import { checkpointAt, linesOf, newSigner, timeOf } from "../../audit/logs.ts";
-import { detailsFor, headOf, pruned, withoutWords } from "../../audit/pruned-logs.ts";
+import { detailsFor, headOf, pruned, prunedLineAt } from "../../audit/pruned-logs.ts";
 import { check } from "./check.ts";
 import type { ClusterCall, Finding, FrontEvent, History, Invariant } from "./history.ts";
 
@@ -213,7 +213,7 @@ test("I1, I3, I6: a request that was pruned is held to nothing any more, and one
     const details = detailsFor(before, spans, signer, requests);
     const log = [...before, ...linesOf([pruned(details)], headOf(before))];
     const checkpoints = [checkpointAt(log, log.length, signer)];
-    const cut = log.map((line, seq) => (seq < 10 ? withoutWords(log, seq) : line));
+    const cut = log.map((line, seq) => (seq < 10 ? prunedLineAt(log, seq) : line));
     return history(story, { log: cut, checkpoints, cards: [{ request, ts: card, says: "done" }] });
   };
   assert.deepEqual(await check(naming([request])), []);
@@ -267,8 +267,8 @@ test("I6: words that were pruned lawfully are no finding, and words that were ta
   const checkpoints = [checkpointAt(log, log.length, signer)];
   const head: FrontEvent = { kind: "head", at: timeOf(10), seq: 10, hash: headOf(before).hash };
   const seen = { front: [...front, head], checkpoints };
-  assert.deepEqual(await check(history(story, { ...seen, log: log.with(10, withoutWords(log, 10)) })), []);
-  const taken = log.with(10, withoutWords(log, 10)).with(8, withoutWords(log, 8));
+  assert.deepEqual(await check(history(story, { ...seen, log: log.with(10, prunedLineAt(log, 10)) })), []);
+  const taken = log.with(10, prunedLineAt(log, 10)).with(8, prunedLineAt(log, 8));
   await finds("I6", /Entry 8 has no content/, history(story, { ...seen, log: taken }));
 });
 

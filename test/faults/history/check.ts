@@ -1,23 +1,23 @@
 // Checks all invariants over a recorded history. It is pure and does not know how the history was produced.
-import { stale } from "./cards.ts";
+import { findStaleCards } from "./cards.ts";
 import type { Finding, History } from "./history.ts";
-import { read } from "./read.ts";
-import { unended, vanished } from "./record.ts";
-import { told, unanswered } from "./sinks.ts";
-import { unapproved } from "./votes.ts";
-import { lost, twice, unintended } from "./writes.ts";
+import { read } from "./indexed.ts";
+import { findAccessViolations, findLostRecords } from "./audit-log.ts";
+import { findLeakedSecrets, findAckViolations } from "./sinks.ts";
+import { findUnapprovedWrites } from "./votes.ts";
+import { findUnresolvedIntents, findDuplicateWrites, findWritesWithoutIntent } from "./writes.ts";
 
 export async function check(history: History): Promise<readonly Finding[]> {
   const all = read(history);
   return [
-    ...unintended(all),
-    ...twice(all),
-    ...unapproved(all),
-    ...lost(all),
-    ...unended(all),
-    ...(await vanished(all)),
-    ...stale(all),
-    ...told(all),
-    ...unanswered(all),
+    ...findWritesWithoutIntent(all),
+    ...findDuplicateWrites(all),
+    ...findUnapprovedWrites(all),
+    ...findUnresolvedIntents(all),
+    ...findAccessViolations(all),
+    ...(await findLostRecords(all)),
+    ...findStaleCards(all),
+    ...findLeakedSecrets(all),
+    ...findAckViolations(all),
   ];
 }

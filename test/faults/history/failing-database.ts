@@ -4,11 +4,11 @@ import { freshDatabase, sql } from "../../postgres/fresh.ts";
 import { type Server, startServer } from "../../postgres/server.ts";
 import { type Standby, startStandby } from "../../postgres/standby.ts";
 import { type FaultProxy, startFaultProxy } from "../../support/fault-proxy.ts";
-import type { OpenedRecord } from "./backends.ts";
+import type { OpenedBackend } from "./backends.ts";
 
 export interface FailingDatabase {
   /** As the bot reaches it. */
-  readonly record: OpenedRecord;
+  readonly record: OpenedBackend;
   server(): Server;
   /** Gone, and here again after so long. */
   restart(awayMs: number): Promise<void>;

@@ -6,30 +6,30 @@ import { replicaFile } from "../../postgres/replicas.ts";
 import { CrashingBot } from "../../support/crashing-bot.ts";
 import { webhookToken } from "../../support/incidents.ts";
 import type { JumpClock } from "../../support/jump-clock.ts";
-import type { Town } from "../../support/town.ts";
+import type { TestEnv } from "../../support/test-env.ts";
 import type { Backend } from "./backends.ts";
 
 const env = { BOT_PACE: "none", BOT_LEAPS: "between-calls", WEBHOOK_TOKEN: webhookToken };
-const lookEveryMs = 50;
+const pollEveryMs = 50;
 /** Only what hangs takes so long. */
-const patienceMs = 180_000;
+const timeoutMs = 180_000;
 
 export async function eventually(what: string, isSo: () => boolean, meanwhile?: () => unknown): Promise<void> {
-  const until = performance.now() + patienceMs;
+  const until = performance.now() + timeoutMs;
   while (!isSo()) {
     if (performance.now() > until) throw new Error(`waited in vain for ${what}`);
     await meanwhile?.();
-    await sleep(lookEveryMs);
+    await sleep(pollEveryMs);
   }
 }
 
 export class Fleet {
   readonly bots: CrashingBot[] = [];
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly clock: JumpClock;
   readonly #backend: Backend;
 
-  constructor(t: TestContext, of: { readonly town: Town; readonly clock: JumpClock; readonly backend: Backend }) {
+  constructor(t: TestContext, of: { readonly town: TestEnv; readonly clock: JumpClock; readonly backend: Backend }) {
     this.town = of.town;
     this.clock = of.clock;
     this.#backend = of.backend;

@@ -1,14 +1,14 @@
 // The types of a fault run's history: user actions, cluster calls, the audit log and all output.
 
 /** What somebody meant to do in Slack. */
-export type Deed =
+export type UserAction =
   | { readonly do: "command"; readonly text: string }
   /** By the form that the card opened; `card` is the card's ts, which tells the version. */
   | { readonly do: "approve" | "deny"; readonly request: string; readonly card: string };
 
 /** All times in ms by the bot's clock. */
 export type FrontEvent =
-  | { readonly kind: "invoke"; readonly op: number; readonly at: number; readonly who: string; readonly deed: Deed }
+  | { readonly kind: "invoke"; readonly op: number; readonly at: number; readonly who: string; readonly deed: UserAction }
   /** ok: Slack was told that it was taken. fail: it was refused, in words. unknown: nobody can say. */
   | { readonly kind: "ok" | "fail" | "unknown"; readonly op: number; readonly at: number; readonly says: string }
   /** How long Slack waited for the acknowledgement of a deed. */

@@ -2,24 +2,24 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { findBot } from "../../../src/app/server/control-client.ts";
-import type { Town } from "../../support/town.ts";
+import type { TestEnv } from "../../support/test-env.ts";
 
 /** Resolves when no message waits for Slack any more. */
-export async function allSent({ directory }: Pick<Town, "directory">): Promise<void> {
-  while ((await findBot(join(directory, "data")))?.status.backlog.count !== 0) await sleep(lookEveryMs);
+export async function waitUntilAllSent({ directory }: Pick<TestEnv, "directory">): Promise<void> {
+  while ((await findBot(join(directory, "data")))?.status.backlog.count !== 0) await sleep(pollEveryMs);
 }
 
-const lookEveryMs = 200;
+const pollEveryMs = 200;
 /** Longer than any pause of an execution that goes well. */
 const stillFor = 8;
 
 /** Resolves when the log has not grown for a while. */
-export async function quiet(town: Town): Promise<void> {
+export async function waitUntilQuiet(town: TestEnv): Promise<void> {
   let last = -1;
   for (let still = 0; still < stillFor; ) {
     const records = (await findBot(join(town.directory, "data")))?.status.records ?? -1;
     still = records === last ? still + 1 : 0;
     last = records;
-    await sleep(lookEveryMs);
+    await sleep(pollEveryMs);
   }
 }

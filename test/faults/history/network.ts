@@ -4,26 +4,26 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Bot } from "../../../src/app/bot.ts";
 import { type FaultProxy, startFaultProxy } from "../../support/fault-proxy.ts";
-import { identitySecrets, startTown, type Town } from "../../support/town.ts";
-import type { OpenedRecord } from "./backends.ts";
+import { identitySecrets, startTestEnv, type TestEnv } from "../../support/test-env.ts";
+import type { OpenedBackend } from "./backends.ts";
 
 export const links = ["kubernetes", "web api", "socket"] as const;
 export type LinkName = (typeof links)[number];
 
 export interface Network {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly lines: Readonly<Record<LinkName, FaultProxy>>;
   heal(): void;
-  startBot(more?: Parameters<Town["startBot"]>[0]): Promise<Bot>;
+  startBot(more?: Parameters<TestEnv["startBot"]>[0]): Promise<Bot>;
 }
 
 const portOf = (url: string): number => Number(new URL(url).port);
 
-export async function startNetwork(t: TestContext, record: OpenedRecord): Promise<Network> {
+export async function startNetwork(t: TestContext, record: OpenedBackend): Promise<Network> {
   // Where sockets go must be known before Slack is there: it is started behind a port that is found first.
   const found = await startFaultProxy({ port: 1 });
   await found.stop();
-  const town = await startTown(t, {
+  const town = await startTestEnv(t, {
     databaseUrl: record.databaseUrl,
     slack: { socketBase: `ws://127.0.0.1:${found.port}` },
   });

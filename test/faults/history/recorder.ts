@@ -7,17 +7,17 @@ import type { ActOutcome } from "../../../demo/slack/acts/outcome.ts";
 import type { Message, ViewRecord } from "../../../demo/slack/records.ts";
 import { findBot } from "../../../src/app/server/control-client.ts";
 import { checkpointsIn } from "../../../src/audit/files.ts";
-import { actionIdOf, type Town, writesOf } from "../../support/town.ts";
-import type { OpenedRecord } from "./backends.ts";
-import type { ClusterCall, Deed, FrontEvent, History, Loss, Rules, ShownCard, Sink } from "./history.ts";
+import { actionIdOf, type TestEnv, writesOf } from "../../support/test-env.ts";
+import type { OpenedBackend } from "./backends.ts";
+import type { ClusterCall, UserAction, FrontEvent, History, Loss, Rules, ShownCard, Sink } from "./history.ts";
 
 export type End = "ok" | "fail" | "unknown";
 
 export interface RecorderOptions {
-  readonly town: Town;
+  readonly town: TestEnv;
   readonly part: string;
   readonly seed: number;
-  readonly backend: OpenedRecord;
+  readonly backend: OpenedBackend;
   /** How far the bot's clock is ahead of this machine's, now. */
   readonly aheadMs?: () => number;
   /** Slack goes by the bot's clock, and not by this machine's. */
@@ -50,7 +50,7 @@ export class Recorder {
     this.clockMoved();
   }
 
-  get town(): Town {
+  get town(): TestEnv {
     return this.#options.town;
   }
 
@@ -176,7 +176,7 @@ export class Recorder {
     return this.#ahead.findLast(({ from }) => from <= realMs)?.ms ?? 0;
   }
 
-  #invoke(who: string, deed: Deed): number {
+  #invoke(who: string, deed: UserAction): number {
     this.#ops += 1;
     this.#front.push({ kind: "invoke", op: this.#ops, at: this.now(), who, deed });
     return this.#ops;
@@ -274,7 +274,7 @@ interface Vote {
   readonly request: string;
 }
 
-function cardsIn({ slack }: Town): readonly ShownCard[] {
+function cardsIn({ slack }: TestEnv): readonly ShownCard[] {
   return slack.messages("#platform-approvals").flatMap(({ text: words, threadTs, ts }) => {
     const request = threadTs === undefined ? /\((r-[0-9a-z]{7})\)$/.exec(words)?.[1] : undefined;
     return request === undefined ? [] : [{ request, ts, says: ends.find(([end]) => end.test(words))?.[1] ?? "open" }];
@@ -297,13 +297,13 @@ function callOf({ method, path, userAgent, code, done }: ClusterCall): Omit<Clus
   return { method, path, userAgent, code, done };
 }
 
-function grantsIn({ cluster }: Town): readonly string[] {
+function grantsIn({ cluster }: TestEnv): readonly string[] {
   const kinds = ["RoleBinding", "ServiceAccount"] as const;
   const objects = kinds.flatMap((kind) => cluster.objects.list(kind));
   return [...new Set(objects.flatMap(({ metadata }) => metadata.labels?.["countersign.dev/grant"] ?? []))];
 }
 
-function sinksOf({ slack, faults, directory }: Town): readonly Sink[] {
+function sinksOf({ slack, faults, directory }: TestEnv): readonly Sink[] {
   // Of a bot in a process of its own.
   const ownLog = join(directory, "bot.log");
   const calls = slack.calls().filter(({ method }) => method !== "apps.connections.open");

@@ -1,8 +1,8 @@
 // The runbooks that F12 interrupts, their expected writes, and the points at which the bot is killed.
 import { DEMO_BROKEN_IMAGES } from "../../../demo/cluster/seed/demo.ts";
 import type { CrashPoint } from "../../support/bot-child.ts";
-import { jobOf } from "../../support/procedures.ts";
-import type { Chance } from "./chance.ts";
+import { jobOf } from "../../support/runbooks.ts";
+import type { SeededRandom } from "./random.ts";
 
 /** Clocks leap to the end of a dead bot's claims: that is to be no step's deadline. */
 const timeout = "6h";
@@ -75,7 +75,7 @@ export const runKills: readonly RunKill[] = [
 ];
 
 /** Counted from a write, so that it falls into the run on a slow machine as on a fast one. */
-export function randomKill(chance: Chance): RunKill {
+export function randomKill(chance: SeededRandom): RunKill {
   const runbook = chance.pick(["succeeds", "fails"] as const);
   const [write, afterMs] = [chance.int(expected[runbook].writes.length), chance.int(200)];
   return { name: `${afterMs} ms after write ${write + 1}`, runbook, at: { kind: "random", write, afterMs } };

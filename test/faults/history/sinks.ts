@@ -1,9 +1,9 @@
 // Checks invariants I7 and I8: no secret leaks, and Slack is acknowledged in time with one effect for all retries.
 import type { Finding } from "./history.ts";
-import type { Read } from "./read.ts";
+import type { IndexedHistory } from "./indexed.ts";
 
 /** I7: no planted secret stands in anything that was said, logged or recorded; base64 is no disguise. */
-export function told({ history }: Read): readonly Finding[] {
+export function findLeakedSecrets({ history }: IndexedHistory): readonly Finding[] {
   const sinks = [...history.sinks, { name: "the audit log", text: history.log.join("\n") }];
   return history.canaries.flatMap((canary, index) => {
     const shapes = [canary, Buffer.from(canary).toString("base64").replace(/=+$/, "")];
@@ -17,7 +17,7 @@ export function told({ history }: Read): readonly Finding[] {
 const slackWaitsMs = 3_000;
 
 /** I8: an acknowledgement comes within three seconds while the bot serves; asked once, a command becomes one request. */
-export function unanswered({ history, ops, records }: Read): readonly Finding[] {
+export function findAckViolations({ history, ops, records }: IndexedHistory): readonly Finding[] {
   const found: Finding[] = [];
   // A test's clock leaps, so the beginning of a wait can't be counted back from its end.
   for (const event of history.front) {
@@ -53,7 +53,7 @@ export function unanswered({ history, ops, records }: Read): readonly Finding[] 
 }
 
 /** Serving all that time: a bot that was killed owes no acknowledgement. */
-function servesThrough(front: Read["history"]["front"], from: number, to: number): boolean {
+function servesThrough(front: IndexedHistory["history"]["front"], from: number, to: number): boolean {
   const turns = front.filter((event) => event.kind === "bot");
   if (turns.length === 0) return true;
   const before = turns.findLast(({ at }) => at <= from);

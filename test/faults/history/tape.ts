@@ -2,11 +2,11 @@
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
 import type { TestContext } from "node:test";
-import type { Try } from "../../support/forgeries.ts";
+import type { RawRequest } from "../../support/forgeries.ts";
 
 export interface Tape {
   readonly url: string;
-  readonly requests: readonly Try[];
+  readonly requests: readonly RawRequest[];
 }
 
 const signed = [
@@ -18,7 +18,7 @@ const signed = [
 ];
 
 export async function startTape(t: TestContext, target: string): Promise<Tape> {
-  const requests: Try[] = [];
+  const requests: RawRequest[] = [];
   const server = createServer((request, response) => {
     text(request)
       .then(async (body) => {

@@ -1,9 +1,9 @@
 // Checks invariant I3: nothing ran without enough distinct approvers who really voted and were still eligible.
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { ClusterCall, Finding, History } from "./history.ts";
-import { callName, type Op, type Read } from "./read.ts";
+import { callName, type Op, type IndexedHistory } from "./indexed.ts";
 
-export function unapproved(read: Read): readonly Finding[] {
+export function findUnapprovedWrites(read: IndexedHistory): readonly Finding[] {
   const found: Finding[] = [];
   for (const [request, calls] of read.writes) {
     const records = read.byRequest.get(request) ?? [];
@@ -31,7 +31,7 @@ interface Change {
   readonly call: ClusterCall;
 }
 
-function approversAt(read: Read, { request, records, call }: Change): readonly string[] {
+function approversAt(read: IndexedHistory, { request, records, call }: Change): readonly string[] {
   const version = records.findLast(({ code, at }) => code === "write.intended" && at <= call.at)?.version ?? null;
   const asker = records.find(({ code }) => code === "request.created")?.actor?.userId;
   const cards = new Set(

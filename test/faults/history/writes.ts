@@ -1,10 +1,10 @@
 // Checks invariants I1, I2 and I4: every write has an intent, happens once, and has a recorded outcome.
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { ClusterCall, Finding } from "./history.ts";
-import { callName, type Read } from "./read.ts";
+import { callName, type IndexedHistory } from "./indexed.ts";
 
 /** I1: every call that could change something has, durable before it, exactly one open intent, of the digest that was approved. */
-export function unintended({ history, losses, writes, fences, nameless, byRequest }: Read): readonly Finding[] {
+export function findWritesWithoutIntent({ history, losses, writes, fences, nameless, byRequest }: IndexedHistory): readonly Finding[] {
   const found: Finding[] = nameless.map((call) => finding("I1", `${callName(call)} names no request`));
   for (const { at, acceptedAt } of losses)
     for (const call of history.cluster.filter((one) => one.done && one.at > at && one.at < (acceptedAt ?? Infinity)))
@@ -62,7 +62,7 @@ const intendedCall = ({ details }: AuditRecord): string =>
   details.method === undefined ? String(details.says ?? "") : `${details.method} ${details.path}`;
 
 /** I2: no change of a request took effect twice. */
-export function twice({ writes, byRequest }: Read): readonly Finding[] {
+export function findDuplicateWrites({ writes, byRequest }: IndexedHistory): readonly Finding[] {
   const found: Finding[] = [];
   for (const [request, calls] of writes) {
     const done = Map.groupBy(
@@ -80,7 +80,7 @@ export function twice({ writes, byRequest }: Read): readonly Finding[] {
 }
 
 /** I4: every intent ends as written, not written, or unknown and then looked up; and what was said is what happened. */
-export function lost({ history, writes, byRequest }: Read): readonly Finding[] {
+export function findUnresolvedIntents({ history, writes, byRequest }: IndexedHistory): readonly Finding[] {
   if (!history.settled) return [];
   const found: Finding[] = [];
   for (const [request, records] of byRequest) {
@@ -125,7 +125,7 @@ const saysChanged = (records: readonly AuditRecord[]): boolean =>
   records.some(({ code, details }) => code === "write.done" && details.state === "changed");
 
 /** What ended as unknown was told to a person. */
-function unsaid(history: Read["history"], byRequest: Read["byRequest"]): readonly Finding[] {
+function unsaid(history: IndexedHistory["history"], byRequest: IndexedHistory["byRequest"]): readonly Finding[] {
   const told = new Set(
     history.front.flatMap((event) => (event.kind === "shown" ? [`${event.request} ${event.end}`] : [])),
   );

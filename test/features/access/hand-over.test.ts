@@ -8,9 +8,9 @@ import type { ObjectRef } from "../../../src/core/kube/kube.ts";
 import { type Person, refOf } from "../../../src/core/person.ts";
 import type { Grant } from "../../../src/core/records/access.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { ana, bob, type SignInBench, signInBench } from "../../app/server/sign-in-bench.ts";
+import { ana, bob, type SignInHarness, startSignInHarness } from "../../app/server/sign-in-harness.ts";
 import { deploymentKind, requestId, sampleGrant } from "../../store/samples.ts";
-import type { Shown } from "../../support/browser.ts";
+import type { LoadedPage } from "../../support/browser.ts";
 
 const hour = 3_600_000;
 const id = requestId("7");
@@ -26,7 +26,7 @@ const object = (kind: string): ObjectRef => ({
   kind: { ...deploymentKind, group: "", kind },
 });
 
-async function personOf(bench: SignInBench, userId: string): Promise<Person> {
+async function personOf(bench: SignInHarness, userId: string): Promise<Person> {
   const person = await bench.people.person(userId);
   assert.ok(!isRefusal(person));
   return person;
@@ -34,7 +34,7 @@ async function personOf(bench: SignInBench, userId: string): Promise<Person> {
 
 /** Ana and Bob are linked; Ana holds an active token grant, and both providers sign Ana in. */
 async function begun(t: TestContext, more: Partial<Grant> = {}) {
-  const bench = await signInBench(t);
+  const bench = await startSignInHarness(t);
   for (const [userId, subject] of [
     [bob, "bob"],
     [ana, "ana"],
@@ -56,14 +56,14 @@ async function begun(t: TestContext, more: Partial<Grant> = {}) {
   return { bench, browser: bench.browser(), ask: () => askedBy(bench, ana) };
 }
 
-async function askedBy(bench: SignInBench, userId: string): Promise<string> {
+async function askedBy(bench: SignInHarness, userId: string): Promise<string> {
   const offer = await bench.identity.handOver(await personOf(bench, userId), id);
   assert.ok(!isRefusal(offer), JSON.stringify(offer));
   return offer.url;
 }
 
 /** Nothing was taken out, the page says why and what to do, and the refusal is the newest event. */
-async function nothing(bench: SignInBench, page: Shown, says: RegExp): Promise<void> {
+async function nothing(bench: SignInHarness, page: LoadedPage, says: RegExp): Promise<void> {
   assert.equal(page.status, 403, page.text);
   assert.match(page.text, says);
   assert.notEqual(await bench.store.grantTokens.expiresAt(id), null);
@@ -187,7 +187,7 @@ test("the kubeconfig's token is in no database, record or message, and on no pag
 });
 
 /** What a dump of the database would be searched for. */
-function holdsNoToken({ directory }: SignInBench, when: string): void {
+function holdsNoToken({ directory }: SignInHarness, when: string): void {
   const files = readdirSync(directory, { recursive: true }).map(String);
   const stores = files.filter((name) => name.includes("store.db"));
   assert.ok(stores.length > 0);

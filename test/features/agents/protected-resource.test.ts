@@ -13,7 +13,7 @@ import type { WebResponse } from "../../../src/core/http/route.ts";
 import type { Bearer } from "../../../src/core/ports/agents.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 import { agentConfig, configOf, plainText } from "../../support/protected-bot.ts";
-import { identitySecrets } from "../../support/town.ts";
+import { identitySecrets } from "../../support/test-env.ts";
 
 const baseUrl = "https://ops.example.com";
 const resource = `${baseUrl}/mcp`;

@@ -7,8 +7,8 @@ import type { Json } from "../../../src/core/json/json.ts";
 import { effectChanges } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { commandsAs } from "../../../src/core/verbs/command-text.ts";
-import type { Asking } from "../../../src/core/verbs/context.ts";
-import { readAsked } from "../../../src/features/approval-service/model/asked.ts";
+import type { CommandContext } from "../../../src/core/verbs/context.ts";
+import { readApprovalBody } from "../../../src/features/approval-service/model/request-body.ts";
 import { credentialsIn } from "../../../src/features/approval-service/model/credentials.ts";
 import { statement } from "../../../src/features/approval-service/model/verb.ts";
 import { migration } from "../../support/caller.ts";
@@ -42,17 +42,17 @@ const refused: Readonly<Record<string, readonly [string, RegExp]>> = {
 
 for (const [name, [text, says]] of Object.entries(refused))
   test(`Guarantee (statements): a body that could be misread, or is over a limit, is refused: ${name}`, () => {
-    const read = readAsked(text);
+    const read = readApprovalBody(text);
     assert.ok(isRefusal(read));
     assert.match(`${read.message} ${read.hint}`, says);
   });
 
 test("the digest is SHA-256 over RFC 8785, however the parameters were written", () => {
   const written = '{ "kind": "refusal", "b": [1.50, 1e3, {"b": "\\u00e9"}],\r\n "__proto__": {"b": null} }';
-  const read = readAsked(`\uFEFF${withParameters(written).replace("{", '{"callback":null,')}`);
+  const read = readApprovalBody(`\uFEFF${withParameters(written).replace("{", '{"callback":null,')}`);
   assert.ok(!isRefusal(read));
   assert.equal(read.digest, digestOfText('{"__proto__":{"b":null},"b":[1.5,1000,{"b":"é"}],"kind":"refusal"}'));
-  assert.ok(!isRefusal(readAsked(withParameters(nested(10)))));
+  assert.ok(!isRefusal(readApprovalBody(withParameters(nested(10)))));
 });
 
 test("Guarantee (statements): credentials, and what a card would redact, are found and named by their place", () => {
@@ -72,7 +72,7 @@ test("Guarantee (statements): credentials, and what a card would redact, are fou
 
 function viewOf(parameters: object, more: object = {}) {
   const args = { ...migration, caller: "ci", key: "k", digest: "sha256:0", parameters: JSON.stringify(parameters) };
-  const draft = statement.decide?.(null, { ...args, ...more }, { person: { account: { userId: "U1" } } } as Asking);
+  const draft = statement.decide?.(null, { ...args, ...more }, { person: { account: { userId: "U1" } } } as CommandContext);
   assert.ok(draft !== undefined && !isRefusal(draft));
   return changeView(effectChanges(draft.changes)[0] ?? assert.fail());
 }

@@ -5,7 +5,7 @@ import type { AccountConfig, ReportConfig } from "../../../src/core/config/confi
 import { message } from "../../../src/core/messages/message.ts";
 import type { Store } from "../../../src/core/ports/store.ts";
 import { defineRead } from "../../../src/core/verbs/action.ts";
-import type { Handling } from "../../../src/dispatch/handling.ts";
+import type { CommandDeps } from "../../../src/dispatch/handling.ts";
 import { runReport } from "../../../src/features/checks/reports/run.ts";
 import { reportJob } from "../../../src/features/checks/reports/times.ts";
 import { makePolicy, makeRule } from "../../approvals/make.ts";
@@ -40,7 +40,7 @@ function killedAt(at: number) {
   return { passes, steps: () => step };
 }
 
-function handlingOf(store: Store, now: () => number, passes = (): void => undefined): Handling {
+function handlingOf(store: Store, now: () => number, passes = (): void => undefined): CommandDeps {
   const step = async <T>(answer: T): Promise<T> => {
     passes();
     return answer;
@@ -67,7 +67,7 @@ function handlingOf(store: Store, now: () => number, passes = (): void => undefi
     clusters: { all: () => [], get: () => null },
   };
   const reads = { note: () => undefined };
-  return { deps, reads, portsFor: () => ({ clusters: deps.clusters }) } as unknown as Handling;
+  return { deps, reads, portsFor: () => ({ clusters: deps.clusters }) } as unknown as CommandDeps;
 }
 
 async function place(t: TestContext) {
@@ -151,7 +151,7 @@ test("right after a start it waits until the clusters are read, a minute at most
       waits += 1;
       if (coldFor === 5) stopping.abort();
     };
-    const deps = { ...handling.deps, clusters, clock: { ...handling.deps.clock, wait } } as unknown as Handling["deps"];
+    const deps = { ...handling.deps, clusters, clock: { ...handling.deps.clock, wait } } as unknown as CommandDeps["deps"];
     const again = await runReport({ ...handling, deps }, job, stopping.signal);
     return [waits, (await posted()).length, again?.againAt];
   };

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { noRequest } from "../../../src/core/ids.ts";
-import { TryLater } from "../../../src/core/ports/rooms.ts";
+import { TryLater } from "../../../src/core/ports/incident-channels.ts";
 import { refuse } from "../../../src/core/refusal.ts";
-import type { Handling } from "../../../src/dispatch/handling.ts";
+import type { CommandDeps } from "../../../src/dispatch/handling.ts";
 import { isMember } from "../../../src/dispatch/privacy/members.ts";
 import { incidentJob } from "../../../src/features/incidents/jobs.ts";
 import { config, declaredAt, sampleEntry, sampleIncident } from "../../store/incident-samples.ts";
@@ -24,7 +24,7 @@ async function resolved(t: TestContext, over: object = {}) {
     ...{ systems: { gauges: () => [] }, rooms: { archive }, ...over },
   };
   const run = (task: string) =>
-    incidentJob({ deps } as unknown as Handling, {
+    incidentJob({ deps } as unknown as CommandDeps, {
       id: `incident:inc-1:${task}:1`,
       kind: "incident",
       request: noRequest,

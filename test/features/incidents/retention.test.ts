@@ -4,15 +4,15 @@ import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import type { Rooms } from "../../../src/core/ports/rooms.ts";
-import { Sight } from "../../../src/dispatch/privacy/sight.ts";
-import { dayMs, neverAborted, pruningPlace } from "../../audit/pruning-place.ts";
+import type { IncidentChannels } from "../../../src/core/ports/incident-channels.ts";
+import { Visibility } from "../../../src/dispatch/privacy/visibility.ts";
+import { dayMs, neverAborted, pruningFixture } from "../../audit/pruning-fixture.ts";
 import { followUp, partsOf, sampleIncident, sampleReport, storeWhole } from "../../store/incident-samples.ts";
 import { requestId, sampleEvent, temporaryDirectory, temporaryStore } from "../../store/samples.ts";
 import { personNamed } from "../../support/scripted-adapter.ts";
 
 test("Guarantee (incidents): retention deletes no incident that has an open follow-up, or whose copy the archive refused", async (t) => {
-  const place = pruningPlace(t);
+  const place = pruningFixture(t);
   const archive = join(temporaryDirectory(t), "archive");
   const { store, pruner, append } = await place.start({
     retention: () => ({ requestsMs: 7 * dayMs, recordsMs: null, archive }),
@@ -40,7 +40,7 @@ test("Guarantee (incidents): the audit records of a private incident stay hidden
         await tx.audit.append(sampleEvent({ request: null, ...about }));
   });
   assert.equal(await store.transact((tx) => tx.leftovers.prune(Number.MAX_SAFE_INTEGER, 9)), 2);
-  const sight = new Sight({ store, rooms: {} as Rooms }, { person: personNamed("dev"), channelId: "C" });
+  const sight = new Visibility({ store, rooms: {} as IncidentChannels }, { person: personNamed("dev"), channelId: "C" });
   const shown = await sight.records(await store.audit.list({ limit: 9 }));
   assert.deepEqual(shown.map(({ seq }) => seq).sort(), [3, 4, 5]);
 });

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { Validation } from "../../../src/core/records/quality.ts";
 import { refuse } from "../../../src/core/refusal.ts";
-import { merged } from "../../../src/features/quality/history.ts";
+import { mergeValidations } from "../../../src/features/quality/history.ts";
 import { gateOf } from "../../../src/features/quality/model/gate.ts";
 import type { Dataset } from "../../../src/features/quality/model/port.ts";
 
@@ -42,7 +42,7 @@ test("Guarantee (data quality): Only a fresh validation that has passed opens a 
 
 test("the history keeps the newest 30, each once, and a failure before a pass of the same second", () => {
   const kept = Array.from({ length: 30 }, (_, hours) => passed(hours + 2));
-  const next = merged(kept, [passed(1), passed(1, failed), passed(2)]);
+  const next = mergeValidations(kept, [passed(1), passed(1, failed), passed(2)]);
   assert.deepEqual(
     [next.length, ...next.slice(0, 4).map(({ jobUid }) => jobUid)],
     [30, "failed", "uid-1", "uid-2", "uid-3"],

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { searchLogs } from "../../../src/commands/cluster/logs/search-logs.ts";
-import type { LogLine, Sought } from "../../../src/core/ports/log-search.ts";
+import type { LogLine, LogSearchQuery } from "../../../src/core/ports/log-search.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
 import { searchIn } from "../../../src/integrations/system/log-search.ts";
 import type { LogSystem } from "../../../src/integrations/system/log-system.ts";
@@ -16,7 +16,7 @@ const kept = [
   ...linesOf("orders-3", resultOf("gx-failed").replace(/\n */g, "")),
   ...linesOf("api-1", '{\n  "rows": 7\n}'),
 ];
-const found = ({ text, pods }: Sought) =>
+const found = ({ text, pods }: LogSearchQuery) =>
   kept.filter((line) => line.text.toLowerCase().includes(text) && (pods ?? line.pod) === line.pod);
 
 const system: LogSystem = {

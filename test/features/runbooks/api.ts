@@ -8,7 +8,7 @@ import { text } from "node:stream/consumers";
 import type { Json } from "../../../src/core/json/json.ts";
 import { issue, newAuthority, validAround } from "../../cluster/certificates.ts";
 import type { TestCluster } from "../../cluster/test-cluster.ts";
-import type { Ending } from "../../support/town.ts";
+import type { Teardown } from "../../support/test-env.ts";
 
 export interface Api extends Pick<TestCluster, "server" | "caPem"> {
   /** As admin; a patch is a merge patch. Throws unless it succeeds. */
@@ -29,7 +29,7 @@ export function adminApi({ server, caPem, tokenOf }: TestCluster): Api {
 }
 
 /** kwok has one log for all pods. This passes every call on, and puts in the true log where the server has granted one. */
-export async function withLocalLogs(t: Ending, cluster: TestCluster, logs: ReadonlyMap<string, string>) {
+export async function withLocalLogs(t: Teardown, cluster: TestCluster, logs: ReadonlyMap<string, string>) {
   const validity = validAround(new Date());
   const ca = newAuthority("local logs", validity);
   const leaf = issue(ca, { commonName: "localhost", use: "server", hosts: [], ips: ["127.0.0.1"] }, validity);

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { chmodSync, mkdtempSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type Json, listAt, mapAt, textAt } from "../../../src/core/json/json.ts";
-import type { Place } from "../../postgres/server.ts";
+import type { ServerLocation } from "../../postgres/server.ts";
 import type { Api } from "./api.ts";
 
 /** For a pod's template: kwok leaves such a pod alone, and the stand-in finds it. */
@@ -13,7 +13,7 @@ export const localMetadata =
   "{ annotations: { countersign.test/fate: local }, labels: { countersign.test/local: pod } }";
 const accountPath = "/var/run/secrets/kubernetes.io/serviceaccount";
 
-export interface Node extends Place {
+export interface Node extends ServerLocation {
   readonly api: Api;
   /** What stands for every NFS volume. */
   readonly share: string;

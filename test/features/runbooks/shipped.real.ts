@@ -7,8 +7,8 @@ import { listAt, numberAt, textAt } from "../../../src/core/json/json.ts";
 import { output } from "../../cluster/test-cluster.ts";
 import { until } from "../../cluster/until.ts";
 import { sql } from "../../postgres/fresh.ts";
-import { approve, ask, carriedOut, idOf, tell, wordsOf } from "../../support/talk.ts";
-import { ana, ben } from "../../support/town.ts";
+import { approve, requestChange, requestAndComplete, idOf, sendCommand, messageText } from "../../support/chat.ts";
+import { ana, ben } from "../../support/test-env.ts";
 import { dataOf, runPendingPods } from "./local-pods.ts";
 import { firstPassword, namespace, openShop } from "./shop.ts";
 
@@ -40,7 +40,7 @@ async function ordersWith(secret: string, { port } = shop.primary): Promise<read
 /** Requested, approved once, and followed to its end: what people can read of it then. */
 async function run(words: string, end: "is done" | "failed", beforeApproval?: () => Promise<void>): Promise<string> {
   const { place, node, primary } = shop;
-  const card = await ask(place, ana, `run ${words}`);
+  const card = await requestChange(place, ana, `run ${words}`);
   const id = idOf(card);
   await beforeApproval?.();
   await approve(place, ben, card);
@@ -48,8 +48,8 @@ async function run(words: string, end: "is done" | "failed", beforeApproval?: ()
     if ((await replicas("statefulsets/orders-db")) === 0) await primary.kill();
     await runPendingPods(node);
     return messages().find(({ text }) => new RegExp(`(is done|failed) \\(run ${id}\\)$`).test(text));
-  }).then(wordsOf, String);
-  const said = `${ended}\n${await tell(place, ana, `runs ${id}`)}`;
+  }).then(messageText, String);
+  const said = `${ended}\n${await sendCommand(place, ana, `runs ${id}`)}`;
   assert.ok(said.includes(`${end} (run ${id})`), [said, ...place.faults].join("\n"));
   return said;
 }
@@ -141,7 +141,7 @@ test("a schedule acts as its account", async () => {
   await output(cluster.kubectl("admin", "-n", namespace, "create", "rolebinding", ...binding));
   const due = new Date(clock.now() + 300_000).setUTCSeconds(0, 0);
   const time = new Date(due).toISOString().slice(11, 16);
-  await carriedOut(
+  await requestAndComplete(
     place,
     ana,
     `schedule "scale ${namespace}/deployment/orders 3" daily at ${time} UTC`,

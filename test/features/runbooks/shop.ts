@@ -10,8 +10,8 @@ import { type Server, startServer } from "../../postgres/server.ts";
 import { startStandby } from "../../postgres/standby.ts";
 import { JumpClock } from "../../support/jump-clock.ts";
 import { printedRights } from "../../support/linked.ts";
-import { oneApproval } from "../../support/talk.ts";
-import { type Ending, startPlace } from "../../support/town.ts";
+import { oneApproval } from "../../support/chat.ts";
+import { type Teardown, startBotEnv } from "../../support/test-env.ts";
 import { adminApi, withLocalLogs } from "./api.ts";
 import { localMetadata, type Node } from "./local-pods.ts";
 
@@ -30,7 +30,7 @@ schedules: { account: runbooks }
 runbooksFrom: runbooks
 `;
 
-export async function openShop(t: Ending) {
+export async function openShop(t: Teardown) {
   const cluster = await startTestCluster();
   t.after(() => cluster.stop());
   const primary = await startServer(process.env);
@@ -57,7 +57,7 @@ const apply = (cluster: TestCluster, documents: readonly string[]) =>
   output(cluster.kubectlWithInput("admin", `---\n${documents.join("\n---\n")}`, "apply", "-f", "-"));
 
 /** It may read, and impersonate as `countersign rbac` prints: it can write nothing by itself. */
-async function placeOfBot(t: Ending, cluster: TestCluster, { logs }: Node) {
+async function placeOfBot(t: Teardown, cluster: TestCluster, { logs }: Node) {
   const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
   mkdirSync(join(directory, "runbooks"));
   for (const file of globSync("deploy/runbooks/*.yaml"))
@@ -66,7 +66,7 @@ async function placeOfBot(t: Ending, cluster: TestCluster, { logs }: Node) {
   const kubeconfig = join(directory, "kubeconfig");
   const endpoint = await withLocalLogs(t, cluster, logs);
   writeFileSync(kubeconfig, kubeconfigText(endpoint, [{ context: "bot", user: "bot", token }], "bot"));
-  const place = await startPlace(t, { directory, kubeconfig, context: "bot", config });
+  const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   const rights = await printedRights(["--config", place.configFile, "--bot", `${namespace}/bot`]);
   const renamed = (one: unknown) => JSON.stringify(one).replaceAll('"name":"countersign', `"name":"${namespace}`);
   await apply(cluster, rights.map(renamed));

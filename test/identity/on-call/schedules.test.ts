@@ -5,10 +5,10 @@ import type { Shift, ShiftSource } from "../../../src/core/ports/on-call.ts";
 import type { People } from "../../../src/core/ports/people.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
 import { linkedShifts } from "../../../src/identity/on-call/linked-shifts.ts";
-import { onShiftPeople } from "../../../src/identity/on-call/on-shift-people.ts";
-import { makeOnCall, notHeard } from "../../../src/identity/on-call/schedules.ts";
+import { peopleWithOnCall } from "../../../src/identity/on-call/on-call-people.ts";
+import { makeOnCall, scheduleUnknownRefusal } from "../../../src/identity/on-call/schedules.ts";
 import { shiftsAt } from "../../../src/identity/on-call/shifts.ts";
-import { whyNoAddress } from "../../../src/integrations/https/addresses.ts";
+import { checkIpAddress } from "../../../src/integrations/https/addresses.ts";
 import { get } from "../../../src/integrations/https/get.ts";
 import { makePerson, minute, start } from "../../approvals/make.ts";
 import { manualClock, silent } from "../../store/samples.ts";
@@ -25,7 +25,7 @@ function answering(answer: () => readonly Shift[] | null): {
     source: {
       between: async () => {
         asked += 1;
-        return answer() ?? notHeard("leads", "its server is down");
+        return answer() ?? scheduleUnknownRefusal("leads", "its server is down");
       },
     },
   };
@@ -65,7 +65,7 @@ test("a schedule is asked once in a while, outlives its keeper's absence for its
     members: async () => [],
     channel: async () => refuse("internal", "", ""),
   };
-  const known = onShiftPeople(people, onCall, clock);
+  const known = peopleWithOnCall(people, onCall, clock);
   const shiftsOf = async (userId: string) => {
     const person = await known.person(userId);
     return isRefusal(person) ? person.code : (person.onCall ?? []);
@@ -126,12 +126,12 @@ const stillClosed = [
 ];
 
 test("Guarantee (input): Configured addresses reach the private network only where the configuration allows it, and never a metadata service", () => {
-  for (const address of closed) assert.notEqual(whyNoAddress(address, { privateAddresses: false }), null, address);
+  for (const address of closed) assert.notEqual(checkIpAddress(address, { privateAddresses: false }), null, address);
   for (const address of ["93.184.216.34", "2606:4700::1111", "172.32.0.1", "::ffff:93.184.216.34"])
-    assert.equal(whyNoAddress(address, { privateAddresses: false }), null, address);
+    assert.equal(checkIpAddress(address, { privateAddresses: false }), null, address);
   for (const address of ["10.0.0.1", "192.168.1.1", "127.0.0.1", "::1", "fc00::1"])
-    assert.equal(whyNoAddress(address, { privateAddresses: true }), null, address);
-  for (const address of stillClosed) assert.notEqual(whyNoAddress(address, { privateAddresses: true }), null, address);
+    assert.equal(checkIpAddress(address, { privateAddresses: true }), null, address);
+  for (const address of stillClosed) assert.notEqual(checkIpAddress(address, { privateAddresses: true }), null, address);
 });
 
 test("addresses written as numbers, passwords and other schemes connect to nothing", async () => {

@@ -5,9 +5,9 @@ import { isRefusal } from "../../../src/core/refusal.ts";
 import { rotation } from "../../../src/identity/on-call/rotation.ts";
 import { ical } from "../../../src/integrations/ical/index.ts";
 import { pagerduty } from "../../../src/integrations/pagerduty/index.ts";
-import { pagerDutyStandIn } from "../../../src/integrations/pagerduty/stand-in.ts";
+import { fakePagerDuty } from "../../../src/integrations/pagerduty/fake.ts";
 import { firstHandover, known, onCallContract, override, weekMs } from "../../contracts/on-call.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 import type { TlsApi } from "../../support/tls-api.ts";
 
 const rotationConfig = {
@@ -21,10 +21,10 @@ const rotationConfig = {
 
 onCallContract("a rotation", async () => rotation(rotationConfig));
 onCallContract("a calendar", async (t) => calendarOf(t, await serve(t, shiftsCalendar)));
-onCallContract("PagerDuty", async (t) => pagerDuty(t, await serveStandIn(t, pagerDutyStandIn(pagerDutyEntries()))));
+onCallContract("PagerDuty", async (t) => pagerDuty(t, await serveFake(t, fakePagerDuty(pagerDutyEntries()))));
 
 onCallContract("PagerDuty, of a schedule that no escalation policy uses", async (t) => {
-  const fake = await serveStandIn(t, pagerDutyStandIn(pagerDutyEntries()));
+  const fake = await serveFake(t, fakePagerDuty(pagerDutyEntries()));
   fake.unescalated.add("PI7DH85");
   return pagerDuty(t, fake);
 });
@@ -89,7 +89,7 @@ const people = new Map([
 
 /** Answers every question with this text. */
 const serve = (t: TestContext, text: string, status = 200): Promise<TlsApi> =>
-  serveStandIn(t, { answer: () => ({ status, text }) }, "nothing");
+  serveFake(t, { answer: () => ({ status, text }) }, "nothing");
 
 /** Its path is the secret by which calendars are read. */
 function calendarOf(t: TestContext, { url, ca }: Pick<TlsApi, "url" | "ca">, privateAddresses = true) {
@@ -209,7 +209,7 @@ test("PagerDuty: pages are read to the end, and the same shift in two escalation
     from: firstHandover + index * 7_200_000,
     until: firstHandover + index * 7_200_000 + 3_600_000,
   }));
-  const fake = await serveStandIn(t, pagerDutyStandIn(many));
+  const fake = await serveFake(t, fakePagerDuty(many));
   const shifts = known(await pagerDuty(t, fake).between(firstHandover - 1, firstHandover + weekMs * 5));
   assert.equal(new Set(shifts.map(({ from }) => from)).size, 130);
   assert.deepEqual(

@@ -8,7 +8,7 @@ import { readMatchers } from "../../../src/integrations/alertmanager/matchers.ts
 import type { Alertmanager } from "../../../src/integrations/alertmanager/port.ts";
 import { system } from "../../../src/integrations/alertmanager/system.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 import { startAlertmanager } from "./server.ts";
 
 const settings = { longestSilenceMs: 86_400_000 };
@@ -21,8 +21,8 @@ const real = async (t: TestContext): Promise<Alertmanager> => {
   );
 };
 
-const standIn = async (t: TestContext): Promise<Alertmanager> =>
-  portOf(t, system, await serveStandIn(t, await system.standIn()), { settings });
+const fakeSystem = async (t: TestContext): Promise<Alertmanager> =>
+  portOf(t, system, await serveFake(t, await system.fakeSystem()), { settings });
 
 async function firing(port: Alertmanager, text: string): Promise<readonly string[] | string> {
   const matchers = readMatchers(text);
@@ -37,7 +37,7 @@ const change = (effect: string, on: string, input: EffectChange["input"]): Effec
 
 for (const [name, open] of [
   ["Debian's Alertmanager", real],
-  ["its stand-in", standIn],
+  ["its stand-in", fakeSystem],
 ] as const)
   test(`${name} shows alerts, judges matchers, and keeps a silence by its request`, async (t) => {
     const port = await open(t);

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { alertStory, relaxedByAlerts } from "../../support/alert-story.ts";
-import { incidentTown, posted, webhookToken } from "../../support/incidents.ts";
-import { tell } from "../../support/talk.ts";
-import { ana } from "../../support/town.ts";
+import { startIncidentTestEnv, waitForPost, webhookToken } from "../../support/incidents.ts";
+import { sendCommand } from "../../support/chat.ts";
+import { ana } from "../../support/test-env.ts";
 import { startAlertmanager } from "./server.ts";
 
 test("a real alert opens one incident, a second one joins it, and its end is heard", async (t) => {
-  const town = await incidentTown(t);
+  const town = await startIncidentTestEnv(t);
   const url = await startAlertmanager(t, {
     route: { receiver: "countersign", group_wait: "1s", group_interval: "1s", repeat_interval: "1s" },
     receivers: [
@@ -19,8 +19,8 @@ test("a real alert opens one incident, a second one joins it, and its end is hea
     ],
   });
   const room = "#inc-1-checkout";
-  await posted(town, room, /P1 checkout: 12% of requests fail.*1 of 1 firing/);
-  await posted(town, room, /Roll back to 41/);
+  await waitForPost(town, room, /P1 checkout: 12% of requests fail.*1 of 1 firing/);
+  await waitForPost(town, room, /Roll back to 41/);
   const alert = { labels: { alertname: "CheckoutDown", service: "checkout" }, startsAt: new Date().toISOString() };
   const send = (one: object) =>
     fetch(`${url}/api/v2/alerts`, {
@@ -29,16 +29,16 @@ test("a real alert opens one incident, a second one joins it, and its end is hea
       body: JSON.stringify([one]),
     });
   await send(alert);
-  await posted(town, room, /P0.*2 of 2 firing.*Alert CheckoutDown set the severity/);
+  await waitForPost(town, room, /P0.*2 of 2 firing.*Alert CheckoutDown set the severity/);
   await send({ ...alert, endsAt: new Date().toISOString() });
-  await posted(town, room, /1 of 2 firing/);
-  assert.match(await tell(town, ana, "incident show inc-2"), /There is no incident/);
+  await waitForPost(town, room, /1 of 2 firing/);
+  assert.match(await sendCommand(town, ana, "incident show inc-2"), /There is no incident/);
 });
 
 test("the bot's alerts are checked against the real Alertmanager", async (t) => {
   const real = await startAlertmanager(t);
   const server = { url: real, allowPrivateNetwork: true };
-  const town = await incidentTown(t, { config: relaxedByAlerts(server) });
+  const town = await startIncidentTestEnv(t, { config: relaxedByAlerts(server) });
   await alertStory(t, town, async (method, path, body) => {
     const headers = { "content-type": "application/json" };
     const answer = await fetch(real + path, { method, headers, body: body && JSON.stringify(body) });

@@ -8,26 +8,26 @@ import type { Clock } from "../../../src/core/ports/clock.ts";
 import { noSystems } from "../../../src/core/ports/systems.ts";
 import { type Draft, effectChanges } from "../../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";
-import type { Asking } from "../../../src/core/verbs/context.ts";
+import type { CommandContext } from "../../../src/core/verbs/context.ts";
 import { readArgs } from "../../../src/core/verbs/params.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { nextText } from "../../../src/integrations/dataos/cron.ts";
 import { effects } from "../../../src/integrations/dataos/effects.ts";
 import { withValue } from "../../../src/integrations/dataos/resource.ts";
-import { resourcesStandIn } from "../../../src/integrations/dataos/sample/stand-in.ts";
+import { fakeDataosResources } from "../../../src/integrations/dataos/sample/fake.ts";
 import { type ResourceSettings, system } from "../../../src/integrations/dataos/system.ts";
 import { manifests } from "../../contracts/system-documents.ts";
 import { refused } from "../../contracts/systems.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 
-let world = resourcesStandIn();
+let world = fakeDataosResources();
 /** Each on a DataOS of its own. */
 const test = (name: string, work: () => unknown) =>
   plainTest(name, async () => {
-    world = resourcesStandIn();
+    world = fakeDataosResources();
     await work();
   });
-const server = await serveStandIn({ after }, { answer: (call) => world.answer(call) });
+const server = await serveFake({ after }, { answer: (call) => world.answer(call) });
 const opened = (more: Partial<ResourceSettings> = {}) =>
   portOf({ after }, system, server, { settings: { ...world.settings, ...more } });
 const [plain, claimed] = [opened(), opened({ claim: "dataos_id", runAsUsers: ["etl"] })];
@@ -35,7 +35,7 @@ const friday = Date.UTC(2026, 2, 27, 12);
 const asking = {
   requestedAt: friday,
   person: { name: "Ana", link: { claims: { dataos_id: "anaexample" } } },
-} as unknown as Asking;
+} as unknown as CommandContext;
 
 async function planned(text: string, manifest: Json = "", port = plain): Promise<Draft | Refusal> {
   const parsed = parse(text, verbs);

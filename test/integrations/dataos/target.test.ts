@@ -4,18 +4,18 @@ import { type TestContext, test } from "node:test";
 import { useCaseName } from "../../../src/core/config/access-targets.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { dataos } from "../../../src/integrations/dataos/index.ts";
-import { dataosStandIn, readSales } from "../../../src/integrations/dataos/stand-in.ts";
+import { fakeDataos, readSales } from "../../../src/integrations/dataos/fake.ts";
 import { type DataosSettings, grantName } from "../../../src/integrations/dataos/target.ts";
-import { accessTargetContract, signedIn, type TargetBench } from "../../contracts/access-targets.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { accessTargetContract, signedIn, type TargetHarness } from "../../contracts/access-targets.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 
 const reader = useCaseName(readSales);
 
 async function open(t: TestContext) {
-  const server = await serveStandIn(t, dataosStandIn());
+  const server = await serveFake(t, fakeDataos());
   const opened = (settings: DataosSettings) => portOf(t, dataos, server, { settings });
   const { settings } = server;
-  const bench: TargetBench = {
+  const bench: TargetHarness = {
     ...{ api: server, secret: "wrong-secret", role: reader },
     target: opened(settings),
     retired: opened({ ...settings, useCases: [] }),

@@ -8,7 +8,7 @@ import { noSystems } from "../../../src/core/ports/systems.ts";
 import { effectChanges } from "../../../src/core/records/plan.ts";
 import type { Request } from "../../../src/core/records/request.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import type { Asking } from "../../../src/core/verbs/context.ts";
+import type { CommandContext } from "../../../src/core/verbs/context.ts";
 import { readArgs } from "../../../src/core/verbs/params.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { whoTriggered } from "../../../src/dispatch/request/deployments.ts";
@@ -20,7 +20,7 @@ import { commitOf } from "../../../src/integrations/github-actions/sample.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { openInstance } from "../../../src/integrations/system/open.ts";
 import { refused } from "../../contracts/systems.ts";
-import { written } from "../../support/written.ts";
+import { writeTemporaryFile } from "../../support/temporary-file.ts";
 import { app, appKey, startGithub } from "./server.ts";
 
 async function opened(t: TestContext, { environments = ["production"] } = {}) {
@@ -39,7 +39,7 @@ async function opened(t: TestContext, { environments = ["production"] } = {}) {
       called: "GitHub",
       url: github.url,
       tokenEnv: null,
-      caFile: written(t, "ca.pem", github.ca),
+      caFile: writeTemporaryFile(t, "ca.pem", github.ca),
       privateAddresses: true,
       clusters: [],
       settings,
@@ -50,7 +50,7 @@ async function opened(t: TestContext, { environments = ["production"] } = {}) {
     const parsed = parse(text, verbs);
     assert.ok(!isRefusal(parsed));
     const { action } = parsed;
-    const asking = {} as Asking;
+    const asking = {} as CommandContext;
     const args = readArgs(action.params, parsed.typed, {});
     const facts = isRefusal(args)
       ? args

@@ -1,8 +1,8 @@
 // Serves the fake GitHub with App authentication: a valid JWT gets a token, which alone opens the repository.
 import { generateKeyPairSync, verify } from "node:crypto";
-import { sampleAppId, standIn } from "../../../src/integrations/github-actions/stand-in.ts";
+import { sampleAppId, fakeGithubActions } from "../../../src/integrations/github-actions/fake.ts";
 import { startTlsApi } from "../../support/tls-api.ts";
-import type { Ending } from "../../support/town.ts";
+import type { Teardown } from "../../support/test-env.ts";
 
 const keys = generateKeyPairSync("rsa", { modulusLength: 2048 });
 export const appKey = String(keys.privateKey.export({ type: "pkcs1", format: "pem" }));
@@ -16,8 +16,8 @@ function isJwt(jwt: string, now: number): boolean {
   return Number(iss) === app.id && iat <= now && exp > now && exp <= now + 600;
 }
 
-export async function startGithub(t: Ending, now = Date.now) {
-  const { answer, ...held } = standIn();
+export async function startGithub(t: Teardown, now = Date.now) {
+  const { answer, ...held } = fakeGithubActions();
   const tokens = new Map<string, number>();
   const state = { isDown: false, beforePost: () => {} };
   const api = await startTlsApi((call) => {

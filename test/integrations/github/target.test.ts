@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { github } from "../../../src/integrations/github/index.ts";
-import { gitHubStandIn } from "../../../src/integrations/github/stand-in.ts";
-import { accessTargetContract, signedIn, type TargetBench } from "../../contracts/access-targets.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { fakeGitHub } from "../../../src/integrations/github/fake.ts";
+import { accessTargetContract, signedIn, type TargetHarness } from "../../contracts/access-targets.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 
 async function open(t: TestContext) {
-  const server = await serveStandIn(t, gitHubStandIn());
+  const server = await serveFake(t, fakeGitHub());
   const { settings } = server;
-  const bench: TargetBench = {
+  const bench: TargetHarness = {
     ...{ api: server, secret: "wrong-secret", role: "breakers" },
     target: portOf(t, github, server, { settings }),
     retired: portOf(t, github, server, { settings: { ...settings, teams: [] } }),

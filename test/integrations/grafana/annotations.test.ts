@@ -3,23 +3,23 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { emptyScope } from "../../../src/core/config/cluster-scope.ts";
-import type { RanChange } from "../../../src/core/ports/change-marks.ts";
+import type { ExecutedChange } from "../../../src/core/ports/change-marks.ts";
 import type { Request } from "../../../src/core/records/request.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { markChange } from "../../../src/dispatch/execute/mark-change.ts";
-import { standIn } from "../../../src/integrations/grafana/stand-in.ts";
+import { fakeGrafana } from "../../../src/integrations/grafana/fake.ts";
 import { system } from "../../../src/integrations/grafana/system.ts";
 import { manualClock, requestId, sampleRequest, silent, temporaryStore } from "../../store/samples.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 
-const change: RanChange = {
+const change: ExecutedChange = {
   ...{ request: requestId("1"), verb: "restart", title: "Restart <b>checkout</b>", startedAt: 1_000, endedAt: 2_000 },
   ...{ by: "Requested by Ana.", places: ["production", "shop", "checkout", "shop"] },
 };
 const going = new AbortController().signal;
 
 async function opened(t: TestContext) {
-  const api = await serveStandIn(t, standIn());
+  const api = await serveFake(t, fakeGrafana());
   const { marks } = portOf(t, system, api, { settings: { annotations: true } });
   assert.ok(marks !== null);
   return { api, marks };
@@ -86,7 +86,7 @@ test("Guarantee (execution): Nothing is annotated in Grafana before the change i
 });
 
 test("an own dashboard for workloads comes before the mixin's; a uid that Grafana does not know is named", async (t) => {
-  const api = await serveStandIn(t, standIn());
+  const api = await serveFake(t, fakeGrafana());
   const place = { namespace: "shop", object: { kind: "Deployment", name: "a&b" }, fromMs: 1, untilMs: 2 };
   const own = portOf(t, system, api, { settings: { annotations: false, workloadDashboard: "orders" } });
   assert.equal(own.marks, null);

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { createServer } from "node:http";
 import { type AddressInfo, createServer as createPlainServer } from "node:net";
 import { test } from "node:test";
-import { whyNoAddress } from "../../../src/integrations/https/addresses.ts";
+import { checkIpAddress } from "../../../src/integrations/https/addresses.ts";
 import { call, get } from "../../../src/integrations/https/get.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
-import { ownWords } from "../../../src/integrations/https/own-words.ts";
+import { serverErrorMessage } from "../../../src/integrations/https/error-message.ts";
 
 test("http is spoken only where a private network is allowed, and to private addresses alone", async (t) => {
   const server = createServer((_request, response) => response.end("here"));
@@ -19,9 +19,9 @@ test("http is spoken only where a private network is allowed, and to private add
   assert.deepEqual(await got(false), { kind: "failed", why: "its address does not begin with https" });
   const allowed = { privateAddresses: true, onlyPrivate: true };
   for (const address of ["93.184.216.34", "2606:4700::1111", "169.254.169.254", "::ffff:93.184.216.34"])
-    assert.notEqual(whyNoAddress(address, allowed), null, address);
+    assert.notEqual(checkIpAddress(address, allowed), null, address);
   for (const address of ["10.0.0.1", "127.0.0.1", "fc00::1"])
-    assert.equal(whyNoAddress(address, allowed), null, address);
+    assert.equal(checkIpAddress(address, allowed), null, address);
 });
 
 const bodies: readonly (readonly [string, string])[] = [
@@ -42,7 +42,7 @@ const bodies: readonly (readonly [string, string])[] = [
 for (const [text, words] of bodies)
   test(`of ${text.slice(0, 60).trim()} people are told “${words.slice(0, 40)}”`, () => {
     const body = /^["{]/.test(text) ? JSON.parse(text) : null;
-    assert.equal(ownWords(body, text), words);
+    assert.equal(serverErrorMessage(body, text), words);
   });
 
 test("people get a link to a system's own page, unless its path holds a secret", () => {

@@ -6,7 +6,7 @@ import type { Allowed } from "../../../src/core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../src/core/refusal.ts";
 import type { Impersonation } from "../../../src/integrations/kubernetes/impersonate.ts";
 import { Reviews } from "../../../src/integrations/kubernetes/reviews.ts";
-import { type Sight, sight, sightNow } from "../../../src/integrations/kubernetes/sight.ts";
+import { type CacheVisibility, loadVisibility, cachedVisibility } from "../../../src/integrations/kubernetes/visibility.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 
 const ana: Impersonation = { user: "ana", uid: null, groups: ["a", "b"], extra: {} };
@@ -82,11 +82,11 @@ test("what the cluster did not answer is not kept, and a clock that was put back
 const namespaces = () => ["data", "shop"];
 const cluster = { kind: "cluster" } as const;
 
-async function seen(rights: (access: Access) => boolean): Promise<{ sight: Sight; calls: readonly string[] }> {
+async function seen(rights: (access: Access) => boolean): Promise<{ sight: CacheVisibility; calls: readonly string[] }> {
   const { calls, reviews } = asked(async (_, access) => ({ allowed: rights(access), reason: "" }));
-  const found = await sight(reviews.of(ana), cluster, namespaces);
+  const found = await loadVisibility(reviews.of(ana), cluster, namespaces);
   assert.ok(!isRefusal(found));
-  assert.deepEqual(sightNow(reviews.of(ana), cluster, namespaces)?.key, found.key, "then it is known without asking");
+  assert.deepEqual(cachedVisibility(reviews.of(ana), cluster, namespaces)?.key, found.key, "then it is known without asking");
   return { sight: found, calls };
 }
 
@@ -115,10 +115,10 @@ test("one namespace is asked about alone, and nothing is answered while one of i
   const { calls, reviews } = asked(async (_, { resource }) => ({ allowed: resource === "pods", reason: "" }));
   const scope = { kind: "namespace", namespace: "shop" } as const;
   const hers = reviews.of(ana);
-  assert.equal(sightNow(hers, scope, namespaces), null);
+  assert.equal(cachedVisibility(hers, scope, namespaces), null);
   await hers.allowed(pods);
-  assert.equal(sightNow(hers, scope, namespaces), null);
-  await sight(hers, scope, namespaces);
-  assert.ok(sightNow(hers, scope, namespaces)?.may("pods", "shop"));
+  assert.equal(cachedVisibility(hers, scope, namespaces), null);
+  await loadVisibility(hers, scope, namespaces);
+  assert.ok(cachedVisibility(hers, scope, namespaces)?.may("pods", "shop"));
   assert.ok(calls.every((call) => call.endsWith(" shop")) && calls.length === 4);
 });

@@ -5,7 +5,7 @@ import type { BrokerAddress } from "../../../src/core/ports/broker.ts";
 import { openNats } from "../../../src/integrations/nats/broker.ts";
 import { issue, newAuthority, validAround } from "../../cluster/certificates.ts";
 import { brokerContract, soon } from "../../contracts/broker.ts";
-import { written } from "../../support/written.ts";
+import { writeTemporaryFile } from "../../support/temporary-file.ts";
 import { builds, startNats } from "./server.ts";
 
 async function reading(address: Omit<BrokerAddress, "privateAddresses">, privateAddresses = true) {
@@ -39,7 +39,7 @@ for (const { build, url } of servers) {
     const validity = validAround(new Date());
     const authority = newAuthority("test", validity);
     const leaf = issue(authority, { commonName: "nats", use: "server", ips: ["127.0.0.1"] }, validity);
-    const files = `cert_file: "${written(t, "c.pem", leaf.certificatePem)}", key_file: "${written(t, "k.pem", leaf.keyPem)}"`;
+    const files = `cert_file: "${writeTemporaryFile(t, "c.pem", leaf.certificatePem)}", key_file: "${writeTemporaryFile(t, "k.pem", leaf.keyPem)}"`;
     const token = "the-token-of-this-test";
     const { port } = await startNats(t, build, `tls { ${files} }\nauthorization { token: "${token}" }`);
     const right = { url: `tls://127.0.0.1:${port}`, token, ca: authority.certificatePem };

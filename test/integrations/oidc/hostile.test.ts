@@ -16,9 +16,9 @@ import {
 } from "./hostile-provider.ts";
 import {
   accepted,
-  type Bench,
+  type OidcHarness,
   newSecrets,
-  openBench,
+  openOidcHarness,
   providerAt,
   redirectUri,
   refusal,
@@ -26,10 +26,10 @@ import {
   visit,
 } from "./visits.ts";
 
-let bench: Bench;
+let bench: OidcHarness;
 describe("oidc hostile", () => {
   before(async () => {
-    bench = await openBench();
+    bench = await openOidcHarness();
   });
   after(async () => await bench.hostile.stop());
   beforeEach(() => bench.hostile.lie({}));
@@ -200,7 +200,7 @@ describe("oidc hostile", () => {
 
   for (const algorithm of ["RS256", "PS256", "ES256", "EdDSA"] as const) {
     test(`${algorithm} is taken where it is configured, and nothing else is`, async () => {
-      const own = await openBench({ algorithm });
+      const own = await openOidcHarness({ algorithm });
       try {
         accepted(await signIn(own.provider));
         own.hostile.publish(newKey("other", algorithm === "RS256" ? "ES256" : "RS256"));
@@ -212,7 +212,7 @@ describe("oidc hostile", () => {
   }
 
   test("several keys need a kid; with one, a token without kid is taken", async () => {
-    const own = await openBench();
+    const own = await openOidcHarness();
     try {
       own.hostile.lie({ header: ({ kid: _, ...header }) => header });
       accepted(await signIn(own.provider));
@@ -228,7 +228,7 @@ describe("oidc hostile", () => {
 
   test("rotated keys are asked for once and taken; the old key is not taken any more", async () => {
     const old = newKey("old");
-    const own = await openBench();
+    const own = await openOidcHarness();
     const keyCalls = () => own.hostile.calls.filter((path) => path === "/keys").length;
     try {
       own.hostile.publish(old);
@@ -247,7 +247,7 @@ describe("oidc hostile", () => {
   });
 
   test("a withdrawn key is taken for three minutes at most", async () => {
-    const own = await openBench();
+    const own = await openOidcHarness();
     try {
       const withdrawn = newKey("withdrawn");
       own.hostile.publish(withdrawn);
@@ -363,7 +363,7 @@ describe("oidc hostile", () => {
   }
 
   test("a key of 1024 bits is refused, though it is published and signs rightly", async () => {
-    const own = await openBench();
+    const own = await openOidcHarness();
     try {
       own.hostile.publish(newWeakKey("weak"));
       assert.match(refusal(await signIn(own.provider)).message, /a key too weak to be taken/);

@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { StepUp } from "../../../src/core/policy/policy.ts";
-import { accepted, type Bench, newSecrets, openBench, redirectUri, refusal, visit } from "./visits.ts";
+import { accepted, type OidcHarness, newSecrets, openOidcHarness, redirectUri, refusal, visit } from "./visits.ts";
 
-let bench: Bench;
+let bench: OidcHarness;
 before(async () => {
-  bench = await openBench();
+  bench = await openOidcHarness();
 });
 after(async () => await bench.hostile.stop());
 

@@ -18,13 +18,13 @@ export const redirectUri = "https://bot.example/sign-in/back";
 const random = (): string => randomBytes(32).toString("base64url");
 export const newSecrets = (): SignInSecrets => ({ state: random(), nonce: random(), codeVerifier: random() });
 
-export interface Bench {
+export interface OidcHarness {
   readonly hostile: HostileProvider;
   readonly provider: IdentityProvider;
   readonly clock: HandClock;
 }
 
-export async function openBench(given: Partial<GivenSettings> = {}): Promise<Bench> {
+export async function openOidcHarness(given: Partial<GivenSettings> = {}): Promise<OidcHarness> {
   const clock = new HandClock(Date.UTC(2026, 5, 1, 3));
   const hostile = await startHostileProvider({ now: () => clock.now(), alg: given.algorithm ?? "RS256" });
   return { hostile, clock, provider: providerAt(hostile, clock, given) };

@@ -8,19 +8,19 @@ import type { Manifests } from "../../../src/core/ports/manifests.ts";
 import type { CommandInput } from "../../../src/core/ports/surface.ts";
 import { noSystems } from "../../../src/core/ports/systems.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import type { Asking } from "../../../src/core/verbs/context.ts";
+import type { CommandContext } from "../../../src/core/verbs/context.ts";
 import { readArgs } from "../../../src/core/verbs/params.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { respelled } from "../../../src/dispatch/parse/respell.ts";
 import { fieldsOf, specOf } from "../../../src/integrations/operators/schema/fields.ts";
 import { schemaFaults, valueFaults } from "../../../src/integrations/operators/schema/validate.ts";
-import { standIn } from "../../../src/integrations/operators/stand-in.ts";
+import { fakeOperators } from "../../../src/integrations/operators/fake.ts";
 import { defaultLimits } from "../../../src/integrations/yaml/limits.ts";
 import { parseManifest } from "../../../src/integrations/yaml/parse.ts";
 import { manifestOf } from "../../../src/operator-kit/manifest.ts";
 import { operatorYaml, resourceYaml } from "./platform.ts";
 
-const { broker, stop } = await standIn();
+const { broker, stop } = await fakeOperators();
 after(stop);
 const manifests: Manifests = {
   read: async (text, as) => parseManifest(text, defaultLimits, as),
@@ -40,7 +40,7 @@ async function planned(text: string, manifest = ""): Promise<string> {
   const parsed = parse(text, verbs);
   assert.ok(!isRefusal(parsed));
   const args = readArgs(parsed.action.params, { ...parsed.typed, manifest }, {});
-  const asking = { person: { name: "Ana" } } as Asking;
+  const asking = { person: { name: "Ana" } } as CommandContext;
   const facts = await parsed.action.observe?.({ systems, manifests }, args, asking);
   const draft = isRefusal(facts) ? facts : parsed.action.decide?.(facts, args, asking);
   return isRefusal(draft) ? `${draft.message} ${draft.hint}` : JSON.stringify(draft);

@@ -4,10 +4,10 @@ import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { openNats } from "../../../src/integrations/nats/broker.ts";
 import { soon } from "../../contracts/broker.ts";
-import { approve, cardSays, tell } from "../../support/talk.ts";
-import { ana, ben } from "../../support/town.ts";
+import { approve, waitForCardText, sendCommand } from "../../support/chat.ts";
+import { ana, ben } from "../../support/test-env.ts";
 import { builds, startNats } from "../nats/server.ts";
-import { badDays } from "./bad-days.ts";
+import { operatorFailureTests } from "./failures.ts";
 import { operatorYaml, resourceYaml } from "./platform.ts";
 import { operatorStory } from "./story.ts";
 
@@ -21,7 +21,7 @@ const open = await Promise.all(builds.map(async (build) => ({ build, ...(await s
 for (const { build, url } of open) {
   const broker = openNats({ url, privateAddresses: true });
   after(() => broker.close());
-  badDays(`${build} NATS`, broker);
+  operatorFailureTests(`${build} NATS`, broker);
 
   test(`operators from Slack, on ${build} NATS`, async (t) => {
     const nats = await startNats({ after }, build, users);
@@ -42,13 +42,13 @@ for (const { build, url } of open) {
       await approve(town, ben, card);
       const run = await soon("it runs", async () => runs[6]);
       await soon("its handle is kept", async () =>
-        /across: running/.test(await tell(town, ana, "get resource across")),
+        /across: running/.test(await sendCommand(town, ana, "get resource across")),
       );
       await nats.kill();
-      assert.match(await tell(town, ana, "get resource"), /The NATS server of Operators can't be asked/);
+      assert.match(await sendCommand(town, ana, "get resource"), /The NATS server of Operators can't be asked/);
       run.runtime = "succeeded";
       await nats.start();
-      await cardSays(town, card, /is done and verified/);
+      await waitForCardText(town, card, /is done and verified/);
       assert.equal(runs.length, 7);
       await approved(await applied(resourceYaml("afterwards", { table: "shop.orders", seconds: 0 })));
     });

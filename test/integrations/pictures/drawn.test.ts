@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Picture } from "../../../src/core/messages/picture.ts";
 import { systemClock } from "../../../src/core/time/system-clock.ts";
-import { placed } from "../../../src/integrations/pictures/labels.ts";
+import { placeLabels } from "../../../src/integrations/pictures/labels.ts";
 import { openPictures } from "../../../src/integrations/pictures/open.ts";
 import { svgOf } from "../../../src/integrations/pictures/svg.ts";
 
@@ -81,7 +81,7 @@ test("long names that differ at their ends keep their own colours and words", ()
 
 test("words of moments close together stand in rows, and inside the picture", () => {
   const moments = [0, 57, 58, 59, 60].map((minute) => ({ atMs: fromMs + minute * 60_000, says: "release 42" }));
-  const places = placed(picture({ moments })).map(({ row, align }) => `${row} ${align}`);
+  const places = placeLabels(picture({ moments })).map(({ row, align }) => `${row} ${align}`);
   assert.deepEqual(places, ["0 right", "1 right", "2 right", "null right", "0 left"]);
 });
 

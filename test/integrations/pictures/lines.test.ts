@@ -1,13 +1,13 @@
 // Tests that a plot's lines show no values that were not measured.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { burstIn } from "../../../src/commands/cluster/logs/log-plot.ts";
+import { burstPlot } from "../../../src/commands/cluster/logs/log-plot.ts";
 import { pictureOf } from "../../../src/integrations/prometheus/plot.ts";
 
 function plotted(perMinute: readonly number[], untilMs: number) {
   const sought = { text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: 0, untilMs };
   const found = { lines: [], patterns: [], patternsOf: null, warnings: [], where: "shop", server: "Loki", zone: "UTC" };
-  return burstIn({ ...found, sought, perMinute })[0]?.picture?.series[0]?.points.map(([, count]) => count);
+  return burstPlot({ ...found, sought, perMinute })[0]?.picture?.series[0]?.points.map(([, count]) => count);
 }
 
 test("a minute that has just begun does not end a burst, but may begin one", () => {

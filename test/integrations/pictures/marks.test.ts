@@ -1,13 +1,13 @@
 // Tests that plots mark releases and requests only for people who may see them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { carriedOut, releases, withMarks } from "../../../src/commands/cluster/changes/marks.ts";
+import { requestMarks, releaseMarks, withMarks } from "../../../src/commands/cluster/changes/plot-marks.ts";
 import { momentsIn } from "../../../src/commands/diagnose/moments.ts";
 import { type Message, message } from "../../../src/core/messages/message.ts";
 import type { Picture } from "../../../src/core/messages/picture.ts";
 import type { Ports } from "../../../src/core/ports/index.ts";
 import type { AnyAction } from "../../../src/core/verbs/action.ts";
-import { asking, refTo, startMs } from "../../commands/make.ts";
+import { commandContext, refTo, startMs } from "../../commands/make.ts";
 
 const ago = (minutes: number): number => startMs - minutes * 60_000;
 const object = refTo("Deployment");
@@ -47,8 +47,8 @@ async function marks(more: object = {}): Promise<string | undefined> {
     ...{ clock: { wait: () => new Promise((resolve) => setImmediate(resolve)) }, ...more },
   } as unknown as Ports;
   const answer = () => message("errors", [], [{ name: "a.png", title: "errors", text: "", picture }]);
-  const verb = withMarks({ needs: [], answer } as unknown as AnyAction, [releases, carriedOut]);
-  const said = (await verb.observe?.(ports, { target: { kind: "object", object } }, asking)) as Message;
+  const verb = withMarks({ needs: [], answer } as unknown as AnyAction, [releaseMarks, requestMarks]);
+  const said = (await verb.observe?.(ports, { target: { kind: "object", object } }, commandContext)) as Message;
   return said.attachments[0]?.picture?.moments.map(({ says }) => says).join(", ");
 }
 

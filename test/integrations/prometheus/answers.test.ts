@@ -4,14 +4,14 @@ import { test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
 import { apiOf } from "../../../src/integrations/system/open.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
-import type { ApiTrouble } from "../../support/tls-api.ts";
-import { written } from "../../support/written.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
+import type { ApiFault } from "../../support/tls-api.ts";
+import { writeTemporaryFile } from "../../support/temporary-file.ts";
 
 const none = { status: "success", data: { resultType: "vector", result: [] } };
 const range = { fromMs: 0, untilMs: 60_000, stepMs: 1_000 };
 
-const badly: readonly (readonly [string, ApiTrouble, RegExp])[] = [
+const badly: readonly (readonly [string, ApiFault, RegExp])[] = [
   ["Thanos without a store", { status: 200, body: { ...none, warnings: ["store a is away"] } }, /^store a is away$/],
   ["VictoriaMetrics without a part", { status: 200, body: { ...none, isPartial: true } }, /a part of its storage/],
   [
@@ -24,17 +24,17 @@ const badly: readonly (readonly [string, ApiTrouble, RegExp])[] = [
 
 for (const [name, trouble, says] of badly)
   test(name, async (t) => {
-    const standIn = await system.standIn();
-    const api = await serveStandIn(t, standIn);
+    const fakeSystem = await system.fakeSystem();
+    const api = await serveFake(t, fakeSystem);
     api.failNext("GET", trouble);
-    const answer = await portOf(t, system, api, standIn).over("up", range);
+    const answer = await portOf(t, system, api, fakeSystem).over("up", range);
     assert.match(isRefusal(answer) ? `${answer.message} ${answer.hint}` : answer.warnings.join(), says);
   });
 
 test("a tenant is sent with every call, as Mimir and Thanos want it", async (t) => {
-  const standIn = await system.standIn();
-  const api = await serveStandIn(t, standIn);
-  const port = portOf(t, system, api, { settings: { ...standIn.settings, tenant: "shop" } });
+  const fakeSystem = await system.fakeSystem();
+  const api = await serveFake(t, fakeSystem);
+  const port = portOf(t, system, api, { settings: { ...fakeSystem.settings, tenant: "shop" } });
   await port.at("up", 0);
   await port.rules();
   assert.equal(api.calls.length, 2);
@@ -43,13 +43,13 @@ test("a tenant is sent with every call, as Mimir and Thanos want it", async (t) 
 });
 
 test("numbers keep the digits of a port that the environment names", async (t) => {
-  const api = await serveStandIn(t, await system.standIn(), "nothing");
+  const api = await serveFake(t, await system.fakeSystem(), "nothing");
   const { port } = new URL(api.url);
   const configured = {
     ...{ name: "one", title: "Prometheus", called: "Prometheus", url: api.url.replace(port, "$" + "{PORT}") },
     ...{
       tokenEnv: null,
-      caFile: written(t, "ca.pem", api.ca),
+      caFile: writeTemporaryFile(t, "ca.pem", api.ca),
       privateAddresses: true,
       clusters: [],
       settings: undefined,

@@ -10,7 +10,7 @@ import { inView } from "../../../src/integrations/prometheus/in-view.ts";
 import { prometheus } from "../../../src/integrations/prometheus/index.ts";
 import type { Prometheus } from "../../../src/integrations/prometheus/port.ts";
 import { openedOn, refused } from "../../contracts/systems.ts";
-import { goodToken } from "../../support/stood-in.ts";
+import { goodToken } from "../../support/serve-fake.ts";
 import { narrowedQueries } from "./queries.ts";
 
 const opened = (t: TestContext, settings: ClusterSettings) =>

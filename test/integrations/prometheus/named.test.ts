@@ -3,18 +3,18 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { verbs } from "../../../src/commands/index.ts";
-import { problemsIn } from "../../../src/config/written.ts";
+import { problemsIn } from "../../../src/config/walk-schema.ts";
 import { readSetting } from "../../../src/core/config/settings.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { commandText } from "../../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { namedQuery } from "../../../src/integrations/prometheus/named.ts";
-import { filled, ownQueries } from "../../../src/integrations/prometheus/own-queries.ts";
+import { fillTemplate, ownQueries } from "../../../src/integrations/prometheus/own-queries.ts";
 import type { Place } from "../../../src/integrations/prometheus/place.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
 import { unitOfQuery } from "../../../src/integrations/prometheus/unit.ts";
 import { readPromql } from "../../deploy/promql.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 
 const typedIn = (text: string) => {
   const parsed = parse(text, verbs);
@@ -92,7 +92,7 @@ test("Guarantee (input): A name that is put into PromQL stays one text, whatever
   ];
   fc.assert(
     fc.property(fc.constantFrom(...queries), text, text, (query, namespace, pods) => {
-      const read = readPromql(filled(query, { namespace, workload: null, pods }));
+      const read = readPromql(fillTemplate(query, { namespace, workload: null, pods }));
       assert.deepEqual(read.wrong, []);
       assert.equal(read.selected.length, 1);
       assert.deepEqual(
@@ -114,8 +114,8 @@ test("the configuration says what is wrong with a query of its own", () => {
 });
 
 test("every named query is PromQL, for each family of metrics, in a workload and in a namespace", async (t) => {
-  const standIn = await system.standIn();
-  const port = portOf(t, system, await serveStandIn(t, standIn), standIn);
+  const fakeSystem = await system.fakeSystem();
+  const port = portOf(t, system, await serveFake(t, fakeSystem), fakeSystem);
   const range = { fromMs: 0, untilMs: 3_600_000 };
   const families = [
     ["istio_requests_total", "istio_request_duration_milliseconds_bucket"],

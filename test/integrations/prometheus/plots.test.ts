@@ -8,19 +8,19 @@ import { isRefusal } from "../../../src/core/refusal.ts";
 import { metrics } from "../../../src/integrations/prometheus/metrics.ts";
 import type { Prometheus } from "../../../src/integrations/prometheus/port.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
-import { asking, refTo, refusedAs } from "../../commands/make.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { commandContext, refTo, refusedAs } from "../../commands/make.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 
-const standIn = await system.standIn();
-const api = await serveStandIn({ after }, standIn);
-const usual = portOf({ after }, system, api, standIn);
+const fakeSystem = await system.fakeSystem();
+const api = await serveFake({ after }, fakeSystem);
+const usual = portOf({ after }, system, api, fakeSystem);
 
 async function answer(args: object, port: Prometheus = usual) {
   const systems = {
     instances: () => [{ name: "one", title: "Prometheus", clusters: [], clusterScope: emptyScope, port }],
   } as unknown as Systems;
-  const facts = await metrics.observe?.({ systems }, args, asking);
-  return isRefusal(facts) ? facts : metrics.answer?.(facts, args, asking);
+  const facts = await metrics.observe?.({ systems }, args, commandContext);
+  return isRefusal(facts) ? facts : metrics.answer?.(facts, args, commandContext);
 }
 
 test("errors are plotted with the threshold of their alert", async () => {

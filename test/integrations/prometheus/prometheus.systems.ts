@@ -7,10 +7,10 @@ import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { gauge } from "../../../src/integrations/prometheus/gauge.ts";
 import { namedQuery } from "../../../src/integrations/prometheus/named.ts";
-import type { Answered, Prometheus } from "../../../src/integrations/prometheus/port.ts";
+import type { PromqlResult, Prometheus } from "../../../src/integrations/prometheus/port.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
 import { quoted } from "../../../src/integrations/prometheus/text.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 import { startPrometheus, type Watching } from "./server.ts";
 import { startShop } from "./shop.ts";
 
@@ -25,10 +25,10 @@ const real = async (t: TestContext, watching: Watching = {}): Promise<Prometheus
     { queries: {} },
   );
 
-const standIn = async (t: TestContext): Promise<Prometheus> =>
-  portOf(t, system, await serveStandIn(t, await system.standIn()), { settings: { queries: {} } });
+const fakeSystem = async (t: TestContext): Promise<Prometheus> =>
+  portOf(t, system, await serveFake(t, await system.fakeSystem()), { settings: { queries: {} } });
 
-const said = (answer: Answered | Refusal): string =>
+const said = (answer: PromqlResult | Refusal): string =>
   isRefusal(answer) ? `${answer.message} ${answer.hint}` : "answered";
 
 const wrong: readonly (readonly [string, RegExp])[] = [
@@ -43,7 +43,7 @@ const wrong: readonly (readonly [string, RegExp])[] = [
 
 for (const [name, open] of [
   ["Debian's Prometheus", real],
-  ["its stand-in", standIn],
+  ["its stand-in", fakeSystem],
 ] as const)
   test(`${name} answers queries as the verb reads them`, async (t) => {
     const prometheus = await open(t);

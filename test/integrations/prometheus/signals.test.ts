@@ -7,12 +7,12 @@ import { riseOf } from "../../../src/integrations/prometheus/rise.ts";
 import type { Rule } from "../../../src/integrations/prometheus/state.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
 import { thresholdOf } from "../../../src/integrations/prometheus/threshold.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 
 const minute = 60_000;
 const range = { fromMs: 120 * minute, untilMs: 180 * minute, stepMs: 2 * minute };
-const errors = { least: 0.02, surely: 0.2, asksUsual: false };
-const latency = { least: 0.25, surely: Number.POSITIVE_INFINITY, asksUsual: true };
+const errors = { least: 0.02, surely: 0.2, needsBaseline: false };
+const latency = { least: 0.25, surely: Number.POSITIVE_INFINITY, needsBaseline: true };
 
 /** A value each two minutes for three hours: `usual`, and from the minute `since` on `value`. */
 const course = (usual: number, value: number, since: number) =>
@@ -66,9 +66,9 @@ for (const [name, one, value] of thresholds)
   });
 
 test("checkout fails, with a plot; the others are well, and one without metrics of requests says nothing", async (t) => {
-  const standIn = await system.standIn();
-  const api = await serveStandIn(t, standIn);
-  const port = portOf(t, system, api, standIn);
+  const fakeSystem = await system.fakeSystem();
+  const api = await serveFake(t, fakeSystem);
+  const port = portOf(t, system, api, fakeSystem);
   const untilMs = Date.UTC(2026, 0, 5, 12);
   const about = (workload: string): SignalPlace => ({
     ...{ cluster: "production", namespace: "shop", workload, pods: `${workload}-[a-z0-9]+-[a-z0-9]+` },
@@ -93,8 +93,8 @@ test("checkout fails, with a plot; the others are well, and one without metrics 
 });
 
 test("where nearly nobody asks, one request that fails is no symptom", async (t) => {
-  const standIn = await system.standIn();
-  const port = portOf(t, system, await serveStandIn(t, standIn), standIn);
+  const fakeSystem = await system.fakeSystem();
+  const port = portOf(t, system, await serveFake(t, fakeSystem), fakeSystem);
   const untilMs = Date.UTC(2026, 0, 5, 12);
   const place = { cluster: "production", namespace: "shop", workload: "checkout", pods: "checkout-.*" };
   const rarely = {
@@ -106,8 +106,8 @@ test("where nearly nobody asks, one request that fails is no symptom", async (t)
 });
 
 test("a container that is often throttled is named, and a failure of that query hides no symptom", async (t) => {
-  const standIn = await system.standIn();
-  const port = portOf(t, system, await serveStandIn(t, standIn), standIn);
+  const fakeSystem = await system.fakeSystem();
+  const port = portOf(t, system, await serveFake(t, fakeSystem), fakeSystem);
   const tell = async (workload: string, answer: Awaited<ReturnType<typeof port.over>>) => {
     const over: typeof port.over = async (text, ...more) =>
       /throttled/.test(text) ? answer : port.over(text, ...more);

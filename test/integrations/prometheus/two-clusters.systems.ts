@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { longPause } from "../../support/pause.ts";
-import { labelled, labelledStory, namedQueries, sharedAlerts, twoClusterTown } from "../../support/shared-systems.ts";
+import { labelled, labelledStory, namedQueries, sharedAlerts, startTwoClusterTestEnv } from "../../support/shared-systems.ts";
 import { startAlertmanager } from "../alertmanager/server.ts";
 import { narrowedQueries } from "./queries.ts";
 import { startPrometheus } from "./server.ts";
@@ -43,7 +43,7 @@ test("a shared Prometheus and a shared Alertmanager", async (t) => {
   });
 
   const server = { allowPrivateNetwork: true, ...labelled };
-  const town = await twoClusterTown(t, {
+  const town = await startTwoClusterTestEnv(t, {
     prometheus: [{ ...server, url: prometheus, queries: namedQueries }],
     alertmanager: [{ ...server, url: alertmanager }],
   });

@@ -3,17 +3,17 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { scim } from "../../../src/integrations/scim/index.ts";
-import { scimStandIn } from "../../../src/integrations/scim/stand-in.ts";
+import { fakeScim } from "../../../src/integrations/scim/fake.ts";
 import type { ScimSettings } from "../../../src/integrations/scim/target.ts";
-import { accessTargetContract, signedIn, type TargetBench } from "../../contracts/access-targets.ts";
-import { portOf, serveStandIn } from "../../support/stood-in.ts";
+import { accessTargetContract, signedIn, type TargetHarness } from "../../contracts/access-targets.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 
 async function open(t: TestContext) {
-  const server = await serveStandIn(t, scimStandIn());
+  const server = await serveFake(t, fakeScim());
   const opened = (settings: ScimSettings, token?: string) =>
     portOf(t, scim, server, { settings, title: "Example IdP", ...(token === undefined ? {} : { token }) });
   const { settings } = server;
-  const bench: TargetBench = {
+  const bench: TargetHarness = {
     ...{ api: server, secret: "wrong-secret", role: "g-breakers" },
     target: opened(settings),
     retired: opened({ ...settings, groups: [] }),

@@ -8,12 +8,12 @@ import { message } from "../../../src/core/messages/message.ts";
 import type { Reply } from "../../../src/core/ports/surface.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { inParts } from "../../../src/integrations/slack/render/file-as-text.ts";
-import { ANA, fakeSurface, type SlackBench, slackBench } from "../../support/slack-bench.ts";
+import { ANA, fakeSurface, type SlackHarness, startSlackHarness } from "../../support/slack-harness.ts";
 
 const BOT = "<@U0CSIGN01>";
 
-async function onAnswers(reply: Reply, test: (bench: SlackBench) => Promise<void>): Promise<void> {
-  const bench = await slackBench("http", fakeSurface({ command: async () => reply }));
+async function onAnswers(reply: Reply, test: (bench: SlackHarness) => Promise<void>): Promise<void> {
+  const bench = await startSlackHarness("http", fakeSurface({ command: async () => reply }));
   try {
     await test(bench);
   } finally {
@@ -123,7 +123,7 @@ async function onSlowForm(
   test: (slack: LocalSlack) => unknown,
 ) {
   const answered = Promise.withResolvers<Reply>();
-  const bench = await slackBench("http", fakeSurface({ command: () => answered.promise }));
+  const bench = await startSlackHarness("http", fakeSurface({ command: () => answered.promise }));
   try {
     const { slack } = bench;
     await slack.as(ANA).shortcut("new_request");

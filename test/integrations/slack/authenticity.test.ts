@@ -4,12 +4,12 @@ import { createHmac } from "node:crypto";
 import { describe, it } from "node:test";
 import { freshUntil, isFresh } from "../../../src/integrations/slack/http-receiver.ts";
 import { makeSeen } from "../../../src/integrations/slack/seen.ts";
-import { forgeries, type Try } from "../../support/forgeries.ts";
-import { ANA, fakeSurface, signedHeaders, slackBench } from "../../support/slack-bench.ts";
+import { forgeries, type RawRequest } from "../../support/forgeries.ts";
+import { ANA, fakeSurface, signedHeaders, startSlackHarness } from "../../support/slack-harness.ts";
 
 async function onHttp(
   test: (bench: {
-    readonly send: (request: Try) => Promise<number>;
+    readonly send: (request: RawRequest) => Promise<number>;
     readonly secret: string;
     readonly effects: () => number;
     readonly settle: () => Promise<void>;
@@ -28,7 +28,7 @@ async function onHttp(
       return nothing;
     },
   });
-  const bench = await slackBench("http", surface);
+  const bench = await startSlackHarness("http", surface);
   const url = `http://127.0.0.1:${bench.connection.port}/slack/events`;
   try {
     await test({

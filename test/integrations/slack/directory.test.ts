@@ -9,9 +9,9 @@ import type { Clock } from "../../../src/core/ports/clock.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { makeClients } from "../../../src/integrations/slack/clients.ts";
 import { type Directory, makeDirectory } from "../../../src/integrations/slack/directory.ts";
-import { isShared, whyNotMember } from "../../../src/integrations/slack/directory-rules.ts";
-import { whereAmI } from "../../../src/integrations/slack/home.ts";
-import { ANA, BEN, realClock, recordingLog } from "../../support/slack-bench.ts";
+import { isShared, checkMembership } from "../../../src/integrations/slack/directory-rules.ts";
+import { fetchWorkspace } from "../../../src/integrations/slack/workspace.ts";
+import { ANA, BEN, realClock, recordingLog } from "../../support/slack-harness.ts";
 
 const leads = asGroupName("payments-leads");
 const lost = asGroupName("lost");
@@ -44,7 +44,7 @@ async function onDirectory(
   const { lookup } = makeClients({ botToken: slack.botToken, apiUrl: slack.apiUrl, log });
   const directory = makeDirectory({
     api: lookup,
-    home: await whereAmI(lookup),
+    home: await fetchWorkspace(lookup),
     clock,
     log,
     groups: () => [
@@ -107,10 +107,10 @@ describe("people and channels", () => {
       is_restricted: false,
       is_ultra_restricted: false,
     };
-    assert.equal(whyNotMember(full, home), null);
+    assert.equal(checkMembership(full, home), null);
     for (const field of Object.keys(full)) {
       assert.notEqual(
-        whyNotMember(Object.fromEntries(Object.entries(full).filter(([name]) => name !== field)), home),
+        checkMembership(Object.fromEntries(Object.entries(full).filter(([name]) => name !== field)), home),
         null,
         field,
       );

@@ -5,7 +5,7 @@ import type { Json } from "../../../src/core/json/json.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { type FileAccess, readFile } from "../../../src/integrations/slack/files.ts";
 import { decodeFile } from "../../../src/integrations/slack/receive/decode-message.ts";
-import { ana, ben, startTown } from "../../support/town.ts";
+import { ana, ben, startTestEnv } from "../../support/test-env.ts";
 
 const file = { id: "F1", name: "cm.yaml", url: "https://elsewhere.example/F1", size: 3, authorUserId: "" };
 
@@ -39,7 +39,7 @@ test("the uploader is taken from the message's file", () => {
 });
 
 test("neither who shares a file nor who uploaded it may approve it", async (t) => {
-  const town = await startTown(t);
+  const town = await startTestEnv(t);
   const { slack } = town;
   await town.startBot();
   const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: bens, namespace: shop}\ndata: {a: b}\n";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { code, type List, message, type Part, person, time } from "../../../src/core/messages/message.ts";
-import { fit, messageRoom } from "../../../src/integrations/slack/render/fit.ts";
+import { fit, messageBudget } from "../../../src/integrations/slack/render/fit.ts";
 
 const row = (index: number, title = "Scale search from 2 to 5 replicas"): List["rows"][number] => [
   {
@@ -23,7 +23,7 @@ const listOf = (count: number, title?: string): List => ({
   toSee: "To see yours: `/ops approvals --mine`",
 });
 const shown = (parts: readonly Part[]) => {
-  const { blocks, attachments, whole } = fit(message("some", parts), messageRoom);
+  const { blocks, attachments, whole } = fit(message("some", parts), messageBudget);
   const text = JSON.stringify(blocks);
   const buttons = blocks.filter((block) => block.type === "actions").length;
   return { text, buttons, rows: (text.match(/Scale/g) ?? []).length, files: attachments.length, whole };

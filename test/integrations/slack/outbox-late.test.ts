@@ -4,11 +4,11 @@ import { type TestContext, test } from "node:test";
 import { startLocalSlack } from "../../../demo/slack/start.ts";
 import { message } from "../../../src/core/messages/message.ts";
 import type { OutboxReads } from "../../../src/core/ports/store.ts";
-import { type Reached, reachSlack } from "../../../src/integrations/slack/connect.ts";
+import { type SlackSession, openSlackSession } from "../../../src/integrations/slack/connect.ts";
 import { makePace } from "../../../src/integrations/slack/outbox/pace.ts";
 import { makeSender } from "../../../src/integrations/slack/outbox/sender.ts";
 import { manualClock, temporaryStore } from "../../store/samples.ts";
-import { recordingLog, settingsFor } from "../../support/slack-bench.ts";
+import { recordingLog, settingsFor } from "../../support/slack-harness.ts";
 
 const channel = "C0APPROVE";
 /** A closed connection's bytes are sent for as long, and then no more. */
@@ -19,11 +19,11 @@ async function bench(t: TestContext) {
   t.after(() => slack.stop());
   const clock = manualClock(Date.now());
   const store = await temporaryStore(t, { clock });
-  const reached = await reachSlack(settingsFor(slack, "socket"), { clock, log: recordingLog() });
+  const reached = await openSlackSession(settingsFor(slack, "socket"), { clock, log: recordingLog() });
   const held: (() => Promise<unknown>)[] = [];
   const refused = new Set<string>();
   let holding = false;
-  const outbox: Reached["clients"]["outbox"] = {
+  const outbox: SlackSession["clients"]["outbox"] = {
     call(method, args) {
       if (refused.has(String(args.text))) return Promise.reject(new Error("something that nobody understands"));
       if (!holding) return reached.clients.outbox.call(method, args);
@@ -31,7 +31,7 @@ async function bench(t: TestContext) {
       return Promise.reject(new Error("The operation was aborted due to timeout"));
     },
   };
-  const through: Reached = { ...reached, clients: { ...reached.clients, outbox } };
+  const through: SlackSession = { ...reached, clients: { ...reached.clients, outbox } };
   let isDead = false;
   const marks: OutboxReads = {
     ...store.outbox,
@@ -137,7 +137,7 @@ for (const how of ["in the same process", "in the next process"]) {
 
 test("whoever takes over what another one had in hand makes sure of it, since the other's may arrive after it", async (t) => {
   const { put, store, slack, clock } = await bench(t);
-  const reached = await reachSlack(settingsFor(slack, "socket"), { clock, log: recordingLog() });
+  const reached = await openSlackSession(settingsFor(slack, "socket"), { clock, log: recordingLog() });
   const marks = { ...store.outbox, claim: async () => "taken-over" as const };
   const since = clock.now();
   const sender = makeSender(reached, marks, { heldSince: () => since }, makePace());
@@ -170,7 +170,7 @@ test("one message that Slack makes nothing of does not hold up the others of its
 test("what another one has in hand takes nothing of the pace of the rest", async (t) => {
   const { put, store, slack } = await bench(t);
   const clock = manualClock();
-  const reached = await reachSlack(settingsFor(slack, "socket"), { clock, log: recordingLog() });
+  const reached = await openSlackSession(settingsFor(slack, "socket"), { clock, log: recordingLog() });
   await put("theirs");
   let isTheirs = true;
   const marks = { ...store.outbox, claim: async () => (isTheirs ? ("refused" as const) : ("claimed" as const)) };

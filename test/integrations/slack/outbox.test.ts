@@ -6,16 +6,16 @@ import { startLocalSlack } from "../../../demo/slack/start.ts";
 import { type Message, message } from "../../../src/core/messages/message.ts";
 import type { Clock } from "../../../src/core/ports/clock.ts";
 import type { OutboxMessage } from "../../../src/core/records/outbox.ts";
-import { type Reached, reachSlack } from "../../../src/integrations/slack/connect.ts";
+import { type SlackSession, openSlackSession } from "../../../src/integrations/slack/connect.ts";
 import { startOutbox } from "../../../src/integrations/slack/outbox/run.ts";
-import { makeSender, type SendingOffice } from "../../../src/integrations/slack/outbox/sender.ts";
-import type { PeopleFirst } from "../../../src/integrations/slack/people-first.ts";
+import { makeSender, type SenderLease } from "../../../src/integrations/slack/outbox/sender.ts";
+import type { ReplyPriority } from "../../../src/integrations/slack/priority.ts";
 import { type MemoryOutbox, memoryOutbox } from "../../support/memory-outbox.ts";
-import { ANA, realClock, recordingLog, settingsFor } from "../../support/slack-bench.ts";
+import { ANA, realClock, recordingLog, settingsFor } from "../../support/slack-harness.ts";
 
 interface Bench {
   readonly slack: LocalSlack;
-  readonly reached: Reached;
+  readonly reached: SlackSession;
   readonly store: MemoryOutbox;
   readonly round: () => Promise<number>;
   /** Time of the outbox only; Slack's own goes on. */
@@ -24,7 +24,7 @@ interface Bench {
   readonly restart: () => () => Promise<number>;
 }
 
-function sinceNow(clock: Pick<Clock, "now">): SendingOffice {
+function sinceNow(clock: Pick<Clock, "now">): SenderLease {
   const since = clock.now();
   return { heldSince: () => since };
 }
@@ -33,7 +33,7 @@ async function onBench(test: (bench: Bench) => Promise<void>): Promise<void> {
   const slack = await startLocalSlack({ port: 0, limits: "off" });
   let ahead = 0;
   const clock: Clock = { now: () => Date.now() + ahead, wait: realClock.wait };
-  const reached = await reachSlack(settingsFor(slack, "socket"), { clock, log: recordingLog() });
+  const reached = await openSlackSession(settingsFor(slack, "socket"), { clock, log: recordingLog() });
   const store = memoryOutbox();
   const sender = makeSender(reached, store, sinceNow(clock));
   try {
@@ -120,7 +120,7 @@ describe("outbox", () => {
       );
       pass(5_000);
       const { lookup } = reached.clients;
-      const slow: Reached["clients"]["lookup"] = {
+      const slow: SlackSession["clients"]["lookup"] = {
         call: async (method, args) => {
           const answer = await lookup.call(method, args);
           pass(15_000);
@@ -396,7 +396,7 @@ describe("outbox", () => {
     onBench(async ({ slack, reached, store, put }) => {
       const answered = Promise.withResolvers<void>();
       const { outbox } = reached.clients;
-      const slow: Reached["clients"]["outbox"] = {
+      const slow: SlackSession["clients"]["outbox"] = {
         call: async (method, args) => {
           if (args.channel === "C0AUDITCH") await answered.promise;
           return outbox.call(method, args);
@@ -420,7 +420,7 @@ describe("outbox", () => {
     onBench(async ({ slack, reached, store, put }) => {
       put("after the vote");
       const [asked, answered] = [Promise.withResolvers<number>(), Promise.withResolvers<void>()];
-      const turn: PeopleFirst["turn"] = async (ms) => {
+      const turn: ReplyPriority["turn"] = async (ms) => {
         asked.resolve(ms);
         await answered.promise;
       };

@@ -4,7 +4,7 @@ import { describe, it } from "node:test";
 import { parseRequestId } from "../../../src/core/ids.ts";
 import { message } from "../../../src/core/messages/message.ts";
 import { refuse } from "../../../src/core/refusal.ts";
-import { ANA, BEN, fakeSurface, slackBench } from "../../support/slack-bench.ts";
+import { ANA, BEN, fakeSurface, startSlackHarness } from "../../support/slack-harness.ts";
 
 const request = parseRequestId("r-4k7m2qx") ?? assert.fail();
 
@@ -12,7 +12,7 @@ for (const mode of ["socket", "http"] as const) {
   describe(`${mode} mode`, () => {
     it("a slash command reaches the surface with its origin, and only the asker sees the answer", async () => {
       const surface = fakeSurface();
-      const bench = await slackBench(mode, surface);
+      const bench = await startSlackHarness(mode, surface);
       try {
         const outcome = await bench.slack.as(ANA).command("#payments", "/ops", "status checkout");
         assert.equal(outcome.ok, true, JSON.stringify(outcome));
@@ -38,7 +38,7 @@ for (const mode of ["socket", "http"] as const) {
           message: message("all well", [{ kind: "text", text: ["all well"] }]),
         }),
       });
-      const bench = await slackBench(mode, surface);
+      const bench = await startSlackHarness(mode, surface);
       try {
         await bench.slack.as(ANA).command("#payments", "/ops", "status");
         const shown = await bench.slack.waitForMessage(({ text }) => text === "all well");
@@ -84,7 +84,7 @@ for (const mode of ["socket", "http"] as const) {
               }
             : { kind: "nothing" },
       });
-      const bench = await slackBench(mode, surface);
+      const bench = await startSlackHarness(mode, surface);
       try {
         await bench.slack.as(ANA).command("#payments", "/ops", "rollback checkout");
         const card = await bench.slack.waitForMessage(({ text }) => text === "card");

@@ -5,9 +5,9 @@ import fc from "fast-check";
 import { checkBlocks as slackSays } from "../../../demo/slack/check/blocks.ts";
 import type { Message, Part, Piece, Span } from "../../../src/core/messages/message.ts";
 import { message } from "../../../src/core/messages/message.ts";
-import { passMessage } from "../../../src/integrations/slack/gate.ts";
+import { sanitizeMessage } from "../../../src/integrations/slack/sanitize.ts";
 import { checkBlocks } from "../../../src/integrations/slack/render/check.ts";
-import { fit, messageRoom } from "../../../src/integrations/slack/render/fit.ts";
+import { fit, messageBudget } from "../../../src/integrations/slack/render/fit.ts";
 import { linkUrl } from "../../../src/integrations/slack/render/link.ts";
 import { partText } from "../../../src/integrations/slack/render/move.ts";
 import { progressBar } from "../../../src/integrations/slack/render/progress.ts";
@@ -104,7 +104,7 @@ describe("text of others is never markup", () => {
   it("Guarantee (slack): Text from people and clusters never becomes a mention, link or command in a message", () => {
     fc.assert(
       fc.property(anyMessage, (any) => {
-        const fitted = fit(passMessage(any), messageRoom);
+        const fitted = fit(sanitizeMessage(any), messageBudget);
         assert.ok(!/<[^>]/.test(fitted.text), fitted.text);
         for (const text of parsed(fitted.blocks)) {
           assert.match(text, /^<(@[A-Z0-9]+|#[A-Z0-9]+|!date\^\d+\^[^<>]*|https:\/\/ok\.example\/[^<>|]*\|[^<>|]*)>$/);
@@ -117,7 +117,7 @@ describe("text of others is never markup", () => {
   it("rich text holds users, channels and links only where the span's id or address is one", () => {
     for (const text of hostile) {
       const fitted = fit(
-        passMessage(
+        sanitizeMessage(
           message(text, [
             {
               kind: "text",
@@ -128,7 +128,7 @@ describe("text of others is never markup", () => {
             },
           ]),
         ),
-        messageRoom,
+        messageBudget,
       );
       const json = JSON.stringify(fitted.blocks);
       assert.ok(!json.includes('"type":"user"') && !json.includes('"type":"link"'), json);
@@ -173,7 +173,7 @@ describe("limits", () => {
   it("every message and view is within Slack's limits, by our check and by the local Slack's", () => {
     fc.assert(
       fc.property(anyMessage, (any) => {
-        const fitted = fit(passMessage(any), messageRoom);
+        const fitted = fit(sanitizeMessage(any), messageBudget);
         assert.deepEqual(checkBlocks(fitted.blocks, "message"), []);
         assert.deepEqual(slackSays(fitted.blocks, "message", "/blocks"), []);
         assert.deepEqual(
@@ -195,7 +195,7 @@ describe("limits", () => {
             text: Array.from({ length: size }, (_, line) => `${index}:${line}`).join("\n"),
           }),
         );
-        const fitted = fit(message("m", parts), messageRoom);
+        const fitted = fit(message("m", parts), messageBudget);
         const shown = JSON.stringify(fitted.blocks);
         for (const part of parts) {
           const whole = partText(part);
@@ -223,7 +223,7 @@ describe("what is dangerous is seen, or cannot be approved", () => {
           { kind: "code", text: diff },
           { kind: "buttons", buttons: [{ action: "open-approve", label: "Approve", value: "r-1:1" }] },
         ]);
-        const fitted = fit(card, messageRoom);
+        const fitted = fit(card, messageBudget);
         const shown = JSON.stringify(fitted.blocks);
         assert.ok(shown.includes("becomes privileged: true"));
         assert.ok(shown.includes(JSON.stringify(diff).slice(1, -1)) || fitted.attachments[0]?.text === diff);
@@ -246,7 +246,7 @@ describe("what is dangerous is seen, or cannot be approved", () => {
         { action: "open-deny", label: "Deny", value: "r:1" },
       ],
     };
-    const fitted = fit(message("card", [...risks, buttons]), messageRoom);
+    const fitted = fit(message("card", [...risks, buttons]), messageBudget);
     const shown = JSON.stringify(fitted.blocks);
     assert.equal(fitted.whole, false);
     assert.ok(shown.includes("Risk number 0 ") && shown.includes("open-deny") && !shown.includes("open-approve"));

@@ -6,25 +6,25 @@ import { type TestContext, test } from "node:test";
 import type { Surface } from "../../../src/core/ports/surface.ts";
 import { JumpClock } from "../../support/jump-clock.ts";
 import { pause } from "../../support/pause.ts";
-import { ANA, fakeSurface, type SlackBench, slackBench } from "../../support/slack-bench.ts";
+import { ANA, fakeSurface, type SlackHarness, startSlackHarness } from "../../support/slack-harness.ts";
 
 const apartMs = 60_000;
 
 async function arrive(t: TestContext, answers: Partial<Surface> = {}) {
   const surface = fakeSurface(answers);
   const clock = new JumpClock();
-  const bench = await slackBench("socket", surface, {}, clock);
+  const bench = await startSlackHarness("socket", surface, {}, clock);
   t.after(() => bench.stop());
   return { bench, surface, clock, slack: bench.slack };
 }
 
 /** As the bot knows them, which takes Slack's hello. */
-async function sockets({ connection }: SlackBench, count: number): Promise<void> {
+async function sockets({ connection }: SlackHarness, count: number): Promise<void> {
   while (connection.sockets().length !== count) await pause();
 }
 
 /** Without a pause, until it is told to stop; every command with a word of its own. */
-function typing({ slack }: SlackBench) {
+function typing({ slack }: SlackHarness) {
   let isOver = false;
   const typed: string[] = [];
   const troubles: string[] = [];

@@ -10,19 +10,19 @@ import {
   type FakeSurface,
   fakeSurface,
   realClock,
-  type SlackBench,
-  slackBench,
-} from "../../support/slack-bench.ts";
+  type SlackHarness,
+  startSlackHarness,
+} from "../../support/slack-harness.ts";
 
 const BOT = "<@U0CSIGN01>";
 
 async function on(
   answers: Partial<Surface>,
-  test: (bench: SlackBench, surface: FakeSurface) => Promise<void>,
+  test: (bench: SlackHarness, surface: FakeSurface) => Promise<void>,
   mode: "socket" | "http" = "http",
 ) {
   const surface = fakeSurface(answers);
-  const bench = await slackBench(mode, surface);
+  const bench = await startSlackHarness(mode, surface);
   try {
     await test(bench, surface);
     assert.deepEqual(bench.slack.violations(), []);
@@ -355,8 +355,8 @@ describe("clicks, home, changed posts", () => {
 
 describe("Socket Mode under faults", () => {
   for (const [name, hurt] of [
-    ["Slack says goodbye", (bench: SlackBench) => bench.slack.sendDisconnect("refresh_requested")],
-    ["the connection is cut", (bench: SlackBench) => bench.slack.closeSockets()],
+    ["Slack says goodbye", (bench: SlackHarness) => bench.slack.sendDisconnect("refresh_requested")],
+    ["the connection is cut", (bench: SlackHarness) => bench.slack.closeSockets()],
   ] as const) {
     it(`a command right after is answered when ${name}`, () =>
       on(

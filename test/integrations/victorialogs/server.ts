@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { sampleLines } from "../../../src/integrations/system/sample-logs.ts";
-import { rowOf } from "../../../src/integrations/victorialogs/stand-in.ts";
+import { rowOf } from "../../../src/integrations/victorialogs/fake.ts";
 import { programsFor } from "../../cluster/build.ts";
 import { startProcess, tailsOf } from "../../cluster/component-process.ts";
 import { freePorts } from "../../cluster/ports.ts";

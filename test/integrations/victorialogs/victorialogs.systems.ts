@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import fc from "fast-check";
-import type { Sought } from "../../../src/core/ports/log-search.ts";
+import type { LogSearchQuery } from "../../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { filterOf } from "../../../src/integrations/victorialogs/query.ts";
@@ -21,7 +21,7 @@ const open = (fields = {}) =>
 
 logSearchContract("the real VictoriaLogs", async () => ({ logs: open(), untilMs }));
 
-const inTests = (more: Partial<Sought>): Sought => ({
+const inTests = (more: Partial<LogSearchQuery>): LogSearchQuery => ({
   ...{
     text: "",
     level: null,

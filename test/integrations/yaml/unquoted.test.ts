@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
 import { openManifests } from "../../../src/integrations/yaml/manifests.ts";
-import { withoutValues } from "../../../src/integrations/yaml/unquoted.ts";
+import { withoutValues } from "../../../src/integrations/yaml/redact-refusal.ts";
 
 const manifests = openManifests();
 after(() => manifests.close());

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { sampleTraces } from "../../../src/integrations/system/sample-traces.ts";
-import { zipkinSpan } from "../../../src/integrations/zipkin/stand-in.ts";
+import { zipkinSpan } from "../../../src/integrations/zipkin/fake.ts";
 import { cacheRoot } from "../../cluster/build.ts";
 import { startProcess } from "../../cluster/component-process.ts";
 import { freePorts } from "../../cluster/ports.ts";

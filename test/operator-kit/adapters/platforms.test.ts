@@ -1,14 +1,14 @@
 // Tests what is specific to each platform: its requests, its states and the limits of its idempotency.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { standingOf } from "../../../src/operator-kit/adapters/databricks/states.ts";
-import { azure, benchOf, databricksByToken, hightouchByKey, isStart, snowflakeByToken, told } from "./bench.ts";
-import { factory, listLagMs } from "./stand-ins/azure-data-factory.ts";
-import { added, guidOf, ok } from "./stand-ins/stand-in.ts";
+import { runStatusOf } from "../../../src/operator-kit/adapters/databricks/states.ts";
+import { azure, harnessOf, databricksByToken, hightouchByKey, isStart, snowflakeByToken, formatAnswer } from "./harness.ts";
+import { factory, listLagMs } from "./fakes/azure-data-factory.ts";
+import { addRun, guidOf, ok } from "./fakes/fake.ts";
 
 describe("Azure Data Factory", () => {
   test("gets the parameters with the run's key, and a stop reaches child pipelines", async (t) => {
-    const bench = await benchOf(t, azure);
+    const bench = await harnessOf(t, azure);
     const { handle, run } = await bench.start({ ...azure.spec, parameters: { day: "2026-03-01" } });
     assert.deepEqual(run.asked.parameters, { day: "2026-03-01", countersignKey: "req-0-0" });
     const page = `https://adf.azure.com/monitoring/pipelineruns/${run.id}?factory=${factory}`;
@@ -18,7 +18,7 @@ describe("Azure Data Factory", () => {
   });
 
   test("repeats an earlier run from its failure, but only one of the same pipeline", async (t) => {
-    const bench = await benchOf(t, azure);
+    const bench = await harnessOf(t, azure);
     const { id } = (await bench.start()).run;
     const spec = { ...azure.spec, referencePipelineRunID: id, startFromFailure: true };
     const { run } = await bench.start(spec, "req-2-0");
@@ -28,15 +28,15 @@ describe("Azure Data Factory", () => {
       startFromFailure: "true",
     });
     assert.match(
-      told(await bench.apply({}, { ...spec, pipelineName: "Täglich laden" })),
+      formatAnswer(await bench.apply({}, { ...spec, pipelineName: "Täglich laden" })),
       /^refused: .*belongs to pipeline/,
     );
   });
 
   test("a repeat finds its run on a later page, and not a rerun that inherited the key", async (t) => {
-    const bench = await benchOf(t, azure);
+    const bench = await harnessOf(t, azure);
     const { run } = await bench.start();
-    for (let other = 2; other < 120; other += 1) added(bench.runs, guidOf(other), run.at, run.asked);
+    for (let other = 2; other < 120; other += 1) addRun(bench.runs, guidOf(other), run.at, run.asked);
     const own = await bench.start(azure.spec, "req-1-0");
     await bench.start({ ...azure.spec, referencePipelineRunID: own.run.id });
     bench.pass(listLagMs);
@@ -44,42 +44,42 @@ describe("Azure Data Factory", () => {
   });
 
   test("without the key parameter a repeat names the runs that it sees, and takes none", async (t) => {
-    const bench = await benchOf(t, azure);
+    const bench = await harnessOf(t, azure);
     const spec = { ...azure.spec, pipelineName: "Täglich laden" };
     const { run } = await bench.start(spec, "req-1-0");
     bench.pass(listLagMs);
     assert.equal(
-      told(await bench.apply({ isRepeat: true }, spec)),
+      formatAnswer(await bench.apply({ isRepeat: true }, spec)),
       `unknown: Azure Data Factory did not confirm the start. These runs of pipeline Täglich laden may be this one or somebody else's: ${run.id}. No second run was started. Check in Azure Data Factory before you run it again.`,
     );
     assert.equal(bench.runs.length, 1);
   });
 
   test("a success whose activities can't be read is not confirmed", async (t) => {
-    const bench = await benchOf(t, azure);
+    const bench = await harnessOf(t, azure);
     const { handle, run } = await bench.start();
     run.phase = "succeeded";
     for (const trouble of [{ status: 500 }, { status: 200, text: "<html>" }]) {
       bench.api.failNext("POST", trouble);
-      assert.match(told(await bench.query(handle)), /^unknown: .*reports success\. Could not read the activities/);
+      assert.match(formatAnswer(await bench.query(handle)), /^unknown: .*reports success\. Could not read the activities/);
     }
   });
 });
 
 describe("Databricks", () => {
   test("gets the job's parameters and the key as its idempotency token", async (t) => {
-    const bench = await benchOf(t, databricksByToken);
+    const bench = await harnessOf(t, databricksByToken);
     const { run } = await bench.start({ ...databricksByToken.spec, jobParameters: { day: "1" } }, "k".repeat(64));
     assert.partialDeepStrictEqual(run.asked, { job_parameters: { day: "1" }, idempotency_token: "k".repeat(64) });
   });
 
   test("every documented state has its meaning", () => {
     const lives = (states: string) =>
-      states.split(" ").map((one) => standingOf({ state: { life_cycle_state: one } }).runtime);
+      states.split(" ").map((one) => runStatusOf({ state: { life_cycle_state: one } }).runtime);
     const ends = (states: string) =>
       states
         .split(" ")
-        .map((one) => standingOf({ state: { life_cycle_state: "TERMINATED", result_state: one } }).runtime);
+        .map((one) => runStatusOf({ state: { life_cycle_state: "TERMINATED", result_state: one } }).runtime);
     const failures =
       "FAILED TIMEDOUT SUCCESS_WITH_FAILURES MAXIMUM_CONCURRENT_RUNS_REACHED EXCLUDED DISABLED UPSTREAM_FAILED";
     assert.deepEqual(new Set(lives("PENDING QUEUED BLOCKED")), new Set(["pending"]));
@@ -91,16 +91,16 @@ describe("Databricks", () => {
 
   test("the newer field is read alone, and a success needs both to agree", () => {
     const status = (code: string) => ({ status: { state: "TERMINATED", termination_details: { code } } });
-    assert.equal(standingOf(status("SUCCESS")).runtime, "succeeded");
-    assert.equal(standingOf(status("USER_CANCELED")).runtime, "stopped");
+    assert.equal(runStatusOf(status("SUCCESS")).runtime, "succeeded");
+    assert.equal(runStatusOf(status("USER_CANCELED")).runtime, "stopped");
     const state = { life_cycle_state: "TERMINATED", result_state: "SUCCESS" };
-    assert.equal(standingOf({ state, ...status("DRIVER_ERROR") }).runtime, "failed");
+    assert.equal(runStatusOf({ state, ...status("DRIVER_ERROR") }).runtime, "failed");
   });
 });
 
 describe("Snowflake", () => {
   test("gets values as bindings, never as SQL", async (t) => {
-    const bench = await benchOf(t, snowflakeByToken);
+    const bench = await harnessOf(t, snowflakeByToken);
     const session = { statement: "call load(?)", warehouse: "ETL", database: "SHOP", schema: "PUBLIC", role: "LOADER" };
     const { run } = await bench.start({ ...session, bindings: ["o'clock"], timeoutSeconds: 60 });
     assert.partialDeepStrictEqual(run.asked, {
@@ -111,33 +111,33 @@ describe("Snowflake", () => {
   });
 
   test("a repeat does not run a failed statement again", async (t) => {
-    const bench = await benchOf(t, snowflakeByToken);
+    const bench = await harnessOf(t, snowflakeByToken);
     const { handle, run } = await bench.start(snowflakeByToken.spec, "req-1-0");
     run.phase = "failed";
     assert.deepEqual(await bench.apply({ isRepeat: true }), { kind: "started", handle });
     bench.api.failNext("POST", { status: 202, body: { code: "333334", statementHandle: guidOf(0) } });
-    assert.match(told(await bench.apply({ isRepeat: true })), /^unknown: Could not read Snowflake's query history/);
+    assert.match(formatAnswer(await bench.apply({ isRepeat: true })), /^unknown: Could not read Snowflake's query history/);
     assert.equal(bench.runs.length, 1);
   });
 
   test("where the history shows nothing, a repeat submits nothing", async (t) => {
-    const bench = await benchOf(t, snowflakeByToken);
+    const bench = await harnessOf(t, snowflakeByToken);
     await bench.start(snowflakeByToken.spec, "req-1-0");
     bench.meddle((call, answer) => (isStart(call) ? answer() : ok({ data: [] })));
-    assert.match(told(await bench.apply({ isRepeat: true })), /^unknown: .*No second run was started/);
+    assert.match(formatAnswer(await bench.apply({ isRepeat: true })), /^unknown: .*No second run was started/);
     assert.equal(bench.runs.length, 1);
   });
 
   test("a statement that fails at once is a failed run, and so is one that times out", async (t) => {
-    const bench = await benchOf(t, snowflakeByToken);
+    const bench = await harnessOf(t, snowflakeByToken);
     const { handle, run } = await bench.start({ statement: "select 1; select 2" });
-    assert.match(told(await bench.query(handle)), /^failed: Actual statement count 2/);
+    assert.match(formatAnswer(await bench.query(handle)), /^failed: Actual statement count 2/);
     bench.api.failNext("GET", { status: 408, body: { code: "000630", message: "Timeout", statementHandle: run.id } });
-    assert.equal(told(await bench.query(handle)), "failed: Timeout");
+    assert.equal(formatAnswer(await bench.query(handle)), "failed: Timeout");
   });
 
   test("each of several statements is counted and checked", async (t) => {
-    const bench = await benchOf(t, snowflakeByToken);
+    const bench = await harnessOf(t, snowflakeByToken);
     const { handle, run } = await bench.start({
       statement: "copy into a from @a; copy into b from @b",
       statementCount: 2,
@@ -148,22 +148,22 @@ describe("Snowflake", () => {
       metadata: { rowsInserted: "2400" },
     });
     run.phase = "half-done";
-    assert.match(told(await bench.query(handle)), /^failed: Statement 1 of 2: Snowflake reports success, but/);
+    assert.match(formatAnswer(await bench.query(handle)), /^failed: Statement 1 of 2: Snowflake reports success, but/);
   });
 
   test("an answer too large to read is a success only if the history says so", async (t) => {
-    const bench = await benchOf(t, snowflakeByToken);
+    const bench = await harnessOf(t, snowflakeByToken);
     const { handle, run } = await bench.start();
     bench.meddle((call, answer) => (call.method === "GET" ? { status: 200, text: "x".repeat(4_000_001) } : answer()));
-    assert.match(told(await bench.query(handle)), /^unknown/);
+    assert.match(formatAnswer(await bench.query(handle)), /^unknown/);
     run.phase = "succeeded";
-    assert.match(told(await bench.query(handle)), /^succeeded/);
+    assert.match(formatAnswer(await bench.query(handle)), /^succeeded/);
   });
 });
 
 describe("Hightouch", () => {
   test("is triggered by id too, and every documented state has its meaning", async (t) => {
-    const bench = await benchOf(t, hightouchByKey);
+    const bench = await harnessOf(t, hightouchByKey);
     const { handle, run } = await bench.start({ syncId: 4711, fullResync: true });
     assert.deepEqual(run.asked, { fullResync: true, resetCDC: false });
     const meanings = {

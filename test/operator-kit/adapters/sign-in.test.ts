@@ -3,18 +3,18 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import {
   azure,
-  benchOf,
+  harnessOf,
   databricksByOAuth,
   databricksByToken,
   hightouchByKey,
   type Subject,
   snowflakeByKey,
   snowflakeByToken,
-  told,
+  formatAnswer,
   type Variables,
-} from "./bench.ts";
-import { privateKey } from "./stand-ins/snowflake.ts";
-import { hour, secret } from "./stand-ins/stand-in.ts";
+} from "./harness.ts";
+import { privateKey } from "./fakes/snowflake.ts";
+import { hour, secret } from "./fakes/fake.ts";
 
 const ways = { azure, databricksByOAuth, databricksByToken, snowflakeByKey, snowflakeByToken, hightouchByKey };
 
@@ -26,7 +26,7 @@ function opened(subject: Subject, changed: Variables) {
 for (const [way, subject] of Object.entries(ways))
   describe(`signing in: ${way}`, () => {
     test("still works two hours later, without a rejected call", async (t) => {
-      const bench = await benchOf(t, subject);
+      const bench = await harnessOf(t, subject);
       const { handle } = await bench.start();
       const statuses: number[] = [];
       bench.meddle((_, answer) => {
@@ -43,15 +43,15 @@ for (const [way, subject] of Object.entries(ways))
     });
 
     test("a wrong credential is refused and starts nothing", async (t) => {
-      const bench = await benchOf(t, subject, subject.wrong);
-      assert.match(told(await bench.apply()), /^refused: .*(rejected the operator's credential|Invalid access token)/);
-      assert.match(told(await bench.apply({ isRepeat: true })), /^unknown/);
+      const bench = await harnessOf(t, subject, subject.wrong);
+      assert.match(formatAnswer(await bench.apply()), /^refused: .*(rejected the operator's credential|Invalid access token)/);
+      assert.match(formatAnswer(await bench.apply({ isRepeat: true })), /^unknown/);
       assert.equal(bench.runs.length, 0);
     });
 
     test("a private address needs its variable", async (t) => {
-      const bench = await benchOf(t, subject, { PLATFORM_ALLOW_PRIVATE_NETWORK: "" });
-      assert.match(told(await bench.apply()), /^refused: .*needs PLATFORM_ALLOW_PRIVATE_NETWORK=true\.$/);
+      const bench = await harnessOf(t, subject, { PLATFORM_ALLOW_PRIVATE_NETWORK: "" });
+      assert.match(formatAnswer(await bench.apply()), /^refused: .*needs PLATFORM_ALLOW_PRIVATE_NETWORK=true\.$/);
       assert.equal(bench.api.calls.length, 0);
     });
 
@@ -70,33 +70,33 @@ for (const [way, subject] of Object.entries(ways))
 
 for (const subject of [azure, databricksByOAuth]) {
   test(`${subject.adapter.title}: calls share one token, and a revoked one is replaced`, async (t) => {
-    const bench = await benchOf(t, subject);
+    const bench = await harnessOf(t, subject);
     await Promise.all(["a", "b", "c"].map((key) => bench.start(subject.spec, key)));
-    assert.equal(bench.standIn.tokens?.size, 1);
-    bench.standIn.tokens?.clear();
+    assert.equal(bench.fakeSystem.tokens?.size, 1);
+    bench.fakeSystem.tokens?.clear();
     await bench.start();
     assert.equal(bench.runs.length, 4);
   });
 
   test(`${subject.adapter.title}: a failed token request shows no secret and is not remembered`, async (t) => {
-    const bench = await benchOf(t, subject);
+    const bench = await harnessOf(t, subject);
     const error_description = `Bad ${secret}, ${btoa(`operator:${secret}`)}, ${encodeURIComponent(secret).replace("~", "%7E")}`;
     bench.api.failNext("POST", { status: 400, body: { error_description } });
     assert.match(
-      told(await bench.apply()),
+      formatAnswer(await bench.apply()),
       /^refused: .* answered 400: Bad \[redacted\], \[redacted\], \[redacted\]\.$/,
     );
     await bench.start();
   });
 
   test(`${subject.adapter.title}: the call's deadline holds while it waits for a token`, async (t) => {
-    const bench = await benchOf(t, subject);
+    const bench = await harnessOf(t, subject);
     const deadline = new AbortController();
     bench.meddle((_, answer) => {
       deadline.abort();
       return answer();
     });
-    assert.match(told(await bench.apply({ signal: deadline.signal })), /^refused: .*did not answer in time/);
+    assert.match(formatAnswer(await bench.apply({ signal: deadline.signal })), /^refused: .*did not answer in time/);
     await bench.start();
   });
 }
@@ -105,8 +105,8 @@ test("a Snowflake key may be encrypted and stand on one line", async (t) => {
   const pem = privateKey.export({ type: "pkcs8", format: "pem", cipher: "aes-256-cbc", passphrase: "open sesame" });
   const key = { SNOWFLAKE_PRIVATE_KEY: pem.toString().replaceAll("\n", "\\n") };
   assert.throws(opened(snowflakeByKey, key), /is encrypted\. SNOWFLAKE_PRIVATE_KEY_PASSPHRASE must hold/);
-  const bench = await benchOf(t, snowflakeByKey, { ...key, SNOWFLAKE_PRIVATE_KEY_PASSPHRASE: "open sesame\n" });
-  assert.equal(told(await bench.apply()), "started");
+  const bench = await harnessOf(t, snowflakeByKey, { ...key, SNOWFLAKE_PRIVATE_KEY_PASSPHRASE: "open sesame\n" });
+  assert.equal(formatAnswer(await bench.apply()), "started");
 });
 
 test("a wrong variable is named without its value", () => {

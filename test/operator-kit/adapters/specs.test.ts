@@ -7,8 +7,8 @@ import { parse } from "yaml";
 import { linearRegExp } from "../../../src/config/linear-reg-exp.ts";
 import { type JsonObject, mapAt, textAt } from "../../../src/core/json/json.ts";
 import { adapters } from "../../../src/operator-kit/adapters/index.ts";
-import { azure, benchOf, databricksByToken, hightouchByKey, type Subject, told } from "./bench.ts";
-import { guidOf } from "./stand-ins/stand-in.ts";
+import { azure, harnessOf, databricksByToken, hightouchByKey, type Subject, formatAnswer } from "./harness.ts";
+import { guidOf } from "./fakes/fake.ts";
 
 const ajv = new Ajv2020({ code: { regExp: linearRegExp } });
 
@@ -48,13 +48,13 @@ const inPaths: readonly [Subject, readonly string[]][] = [
 
 for (const [subject, keys] of inPaths)
   test(`no value of a spec leads ${subject.adapter.title} to another path`, async (t) => {
-    const bench = await benchOf(t, subject);
+    const bench = await harnessOf(t, subject);
     const fits = ajv.compile(subject.adapter.specSchema);
     for (const key of keys)
       for (const value of ["", "..", "a/../b", "a?b=c", "a#b", "%2e%2e", "a\\b", "abc\n", 1.5]) {
         const spec = { ...subject.spec, [key]: value };
         assert.ok(!fits(spec), JSON.stringify(spec));
-        assert.match(told(await bench.apply({}, spec)), new RegExp(`^refused: spec.${key} can't be`));
+        assert.match(formatAnswer(await bench.apply({}, spec)), new RegExp(`^refused: spec.${key} can't be`));
       }
     assert.equal(bench.api.calls.length, 0);
   });
@@ -76,8 +76,8 @@ const conflicts: readonly [Subject, JsonObject, string][] = [
 
 for (const [subject, changed, words] of conflicts)
   test(`${subject.adapter.title} starts nothing for ${JSON.stringify(changed)}`, async (t) => {
-    const bench = await benchOf(t, subject);
-    const answer = told(await bench.apply({}, { ...subject.spec, ...changed }));
+    const bench = await harnessOf(t, subject);
+    const answer = formatAnswer(await bench.apply({}, { ...subject.spec, ...changed }));
     assert.ok(answer.startsWith("refused: ") && answer.includes(words), answer);
     assert.equal(bench.runs.length, 0);
   });

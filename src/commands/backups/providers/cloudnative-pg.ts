@@ -2,19 +2,19 @@
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName, labelsOf } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";
+import { isFullyListed, type Lister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import type { Content } from "../../../kubernetes/live/made-from.ts";
-import { attemptOf, type Found, keyOf, remembered, type System, systemLabelOf, timeAt } from "./system.ts";
+import { attemptOf, type FoundBackups, keyOf, attemptsFromStatus, type BackupSystem, systemLabelOf, timeAt } from "./system.ts";
 
 /** The Backups are read, since a Cluster's `lastSuccessfulBackup` stays empty with plugins. */
-export async function postgresSystems(list: Lister): Promise<Found> {
+export async function postgresSystems(list: Lister): Promise<FoundBackups> {
   const of = (resource: string) => list(`${resource}.postgresql.cnpg.io`);
   const [clusters, schedules, backups] = await Promise.all([of("clusters"), of("scheduledbackups"), of("backups")]);
   const byDatabase = (some: readonly Live[]) => Map.groupBy(some, (one) => keyOf(one, databaseOf(one)));
   const [made, planned] = [byDatabase(backups.items), byDatabase(schedules.items)];
   const databases = [...byDatabase([...clusters.items, ...schedules.items])];
-  const systems = databases.flatMap(([key, [first, ...others]]): System | [] => {
+  const systems = databases.flatMap(([key, [first, ...others]]): BackupSystem | [] => {
     if (first === undefined) return [];
     const own = planned.get(key) ?? [];
     const active = own.find(({ object }) => at(object, "spec", "suspend") !== true);
@@ -23,8 +23,8 @@ export async function postgresSystems(list: Lister): Promise<Found> {
       name: systemLabelOf(first) || databaseOf(first),
       sources: [first, ...others],
       start: (active ?? own[0])?.ref ?? (specFromCluster(first) === null ? null : first.ref),
-      attempts: [...attempts, ...remembered(first, "lastSuccessfulBackup")],
-      isWhole: isWholeAt(first, clusters, schedules, backups),
+      attempts: [...attempts, ...attemptsFromStatus(first, "lastSuccessfulBackup")],
+      isWhole: isFullyListed(first, clusters, schedules, backups),
       isPaused: own.length > 0 && active === undefined,
       ...(failsToArchive(first) ? { trouble: "WAL archiving is failing." } : {}),
     };

@@ -1,16 +1,16 @@
 // Reads the backups made by CronJobs and plain Jobs that carry the backup label.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
-import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";
+import { isFullyListed, type Lister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import {
-  type Attempt,
+  type BackupAttempt,
   attemptOf,
   backupLabel,
-  type Found,
+  type FoundBackups,
   keyOf,
   newestOf,
-  remembered,
-  type System,
+  attemptsFromStatus,
+  type BackupSystem,
   systemLabelOf,
   timeAt,
 } from "./system.ts";
@@ -18,7 +18,7 @@ import {
 const labelSelector = `${backupLabel},${backupLabel}!=`;
 
 /** Each CronJob is its own system, so that one that works never hides one that fails. */
-export async function jobSystems(list: Lister): Promise<Found> {
+export async function jobSystems(list: Lister): Promise<FoundBackups> {
   const [crons, labelled] = await Promise.all([
     list("cronjobs.batch", { labelSelector }),
     list("jobs.batch", { labelSelector }),
@@ -31,12 +31,12 @@ export async function jobSystems(list: Lister): Promise<Found> {
     labelled.items.filter((job) => !uids.has(ownerOf(job))),
     systemKey,
   );
-  const systemOf = (source: Live, jobs: readonly Live[]): System => ({
+  const systemOf = (source: Live, jobs: readonly Live[]): BackupSystem => ({
     name: systemLabelOf(source),
     sources: [source],
     start: uids.has(source.ref.uid) ? source.ref : null,
-    attempts: [...jobs.map(jobAttempt), ...remembered(source, "lastSuccessfulTime")],
-    isWhole: isWholeAt(source, labelled, uids.has(source.ref.uid) ? beside : crons),
+    attempts: [...jobs.map(jobAttempt), ...attemptsFromStatus(source, "lastSuccessfulTime")],
+    isWhole: isFullyListed(source, labelled, uids.has(source.ref.uid) ? beside : crons),
     isPaused: at(source.object, "spec", "suspend") === true,
   });
   const scheduled = new Set(crons.items.map(systemKey));
@@ -58,7 +58,7 @@ function ownerOf({ object }: Live): string {
   return textAt(owner, "uid");
 }
 
-function jobAttempt(job: Live): Attempt {
+function jobAttempt(job: Live): BackupAttempt {
   const failed = listAt(job.object, "status", "conditions").find((one) => textAt(one, "type") === "Failed");
   return attemptOf(job, timeAt(job.object, "status", "completionTime") ?? timeAt(failed, "lastTransitionTime"));
 }

@@ -12,15 +12,15 @@ import {
   type Text,
 } from "../../../core/messages/message.ts";
 import { age } from "../../../kubernetes/age.ts";
-import { annotationOf, defaultRpo, rpoAnnotation, type Standing, type State, standingOf, states } from "./standing.ts";
-import { type Attempt, backupLabel, type Found, type System } from "./system.ts";
+import { annotationOf, defaultRpo, rpoAnnotation, type BackupStatus, type BackupState, backupStatusOf, backupStates } from "./status.ts";
+import { type BackupAttempt, backupLabel, type FoundBackups, type BackupSystem } from "./system.ts";
 
 const verifyAnnotation = "countersign.dev/verify";
 /** Somebody who may annotate must not be able to put a flag, parameter or path into another person's command. */
 const plainName = /^[a-z0-9][a-z0-9-]{0,62}$/;
-const mostGaps = 10;
+const maxGaps = 10;
 
-const icons: Readonly<Record<State, Icon>> = {
+const icons: Readonly<Record<BackupState, Icon>> = {
   overdue: "stop",
   failing: "stop",
   unknown: "warn",
@@ -28,18 +28,18 @@ const icons: Readonly<Record<State, Icon>> = {
   "within RPO": "ok",
 };
 
-export function render({ systems, gaps }: Found, now: number): Message {
-  const standings = systems
-    .map((system) => standingOf(system, now))
-    .sort((a, b) => states.indexOf(a.state) - states.indexOf(b.state) || (a.good?.at ?? 0) - (b.good?.at ?? 0));
-  const summary = summaryOf(standings, gaps);
-  const isWell = gaps.length === 0 && standings[0]?.state === "within RPO";
+export function render({ systems, gaps }: FoundBackups, now: number): Message {
+  const statuses = systems
+    .map((system) => backupStatusOf(system, now))
+    .sort((a, b) => backupStates.indexOf(a.state) - backupStates.indexOf(b.state) || (a.good?.at ?? 0) - (b.good?.at ?? 0));
+  const summary = summaryOf(statuses, gaps);
+  const isWell = gaps.length === 0 && statuses[0]?.state === "within RPO";
   const parts: Part[] = [{ kind: "heading", icon: isWell ? "ok" : "warn", text: summary }];
-  for (const gap of gaps.slice(0, mostGaps)) parts.push({ kind: "small", text: [`Not read: ${gap}`] });
+  for (const gap of gaps.slice(0, maxGaps)) parts.push({ kind: "small", text: [`Not read: ${gap}`] });
   const toSee = "To see them, name a namespace: `/ops backups NAMESPACE`";
-  if (gaps.length > mostGaps)
-    parts.push({ kind: "small", text: [`and ${gaps.length - mostGaps} more that were not read. ${toSee}`] });
-  if (standings.length > 0) parts.push({ kind: "list", rows: standings.map((one) => rowOf(one, now)), toSee });
+  if (gaps.length > maxGaps)
+    parts.push({ kind: "small", text: [`and ${gaps.length - maxGaps} more that were not read. ${toSee}`] });
+  if (statuses.length > 0) parts.push({ kind: "list", rows: statuses.map((one) => rowOf(one, now)), toSee });
   else if (gaps.length === 0)
     parts.push({
       kind: "text",
@@ -52,15 +52,15 @@ export function render({ systems, gaps }: Found, now: number): Message {
   return message(summary, parts);
 }
 
-function summaryOf(standings: readonly Standing[], gaps: readonly string[]): string {
-  if (standings.length === 0) return gaps.length === 0 ? "No backups found" : "Backups: unknown";
-  const counts = [...Map.groupBy(standings, ({ state }) => state)].map(([state, some]) => `${some.length} ${state}`);
+function summaryOf(statuses: readonly BackupStatus[], gaps: readonly string[]): string {
+  if (statuses.length === 0) return gaps.length === 0 ? "No backups found" : "Backups: unknown";
+  const counts = [...Map.groupBy(statuses, ({ state }) => state)].map(([state, some]) => `${some.length} ${state}`);
   return `Backups${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ")}`;
 }
 
-function rowOf(standing: Standing, now: number): readonly Piece[] {
-  const { system, state } = standing;
-  const lines = [[ageLine(standing, now)], ...remarksOf(standing, now), [code(fullName(system.sources[0].ref))]];
+function rowOf(status: BackupStatus, now: number): readonly Piece[] {
+  const { system, state } = status;
+  const lines = [[ageLine(status, now)], ...remarksOf(status, now), [code(fullName(system.sources[0].ref))]];
   const buttons = buttonsOf(system);
   return [
     {
@@ -72,7 +72,7 @@ function rowOf(standing: Standing, now: number): readonly Piece[] {
   ];
 }
 
-export function ageLine({ system, good, rpoMs, isAhead }: Standing, now: number): string {
+export function ageLine({ system, good, rpoMs, isAhead }: BackupStatus, now: number): string {
   const last =
     good === undefined
       ? "No good backup found."
@@ -82,7 +82,7 @@ export function ageLine({ system, good, rpoMs, isAhead }: Standing, now: number)
   return `${last} ${rpoAnnotation} is ${quoted(rpo)}, not a duration like 90m, 6h or 7d.`;
 }
 
-function remarksOf({ system, failed, running }: Standing, now: number): readonly Text[] {
+function remarksOf({ system, failed, running }: BackupStatus, now: number): readonly Text[] {
   const lines: Text[] = [];
   if (failed !== undefined) {
     const verb = failed.ref.kind.kind === "Job" ? "logs" : "describe";
@@ -98,7 +98,7 @@ function remarksOf({ system, failed, running }: Standing, now: number): readonly
   return lines;
 }
 
-function buttonsOf(system: System): readonly Button[] {
+function buttonsOf(system: BackupSystem): readonly Button[] {
   const runbook = annotationOf(system, verifyAnnotation) ?? "";
   const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
   return [
@@ -107,7 +107,7 @@ function buttonsOf(system: System): readonly Button[] {
   ];
 }
 
-const ago = ({ at }: Attempt, now: number): string => `${age(Math.max(0, now - at))} ago`;
+const ago = ({ at }: BackupAttempt, now: number): string => `${age(Math.max(0, now - at))} ago`;
 
 /** Short and on one line, so that an annotation can't pass for a row or a command. */
 const quoted = (text: string): string => `“${text.slice(0, 40).replace(/[\s`]+/g, " ")}${text.length > 40 ? "…" : ""}”`;

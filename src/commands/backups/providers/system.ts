@@ -15,7 +15,7 @@ export const sourceKinds = [
   "scheduledbackups.postgresql.cnpg.io",
 ];
 
-export interface Attempt {
+export interface BackupAttempt {
   readonly ref: ObjectRef;
   readonly outcome: JobStatus["kind"];
   /** The time from which its age counts, in ms. */
@@ -23,13 +23,13 @@ export interface Attempt {
   readonly expiresAt?: number;
 }
 
-export interface System {
+export interface BackupSystem {
   readonly name: string;
   /** The objects that define the system. The first is shown; each annotation comes from the first that has it. */
   readonly sources: readonly [Live, ...Live[]];
   /** The target to pass to `backup`; null if nothing can start a backup. */
   readonly start: ObjectRef | null;
-  readonly attempts: readonly Attempt[];
+  readonly attempts: readonly BackupAttempt[];
   /** Everything about the system could be read. */
   readonly isWhole: boolean;
   readonly isPaused: boolean;
@@ -37,8 +37,8 @@ export interface System {
   readonly trouble?: string;
 }
 
-export interface Found {
-  readonly systems: readonly System[];
+export interface FoundBackups {
+  readonly systems: readonly BackupSystem[];
   /** What could not be read, and why. */
   readonly gaps: readonly string[];
 }
@@ -55,7 +55,7 @@ export function timeAt(value: Json | undefined, ...path: readonly string[]): num
 
 const createdAt = ({ object }: Live): number => timeAt(object, "metadata", "creationTimestamp") ?? 0;
 
-export function attemptOf(live: Live, at: number | null): Attempt {
+export function attemptOf(live: Live, at: number | null): BackupAttempt {
   return { ref: live.ref, outcome: completionOf(live.ref.kind, live.object).kind, at: at ?? createdAt(live) };
 }
 
@@ -63,7 +63,7 @@ export function attemptOf(live: Live, at: number | null): Attempt {
 export const newestOf = (some: readonly Live[]): Live => some.reduce((a, b) => (createdAt(b) >= createdAt(a) ? b : a));
 
 /** Returns the last good backup that a CronJob or database records in its status. The backup's object may be gone. */
-export function remembered({ ref, object }: Live, field: string): readonly Attempt[] {
+export function attemptsFromStatus({ ref, object }: Live, field: string): readonly BackupAttempt[] {
   const at = timeAt(object, "status", field);
   return at === null ? [] : [{ ref, outcome: "succeeded", at }];
 }

@@ -1,24 +1,24 @@
 // Reads the backups of each Velero Schedule, and builds the content of a new Backup.
 import { at, isJsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
-import { isWholeAt, type Lister } from "../../../kubernetes/live/list.ts";
+import { isFullyListed, type Lister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import type { Content } from "../../../kubernetes/live/made-from.ts";
-import { type Attempt, attemptOf, type Found, keyOf, newestOf, type System, systemLabelOf, timeAt } from "./system.ts";
+import { type BackupAttempt, attemptOf, type FoundBackups, keyOf, newestOf, type BackupSystem, systemLabelOf, timeAt } from "./system.ts";
 
 const scheduleLabel = "velero.io/schedule-name";
 
 /** A Backup with neither a schedule's label nor ours was made once, and has no RPO to meet. */
-export async function veleroSystems(list: Lister): Promise<Found> {
+export async function veleroSystems(list: Lister): Promise<FoundBackups> {
   const [schedules, backups] = await Promise.all([list("schedules.velero.io"), list("backups.velero.io")]);
   const kept = backups.items.filter((one) => seriesOf(one) !== "" && phaseOf(one) !== "Deleting");
   const series = Map.groupBy(kept, (one) => keyOf(one, seriesOf(one)));
-  const systemOf = (source: Live, made: readonly Live[]): System => ({
+  const systemOf = (source: Live, made: readonly Live[]): BackupSystem => ({
     name: systemLabelOf(source) || seriesOf(source) || source.ref.name,
     sources: [source],
     start: null,
     attempts: made.map(veleroAttempt),
-    isWhole: isWholeAt(source, schedules, backups),
+    isWhole: isFullyListed(source, schedules, backups),
     isPaused: at(source.object, "spec", "paused") === true,
   });
   const scheduled = schedules.items.map((one) => ({
@@ -34,7 +34,7 @@ export async function veleroSystems(list: Lister): Promise<Found> {
 const seriesOf = (one: Live): string => textAt(one.object, "metadata", "labels", scheduleLabel) || systemLabelOf(one);
 const phaseOf = ({ object }: Live): string => textAt(object, "status", "phase");
 
-function veleroAttempt(backup: Live): Attempt {
+function veleroAttempt(backup: Live): BackupAttempt {
   const expiresAt = timeAt(backup.object, "status", "expiration") ?? Number.POSITIVE_INFINITY;
   return { ...attemptOf(backup, timeAt(backup.object, "status", "startTimestamp")), expiresAt };
 }

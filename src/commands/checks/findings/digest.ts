@@ -1,9 +1,9 @@
 // Sorts the results of routine checks into new, known, fine and unchecked, and picks what to remember. Pure.
 import { hash } from "node:crypto";
-import { type CheckMemory, type Remembered, rememberedForMs } from "../../../core/records/check-memory.ts";
+import { type CheckMemory, type RememberedFinding, checkMemoryTtlMs } from "../../../core/records/check-memory.ts";
 import type { Problem, Verdict } from "../../../core/verbs/check.ts";
 
-export const mostRemembered = 10_000;
+export const maxRememberedFindings = 10_000;
 
 export interface Result {
   readonly name: string;
@@ -32,8 +32,8 @@ export function digestOf(results: readonly Result[], before: CheckMemory["findin
   const findings = each
     .flatMap((one) => one.findings)
     .sort((a, b) => Number(b.isFailing === true) - Number(a.isFailing === true));
-  const remembered: Record<string, readonly Remembered[]> = {};
-  let room = mostRemembered;
+  const remembered: Record<string, readonly RememberedFinding[]> = {};
+  let room = maxRememberedFindings;
   // The check with the most findings is cut first, and it keeps its oldest.
   for (const { name, kept } of each.toSorted((a, b) => a.kept.length - b.kept.length)) {
     remembered[name] = kept.toSorted(([, , a], [, , b]) => a - b).slice(0, Math.max(0, room));
@@ -49,7 +49,7 @@ export function digestOf(results: readonly Result[], before: CheckMemory["findin
   };
 }
 
-function compare(verdicts: readonly Verdict[], before: readonly Remembered[], at: number) {
+function compare(verdicts: readonly Verdict[], before: readonly RememberedFinding[], at: number) {
   const unseen = new Map(before.map((one) => [one[0], one]));
   const reasons = [...new Set(verdicts.flatMap((one) => ("unchecked" in one ? [one.unchecked] : [])))];
   const things = Map.groupBy(
@@ -57,7 +57,7 @@ function compare(verdicts: readonly Verdict[], before: readonly Remembered[], at
     ({ key }) => shortHash(key),
   );
   const findings: Finding[] = [];
-  const seen: Remembered[] = [];
+  const seen: RememberedFinding[] = [];
   for (const [key, alike] of things) {
     const [, was = "", first = at] = unseen.get(key) ?? [];
     unseen.delete(key);
@@ -70,6 +70,6 @@ function compare(verdicts: readonly Verdict[], before: readonly Remembered[], at
   }
   // A finding may be missing only because its source could not be read.
   const carried =
-    reasons.length === 0 ? [] : [...unseen.values()].filter(([, , , seenAt]) => at - seenAt < rememberedForMs);
+    reasons.length === 0 ? [] : [...unseen.values()].filter(([, , , seenAt]) => at - seenAt < checkMemoryTtlMs);
   return { findings, reasons, fine: things.size - findings.length, kept: [...seen, ...carried] };
 }

@@ -1,8 +1,8 @@
 // Renders the digest of routine checks: the counts, the findings with their buttons, and what was not checked.
 
 import { type Button, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
-import type { Mend } from "../../../core/verbs/check.ts";
-import { type Digest, type Finding, mostRemembered } from "./digest.ts";
+import type { SuggestedFix } from "../../../core/verbs/check.ts";
+import { type Digest, type Finding, maxRememberedFindings } from "./digest.ts";
 
 export type Shown = "new" | "known";
 
@@ -16,7 +16,7 @@ interface View {
 }
 
 const pageSize = 10;
-const mostLetters = 300;
+const maxLineLength = 300;
 
 export function render(digest: Digest, view: View): Message {
   const { set, place, id, show } = view;
@@ -25,7 +25,7 @@ export function render(digest: Digest, view: View): Message {
   const page = Math.min(view.page, Math.max(1, Math.ceil(all.length / pageSize)));
   const left = all.length - page * pageSize;
   const again = `${commandOf(set, place)} --digest ${id} --show`;
-  const more: Mend[] = [];
+  const more: SuggestedFix[] = [];
   if (left > 0) more.push({ label: `${left} more ${show}`, command: `${again} ${show} --page ${page + 1}` });
   if (show === "new" && digest.known.length > 0)
     more.push({ label: `Show ${digest.known.length} known`, command: `${again} known` });
@@ -63,14 +63,14 @@ function notesOf({ unchecked, forgotten }: Digest, { set, place }: View): readon
       text: [`Not checked (${name}): ${oneLine(reason)}`, ...(reason === shown.at(-1) ? more : [])],
     }));
   });
-  const full = `A digest remembers ${mostRemembered} findings, so ${forgotten} will be new again. Check one namespace at a time.`;
+  const full = `A digest remembers ${maxRememberedFindings} findings, so ${forgotten} will be new again. Check one namespace at a time.`;
   return forgotten === 0 ? notes : [...notes, { kind: "small", text: [full] }];
 }
 
 const commandOf = (set: string, place: string): string => `checks ${set} ${place}`.trim();
 
-const buttonOf = ({ label, command }: Mend): Button => ({ action: "run-command", label, value: command });
+const buttonOf = ({ label, command }: SuggestedFix): Button => ({ action: "run-command", label, value: command });
 
 /** So that other people's text can't pass for a row or a command. */
 const oneLine = (text: string): string =>
-  `${text.slice(0, mostLetters).replace(/[\s`]+/g, " ")}${text.length > mostLetters ? "…" : ""}`;
+  `${text.slice(0, maxLineLength).replace(/[\s`]+/g, " ")}${text.length > maxLineLength ? "…" : ""}`;

@@ -3,10 +3,10 @@
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import type { Check, Verdict } from "../../../core/verbs/check.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
-import { readCluster } from "../../backups/backups.ts";
+import { readClusterBackups } from "../../backups/backups.ts";
 import { ageLine } from "../../backups/providers/render.ts";
-import { type Standing, standingOf } from "../../backups/providers/standing.ts";
-import { describeMend } from "../findings/mends.ts";
+import { type BackupStatus, backupStatusOf } from "../../backups/providers/status.ts";
+import { describeFix } from "../findings/fixes.ts";
 
 export const backups: Check = {
   name: "backups",
@@ -14,27 +14,27 @@ export const backups: Check = {
   run: inClusters(async ({ ports, cluster, scope, now }) => {
     const denied = ports.checks.denies("backups", [scope]);
     if (denied !== null) return [{ unchecked: denied }];
-    return (await readCluster(ports.clusters, cluster.info.name, scope)).flatMap(({ systems, gaps }) => [
+    return (await readClusterBackups(ports.clusters, cluster.info.name, scope)).flatMap(({ systems, gaps }) => [
       ...gaps.map((unchecked) => ({ unchecked })),
-      ...systems.map((system) => verdictOf(standingOf(system, now), now)),
+      ...systems.map((system) => verdictOf(backupStatusOf(system, now), now)),
     ]);
   }),
 };
 
-function verdictOf(standing: Standing, now: number): Verdict {
-  const { system, state } = standing;
+function verdictOf(status: BackupStatus, now: number): Verdict {
+  const { system, state } = status;
   const { ref } = system.sources[0];
   const what = `Backup of ${ref.namespace}/${system.name}`;
   // Plain Jobs have another name each time.
   const key = system.start === null ? what : fullName(ref);
   if (state === "within RPO") return { key, problem: null };
   if (state === "unknown")
-    return { unchecked: `${what}: ${system.isWhole ? ageLine(standing, now) : "Only a part could be read."}` };
-  const says = `${what} is ${state}. ${ageLine(standing, now).slice(0, -1)}`;
+    return { unchecked: `${what}: ${system.isWhole ? ageLine(status, now) : "Only a part could be read."}` };
+  const says = `${what} is ${state}. ${ageLine(status, now).slice(0, -1)}`;
   const isFailing = state !== "paused";
   const mend =
     system.start !== null && isFailing
       ? { label: "Back up now", command: `backup ${typedName(system.start)}` }
-      : describeMend(ref);
+      : describeFix(ref);
   return { key, problem: { says, isFailing, mend, ...(system.isWhole && { how: state }) } };
 }

@@ -3,12 +3,12 @@
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Check, Verdict } from "../../../core/verbs/check.ts";
-import { flagsOf, type InCluster, inClusters, inTurns } from "../../../kubernetes/live/in-clusters.ts";
+import { flagsOf, type ClusterCheckContext, inClusters, mapWithYield } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
-import { describeMend, shortName, titleOf } from "../findings/mends.ts";
-import { mendOfNode, missingSettings, nearLimit, ownerOf, type Used } from "../findings/resource-mends.ts";
+import { describeFix, shortName, titleOf } from "../findings/fixes.ts";
+import { fixForNode, fixForMissingResources, fixForNearLimit, ownerOf, type ContainerUsage } from "../findings/resource-fixes.ts";
 
 const fullFrom = 0.9;
 const overcommittedFrom = 1.5;
@@ -25,13 +25,13 @@ export const capacity: Check = {
     const usedBy = (pod: Live) => (typeof usage === "string" ? undefined : usage.get(shortName(pod.ref)));
     const ofWorkloads = [
       ...(typeof usage === "string" ? [{ unchecked: `CPU and memory use: ${usage}` }] : await ofUsage(lasting, usedBy)),
-      ...(await inTurns(lasting, (pod) => ofSettings(pod, usedBy(pod) ?? []))),
+      ...(await mapWithYield(lasting, (pod) => ofSettings(pod, usedBy(pod) ?? []))),
     ];
     if (here.namespace !== null) return ofWorkloads;
     if (!isWhole) return [{ unchecked: "Nodes: their sums need all pods." }, ...ofWorkloads];
     const byNode = Map.groupBy(pods, ({ object }) => textAt(object, "spec", "nodeName"));
     const nodes = await here.list("nodes");
-    return [...(await inTurns(nodes.items, (node) => ofNode(node, byNode.get(node.ref.name) ?? []))), ...ofWorkloads];
+    return [...(await mapWithYield(nodes.items, (node) => ofNode(node, byNode.get(node.ref.name) ?? []))), ...ofWorkloads];
   }),
 };
 
@@ -65,11 +65,11 @@ function ofNode(node: Live, pods: readonly Live[]): Verdict {
   const over = shares.filter(({ is, most }) => is >= most);
   const says = `${key}: ${over.map(({ what, is }) => `${what} are ${percent(is)}`).join(" and ")} of its capacity`;
   const how = over.map(({ what }) => what).join();
-  return { key, problem: how === "" ? null : { says, how, ...mendOfNode(node, how.includes("limits")) } };
+  return { key, problem: how === "" ? null : { says, how, ...fixForNode(node, how.includes("limits")) } };
 }
 
 /** Pods are judged, and not their templates: a LimitRange may have filled in the values. */
-function ofSettings(pod: Live, used: readonly Used[]): Verdict {
+function ofSettings(pod: Live, used: readonly ContainerUsage[]): Verdict {
   const lacks = (...path: string[]): boolean =>
     at(pod.object, "spec", "resources", ...path) === undefined &&
     containersOf(pod).some((one) => at(one, "resources", ...path) === undefined);
@@ -81,11 +81,11 @@ function ofSettings(pod: Live, used: readonly Used[]): Verdict {
   const key = workloadOf(pod);
   if (how === "") return { key, problem: null };
   const says = `${key} has a container with ${how}`;
-  return { key, problem: { says, how, mend: describeMend(pod.ref), byHand: missingSettings(pod, used) } };
+  return { key, problem: { says, how, mend: describeFix(pod.ref), byHand: fixForMissingResources(pod, used) } };
 }
 
 /** Returns the usage by pod, or the reason why it is unknown. */
-async function usageOf(here: InCluster): Promise<ReadonlyMap<string, readonly Used[]> | string> {
+async function usageOf(here: ClusterCheckContext): Promise<ReadonlyMap<string, readonly ContainerUsage[]> | string> {
   const denied = here.ports.checks.denies("top", [here.scope], { ...flagsOf(here), what: "pods" });
   if (denied !== null) return denied;
   const usage = await here.cluster.usage("pods", here.namespace);
@@ -94,10 +94,10 @@ async function usageOf(here: InCluster): Promise<ReadonlyMap<string, readonly Us
 
 async function ofUsage(
   pods: readonly Live[],
-  usedBy: (pod: Live) => readonly Used[] | undefined,
+  usedBy: (pod: Live) => readonly ContainerUsage[] | undefined,
 ): Promise<readonly Verdict[]> {
   const alike = Map.groupBy(pods, workloadOf);
-  const each = await inTurns(pods, (pod): Verdict[] => {
+  const each = await mapWithYield(pods, (pod): Verdict[] => {
     const used = usedBy(pod);
     const workload = workloadOf(pod);
     if (used === undefined) return [{ unchecked: `A pod of ${workload} has no metrics.` }];
@@ -111,7 +111,7 @@ async function ofUsage(
       if (near === undefined) return { key, problem: null };
       const says = `${workload}: container ${container} uses ${percent(near.share)} of its ${near.how} limit`;
       const of = { resource: near.how.toLowerCase(), pods: alike.get(workload)?.length ?? 1 };
-      return { key, problem: { says, how: near.how, ...nearLimit(pod, spec, of) } };
+      return { key, problem: { says, how: near.how, ...fixForNearLimit(pod, spec, of) } };
     });
   });
   return each.flat();

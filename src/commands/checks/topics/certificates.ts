@@ -1,17 +1,17 @@
 // Routine check that finds certificates that clients reject or soon will.
 // Certificates of ingresses are judged by the same rules as `diagnose`.
 
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
 import type { Check, Problem, Verdict } from "../../../core/verbs/check.ts";
-import { type InCluster, inClusters } from "../../../kubernetes/live/in-clusters.ts";
+import { type ClusterCheckContext, inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { certificateCauses } from "../../diagnose/causes/certificate.ts";
 import { diagnose } from "../../diagnose/diagnose.ts";
 import { Gathering } from "../../diagnose/gather/gathering.ts";
-import { type Held, mendOf, problemOf, readHeld } from "../../secrets/values/held.ts";
-import { titleOf } from "../findings/mends.ts";
+import { type ClusterCertificate, certificateFix, problemOf, readCertificates } from "../../secrets/values/cluster-certificates.ts";
+import { titleOf } from "../findings/fixes.ts";
 
 const atOnce = 4;
 const eachMs = 5_000;
@@ -24,24 +24,24 @@ export const certificates: Check = {
     const uses = items.flatMap((ingress) =>
       listAt(ingress.object, "spec", "tls").map((tls) => ({ ingress, name: textAt(tls, "secretName") })),
     );
-    const { items: all, gaps } = await readHeld(here);
+    const { items: all, gaps } = await readCertificates(here);
     const bySecret = new Map(all.map((held) => [held.secret, held]));
-    const told = new Set<Held>();
-    const ofIngresses = await severalAtOnce(
+    const reported = new Set<ClusterCertificate>();
+    const ofIngresses = await mapConcurrently(
       uses.filter(({ name }) => name !== ""),
       atOnce,
       async ({ ingress, name }) => {
         const verdict = await verdictOf(here, ingress, name);
         const held = bySecret.get(`${ingress.ref.namespace}/${name}`);
         if (held === undefined || !("key" in verdict)) return verdict;
-        told.add(held);
+        reported.add(held);
         return { ...verdict, problem: joined(verdict.problem, held, here.now) };
       },
     );
     return [
       ...ofIngresses,
       ...all
-        .filter((held) => !told.has(held))
+        .filter((held) => !reported.has(held))
         .map((held) => ({ key: titleOf(held.ref), problem: problemOf(held, here.now) })),
       ...gaps.map((unchecked) => ({ unchecked })),
     ];
@@ -49,14 +49,14 @@ export const certificates: Check = {
 };
 
 /** One finding for an ingress and its certificate. A renewal does not add a missing host. */
-function joined(ofIngress: Problem | null, held: Held, now: number): Problem | null {
+function joined(ofIngress: Problem | null, held: ClusterCertificate, now: number): Problem | null {
   if (ofIngress === null) return problemOf(held, now);
   return held.managed === null || ofIngress.how === "certificate-for-other-host"
     ? ofIngress
-    : { ...ofIngress, mend: mendOf(held) };
+    : { ...ofIngress, mend: certificateFix(held) };
 }
 
-async function verdictOf({ ports, cluster, now }: InCluster, { ref, object }: Live, name: string): Promise<Verdict> {
+async function verdictOf({ ports, cluster, now }: ClusterCheckContext, { ref, object }: Live, name: string): Promise<Verdict> {
   const denied = ports.checks.denies("diagnose", [{ kind: "object", object: ref }]);
   if (denied !== null) return { unchecked: denied };
   const gathering = new Gathering(cluster, ports.clock, eachMs);

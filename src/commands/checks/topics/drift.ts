@@ -2,12 +2,12 @@
 
 import { listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
-import type { Check, Mend, Verdict } from "../../../core/verbs/check.ts";
+import type { Check, SuggestedFix, Verdict } from "../../../core/verbs/check.ts";
 import { driftedFields } from "../../../kubernetes/drifted.ts";
-import { inClusters, inTurns, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
+import { inClusters, mapWithYield, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { type Declared, declarations } from "../findings/declared.ts";
-import { describeMend, titleOf } from "../findings/mends.ts";
+import { type DeclaredManifest, createManifestFinder } from "../findings/declared-manifest.ts";
+import { describeFix, titleOf } from "../findings/fixes.ts";
 
 const replicas = "spec.replicas";
 
@@ -18,9 +18,9 @@ export const drift: Check = {
     const { items } = await here.list(...workloadKinds, "services", "configmaps", "ingresses.networking.k8s.io");
     const autoscalers = await here.list("horizontalpodautoscalers.autoscaling");
     const scaled = new Set(autoscalers.items.map(scaledBy));
-    const declaredOf = declarations(here, [...new Set(items.map(({ ref }) => ref.kind.kind))]);
+    const declaredOf = createManifestFinder(here, [...new Set(items.map(({ ref }) => ref.kind.kind))]);
     const bare: string[] = [];
-    const verdicts = await inTurns(items.filter(isDeclarable), async (live): Promise<Verdict[]> => {
+    const verdicts = await mapWithYield(items.filter(isDeclarable), async (live): Promise<Verdict[]> => {
       const key = titleOf(live.ref);
       const declared = await declaredOf(live);
       if (typeof declared === "string") return [{ unchecked: declared }];
@@ -35,7 +35,7 @@ export const drift: Check = {
       if (fields.includes(replicas) && !autoscalers.isWhole)
         return [{ unchecked: `${key} differs, but an autoscaler may have scaled it.` }];
       const says = `${key} differs from ${declared.source} in ${some(fields.map((one) => one.replace("spec.template.spec.", "")))}`;
-      return [{ key, problem: { says, how: fields.toSorted().join(), mend: mendOf(live, declared, fields) } }];
+      return [{ key, problem: { says, how: fields.toSorted().join(), mend: fixFor(live, declared, fields) } }];
     });
     return [
       ...verdicts.flat(),
@@ -56,8 +56,8 @@ const scaledBy = ({ ref, object }: Live): string =>
 const some = (names: readonly string[]): string =>
   `${names.slice(0, 3).join(", ")}${names.length > 3 ? ` and ${names.length - 3} more` : ""}`;
 
-function mendOf({ ref }: Live, { manifest, isSecret }: Declared, fields: readonly string[]): Mend {
-  if (isSecret) return describeMend(ref);
+function fixFor({ ref }: Live, { manifest, isSecret }: DeclaredManifest, fields: readonly string[]): SuggestedFix {
+  if (isSecret) return describeFix(ref);
   const image = listAt(manifest, "spec", "template", "spec", "containers")
     .filter((one) => fields.includes(`spec.template.spec.containers[${textAt(one, "name")}].image`))
     .map((one) => `${textAt(one, "name")}=${textAt(one, "image")}`)
@@ -65,6 +65,6 @@ function mendOf({ ref }: Live, { manifest, isSecret }: Declared, fields: readonl
     .find((one) => /^[a-z0-9-]+=\w[\w./:@-]{0,300}$/.test(one));
   if (image !== undefined) return { label: "Restore the image", command: `set image ${typedName(ref)} ${image}` };
   const count = String(numberAt(manifest, -1, "spec", "replicas"));
-  if (!fields.includes(replicas) || !/^\d{1,4}$/.test(count)) return describeMend(ref);
+  if (!fields.includes(replicas) || !/^\d{1,4}$/.test(count)) return describeFix(ref);
   return { label: `Scale to ${count}`, command: `scale ${typedName(ref)} ${count}` };
 }

@@ -1,11 +1,11 @@
 // Routine check that finds grants that fail to end, last too long, or pile up with one person.
 import type { Grant } from "../../../core/records/access.ts";
-import type { Check, Checking, Problem } from "../../../core/verbs/check.ts";
+import type { Check, CheckContext, Problem } from "../../../core/verbs/check.ts";
 
-const most = 5_000;
+const maxGrants = 5_000;
 const dayMs = 86_400_000;
-const mostDays = 7;
-const mostEach = 2;
+const maxDays = 7;
+const maxPerHolder = 2;
 /** Ending a grant takes a moment. */
 const graceMs = 5 * 60_000;
 
@@ -15,13 +15,13 @@ export const grants: Check = {
   async run({ ports, target, now }) {
     const denied = ports.checks.denies("grants", []);
     if (denied !== null) return [{ unchecked: denied }];
-    const all = await ports.grants.list({ states: ["active", "ending"], limit: most });
+    const all = await ports.grants.list({ states: ["active", "ending"], limit: maxGrants });
     const byHolder = Map.groupBy(
       all.filter((one) => isIn(one, target)),
       ({ beneficiary }) => beneficiary.human,
     );
     return [
-      ...(all.length === most ? [{ unchecked: `Only the newest ${most} grants were read.` }] : []),
+      ...(all.length === maxGrants ? [{ unchecked: `Only the newest ${maxGrants} grants were read.` }] : []),
       ...[...byHolder.values()].flatMap((held) =>
         held.map((one) => ({ key: one.id, problem: problemOf(one, held.length, now) })),
       ),
@@ -30,7 +30,7 @@ export const grants: Check = {
 };
 
 /** A grant gives rights where its binding is, which is its last object. */
-function isIn({ objects }: Grant, target: Checking["target"]): boolean {
+function isIn({ objects }: Grant, target: CheckContext["target"]): boolean {
   if (target.kind === "everything") return true;
   const binding = objects.at(-1);
   if (binding?.cluster !== target.cluster) return false;
@@ -46,6 +46,6 @@ function problemOf(grant: Grant, held: number, now: number): Problem | null {
   }
   const mend = { label: "Revoke", command: `revoke ${id}` };
   const days = Math.ceil(((endsAt ?? now) - (activeAt ?? now)) / dayMs);
-  if (days > mostDays) return { says: `${what} lasts ${days} days (limit ${mostDays})`, how: "long", mend };
-  return held > mostEach ? { says: `${what} is one of ${held} that they hold at once`, how: "many", mend } : null;
+  if (days > maxDays) return { says: `${what} lasts ${days} days (limit ${maxDays})`, how: "long", mend };
+  return held > maxPerHolder ? { says: `${what} is one of ${held} that they hold at once`, how: "many", mend } : null;
 }

@@ -3,14 +3,14 @@
 import type { Overview } from "../../../core/ports/clusters.ts";
 import { noSystems } from "../../../core/ports/systems.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import type { Check, Mend, Verdict } from "../../../core/verbs/check.ts";
+import type { Check, SuggestedFix, Verdict } from "../../../core/verbs/check.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
-import { seeDiagnosis } from "../../cluster/diagnose.ts";
-import { commandOf, typed } from "../../diagnose/gather/command.ts";
-import { asPolicyLets } from "../../diagnose/gather/without-logs.ts";
+import { runDiagnosis } from "../../cluster/diagnose.ts";
+import { commandOf, formatTarget } from "../../diagnose/gather/command.ts";
+import { withoutDeniedLogs } from "../../diagnose/gather/without-logs.ts";
 import { keyOf, type Named } from "../../diagnose/named.ts";
 import type { Ranked } from "../../diagnose/rank.ts";
-import { shortName } from "../findings/mends.ts";
+import { shortName } from "../findings/fixes.ts";
 
 export const health: Check = {
   name: "health",
@@ -19,8 +19,8 @@ export const health: Check = {
     const denied = ports.checks.denies("diagnose", [scope]) ?? ports.checks.denies("status", [scope]);
     if (denied !== null) return [{ unchecked: denied }];
     const { name } = cluster.info;
-    const clusters = await asPolicyLets(ports, scope, person);
-    const seen = await seeDiagnosis({ clusters, clock: ports.clock, systems: noSystems }, scope, person.zone);
+    const clusters = await withoutDeniedLogs(ports, scope, person);
+    const seen = await runDiagnosis({ clusters, clock: ports.clock, systems: noSystems }, scope, person.zone);
     if (isRefusal(seen)) return [{ unchecked: seen.message }];
     const overview = await cluster.lookOver(
       namespace === null ? { kind: "cluster" } : { kind: "namespace", namespace },
@@ -32,7 +32,7 @@ export const health: Check = {
     return [
       ...(overview.isPartial ? [{ unchecked: `You may list only some workloads and pods on ${name}.` }] : []),
       ...unread.map((unchecked) => ({ unchecked })),
-      ...causes.map((cause) => failing(cause.on, cause.says, mendOf(cause, name))),
+      ...causes.map((cause) => failing(cause.on, cause.says, fixFor(cause, name))),
       ...fromOverview(overview, name),
     ];
   }),
@@ -45,7 +45,7 @@ function fromOverview({ workloads, troubled }: Overview, cluster: string): reado
     if (state === "progressing" && !withTrouble.has(`${on.namespace} ${on.kind}/${on.name}`))
       return { unchecked: `${on.kind} ${shortName(on)} is still rolling out.` };
     return state === "degraded" || state === "stuck"
-      ? failing(on, says, diagnoseMend(on, cluster))
+      ? failing(on, says, diagnoseFix(on, cluster))
       : { key: keyOf(on), problem: null };
   });
   const ofPods = troubled.map(({ namespace, name: pod, workload, reason }) => {
@@ -53,23 +53,23 @@ function fromOverview({ workloads, troubled }: Overview, cluster: string): reado
     return failing(
       { kind, namespace, name },
       `pod ${pod} is ${reason}`,
-      diagnoseMend({ kind: "Pod", namespace, name: pod }, cluster),
+      diagnoseFix({ kind: "Pod", namespace, name: pod }, cluster),
     );
   });
   return [...ofWorkloads, ...ofPods];
 }
 
-const failing = (on: Named, says: string, mend: Mend): Verdict => ({
+const failing = (on: Named, says: string, mend: SuggestedFix): Verdict => ({
   key: keyOf(on),
   problem: { says: `${on.kind} ${shortName(on)}: ${says}`, isFailing: true, mend },
 });
 
-const diagnoseMend = (on: Named, cluster: string): Mend => ({
+const diagnoseFix = (on: Named, cluster: string): SuggestedFix => ({
   label: "Diagnose",
-  command: `diagnose ${typed(on, cluster)}`,
+  command: `diagnose ${formatTarget(on, cluster)}`,
 });
 
-function mendOf({ next, on }: Ranked, cluster: string): Mend {
+function fixFor({ next, on }: Ranked, cluster: string): SuggestedFix {
   const step = next.find((one) => one.kind === "run");
-  return step === undefined ? diagnoseMend(on, cluster) : { label: step.label, command: commandOf(step, cluster) };
+  return step === undefined ? diagnoseFix(on, cluster) : { label: step.label, command: commandOf(step, cluster) };
 }

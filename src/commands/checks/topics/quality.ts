@@ -3,9 +3,9 @@
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Check, Verdict } from "../../../core/verbs/check.ts";
-import { findDatasets, type Standing } from "../../../features/quality/model/find.ts";
+import { findDatasets, type DatasetStatus } from "../../../features/quality/model/find.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
-import { shortName } from "../findings/mends.ts";
+import { shortName } from "../findings/fixes.ts";
 
 export const quality: Check = {
   name: "quality",
@@ -19,7 +19,7 @@ export const quality: Check = {
   }),
 };
 
-function verdictOf({ dataset: { ref }, gate: { state, says } }: Standing): Verdict {
+function verdictOf({ dataset: { ref }, gate: { state, says } }: DatasetStatus): Verdict {
   const key = fullName(ref);
   if (state === "passed") return { key, problem: null };
   if (state === "unknown" || state === "running") return { unchecked: `Dataset ${shortName(ref)}: ${says}` };

@@ -5,7 +5,7 @@ import type { Check, Problem } from "../../../core/verbs/check.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { fullest } from "../../diagnose/unaffected.ts";
-import { byHand, describeMend, patchCommand, shortName } from "../findings/mends.ts";
+import { byHand, describeFix, patchCommand, shortName } from "../findings/fixes.ts";
 
 const fullFrom = 0.9;
 
@@ -29,7 +29,7 @@ function problemOf({ ref, object }: Live): Problem | null {
   return {
     says: `Quota ${shortName(ref)} is ${state}: ${name} ${amounts}`,
     how: `${name} ${state}`,
-    mend: describeMend(ref),
+    mend: describeFix(ref),
     byHand: byHand(`Free some, or raise it to ${raised}`, patch),
   };
 }

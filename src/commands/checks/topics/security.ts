@@ -4,9 +4,9 @@
 import { labelsOf } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Check } from "../../../core/verbs/check.ts";
-import { inClusters, inTurns, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
-import { titleOf } from "../findings/mends.ts";
-import { securityMend, type Weaknesses } from "../findings/security-mends.ts";
+import { inClusters, mapWithYield, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
+import { titleOf } from "../findings/fixes.ts";
+import { securityFix, type Weaknesses } from "../findings/security-fixes.ts";
 
 export const security: Check = {
   name: "security",
@@ -19,7 +19,7 @@ export const security: Check = {
       ({ ref, object }) =>
         !rights.includes(ref.kind.resource) || labelsOf(object)["kubernetes.io/bootstrapping"] !== "rbac-defaults",
     );
-    return inTurns(own, ({ ref, object }) => {
+    return mapWithYield(own, ({ ref, object }) => {
       const key = titleOf(ref);
       const facts = ports.checks.risksOf(ref, object).filter(isWeakness);
       const [first] = facts;
@@ -36,7 +36,7 @@ export const security: Check = {
           .risksOf(ref, part)
           .filter(isWeakness)
           .map(({ kind }) => kind);
-      return { key, problem: { says: says.slice(0, -1), how, ...securityMend({ ref, object }, weaknesses) } };
+      return { key, problem: { says: says.slice(0, -1), how, ...securityFix({ ref, object }, weaknesses) } };
     });
   }),
 };

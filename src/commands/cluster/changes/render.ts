@@ -1,6 +1,6 @@
 // Renders the answer of `changes`: one line per change or bot request, and notes on what may be missing.
 
-import { askerText, stateOf } from "../../../changes/render/request.ts";
+import { requesterText, stateOf } from "../../../changes/render/request.ts";
 import { fieldManager } from "../../../core/kube/kube.ts";
 import {
   bold,
@@ -15,9 +15,9 @@ import {
 import type { RecentChange, SeenChanges } from "../../../core/ports/recent-changes.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { visible } from "../../../core/text/visible.ts";
-import { durationWord } from "../../../core/verbs/params.ts";
-import type { Own, OwnChange } from "./own.ts";
-import { deedText } from "./words.ts";
+import { formatDurationArg } from "../../../core/verbs/params.ts";
+import type { BotChanges, BotChange } from "./bot-changes.ts";
+import { formatRecentChange } from "./format-change.ts";
 
 interface Line {
   readonly at: number;
@@ -33,7 +33,7 @@ export function render(facts: Facts): Message | Refusal {
     ...others.map((change) => ({ at: change.at, text: changeText(change, facts) })),
     ...own.requests.map((one) => ({ at: one.at, text: requestText(one, ofRequest.get(one.request.id) ?? []) })),
   ].sort((a, b) => b.at - a.at);
-  const back = `in the last ${durationWord(until - since)}`;
+  const back = `in the last ${formatDurationArg(until - since)}`;
   const notes = notesOf(facts).map((text): Part => ({ kind: "small", text }));
   if (lines.length === 0)
     return message(`No changes to ${where} ${back}.`, [
@@ -55,7 +55,7 @@ const aroundMs = 5_000;
  * Finds the request behind a change: the one that the object names, or else by object and time if no other author is
  * named, as with a scaling or a deletion.
  */
-function requestOf(change: RecentChange, own: readonly OwnChange[]): string | null {
+function requestOf(change: RecentChange, own: readonly BotChange[]): string | null {
   if (change.request !== null) return change.request;
   const isNobodys = change.by === null && (change.what === "deleted" || change.what === "changed");
   if (change.by !== fieldManager && !isNobodys) return null;
@@ -78,19 +78,19 @@ function changeText(change: RecentChange, { isWide }: Facts): Text {
   return [
     `${word} `,
     bold(`${place}${name}`),
-    ` ${deedText(change)}`,
+    ` ${formatRecentChange(change)}`,
     ...(times === 1 ? [] : [`, ${times} times since `, time(firstAt)]),
     ...(request !== null ? [", by request ", code(request)] : by === null ? [] : [`, by ${visible(by)}`]),
   ];
 }
 
-function requestText({ request }: OwnChange, changes: readonly RecentChange[]): Text {
+function requestText({ request }: BotChange, changes: readonly RecentChange[]): Text {
   const images = changes.filter(({ what }) => what === "image").map(({ from, to }) => `${from} → ${to}`);
   return [
     visible(request.plan.title),
     ...(images.length === 0 ? [] : [` (${[...new Set(images)].join(", ")})`]),
     ", by ",
-    ...askerText(request.requester),
+    ...requesterText(request.requester),
     " ",
     code(request.id),
     ...(request.state === "done" ? [] : [`. It ${stateOf(request)}.`]),
@@ -130,7 +130,7 @@ export interface Facts {
   readonly since: number;
   readonly until: number;
   readonly seen: SeenChanges;
-  readonly own: Own;
+  readonly own: BotChanges;
   /** The answer spans namespaces, so names are shown with theirs. */
   readonly isWide: boolean;
 }

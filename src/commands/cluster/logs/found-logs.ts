@@ -1,5 +1,5 @@
 // Defines the result of a log search, before it is rendered.
-import type { LogLine, LogPattern, Sought } from "../../../core/ports/log-search.ts";
+import type { LogLine, LogPattern, LogSearchQuery } from "../../../core/ports/log-search.ts";
 
 export interface FoundLogs {
   /** The newest first. */
@@ -10,7 +10,7 @@ export interface FoundLogs {
   /** The number of lines that the patterns come from; null if they come from all. */
   readonly patternsOf: number | null;
   readonly warnings: readonly string[];
-  readonly sought: Sought;
+  readonly sought: LogSearchQuery;
   /** For people: "production:shop/checkout". */
   readonly where: string;
   readonly server: string;

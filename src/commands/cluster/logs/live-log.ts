@@ -7,7 +7,7 @@ import { clusterOf, readLive } from "../../../kubernetes/live/live.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 
 /** The number of lines read by default. */
-export const usualTail = 200;
+export const defaultTail = 200;
 /** The most bytes that one answer reads. The answer says when there is more. */
 const limitBytes = 1_000_000;
 
@@ -26,12 +26,12 @@ interface Args {
   readonly tail: number | undefined;
 }
 
-export async function liveLog(clusters: Clusters, args: Args): Promise<LiveLog | Refusal> {
+export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveLog | Refusal> {
   const cluster = clusterOf(clusters, args.target.cluster);
   if (isRefusal(cluster)) return cluster;
   const pods = await podsOf(cluster, args.target, clusters);
   if (isRefusal(pods)) return pods;
-  const [pod] = pods.toSorted(args.previous ? byRestarts : byTrouble);
+  const [pod] = pods.toSorted(args.previous ? byRestarts : byProblemScore);
   if (pod === undefined)
     return refuse(
       "no-logs",
@@ -58,7 +58,7 @@ export async function liveLog(clusters: Clusters, args: Args): Promise<LiveLog |
     pod: textAt(pod, "metadata", "name"),
     container,
     previous: args.previous,
-    tailLines: args.grep === undefined ? (args.tail ?? usualTail) : 5000,
+    tailLines: args.grep === undefined ? (args.tail ?? defaultTail) : 5000,
     limitBytes,
     ...(args.since === undefined ? {} : { sinceSeconds: Math.max(1, Math.ceil(args.since / 1000)) }),
   });
@@ -96,9 +96,9 @@ function defaultContainer(pod: KubeObject): string {
   return annotated !== "" ? annotated : (containerNames(pod)[0] ?? "");
 }
 
-function byTrouble(a: KubeObject, b: KubeObject): number {
+function byProblemScore(a: KubeObject, b: KubeObject): number {
   return (
-    trouble(b) - trouble(a) ||
+    problemScore(b) - problemScore(a) ||
     textAt(b, "metadata", "creationTimestamp").localeCompare(textAt(a, "metadata", "creationTimestamp"))
   );
 }
@@ -107,7 +107,7 @@ function byRestarts(a: KubeObject, b: KubeObject): number {
   return restartsOf(b) - restartsOf(a);
 }
 
-function trouble(pod: KubeObject): number {
+function problemScore(pod: KubeObject): number {
   const unready = listAt(pod, "status", "containerStatuses").some((one) => at(one, "ready") !== true);
   return (unready ? 1_000_000 : 0) + restartsOf(pod);
 }

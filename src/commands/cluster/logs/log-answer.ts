@@ -1,10 +1,10 @@
 // Renders the result of a log search: the count, the trend, the most frequent patterns and the newest lines.
-import { course } from "../../../core/messages/course.ts";
+import { formatSparkline } from "../../../core/messages/sparkline.ts";
 import { bold, code, type Message, message, type Part, type Text, time } from "../../../core/messages/message.ts";
-import { logLevels, type Sought } from "../../../core/ports/log-search.ts";
+import { logLevels, type LogSearchQuery } from "../../../core/ports/log-search.ts";
 import { durationText } from "../../../core/verbs/params.ts";
 import type { FoundLogs } from "./found-logs.ts";
-import { burstIn } from "./log-plot.ts";
+import { burstPlot } from "./log-plot.ts";
 import { riseIn } from "./log-rise.ts";
 import { plainLine } from "./log-text.ts";
 
@@ -21,7 +21,7 @@ export function logMessage(found: FoundLogs): Message {
     return message(`No lines found in ${where}`, [
       { kind: "text", icon: "info", text: [`${server} has no lines`, ...what, ` ${over}.`] },
       ...warned,
-      { kind: "small", text: [`Look further back with --since, or ${otherWords(sought)}.`] },
+      { kind: "small", text: [`Look further back with --since, or ${formatSearchHint(sought)}.`] },
     ]);
   const total = perMinute?.reduce((sum, count) => sum + count, 0) ?? 0;
   const count = total < lines.length ? `At least ${lines.length}` : total.toLocaleString("en");
@@ -29,23 +29,23 @@ export function logMessage(found: FoundLogs): Message {
   const parts: Part[] = [
     { kind: "text", text: [bold(counted), ...what, ` ${over}, ${server}`] },
     ...warned,
-    ...(perMinute === null ? [] : courseOf(perMinute, sought.fromMs)),
+    ...(perMinute === null ? [] : trendParts(perMinute, sought.fromMs)),
     ...patternParts(found),
     ...newest(found, total),
   ];
-  return message(`${counted} found in ${where}`, parts, burstIn(found));
+  return message(`${counted} found in ${where}`, parts, burstPlot(found));
 }
 
 /** A person who types “error” usually means the level, not the word. */
-function otherWords({ text, level }: Sought): string {
+function formatSearchHint({ text, level }: LogSearchQuery): string {
   const meant = level === null ? logLevels.find((one) => one === text.toLowerCase().replace(/s$/, "")) : undefined;
   if (meant !== undefined) return `search by level with --level ${meant}`;
   return text === "" ? "leave --level out" : "give fewer words, as they stand in the line";
 }
 
-function courseOf(minutes: readonly number[], fromMs: number): readonly Part[] {
+function trendParts(minutes: readonly number[], fromMs: number): readonly Part[] {
   const [rise, most] = [riseIn(minutes), Math.max(...minutes)];
-  const bars = code(course(minutes, { low: 0, high: most }));
+  const bars = code(formatSparkline(minutes, { low: 0, high: most }));
   if (rise === null) return [{ kind: "small", text: [bars, ` at most ${most} a minute`] }];
   const from = `, from ${rise.before} to at most ${rise.most} a minute `;
   return [{ kind: "text", icon: "high", text: ["They rose at ", time(fromMs + rise.minute * minuteMs), from, bars] }];

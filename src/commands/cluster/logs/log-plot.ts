@@ -6,7 +6,7 @@ import { riseIn } from "./log-rise.ts";
 const minuteMs = 60_000;
 
 /** Returns no plot if the rate was steady, because a flat line adds nothing to the count. */
-export function burstIn({ perMinute, sought, where, zone }: FoundLogs): readonly Attachment[] {
+export function burstPlot({ perMinute, sought, where, zone }: FoundLogs): readonly Attachment[] {
   const rise = perMinute === null ? null : riseIn(perMinute);
   if (perMinute === null || rise === null) return [];
   const { fromMs, untilMs, text, level } = sought;

@@ -10,25 +10,25 @@ export interface Rise {
 }
 
 /** A rise ends after more than this many quiet minutes. */
-const quietMost = 2;
+const maxQuietMinutes = 2;
 
 /** Finds the last rise to three times the usual rate. Null if there is none, or if the rate was high from the start. */
 export function riseIn(minutes: readonly number[]): Rise | null {
-  const usual = rankedAt(minutes, 1 / 5);
+  const usual = quantileOf(minutes, 1 / 5);
   const high = Math.max(usual * 3, usual + 3);
   let [began, quiet] = [0, Number.POSITIVE_INFINITY];
   for (const [minute, count] of minutes.entries()) {
     if (count < high) quiet += 1;
     else {
-      if (quiet > quietMost) began = minute;
+      if (quiet > maxQuietMinutes) began = minute;
       quiet = 0;
     }
   }
   if (began === 0) return null;
-  return { minute: began, before: rankedAt(minutes.slice(0, began), 1 / 2), most: Math.max(...minutes.slice(began)) };
+  return { minute: began, before: quantileOf(minutes.slice(0, began), 1 / 2), most: Math.max(...minutes.slice(began)) };
 }
 
 /** Returns the quantile `part` of the counts. */
-function rankedAt(counts: readonly number[], part: number): number {
+function quantileOf(counts: readonly number[], part: number): number {
   return counts.toSorted((a, b) => a - b)[Math.floor(counts.length * part)] ?? 0;
 }

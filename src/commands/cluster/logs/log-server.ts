@@ -21,7 +21,7 @@ export function clustersOf({ clusters }: Pick<SystemInstance, "clusters">, known
  * Refuses unless the person may read the logs in every cluster that the server may cover. Without a namespace, that
  * means all logs.
  */
-export async function whyNoLogs(
+export async function checkLogAccess(
   clusters: Clusters,
   server: Pick<SystemInstance, "clusters">,
   { person, namespace }: { readonly person: Person; readonly namespace: string | null },

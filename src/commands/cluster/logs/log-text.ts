@@ -1,17 +1,17 @@
 // Cleans, redacts and shortens log lines for chat, and groups them into patterns.
 
-import { mapInSlices } from "../../../core/async/turns.ts";
+import { mapInSlices } from "../../../core/async/event-loop.ts";
 import type { LogPattern } from "../../../core/ports/log-search.ts";
 import { redactedStart } from "../../../core/secrets/redacted-start.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
 
-const charsMost = 300;
+const maxLineLength = 300;
 
 export function plainLine(text: string): string {
-  const { start, isWhole } = redactedStart(text, charsMost, clean);
-  if (isWhole && start.length <= charsMost) return start;
-  return `${start.slice(0, charsMost).toWellFormed()}… (${(isWhole ? start : text).length} characters)`;
+  const { start, isWhole } = redactedStart(text, maxLineLength, clean);
+  if (isWhole && start.length <= maxLineLength) return start;
+  return `${start.slice(0, maxLineLength).toWellFormed()}… (${(isWhole ? start : text).length} characters)`;
 }
 
 function clean(text: string): string {

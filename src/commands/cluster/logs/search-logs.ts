@@ -1,35 +1,35 @@
 // Queries a log system for lines, counts and patterns in parallel.
-import type { LogSearch, Sought } from "../../../core/ports/log-search.ts";
+import type { LogSearch, LogSearchQuery } from "../../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { FoundLogs } from "./found-logs.ts";
 import { patternsIn } from "./log-text.ts";
 
 /** About as many lines as a phone shows without much scrolling. */
-const linesMost = 10;
-const patternsMost = 5;
+const maxLines = 10;
+const maxPatterns = 5;
 /** How many lines are sampled for patterns if the server finds none itself. */
-const looked = 1_000;
+const patternSampleSize = 1_000;
 
 const minuteMs = 60_000;
 
 /** Returns the time range of the last `ms`, starting on a whole minute because servers count by minutes. */
-export function lastly(ms: number, untilMs: number): Pick<Sought, "fromMs" | "untilMs"> {
+export function recentRange(ms: number, untilMs: number): Pick<LogSearchQuery, "fromMs" | "untilMs"> {
   return { fromMs: Math.floor((untilMs - ms) / minuteMs) * minuteMs, untilMs };
 }
 
 type Found = Pick<FoundLogs, "lines" | "perMinute" | "patterns" | "patternsOf" | "warnings">;
 
 /** Counts and patterns may be missing: the lines themselves are what people need most. */
-export async function searchLogs(logs: LogSearch, sought: Sought): Promise<Found | Refusal> {
+export async function searchLogs(logs: LogSearch, sought: LogSearchQuery): Promise<Found | Refusal> {
   const [lines, minutes, own] = await Promise.all([
-    logs.lines(sought, linesMost),
+    logs.lines(sought, maxLines),
     logs.perMinute(sought),
-    logs.patterns(sought, patternsMost),
+    logs.patterns(sought, maxPatterns),
   ]);
   if (isRefusal(lines)) return lines;
-  const more = own === null && lines.found.length >= linesMost ? await logs.lines(sought, looked) : lines;
+  const more = own === null && lines.found.length >= maxLines ? await logs.lines(sought, patternSampleSize) : lines;
   const texts = isRefusal(more) ? [] : more.found.map(({ text }) => text);
-  const patterns = own ?? { found: await patternsIn(texts, patternsMost), warnings: [] };
+  const patterns = own ?? { found: await patternsIn(texts, maxPatterns), warnings: [] };
   const warnings = [lines, minutes, patterns, more].flatMap((one) => (isRefusal(one) ? [one.message] : one.warnings));
   const total = isRefusal(minutes) ? 0 : minutes.found.reduce((sum, count) => sum + count, 0);
   return {

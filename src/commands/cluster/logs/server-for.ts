@@ -1,6 +1,6 @@
 // Chooses which configured server, such as a log or trace system, a command should ask.
 import type { SystemInstance } from "../../../core/ports/systems.ts";
-import { mendedBy, type Refusal, refuse } from "../../../core/refusal.ts";
+import { withFixes, type Refusal, refuse } from "../../../core/refusal.ts";
 
 export interface AskedServer {
   readonly cluster: string | null;
@@ -8,7 +8,7 @@ export interface AskedServer {
 }
 
 /** Describes the type of system in refusals. */
-interface Sort {
+interface SystemType {
   readonly title: string;
   /** The configuration sections that define such a system. */
   readonly known: string;
@@ -18,7 +18,7 @@ interface Sort {
 export function serverFor<Server extends SystemInstance & { readonly system: string }>(
   all: readonly Server[],
   { cluster, named }: AskedServer,
-  { title, known }: Sort,
+  { title, known }: SystemType,
 ): Server | Refusal {
   if (all.length === 0)
     return refuse(
@@ -35,7 +35,7 @@ export function serverFor<Server extends SystemInstance & { readonly system: str
   const choices = `Add ${(fitting.length > 0 ? fitting : all).map(({ key }) => `--system ${key}`).join(" or ")}.`;
   const ways = (fitting.length > 0 ? fitting : all).map(({ key }) => ({ system: key }));
   if (first !== undefined)
-    return mendedBy(ways, refuse("ambiguous-target", `${fitting.length} ${title}s could be meant.`, choices));
+    return withFixes(ways, refuse("ambiguous-target", `${fitting.length} ${title}s could be meant.`, choices));
   const what = named === undefined ? `No ${title} is configured for ${cluster}.` : `No ${title} is called “${named}”.`;
-  return mendedBy(ways, refuse("no-such-system", what, choices));
+  return withFixes(ways, refuse("no-such-system", what, choices));
 }

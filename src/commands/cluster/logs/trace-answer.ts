@@ -10,11 +10,11 @@ import {
   type Span,
   time,
 } from "../../../core/messages/message.ts";
-import type { FoundTrace, FoundTraces, SoughtTraces } from "../../../core/ports/trace-search.ts";
+import type { FoundTrace, FoundTraces, TraceSearchQuery } from "../../../core/ports/trace-search.ts";
 import { durationText } from "../../../core/verbs/params.ts";
 
 interface Shown extends FoundTraces {
-  readonly sought: SoughtTraces;
+  readonly sought: TraceSearchQuery;
   /** The display name of the trace system. */
   readonly server: string;
 }
@@ -41,7 +41,7 @@ export function tracesMessage({ failed, failedCount, slow, sought, server, warni
   ]);
 }
 
-function whatToCheck({ namespace, operation }: SoughtTraces): string {
+function whatToCheck({ namespace, operation }: TraceSearchQuery): string {
   if (namespace !== null) return "the service's name, and that its traces have the attribute k8s.namespace.name";
   return operation === null ? "the service's name" : "the operation's name";
 }

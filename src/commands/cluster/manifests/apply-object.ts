@@ -19,10 +19,10 @@ import { type FieldConflict, isRefusal, type Refusal, refuse } from "../../../co
 import { applyManager } from "../../../kubernetes/field-managers.ts";
 import { withoutFields } from "../../../kubernetes/field-path.ts";
 import { neighboursIn, noNeighbours } from "../../../kubernetes/live/neighbours.ts";
-import { meaningOf, sameMeaning } from "../../../kubernetes/normalise.ts";
+import { normalizeObject, isSameNormalized } from "../../../kubernetes/normalise.ts";
 import type { Neighbours } from "../../../kubernetes/ownership.ts";
 
-export interface Prepared {
+export interface PreparedDocument {
   readonly index: number;
   readonly ref: ObjectRef;
   readonly body: JsonObject;
@@ -39,11 +39,11 @@ export interface Prepared {
 }
 
 /** How to handle fields that others changed: ask the person, take them over, or leave them as they are. */
-export const conflictWays = ["ask", "take", "leave"] as const;
-export type ConflictWay = (typeof conflictWays)[number];
+export const conflictModes = ["ask", "take", "leave"] as const;
+export type ConflictMode = (typeof conflictModes)[number];
 
 export interface ApplyOptions {
-  readonly conflicts: ConflictWay;
+  readonly conflicts: ConflictMode;
   /** For documents that name no namespace. */
   readonly namespace: string | null;
 }
@@ -71,7 +71,7 @@ function namespaceOf(kind: Kind, content: JsonObject, fallback: string | null): 
  * A document that sets fields that others changed. Their values are shown only after all documents, and so all secret
  * values, are known.
  */
-export interface Conflicting {
+export interface ConflictingDocument {
   readonly kind: "conflicting";
   readonly ref: ObjectRef;
   readonly live: KubeObject;
@@ -83,7 +83,7 @@ export async function prepareDocument(
   cluster: Cluster,
   document: ManifestDocument,
   options: ApplyOptions,
-): Promise<Prepared | Conflicting | Refusal> {
+): Promise<PreparedDocument | ConflictingDocument | Refusal> {
   const place = await locate(cluster, document, options.namespace);
   if (isRefusal(place)) return place;
   if (!place.kind.verbs.includes("patch")) {
@@ -106,7 +106,7 @@ interface Tried {
   readonly after: KubeObject | null;
 }
 
-async function preview(cluster: Cluster, sent: Sent, way: ConflictWay): Promise<Tried | Conflicting | Refusal> {
+async function preview(cluster: Cluster, sent: Sent, way: ConflictMode): Promise<Tried | ConflictingDocument | Refusal> {
   const after = await cluster.preview(applyChange(sent).call);
   if (!isRefusal(after)) return { sent, after };
   const { conflicts = [] } = after;
@@ -126,11 +126,11 @@ async function preview(cluster: Cluster, sent: Sent, way: ConflictWay): Promise<
   return canonicalJson(left) === canonicalJson(sent.body) ? after : preview(cluster, { ...sent, body: left }, way);
 }
 
-type Sent = Omit<Prepared, "after" | "unchanged" | "neighbours">;
+type Sent = Omit<PreparedDocument, "after" | "unchanged" | "neighbours">;
 
-async function finished(cluster: Cluster, sent: Sent, after: KubeObject | null): Promise<Prepared | Refusal> {
+async function finished(cluster: Cluster, sent: Sent, after: KubeObject | null): Promise<PreparedDocument | Refusal> {
   const { live, ref } = sent;
-  const unchanged = live !== null && after !== null && sameMeaning(live, after);
+  const unchanged = live !== null && after !== null && isSameNormalized(live, after);
   const replicas = (object: KubeObject | null) => at(object ?? undefined, "spec", "replicas");
   const scales = live !== null && replicas(live) !== undefined && replicas(live) !== replicas(after);
   const neighbours = scales ? await neighboursIn(cluster, ref.namespace) : noNeighbours;
@@ -164,6 +164,6 @@ export function applyChange(one: Sent): ObjectChange {
       body: one.body,
       guard: one.live === null ? "create" : "body-metadata",
     },
-    before: isJsonObject(one.live) ? meaningOf(one.live) : null,
+    before: isJsonObject(one.live) ? normalizeObject(one.live) : null,
   };
 }

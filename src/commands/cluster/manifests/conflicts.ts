@@ -4,20 +4,20 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { type FieldConflict, type Refusal, refuse } from "../../../core/refusal.ts";
 import { visible } from "../../../core/text/visible.ts";
-import { managerWords } from "../../../kubernetes/field-managers.ts";
+import { formatFieldManager } from "../../../kubernetes/field-managers.ts";
 import { fieldAt } from "../../../kubernetes/field-path.ts";
 import { redactSide } from "../../../kubernetes/redact-diff.ts";
-import type { Conflicting } from "./apply-object.ts";
+import type { ConflictingDocument } from "./apply-object.ts";
 
-const valueShown = 100;
+const maxValueLength = 100;
 
 /** Takes all documents at once, so that every value that must be hidden is known. */
-export function conflictRefusal(cluster: Cluster, all: readonly Conflicting[]): Refusal {
+export function conflictRefusal(cluster: Cluster, all: readonly ConflictingDocument[]): Refusal {
   const shown = cluster.hide(all.flatMap(({ live, body }) => [live, body]));
   const told = all.map((one, index) =>
     withValues(one, redactSide(fullName(one.ref), shown.slice(2 * index, 2 * index + 2))),
   );
-  const objects = told.map((conflicts) => `${conflicts[0]?.object ?? ""}: ${conflicts.map(conflictWords).join("; ")}.`);
+  const objects = told.map((conflicts) => `${conflicts[0]?.object ?? ""}: ${conflicts.map(formatConflict).join("; ")}.`);
   return {
     ...refuse(
       "field-conflict",
@@ -28,7 +28,7 @@ export function conflictRefusal(cluster: Cluster, all: readonly Conflicting[]): 
   };
 }
 
-function withValues({ ref, conflicts }: Conflicting, [live, body]: readonly unknown[]): readonly FieldConflict[] {
+function withValues({ ref, conflicts }: ConflictingDocument, [live, body]: readonly unknown[]): readonly FieldConflict[] {
   const object = fullName(ref);
   const isSecret = ref.kind.group === "" && ref.kind.kind === "Secret";
   return conflicts.map((conflict) => {
@@ -38,8 +38,8 @@ function withValues({ ref, conflicts }: Conflicting, [live, body]: readonly unkn
 }
 
 /** Example: `.spec.replicas is managed by kubectl-edit, which set 9; the manifest has 3`. */
-function conflictWords({ field, owner, values }: FieldConflict): string {
-  const whose = `${field} is managed by ${managerWords(owner)}`;
+function formatConflict({ field, owner, values }: FieldConflict): string {
+  const whose = `${field} is managed by ${formatFieldManager(owner)}`;
   return values === undefined ? whose : `${whose}, which set ${values.there}; the manifest has ${values.wanted}`;
 }
 
@@ -47,5 +47,5 @@ function valueIn(object: unknown, field: string): string {
   const value = isJsonObject(object) ? fieldAt(object as JsonObject, field) : undefined;
   if (value === undefined) return "nothing";
   const text = visible(typeof value === "string" ? value : JSON.stringify(value));
-  return text.length > valueShown ? `${text.slice(0, valueShown)}…` : text;
+  return text.length > maxValueLength ? `${text.slice(0, maxValueLength)}…` : text;
 }

@@ -1,34 +1,34 @@
 // Dry-runs all documents of a manifest, several at a time, and reports all errors together with their lines.
 
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { ManifestDocument, Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { type ApplyOptions, type Conflicting, type Prepared, prepareDocument } from "./apply-object.ts";
+import { type ApplyOptions, type ConflictingDocument, type PreparedDocument, prepareDocument } from "./apply-object.ts";
 import { conflictRefusal } from "./conflicts.ts";
 
 /** Each takes a few calls; more at once would only wait in the API server's own queue. */
 const atOnce = 8;
 /** Nobody fixes more errors than this at once. */
-const mostTold = 10;
+const maxErrorsShown = 10;
 
-export interface Written {
+export interface ParsedManifest {
   readonly manifests: Manifests;
   readonly text: string;
   readonly documents: readonly ManifestDocument[];
 }
 
-interface Wrong {
+interface DocumentError {
   readonly document: ManifestDocument;
   readonly refusal: Refusal;
 }
 
 export async function prepareAll(
   cluster: Cluster,
-  written: Written,
+  written: ParsedManifest,
   options: ApplyOptions,
-): Promise<readonly Prepared[] | Refusal> {
-  const tried = await severalAtOnce(written.documents, atOnce, async (document) => ({
+): Promise<readonly PreparedDocument[] | Refusal> {
+  const tried = await mapConcurrently(written.documents, atOnce, async (document) => ({
     document,
     prepared: await prepareDocument(cluster, document, options),
   }));
@@ -36,24 +36,24 @@ export async function prepareAll(
     isRefusal(prepared) ? [{ document, refusal: prepared }] : [],
   );
   // Report errors first. Ask about field conflicts only when the rest is valid.
-  if (wrong.length > 0) return together(cluster, wrong, written);
+  if (wrong.length > 0) return combinedRefusal(cluster, wrong, written);
   const all = tried.map(({ prepared }) => prepared);
-  const conflicting = all.filter((one): one is Conflicting => "conflicts" in one);
+  const conflicting = all.filter((one): one is ConflictingDocument => "conflicts" in one);
   if (conflicting.length > 0) return conflictRefusal(cluster, conflicting);
-  return all.filter((one): one is Prepared => "after" in one);
+  return all.filter((one): one is PreparedDocument => "after" in one);
 }
 
 /** Joins the errors and hides secret values again, because one document may name a value that another one holds. */
-async function together(cluster: Cluster, wrong: readonly Wrong[], written: Written): Promise<Refusal> {
+async function combinedRefusal(cluster: Cluster, wrong: readonly DocumentError[], written: ParsedManifest): Promise<Refusal> {
   const messages: string[] = [];
-  for (const one of wrong.slice(0, mostTold)) messages.push(await inDocument(one, written));
+  for (const one of wrong.slice(0, maxErrorsShown)) messages.push(await inDocument(one, written));
   const rest = wrong.length - messages.length;
   const { faults: _faults, ...first } = wrong.map(({ refusal }) => refusal).reduce((one) => one);
   const message = [...messages, ...(rest > 0 ? [`And ${rest} more.`] : [])].join("\n");
   return { ...first, message: cluster.hide(message) };
 }
 
-async function inDocument({ document, refusal }: Wrong, { manifests, text }: Written): Promise<string> {
+async function inDocument({ document, refusal }: DocumentError, { manifests, text }: ParsedManifest): Promise<string> {
   const where = `Document ${document.index} (line ${document.line})`;
   const { faults = [] } = refusal;
   if (faults.length === 0) return `${where}: ${refusal.message}`;

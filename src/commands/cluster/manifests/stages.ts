@@ -40,7 +40,7 @@ export async function splitStages(
 }
 
 /** Refuses two documents for the same object. It compares by API group, because versions are views of one object. */
-export function duplicateIn(documents: readonly ManifestDocument[], namespace: string | null): Refusal | null {
+export function checkDuplicates(documents: readonly ManifestDocument[], namespace: string | null): Refusal | null {
   const seen = new Map<string, ManifestDocument>();
   for (const one of documents) {
     const { content } = one;

@@ -6,9 +6,9 @@ import type { ObjectChange } from "../../../core/records/object-change.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { type Drained, isFinished } from "../../../kubernetes/drain.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
-import { placed } from "./pods-on-node.ts";
+import { namespacedNameOf } from "./pods-on-node.ts";
 
-export interface Leaving {
+export interface PodToEvict {
   readonly pod: KubeObject;
   readonly fate: Drained;
 }
@@ -18,7 +18,7 @@ export interface Leaving {
  * it) and its emptyDir volumes.
  */
 export function evictionOf(
-  { pod, fate }: Leaving,
+  { pod, fate }: PodToEvict,
   { cluster, kind }: Pick<ObjectRef, "cluster" | "kind">,
 ): ObjectChange {
   const { name = "", namespace = "", uid = "", labels = {}, ownerReferences = [] } = mapAt(pod, "metadata");
@@ -49,7 +49,7 @@ export function evictionRisks(evictions: readonly ObjectChange[], node: string):
   if (evictions.length === 0) return [];
   const count = evictions.length === 1 ? "1 pod is" : `${evictions.length} pods are`;
   const told = evictions.flatMap(({ before }): readonly RiskFact[] => {
-    const name = `Pod ${placed(before ?? {})}`;
+    const name = `Pod ${namespacedNameOf(before ?? {})}`;
     const lost = listAt(before ?? {}, "spec", "volumes").map((volume) => textAt(volume, "name"));
     const isUnmanaged = at(before ?? {}, "metadata", "ownerReferences") === undefined;
     return [
@@ -64,31 +64,31 @@ export function evictionRisks(evictions: readonly ObjectChange[], node: string):
 const high = (kind: RiskFact["kind"], says: string): RiskFact => ({ kind, level: "high", says, object: "" });
 
 /** Budgets that allow no disruption now, with the pods that wait for them. */
-export function blockedRisks(leaving: readonly Leaving[], budgets: readonly KubeObject[]): readonly RiskFact[] {
+export function blockedRisks(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly RiskFact[] {
   return budgets
     .filter((budget) => at(budget, "status", "disruptionsAllowed") === 0)
     .flatMap((budget) => {
       const pods = leaving.filter(({ pod }) => guards(budget, pod)).map(({ pod }) => textAt(pod, "metadata", "name"));
-      const says = `PodDisruptionBudget ${placed(budget)} allows no disruption now. It blocks ${pods.join(", ")}.`;
-      return pods.length === 0 ? [] : [{ kind: "pdb-blocks", level: "medium", says, object: placed(budget) } as const];
+      const says = `PodDisruptionBudget ${namespacedNameOf(budget)} allows no disruption now. It blocks ${pods.join(", ")}.`;
+      return pods.length === 0 ? [] : [{ kind: "pdb-blocks", level: "medium", says, object: namespacedNameOf(budget) } as const];
     });
 }
 
 /** Pods that a budget may hold back come last, so that the others do not wait for them. */
-export function guardedLast(leaving: readonly Leaving[], budgets: readonly KubeObject[]): readonly Leaving[] {
-  const isGuarded = ({ pod }: Leaving): boolean => budgets.some((budget) => guards(budget, pod));
+export function guardedLast(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): readonly PodToEvict[] {
+  const isGuarded = ({ pod }: PodToEvict): boolean => budgets.some((budget) => guards(budget, pod));
   return [...leaving.filter((one) => !isGuarded(one)), ...leaving.filter(isGuarded)];
 }
 
 /** Refuses if two budgets cover one pod, because the API server never evicts such a pod. */
-export function twiceGuarded(leaving: readonly Leaving[], budgets: readonly KubeObject[]): Refusal | null {
+export function checkOverlappingBudgets(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): Refusal | null {
   for (const { pod } of leaving) {
     const [first, second] = budgets.filter((budget) => guards(budget, pod));
     if (first === undefined || second === undefined) continue;
     const names = [first, second].map((budget) => textAt(budget, "metadata", "name")).join(" and ");
     return refuse(
       "cluster-rejects",
-      `Pod ${placed(pod)} can't be evicted: it has two PodDisruptionBudgets, ${names}.`,
+      `Pod ${namespacedNameOf(pod)} can't be evicted: it has two PodDisruptionBudgets, ${names}.`,
       "Delete one of them first, or change its selector.",
     );
   }

@@ -7,17 +7,17 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 import { takesPods } from "../../../kubernetes/nodes.ts";
 
 /** How many other nodes take new pods. */
-export async function othersThatTakePods(cluster: Cluster, { ref }: Live): Promise<number | Refusal> {
+export async function countOtherSchedulableNodes(cluster: Cluster, { ref }: Live): Promise<number | Refusal> {
   const nodes = await cluster.list({ kind: ref.kind, namespace: null, limit: 500 });
   if (isRefusal(nodes)) return nodes;
   return nodes.items.filter((node) => textAt(node, "metadata", "name") !== ref.name).filter(takesPods).length;
 }
 
-export function othersNotes(others: number): readonly string[] {
+export function otherNodesNotes(others: number): readonly string[] {
   return others === 0 ? [] : [`${others} other ${others === 1 ? "node accepts" : "nodes accept"} new pods.`];
 }
 
-export function noneLeft(others: number, object: string): readonly RiskFact[] {
+export function noNodesLeftRisks(others: number, object: string): readonly RiskFact[] {
   const says = "No other node accepts new pods, so restarted pods will stay pending.";
   return others > 0 ? [] : [{ kind: "no-nodes-left", level: "high", says, object }];
 }

@@ -6,7 +6,7 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { controllerOf } from "../../../kubernetes/drain.ts";
 
 /** More than any kubelet runs. */
-const mostPods = 2_000;
+const maxPods = 2_000;
 
 export interface PodsOnNode {
   readonly kind: Kind;
@@ -19,17 +19,17 @@ export interface PodsOnNode {
 export async function podsOnNode(cluster: Cluster, node: string): Promise<PodsOnNode | Refusal> {
   const kind = await cluster.kindOfManifest("v1", "Pod");
   if (isRefusal(kind)) return kind;
-  const asked = { kind, namespace: null, fieldSelector: `spec.nodeName=${node}`, limit: mostPods };
+  const asked = { kind, namespace: null, fieldSelector: `spec.nodeName=${node}`, limit: maxPods };
   const listed = await cluster.list(asked);
   if (isRefusal(listed)) return listed;
   const missingSets = await setsMissing(cluster, listed.items);
   if (isRefusal(missingSets)) return missingSets;
-  const pods = listed.items.toSorted((a, b) => (placed(a) < placed(b) ? -1 : 1));
+  const pods = listed.items.toSorted((a, b) => (namespacedNameOf(a) < namespacedNameOf(b) ? -1 : 1));
   return { kind, pods, missingSets };
 }
 
 /** `namespace/name` */
-export function placed(object: KubeObject): string {
+export function namespacedNameOf(object: KubeObject): string {
   return `${textAt(object, "metadata", "namespace")}/${textAt(object, "metadata", "name")}`;
 }
 

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { type Endpoint, endpointsIn } from "../../../kubernetes/endpoints.ts";
-import { type Found, fieldsPart } from "./related.ts";
+import { type RelatedObjects, fieldsPart } from "./related.ts";
 
 function ofSubsets(endpoints: KubeObject): readonly Endpoint[] {
   return listAt(endpoints, "subsets").flatMap((subset) =>
@@ -26,7 +26,7 @@ export function readyText(endpoints: readonly Endpoint[]): string {
   return others === 0 ? `${ready} ready` : `${ready} ready, ${others} not ready`;
 }
 
-export function readyOf(slices: Found): string {
+export function readyOf(slices: RelatedObjects): string {
   return slices === null ? "you can't list EndpointSlices there" : readyText(slices.flatMap(endpointsIn));
 }
 

@@ -4,16 +4,16 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { readyOf } from "./endpoints.ts";
-import { type Found, fieldsPart, related } from "./related.ts";
+import { type RelatedObjects, fieldsPart, listRelated } from "./related.ts";
 import { externalOf } from "./service.ts";
 
 export async function ingressPage(cluster: Cluster, ingress: KubeObject): Promise<readonly Part[]> {
   const namespace = textAt(ingress, "metadata", "namespace");
-  return ingressParts(ingress, await related(cluster, "EndpointSlice", { namespace }));
+  return ingressParts(ingress, await listRelated(cluster, "EndpointSlice", { namespace }));
 }
 
 /** `slices` are the EndpointSlices of the ingress's namespace. */
-export function ingressParts(ingress: KubeObject, slices: Found): readonly Part[] {
+export function ingressParts(ingress: KubeObject, slices: RelatedObjects): readonly Part[] {
   const other = at(ingress, "spec", "defaultBackend");
   const rules = listAt(ingress, "spec", "rules").flatMap((rule) => {
     const host = textAt(rule, "host") || "any host";
@@ -35,7 +35,7 @@ export function ingressParts(ingress: KubeObject, slices: Found): readonly Part[
   ];
 }
 
-function backendCells(backend: Json | undefined, slices: Found): readonly [string, string] {
+function backendCells(backend: Json | undefined, slices: RelatedObjects): readonly [string, string] {
   const service = textAt(backend, "service", "name");
   if (service === "") return [`${textAt(backend, "resource", "kind")} ${textAt(backend, "resource", "name")}`, ""];
   const port = at(backend, "service", "port", "number") ?? at(backend, "service", "port", "name") ?? "";

@@ -4,17 +4,17 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
-import { type Found, podsText, related } from "./related.ts";
+import { type RelatedObjects, podsText, listRelated } from "./related.ts";
 
 export async function networkPolicyPage(cluster: Cluster, policy: KubeObject): Promise<readonly Part[]> {
   const labelSelector = selectorText(at(policy, "spec", "podSelector"));
   const namespace = textAt(policy, "metadata", "namespace");
-  const pods = await related(cluster, "Pod", { namespace, ...(labelSelector === "" ? {} : { labelSelector }) });
+  const pods = await listRelated(cluster, "Pod", { namespace, ...(labelSelector === "" ? {} : { labelSelector }) });
   return networkPolicyParts(policy, pods);
 }
 
 /** A direction listed in `policyTypes` is closed if it has no rule. An unlisted direction is not restricted. */
-export function networkPolicyParts(policy: KubeObject, pods: Found): readonly Part[] {
+export function networkPolicyParts(policy: KubeObject, pods: RelatedObjects): readonly Part[] {
   const said = listAt(policy, "spec", "policyTypes").map(String);
   // Without types: Ingress always, Egress where there are rules for it (networking.k8s.io/v1, NetworkPolicySpec).
   const types =
@@ -47,10 +47,10 @@ function peerText(peer: Json): string {
     return `${textAt(block, "cidr")}${except.length === 0 ? "" : ` except ${except.join(", ")}`}`;
   }
   const [pods, namespaces] = [at(peer, "podSelector"), at(peer, "namespaceSelector")];
-  const podWords = isJsonObject(pods) && selectorText(pods) !== "" ? `pods with ${selectorText(pods)}` : "all pods";
-  if (namespaces === undefined) return `${podWords} of this namespace`;
+  const podsPhrase = isJsonObject(pods) && selectorText(pods) !== "" ? `pods with ${selectorText(pods)}` : "all pods";
+  if (namespaces === undefined) return `${podsPhrase} of this namespace`;
   const places = selectorText(namespaces);
-  return places === "" ? `${podWords} of all namespaces` : `${podWords} of namespaces with ${places}`;
+  return places === "" ? `${podsPhrase} of all namespaces` : `${podsPhrase} of namespaces with ${places}`;
 }
 
 function portText(port: Json): string {

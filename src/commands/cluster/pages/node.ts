@@ -6,14 +6,14 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isFinished } from "../../../kubernetes/drain.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { cpuMillicores, mebibytes, quantity } from "../../../kubernetes/quantity.ts";
-import { type Found, fieldsPart, nameOf, related } from "./related.ts";
+import { type RelatedObjects, fieldsPart, nameOf, listRelated } from "./related.ts";
 
 export async function nodePage(cluster: Cluster, node: KubeObject): Promise<readonly Part[]> {
-  const pods = await related(cluster, "Pod", { namespace: null, fieldSelector: `spec.nodeName=${nameOf(node)}` });
+  const pods = await listRelated(cluster, "Pod", { namespace: null, fieldSelector: `spec.nodeName=${nameOf(node)}` });
   return nodeParts(node, pods);
 }
 
-export function nodeParts(node: KubeObject, pods: Found): readonly Part[] {
+export function nodeParts(node: KubeObject, pods: RelatedObjects): readonly Part[] {
   const labels = mapAt(node, "metadata", "labels");
   const roles = Object.keys(labels).flatMap((key) => /^node-role\.kubernetes\.io\/(.+)$/.exec(key)?.[1] ?? []);
   const address = listAt(node, "status", "addresses").find((one) => textAt(one, "type") === "InternalIP");
@@ -62,7 +62,7 @@ const units = {
  * Compares the requests of running pods with the node's allocatable resources. The scheduler decides by these, not by
  * usage.
  */
-function fullness(node: KubeObject, pods: Found): readonly Part[] {
+function fullness(node: KubeObject, pods: RelatedObjects): readonly Part[] {
   if (pods === null)
     return [{ kind: "small", text: ["You can't list the pods of all namespaces, so requests are not shown."] }];
   const running = pods.filter((pod) => !isFinished(pod));

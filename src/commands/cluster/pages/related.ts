@@ -6,14 +6,14 @@ import type { Cluster, ListQuery } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 
-export type Found = readonly KubeObject[] | null;
+export type RelatedObjects = readonly KubeObject[] | null;
 
 /** Lists with the requester's rights. Returns null if they can't be read; the page says so and shows the rest. */
-export async function related(
+export async function listRelated(
   cluster: Cluster,
   kind: "Pod" | "EndpointSlice",
   query: Pick<ListQuery, "namespace" | "labelSelector" | "fieldSelector">,
-): Promise<Found> {
+): Promise<RelatedObjects> {
   const found = await cluster.kindOfManifest(kind === "Pod" ? "v1" : "discovery.k8s.io/v1", kind);
   if (isRefusal(found)) return null;
   const listed = await cluster.list({ kind: found, limit: 1_000, ...query });
@@ -34,7 +34,7 @@ export function fieldsPart(fields: readonly (readonly [label: string, value: str
 export const nameOf = (object: KubeObject): string => textAt(object, "metadata", "name");
 
 /** `app=db (3 pods)` */
-export function podsText(selector: string, pods: Found): string {
+export function podsText(selector: string, pods: RelatedObjects): string {
   const all = selector === "" ? "all pods" : selector;
   return pods === null ? `${all} (you can't list pods there)` : `${all} (${counted(pods.length, "pod")})`;
 }

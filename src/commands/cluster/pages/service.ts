@@ -6,19 +6,19 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import { endpointsIn } from "../../../kubernetes/endpoints.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 import { endpointRows, readyOf } from "./endpoints.ts";
-import { type Found, fieldsPart, nameOf, podsText, related } from "./related.ts";
+import { type RelatedObjects, fieldsPart, nameOf, podsText, listRelated } from "./related.ts";
 
 export async function servicePage(cluster: Cluster, service: KubeObject): Promise<readonly Part[]> {
   const namespace = textAt(service, "metadata", "namespace");
   const labelSelector = selectorText({ matchLabels: mapAt(service, "spec", "selector") });
   const [pods, slices] = await Promise.all([
-    labelSelector === "" ? [] : related(cluster, "Pod", { namespace, labelSelector }),
-    related(cluster, "EndpointSlice", { namespace, labelSelector: `kubernetes.io/service-name=${nameOf(service)}` }),
+    labelSelector === "" ? [] : listRelated(cluster, "Pod", { namespace, labelSelector }),
+    listRelated(cluster, "EndpointSlice", { namespace, labelSelector: `kubernetes.io/service-name=${nameOf(service)}` }),
   ]);
   return serviceParts(service, pods, slices);
 }
 
-export function serviceParts(service: KubeObject, pods: Found, slices: Found): readonly Part[] {
+export function serviceParts(service: KubeObject, pods: RelatedObjects, slices: RelatedObjects): readonly Part[] {
   const type = textAt(service, "spec", "type") || "ClusterIP";
   const selector = selectorText({ matchLabels: mapAt(service, "spec", "selector") });
   const endpoints = (slices ?? []).flatMap(endpointsIn);

@@ -5,7 +5,7 @@ import { isSecretName } from "../../../core/secrets/secret-names.ts";
 import { visible } from "../../../core/text/visible.ts";
 
 /** Returns one sentence for the document, or none. */
-export function readAsWords({ content, readAs = [] }: ManifestDocument): readonly string[] {
+export function formatReadAs({ content, readAs = [] }: ManifestDocument): readonly string[] {
   if (readAs.length === 0) return [];
   const name = `${textAt(content, "kind")} ${textAt(content, "metadata", "name")}`;
   // A password such as 0123456 is read as another number too.

@@ -12,7 +12,7 @@ import { isControlledBy, numbersOf, type Revision, withoutHash } from "../../../
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
-import { sameMeaning } from "../../../kubernetes/normalise.ts";
+import { isSameNormalized } from "../../../kubernetes/normalise.ts";
 
 /** Oldest first, each with its `problem` if it has one. */
 export async function listMarkedRevisions(
@@ -59,7 +59,7 @@ function failedByBot({ template }: Revision, past: readonly PastChange[]): strin
   const last = past.find(({ plan }) =>
     objectChanges(plan.changes).some(({ before, after }) => {
       const [was, is] = [before, after].map((side) =>
-        sameMeaning(withoutHash(mapAt(side, "spec", "template")), template),
+        isSameNormalized(withoutHash(mapAt(side, "spec", "template")), template),
       );
       return is === true && was === false;
     }),

@@ -32,7 +32,7 @@ export interface Events {
 
 const pageSize = 500;
 /** Beyond this many pages, a cluster has problems that no list of events explains. */
-const mostPages = 20;
+const maxPages = 20;
 
 /**
  * Reads all pages, because the server lists by name and not by time.
@@ -55,7 +55,7 @@ export async function listEvents(cluster: Cluster, query: EventQuery): Promise<E
   for (let pages = 1; !isRefusal(page); pages += 1) {
     const meant = owned === null ? page.items : page.items.filter((event) => owned(at(event, "involvedObject")));
     lines.push(...meant.map(lineOf));
-    if (page.next === undefined || pages === mostPages)
+    if (page.next === undefined || pages === maxPages)
       return { lines: lines.toSorted((a, b) => b.at - a.at), remaining: page.remaining };
     page = await cluster.list({ ...asked, from: page.next });
   }

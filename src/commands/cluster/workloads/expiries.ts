@@ -4,7 +4,7 @@ import { code, type Message, message, type Part, time } from "../../../core/mess
 import type { Checks } from "../../../core/ports/checks.ts";
 import type { Expiry, Overview } from "../../../core/ports/clusters.ts";
 
-const mostShown = 3;
+const maxShown = 3;
 
 /** Slack's blocks are rendered once for each message, so the same facts must give the same object. */
 const made = new WeakMap<Message, { readonly of: readonly Expiry[]; readonly message: Message }>();
@@ -16,7 +16,7 @@ export function expiriesToShow(seen: Seen, checks: Checks): readonly Expiry[] {
   if (seen.every(({ overview }) => overview?.expiries === undefined)) return [];
   const due = seen.flatMap(({ overview }) => overview?.expiries ?? []).sort((a, b) => a.endsAt - b.endsAt);
   const shown: Expiry[] = [];
-  for (const one of due) if (shown.length < mostShown && maySee(checks, one)) shown.push(one);
+  for (const one of due) if (shown.length < maxShown && maySee(checks, one)) shown.push(one);
   return shown;
 }
 

@@ -1,12 +1,12 @@
 // Corrects the `status` overview for Deployments whose pods an Argo Rollout runs.
 // The watch caches hold no Rollouts, so these are read on demand.
 
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { numberAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
 import type { Cluster, Overview, OverviewScope, WorkloadHealth, WorkloadRow } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { rolloutState, standingWords } from "../../../kubernetes/argo-rollout.ts";
+import { rolloutState, formatRolloutState } from "../../../kubernetes/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";
 
@@ -29,7 +29,7 @@ export interface WithRollouts {
 export async function withRollouts(cluster: Cluster, overview: Overview, scope: OverviewScope): Promise<WithRollouts> {
   const byNamespace = Map.groupBy(rowsToCheck(overview, scope), ({ object }) => object.namespace);
   const found = new Map<WorkloadRow, readonly Live[]>();
-  const notes = await severalAtOnce([...byNamespace], 4, async ([namespace, rows]) => {
+  const notes = await mapConcurrently([...byNamespace], 4, async ([namespace, rows]) => {
     const all = await listReferringRollouts(cluster, namespace, cluster.shared);
     if (isRefusal(all)) return [`Rollouts in ${namespace} were not read. They may run pods that are not counted here.`];
     return rows.flatMap((row) => {
@@ -50,7 +50,7 @@ function addRollout(row: WorkloadRow, rollout: Live): WorkloadRow {
   const [desired, available] = [numberAt(rollout.object, 1, "spec", "replicas"), countOf(rollout, "availableReplicas")];
   const state = rolloutState(rollout.object);
   const health = healthOf(rollout, desired);
-  const says = `Rollout ${rollout.ref.name}: ${available} of ${desired} ready. ${standingWords(state)} ${state.message}`;
+  const says = `Rollout ${rollout.ref.name}: ${available} of ${desired} ready. ${formatRolloutState(state)} ${state.message}`;
   const isWorse = row.health === "scaled-to-zero" || (row.health === "healthy" && health !== "scaled-to-zero");
   return {
     ...row,

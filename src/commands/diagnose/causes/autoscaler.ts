@@ -21,7 +21,7 @@ export const scaledBy = (autoscaler: KubeObject): Named => ({
 const lacksRequest = /missing (?:pod-level )?request for (\S+) in (?:container (\S+) of )?Pod/;
 
 /** Returns the condition that says why it can't compute the replica count; null if it can, or need not. */
-function blindness(world: World, autoscaler: KubeObject) {
+function metricsFailure(world: World, autoscaler: KubeObject) {
   const active = conditionIn(autoscaler, "ScalingActive");
   if (active?.isFalse !== true || active.reason === "ScalingDisabled") return null;
   return active.since !== null && world.at - active.since < settlingMs ? null : active;
@@ -39,7 +39,7 @@ const blind: Cause = {
   mend: "Mend what serves the metrics, or scale by hand until then.",
   find: (world) =>
     world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
-      const active = blindness(world, autoscaler);
+      const active = metricsFailure(world, autoscaler);
       if (active === null || lacksRequest.test(active.message)) return [];
       return [
         {
@@ -59,7 +59,7 @@ const needsRequests: Cause = {
   mend: "Declare resources.requests for that container.",
   find: (world) =>
     world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
-      const active = blindness(world, autoscaler);
+      const active = metricsFailure(world, autoscaler);
       const [, resource = "", container = ""] = lacksRequest.exec(active?.message ?? "") ?? [];
       if (active === null || resource === "") return [];
       const usual = resource === "memory" ? "256Mi" : "100m";

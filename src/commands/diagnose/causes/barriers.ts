@@ -1,5 +1,5 @@
 // Lists the obstacles that keep the scheduler from placing a pod, each with its explanation and fix.
-import type { Obstacle } from "../scheduler-words.ts";
+import type { Obstacle } from "../scheduler-message.ts";
 
 interface Known {
   /** `2 of 3 nodes` */
@@ -22,7 +22,7 @@ export interface Barrier {
   readonly edit: (resource: string) => string;
 }
 
-const room = (slug: string, resource: string, name: string): Barrier => ({
+const resourceBarrier = (slug: string, resource: string, name: string): Barrier => ({
   ...{ slug, resource, obstacle: "room", weight: 85 },
   means: `Pods wait because no node that they may go to has as much free ${name} as they request.`,
   mend: `Add a node, lower the request, or make room; uncordon a node where one is closed.`,
@@ -32,8 +32,8 @@ const room = (slug: string, resource: string, name: string): Barrier => ({
 
 /** The first that fits counts. */
 export const barriers: readonly Barrier[] = [
-  room("not-enough-cpu", "cpu", "CPU"),
-  room("not-enough-memory", "memory", "memory"),
+  resourceBarrier("not-enough-cpu", "cpu", "CPU"),
+  resourceBarrier("not-enough-memory", "memory", "memory"),
   {
     ...{ slug: "too-many-pods", resource: "pods", obstacle: "room", weight: 85 },
     means: "Pods wait because nodes run as many pods as the kubelet allows.",

@@ -2,15 +2,15 @@
 
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { type Container, containersOf, isFailing } from "../containers.ts";
 import { nameOf } from "../named.ts";
-import { releaseBehind, rollBack } from "../release.ts";
+import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 import { lackingIn } from "./missing-settings.ts";
 
-interface Fails {
+interface StartFailure {
   readonly key: string;
   readonly since: number | null;
   readonly container: string;
@@ -19,9 +19,9 @@ interface Fails {
 }
 
 /** Error messages of runc, shells and the kernel. */
-const words = /executable file not found|no such file|not found|permission denied|exec format error|cannot execute/i;
+const execErrors = /executable file not found|no such file|not found|permission denied|exec format error|cannot execute/i;
 
-function command(world: World, pod: KubeObject, container: Container): Fails | null {
+function command(world: World, pod: KubeObject, container: Container): StartFailure | null {
   const { end, name, waits, waitsBecause } = container;
   const isRefused = ["StartError", "ContainerCannotRun"].includes(end?.reason ?? "");
   if (!isRefused && ![126, 127].includes(end?.exitCode ?? 0) && waits !== "RunContainerError") return null;
@@ -29,17 +29,17 @@ function command(world: World, pod: KubeObject, container: Container): Fails | n
     world
       .log(pod, name)
       .split("\n")
-      .findLast((line) => words.test(line)) ?? "";
-  const said = [end?.message ?? "", waitsBecause, log].find((text) => words.test(text)) ?? end?.message ?? waitsBecause;
+      .findLast((line) => execErrors.test(line)) ?? "";
+  const said = [end?.message ?? "", waitsBecause, log].find((text) => execErrors.test(text)) ?? end?.message ?? waitsBecause;
   const program =
     /exec: "([^"]+)"|exec (\/\S+):|(?:^|: )([\w./-]+): (?:not found|command not found|permission denied)/i.exec(said);
   const named = program?.[1] ?? program?.[2] ?? program?.[3] ?? "its command";
   const what =
-    /permission denied|cannot execute/i.test(said) || (end?.exitCode === 126 && !words.test(said))
+    /permission denied|cannot execute/i.test(said) || (end?.exitCode === 126 && !execErrors.test(said))
       ? `${named} may not be executed`
       : /exec format/i.test(said)
         ? `${named} is built for another kind of processor`
-        : words.test(said) || end?.exitCode === 127
+        : execErrors.test(said) || end?.exitCode === 127
           ? `its image has no ${named === "its command" ? "such command" : `command ${named}`}`
           : "the container runtime refuses it";
   return {
@@ -51,7 +51,7 @@ function command(world: World, pod: KubeObject, container: Container): Fails | n
   };
 }
 
-function hook(world: World, pod: KubeObject, container: Container): Fails | null {
+function hook(world: World, pod: KubeObject, container: Container): StartFailure | null {
   const failed = world.events(nameOf(pod)).find((event) => textAt(event, "reason") === "FailedPostStartHook");
   const isWaiting = /^(PreCreate|PreStart|PostStart)HookError$/.test(container.waits);
   if (!isWaiting && (failed === undefined || container.spec === undefined || !hasHook(container))) return null;
@@ -61,7 +61,7 @@ function hook(world: World, pod: KubeObject, container: Container): Fails | null
 
 const hasHook = ({ spec }: Container): boolean => JSON.stringify(spec).includes('"postStart"');
 
-function creation(_: World, __: KubeObject, { name, waits, waitsBecause }: Container): Fails | null {
+function creation(_: World, __: KubeObject, { name, waits, waitsBecause }: Container): StartFailure | null {
   if (!["CreateContainerError", "CreateContainerConfigError"].includes(waits) || lackingIn(waitsBecause) !== null)
     return null;
   const what = /runAsNonRoot/.test(waitsBecause)
@@ -72,26 +72,26 @@ function creation(_: World, __: KubeObject, { name, waits, waitsBecause }: Conta
 
 const failing = (
   cause: Pick<Cause, "slug" | "layer" | "means" | "shownBy" | "mend">,
-  look: (world: World, pod: KubeObject, container: Container) => Fails | null,
+  look: (world: World, pod: KubeObject, container: Container) => StartFailure | null,
 ): Cause => ({
   ...cause,
   find: (world) =>
-    amongPods(world, (pod) => {
+    groupPodsBySymptom(world, (pod) => {
       if (!isWanted(pod)) return null;
       const found = containersOf(pod)
         .filter((one) => isFailing(one, world.at))
         .map((one) => look(world, pod, one))
         .find((one) => one !== null);
-      return found === undefined ? null : { ...found, since: troubledSince(world, pod, ["BackOff", "Failed"]) };
+      return found === undefined ? null : { ...found, since: problemSince(world, pod, ["BackOff", "Failed"]) };
     }).map((group) => {
       const release = releaseBehind(world, group);
       const { container, said, what } = group.sign;
       return {
         ...onWorkload(group),
-        says: `container ${container} of ${countOf(world, group)} can't start: ${what}`,
+        says: `container ${container} of ${formatPodCount(world, group)} can't start: ${what}`,
         evidence: [{ says: said, weight: 90 }, ...(release?.evidence ?? [])],
         next: [
-          ...rollBack(release, group.workload),
+          ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Events", verb: "events", on: nameOf(group.pods[0] ?? group.workload) },
         ],
       };

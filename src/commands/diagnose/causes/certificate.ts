@@ -1,7 +1,7 @@
 // Finds ingress TLS certificates that are missing, expired, for another host, or about to expire.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { reachedBy } from "../behind.ts";
+import { reachedBy } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import type { Certificate } from "../facts.ts";
 import type { Finding } from "../finding.ts";
@@ -41,10 +41,10 @@ const found = (world: World, { ingress, secret, hosts }: Use, says: string, show
   evidence: [{ says: shown, weight }],
 });
 
-type Told = Omit<Finding, "cause" | "next" | "since">;
+type CertificateFinding = Omit<Finding, "cause" | "next" | "since">;
 const ofCertificates = (
   world: World,
-  judge: (use: Use, certificate: Certificate) => (Told & { readonly since: number | null }) | null,
+  judge: (use: Use, certificate: Certificate) => (CertificateFinding & { readonly since: number | null }) | null,
 ) =>
   usesOf(world).flatMap((use) => {
     const certificate = world.certificate(use.secret);
@@ -92,7 +92,7 @@ const expired: Cause = {
     }),
 };
 
-const ofOthers: Cause = {
+const wrongHost: Cause = {
   ...{ slug: "certificate-for-other-host", layer: "network", comesFrom: ["delivery"] },
   means: "The certificate of an ingress is for other hosts than the ingress serves. Browsers refuse it.",
   shownBy: "The names in the certificate.",
@@ -106,7 +106,7 @@ const ofOthers: Cause = {
     }),
 };
 
-const endsSoon: Cause = {
+const expiresSoon: Cause = {
   ...{ slug: "certificate-ends-soon", layer: "network", isRisk: true },
   means: "The certificate of an ingress ends within 14 days, and nothing has renewed it.",
   shownBy: "The dates in the certificate.",
@@ -122,7 +122,7 @@ const endsSoon: Cause = {
     }),
 };
 
-export const certificateCauses: readonly Cause[] = [missing, expired, ofOthers, endsSoon];
+export const certificateCauses: readonly Cause[] = [missing, expired, wrongHost, expiresSoon];
 
 const hostsOf = ({ hosts, ingress }: Use): string => (hosts.length === 0 ? nameOf(ingress).name : hosts.join(", "));
 const day = (ms: number): string => new Date(ms).toISOString().slice(0, 10);

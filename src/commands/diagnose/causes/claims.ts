@@ -1,7 +1,7 @@
 // Finds PersistentVolumeClaims that are missing or have no volume.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { isWanted, namedIn } from "../among-pods.ts";
+import { isWanted, namedIn } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
 import { type Named, nameOf } from "../named.ts";
@@ -10,10 +10,10 @@ import { momentAt } from "../times.ts";
 import { lastSeen, type World } from "../world.ts";
 
 /** Most providers create a volume in less time. */
-const makingMs = 2 * 60_000;
+const provisioningMs = 2 * 60_000;
 
 /** Provisioners back off, but retry at least this often. */
-const againMs = 10 * 60_000;
+const maxRetryIntervalMs = 10 * 60_000;
 
 const claimsOf = (pod: KubeObject): readonly string[] =>
   listAt(pod, "spec", "volumes")
@@ -57,13 +57,13 @@ function unbound(world: World, claim: KubeObject): Unbound | null {
   const current = world.get(storageClass) === undefined ? told : told.filter(({ message }) => !noClass.test(message));
   // Between two attempts the newest event only says that the claim waits, so a recent failure still counts.
   const last =
-    current.find(({ reason, at }) => /^(ProvisioningFailed|FailedBinding)$/.test(reason) && world.at - at < againMs) ??
+    current.find(({ reason, at }) => /^(ProvisioningFailed|FailedBinding)$/.test(reason) && world.at - at < maxRetryIntervalMs) ??
     current[0];
   if (last === undefined || !/^(ProvisioningFailed|FailedBinding|ExternalProvisioning)$/.test(last.reason)) return null;
   if (noClass.test(last.message) || /no storage class is set/.test(last.message))
     return { why: "class", said: last.message, weight: 90 };
   const created = momentAt(claim, "metadata", "creationTimestamp") ?? 0;
-  if (world.at - created <= makingMs) return null;
+  if (world.at - created <= provisioningMs) return null;
   return { why: "provisioner", said: last.message, weight: last.reason === "ExternalProvisioning" ? 70 : 90 };
 }
 

@@ -1,13 +1,13 @@
 // Finds containers whose program exits with an error.
 
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { type Container, containersOf, firstEndOf, isFailing } from "../containers.ts";
 import type { Evidence } from "../finding.ts";
 import { reasonIn } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
-import { releaseBehind, rollBack } from "../release.ts";
+import { releaseBehind, rollbackSteps } from "../release.ts";
 import { runAgain } from "../run-again.ts";
 import { earliest } from "../times.ts";
 import type { World } from "../world.ts";
@@ -20,7 +20,7 @@ export const crashes: Cause = {
   shownBy: "The exit code and the number of restarts in the pod's status, and the last lines of its log.",
   mend: "Read the log. If it began with a release, roll back; otherwise mend what the log names.",
   find: (world) =>
-    amongPods(world, (pod) => signOf(world, pod)).map((group) => {
+    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const { container, why } = group.sign;
       const release = releaseBehind(world, group);
       const named = release === null ? `Container ${container.name}` : `Release ${release.revision}`;
@@ -28,9 +28,9 @@ export const crashes: Cause = {
       return {
         ...onWorkload(group),
         says: `${named} ends with exit code ${container.end?.exitCode}${why === "" ? "" : `: ${why}`}`,
-        evidence: [...evidenceOf(container, countOf(world, group), why), ...(release?.evidence ?? [])],
+        evidence: [...evidenceOf(container, formatPodCount(world, group), why), ...(release?.evidence ?? [])],
         next: [
-          ...rollBack(release, group.workload),
+          ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Log", verb: "logs", on: nameOf(group.pods[0] ?? group.workload), ...earlier },
           ...runAgain(world, group.workload),
         ],
@@ -38,14 +38,14 @@ export const crashes: Cause = {
     }),
 };
 
-function signOf(world: World, pod: KubeObject) {
+function symptomOf(world: World, pod: KubeObject) {
   if (!isWanted(pod)) return null;
   const container = containersOf(pod).find(
     (one) => isFailing(one, world.at) && isCrash(one) && !isKilledByProbe(world, pod, one),
   );
   if (container === undefined) return null;
   const why = reasonIn(world.log(pod, container.name)) || (container.end?.message.split("\n").at(-1) ?? "");
-  const told = troubledSince(world, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
+  const told = problemSince(world, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
   const since = earliest([told, firstEndOf(pod, container)]);
   return { key: `${container.name} ${container.end?.exitCode}`, since, container, why };
 }

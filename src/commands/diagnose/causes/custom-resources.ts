@@ -32,13 +32,13 @@ const degraded: Cause = {
             { says: message || "Its phase is Degraded.", weight: 80 },
             ...analysisLines(rollout).map((says) => ({ says, weight: 5 })),
           ],
-          next: [...wayBack(world, rollout), { kind: "run", label: "Its steps", verb: "rollouts", on }],
+          next: [...recoverySteps(world, rollout), { kind: "run", label: "Its steps", verb: "rollouts", on }],
         },
       ];
     }),
 };
 
-function wayBack(world: World, rollout: KubeObject): readonly Next[] {
+function recoverySteps(world: World, rollout: KubeObject): readonly Next[] {
   const [{ isAborted, isStable }, on] = [rolloutState(rollout), nameOf(rollout)];
   const hash = textAt(rollout, "status", "stableRS");
   if (isStable || hash === "") return [];

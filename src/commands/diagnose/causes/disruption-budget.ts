@@ -2,7 +2,7 @@
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
-import { isWanted } from "../among-pods.ts";
+import { isWanted } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
 import { nameOf } from "../named.ts";

@@ -1,6 +1,6 @@
 // Detects that no pod of the cluster's DNS is ready.
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
-import { isWanted } from "../among-pods.ts";
+import { isWanted } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
 import { linesOf, unresolved } from "../logged.ts";

@@ -1,7 +1,7 @@
 // Finds failed pods: evicted, past their deadline, refused by the kubelet or lost with their node.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, type Group, isShort, onWorkload } from "../among-pods.ts";
+import { groupPodsBySymptom, type Group, lacksReadyPods, onWorkload } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
 import type { Next } from "../finding.ts";
@@ -40,21 +40,21 @@ function matters(world: World, { workload, pods, sign }: Group<Ended>): boolean 
   const age = world.at - (sign.since ?? 0);
   const kind = textAt(workload, "kind");
   if (!["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"].includes(kind)) return age < dayMs;
-  return isShort(workload) && (age < recentMs || (pods.length >= 3 && age < oftenMs));
+  return lacksReadyPods(workload) && (age < recentMs || (pods.length >= 3 && age < oftenMs));
 }
 
-type Words = Pick<Cause, "slug" | "means" | "mend"> & {
+type FailureCause = Pick<Cause, "slug" | "means" | "mend"> & {
   readonly isIt: (ended: Ended) => boolean;
   readonly says: (ended: Ended, node: string) => string;
   readonly next?: (group: Group<Ended>) => readonly Next[];
 };
 
-const ended = ({ isIt, says, next, ...words }: Words): Cause => ({
+const ended = ({ isIt, says, next, ...words }: FailureCause): Cause => ({
   ...words,
   layer: "pod",
   shownBy: "The reason and the message in the status of failed pods.",
   find: (world) =>
-    amongPods(world, (pod) => {
+    groupPodsBySymptom(world, (pod) => {
       const found = endedOf(world, pod);
       return found !== null && isIt(found) ? { ...found, key: says(found, "") } : null;
     })

@@ -2,12 +2,12 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
-import { amongPods, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
+import { groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf } from "../containers.ts";
 import { nameOf } from "../named.ts";
 import { missingPullSecret } from "../pull-secret.ts";
-import { releaseBehind, rollBack } from "../release.ts";
+import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 
 const waitsForImage: ReadonlySet<string> = new Set([
@@ -19,16 +19,16 @@ const waitsForImage: ReadonlySet<string> = new Set([
 ]);
 
 /** What container runtimes say, most certain first. */
-const whys = {
+const pullErrors = {
   denied: /pull access denied|insufficient_scope|authorization failed|unauthorized|\b40[13]\b|authentication required/i,
   limited: /toomanyrequests|rate limit|\b429\b/i,
   unreachable: /no such host|timeout|i\/o|connection refused|deadline exceeded|TLS|x509|\b50[0234]\b/i,
   missing: /not found|manifest unknown|name unknown|invalid reference|couldn't parse image|InvalidImageName/i,
 } as const;
-type Said = keyof typeof whys;
-type Why = Said | "no secret";
+type PullError = keyof typeof pullErrors;
+type Why = PullError | "no secret";
 
-function signOf(world: World, pod: KubeObject) {
+function symptomOf(world: World, pod: KubeObject) {
   if (!isWanted(pod)) return null;
   const container = containersOf(pod).find((one) => waitsForImage.has(one.waits));
   if (container === undefined) return null;
@@ -38,7 +38,7 @@ function signOf(world: World, pod: KubeObject) {
     .map((event) => textAt(event, "message"))
     .filter((text) => text.includes(image) && /failed to pull|error/i.test(text));
   const said = [container.waitsBecause, ...told].find((text) => whyIn(text, image) !== null) ?? container.waitsBecause;
-  const since = troubledSince(world, pod, ["Failed", "BackOff", "InspectFailed"]);
+  const since = problemSince(world, pod, ["Failed", "BackOff", "InspectFailed"]);
   const why = whyIn(said, image) ?? (container.waits === "InvalidImageName" ? "missing" : null);
   const secret = why === "denied" ? missingPullSecret(world, pod) : null;
   return {
@@ -52,23 +52,23 @@ function signOf(world: World, pod: KubeObject) {
 }
 
 /** Ignores the image's name and URL, so that the tag 1.0.403 is not read as HTTP 403. */
-function whyIn(text: string, image: string): Said | null {
+function whyIn(text: string, image: string): PullError | null {
   const answer = text.replaceAll(/https?:\/\/\S+/g, "").replaceAll(image, "");
-  return (Object.keys(whys) as readonly Said[]).find((why) => whys[why].test(answer)) ?? null;
+  return (Object.keys(pullErrors) as readonly PullError[]).find((why) => pullErrors[why].test(answer)) ?? null;
 }
 
-type Words = Pick<Cause, "slug" | "means" | "mend"> & {
+type ImageCause = Pick<Cause, "slug" | "means" | "mend"> & {
   readonly why: Why | null;
   readonly says: (image: string, secret: string) => string;
 };
 
-const imageCause = ({ why, says, ...words }: Words): Cause => ({
+const imageCause = ({ why, says, ...words }: ImageCause): Cause => ({
   ...words,
   layer: "image",
   shownBy: "The container runtime's own words in the pod's status and events.",
   find: (world) =>
-    amongPods(world, (pod) => {
-      const sign = signOf(world, pod);
+    groupPodsBySymptom(world, (pod) => {
+      const sign = symptomOf(world, pod);
       return sign?.why === why ? sign : null;
     }).map((group) => {
       const release = releaseBehind(world, group);
@@ -87,7 +87,7 @@ const imageCause = ({ why, says, ...words }: Words): Cause => ({
           ...(name === ""
             ? []
             : [{ kind: "edit" as const, says: `Create the Secret ${name} with the registry's password.` }]),
-          ...rollBack(release, group.workload),
+          ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Events", verb: "events", on: nameOf(group.workload) },
         ],
       };

@@ -2,7 +2,7 @@
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
-import { areTogether, reachedBy } from "../behind.ts";
+import { inSameNamespace, reachedBy } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import { momentAt } from "../times.ts";
@@ -139,7 +139,7 @@ const serviceIn = (ingress: KubeObject, address: string): string =>
   textAt(pathsOf(ingress).find((one) => one.address === address)?.backend, "service", "name");
 
 const claimsToo = (other: KubeObject, { address, type, backend }: Claim, ingress: KubeObject): boolean =>
-  areTogether(other, ingress) &&
+  inSameNamespace(other, ingress) &&
   textAt(other, "spec", "ingressClassName") === textAt(ingress, "spec", "ingressClassName") &&
   claims(other).some((one) => one.address === address && one.type === type) &&
   serviceIn(other, address) !== textAt(backend, "service", "name");

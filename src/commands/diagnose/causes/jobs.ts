@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
 import { conditionOf, isTrue } from "../conditions.ts";
 import { keyOf, nameOf } from "../named.ts";
-import { isLongOver } from "../over.ts";
+import { isLongOver } from "../past-failures.ts";
 import { runAgain } from "../run-again.ts";
 import { earliest, momentAt } from "../times.ts";
 import { firstSeen, lastSeen, timesSeen, type World } from "../world.ts";
@@ -57,7 +57,7 @@ function whyIn(job: KubeObject, reason: string): string {
   }
 }
 
-type CronWords = Pick<Cause, "slug" | "means" | "shownBy" | "mend"> & {
+type CronCause = Pick<Cause, "slug" | "means" | "shownBy" | "mend"> & {
   readonly reasons: readonly string[];
   /** How often the event must occur: one skipped run is no problem. */
   readonly atLeast: number;
@@ -67,7 +67,7 @@ type CronWords = Pick<Cause, "slug" | "means" | "shownBy" | "mend"> & {
 };
 
 /** Builds a cause from the CronJob controller's events: pkg/controller/cronjob/cronjob_controllerv2.go. */
-const cronCause = ({ reasons, atLeast, says, edit, still, ...words }: CronWords): Cause => ({
+const cronCause = ({ reasons, atLeast, says, edit, still, ...words }: CronCause): Cause => ({
   ...words,
   layer: "workload",
   find: (world) =>

@@ -1,12 +1,12 @@
 // Finds programs that exit because their service account lacks an RBAC right.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf, isFailing } from "../containers.ts";
 import { reasonIn } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
-import { releaseBehind, rollBack } from "../release.ts";
+import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 
 /** Source: k8s.io/apiserver pkg/endpoints/handlers/responsewriters/errors.go */
@@ -30,13 +30,13 @@ function rightIn(log: string): Right | null {
   return { account: `${home}:${account}`, verb, resource: group === "" ? resource : `${resource}.${group}`, namespace };
 }
 
-function signOf(world: World, pod: KubeObject) {
+function symptomOf(world: World, pod: KubeObject) {
   const failing = isWanted(pod) ? containersOf(pod).filter((one) => isFailing(one, world.at)) : [];
   const right = failing.map(({ name }) => rightIn(world.log(pod, name))).find((one) => one !== null);
   const own = `${nameOf(pod).namespace}:${textAt(pod, "spec", "serviceAccountName") || "default"}`;
   // A log can name any account, so only rights for the pod's own account are suggested.
   if (right?.account !== own) return null;
-  return { ...right, key: Object.values(right).join(" "), since: troubledSince(world, pod, ["BackOff"]) };
+  return { ...right, key: Object.values(right).join(" "), since: problemSince(world, pod, ["BackOff"]) };
 }
 
 export const lacksRights: Cause = {
@@ -45,19 +45,19 @@ export const lacksRights: Cause = {
   shownBy: "The API server's refusal in the container's log.",
   mend: "Give the service account the right, or another service account to the pods.",
   find: (world) =>
-    amongPods(world, (pod) => signOf(world, pod)).map((group) => {
+    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const { account, verb, resource, namespace } = group.sign;
       const release = releaseBehind(world, group);
       const where = namespace === "" ? "in the whole cluster" : `in ${namespace}`;
       return {
         ...onWorkload(group),
-        says: `${countOf(world, group)} can't run: the service account ${account.split(":")[1]} may not ${verb} ${resource} ${where}`,
+        says: `${formatPodCount(world, group)} can't run: the service account ${account.split(":")[1]} may not ${verb} ${resource} ${where}`,
         evidence: [
           { says: "The API server refuses it in the last lines of the log.", weight: 85 },
           ...(release?.evidence ?? []),
         ],
         next: [
-          ...rollBack(release, group.workload),
+          ...rollbackSteps(release, group.workload),
           { kind: "edit", says: "To give it the right:", paste: grant(group.sign) },
         ],
       };

@@ -1,12 +1,12 @@
 // Finds ConfigMaps, Secrets or keys that pods need and that do not exist.
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, countOf, isWanted, namedIn, onWorkload, troubledSince } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
-import { timesOf } from "../changed.ts";
+import { recentChangeEvidence } from "../changed.ts";
 import { containersOf } from "../containers.ts";
 import { nameOf } from "../named.ts";
-import { releaseBehind, rollBack } from "../release.ts";
+import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 
 /** The kubelet's words: k8s.io/kubernetes pkg/kubelet/kubelet_pods.go and pkg/volume. */
@@ -31,7 +31,7 @@ export function lackingIn(text: string): Lacking | null {
 
 const kindOf = (word = ""): Lacking["kind"] => (word.toLowerCase() === "secret" ? "Secret" : "ConfigMap");
 
-function signOf(world: World, pod: KubeObject) {
+function symptomOf(world: World, pod: KubeObject) {
   if (!isWanted(pod)) return null;
   const waits = containersOf(pod).filter(({ waits }) =>
     ["CreateContainerConfigError", "ContainerCreating", "PodInitializing"].includes(waits),
@@ -47,7 +47,7 @@ function signOf(world: World, pod: KubeObject) {
     // It may have been created since: then the next attempt succeeds.
     const there = world.get(namedIn(pod, lacking.kind, lacking.name));
     if (there !== undefined && (lacking.entry === "" || hasEntry(there, lacking.entry))) continue;
-    const since = troubledSince(world, pod, ["Failed", "FailedMount"]);
+    const since = problemSince(world, pod, ["Failed", "FailedMount"]);
     return { key: `${lacking.kind} ${lacking.name} ${lacking.entry}`, since, said, lacking };
   }
   return null;
@@ -64,8 +64,8 @@ const settingsCause = (
   layer: "configuration",
   shownBy: "The kubelet names what it misses, and it is not in the cluster.",
   find: (world) =>
-    amongPods(world, (pod) => {
-      const sign = signOf(world, pod);
+    groupPodsBySymptom(world, (pod) => {
+      const sign = symptomOf(world, pod);
       return sign !== null && wanted(sign.lacking) ? sign : null;
     }).map((group) => {
       const { lacking, said } = group.sign;
@@ -78,8 +78,8 @@ const settingsCause = (
         object,
         says:
           lacking.entry === ""
-            ? `${countOf(world, group)} can't start: the ${what} does not exist`
-            : `${countOf(world, group)} can't start: the ${what} has no entry ${lacking.entry}`,
+            ? `${formatPodCount(world, group)} can't start: the ${what} does not exist`
+            : `${formatPodCount(world, group)} can't start: the ${what} has no entry ${lacking.entry}`,
         evidence: [
           { says: said, weight: 75 },
           ...(there === undefined && !world.isAbsent(object)
@@ -93,11 +93,11 @@ const settingsCause = (
                   weight: 20,
                 },
               ]),
-          ...(there === undefined ? [] : timesOf(there, group.since)),
+          ...(there === undefined ? [] : recentChangeEvidence(there, group.since)),
           ...(release?.evidence ?? []),
         ],
         next: [
-          ...rollBack(release, group.workload),
+          ...rollbackSteps(release, group.workload),
           { kind: "edit", says: lacking.entry === "" ? `Create the ${what}.` : `Add ${lacking.entry} to the ${what}.` },
         ],
       };

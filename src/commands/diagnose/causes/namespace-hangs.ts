@@ -41,7 +41,7 @@ export const namespaceHangs: Cause = {
           ...{ object: nameOf(namespace), since, harmed: [nameOf(namespace), ...inIt.map(nameOf)] },
           says: `The namespace ${name} is being deleted and can't end${leftIn(namespace)}`,
           evidence: evidence.length > 0 ? evidence : [{ says: "Its deletion began and has not ended.", weight: 70 }],
-          next: look(namespace, name),
+          next: nextSteps(namespace, name),
         },
       ];
     }),
@@ -58,7 +58,7 @@ const resourcesIn = (namespace: KubeObject) =>
     ...(conditionIn(namespace, "NamespaceContentRemaining")?.message ?? "").matchAll(/(\S+?)\.? has (\d+) resource/g),
   ].map(([, resource = "", count = ""]) => ({ resource, count }));
 
-const look = (namespace: KubeObject, name: string): readonly Next[] => {
+const nextSteps = (namespace: KubeObject, name: string): readonly Next[] => {
   const left = resourcesIn(namespace).map(({ resource }) => resource);
   return left.length === 0
     ? []

@@ -2,8 +2,8 @@
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
-import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
-import { areTogether, podsBehind, portsIn } from "../behind.ts";
+import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
+import { inSameNamespace, podsBehind, portsIn } from "../backends.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { linesOf, unresolved } from "../logged.ts";
@@ -21,7 +21,7 @@ const policiesOn = (world: World, pod: KubeObject, direction: Direction): readon
   world.all("NetworkPolicy").filter((policy) => {
     const types = listAt(policy, "spec", "policyTypes");
     const isOfType = types.length === 0 ? direction === "Ingress" : types.includes(direction);
-    return isOfType && areTogether(policy, pod) && selectorMatches(at(policy, "spec", "podSelector"), labelsOf(pod));
+    return isOfType && inSameNamespace(policy, pod) && selectorMatches(at(policy, "spec", "podSelector"), labelsOf(pod));
   });
 
 /** Whether any rule lets anybody use the port. */
@@ -100,20 +100,20 @@ const blocksNames: Cause = {
   shownBy: "The rules of all policies that select the pods, and their logs.",
   mend: "Allow port 53, UDP and TCP, to kube-system.",
   find: (world) =>
-    amongPods(world, (pod) => {
+    groupPodsBySymptom(world, (pod) => {
       if (!isWanted(pod)) return null;
       const said = linesOf(world, pod).findLast((line) => unresolved.test(line));
       const policies = policiesOn(world, pod, "Egress");
       const policy = newest(policies);
       if (said === undefined || policy === undefined) return null;
       if (policies.some((one) => allows(one, "Egress", 53, ""))) return null;
-      return { key: nameOf(policy).name, since: troubledSince(world, pod, ["BackOff"]), said, policy };
+      return { key: nameOf(policy).name, since: problemSince(world, pod, ["BackOff"]), said, policy };
     }).map((group) => {
       const { policy, said } = group.sign;
       return {
         ...onWorkload(group),
         object: nameOf(policy),
-        says: `The network policy ${nameOf(policy).name} keeps ${countOf(world, group)} from resolving names`,
+        says: `The network policy ${nameOf(policy).name} keeps ${formatPodCount(world, group)} from resolving names`,
         evidence: [
           { says: "No rule allows port 53.", weight: 60 },
           { says: `The log says: ${brief(said.trim(), 200)}`, weight: 30 },

@@ -1,10 +1,10 @@
 // Lists the pods that a node's problem affects.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { isShort, isWanted } from "../among-pods.ts";
+import { lacksReadyPods, isWanted } from "../pod-groups.ts";
 import { changedAt, isTrue } from "../conditions.ts";
 import { type Named, nameOf } from "../named.ts";
-import { asksFor, isOfTrouble, untolerated } from "../node-rules.ts";
+import { selectsNode, isUnhealthyNodeTaint, untolerated } from "../node-rules.ts";
 import { momentAt } from "../times.ts";
 import { unscheduledOf } from "../unscheduled.ts";
 import type { World } from "../world.ts";
@@ -25,12 +25,12 @@ export function harmedBy(world: World, node: KubeObject, since: number | null, s
       if (textAt(pod, "spec", "nodeName") !== name) {
         const taints = untolerated(pod, node);
         return (
-          taints.length > 0 && taints.every(isOfTrouble) && asksFor(pod, node) && unscheduledOf(world, pod) !== null
+          taints.length > 0 && taints.every(isUnhealthyNodeTaint) && selectsNode(pod, node) && unscheduledOf(world, pod) !== null
         );
       }
       const changed = changedAt(pod, "Ready");
       if (textAt(pod, "status", "reason") === "Evicted")
-        return isShort(world.workload(pod)) && isSince(changedAt(pod, "DisruptionTarget") ?? changed);
+        return lacksReadyPods(world.workload(pod)) && isSince(changedAt(pod, "DisruptionTarget") ?? changed);
       if (!stops) return false;
       const deleted = momentAt(pod, "metadata", "deletionTimestamp");
       return deleted === null ? isWanted(pod) && !isTrue(pod, "Ready") && isSince(changed) : world.at > deleted;

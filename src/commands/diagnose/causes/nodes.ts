@@ -9,7 +9,7 @@ import { isCordoned } from "../node-rules.ts";
 import { momentAt } from "../times.ts";
 import { harmedBy } from "./node-harm.ts";
 
-type Words = Pick<Cause, "slug" | "means" | "mend"> & {
+type NodeCause = Pick<Cause, "slug" | "means" | "mend"> & {
   readonly type: string;
   readonly says: (node: string, status: string) => string;
   readonly next: (node: KubeObject) => readonly Next[];
@@ -18,7 +18,7 @@ type Words = Pick<Cause, "slug" | "means" | "mend"> & {
 /** A condition that flaps briefly is no problem. */
 const settledMs = 30_000;
 
-const sick = ({ type, says, next, ...words }: Words): Cause => ({
+const conditionCause = ({ type, says, next, ...words }: NodeCause): Cause => ({
   ...words,
   layer: "node",
   shownBy: `The condition ${type} in the node's status.`,
@@ -87,7 +87,7 @@ const silent: Cause = {
 };
 
 export const nodes: readonly Cause[] = [
-  sick({
+  conditionCause({
     ...{ slug: "node-not-ready", type: "Ready" },
     means: "A node's kubelet does not report, or says that it can't run pods.",
     mend: "See whether the machine, its network and its kubelet run. If it is gone for good, delete the node, so that its pods move.",
@@ -101,14 +101,14 @@ export const nodes: readonly Cause[] = [
       },
     ],
   }),
-  sick({
+  conditionCause({
     ...{ slug: "node-network-unavailable", type: "NetworkUnavailable" },
     means: "A node's network is not set up, so pods there reach nobody.",
     mend: "See whether the network plugin's pod on that node runs.",
     says: (node) => `the network of node ${node} is not set up`,
     next: describe,
   }),
-  sick({
+  conditionCause({
     ...{ slug: "node-memory-pressure", type: "MemoryPressure" },
     means: "A node is short of memory: the kubelet takes no new pods and evicts others.",
     mend: "Find what uses more memory than it requests, and raise its request.",
@@ -118,7 +118,7 @@ export const nodes: readonly Cause[] = [
       { kind: "edit", says: "Find what uses more memory than it requests, and raise its request." },
     ],
   }),
-  sick({
+  conditionCause({
     ...{ slug: "node-disk-pressure", type: "DiskPressure" },
     means: "A node is short of disk: the kubelet removes images, takes no new pods and evicts others.",
     mend: "Free disk on the node: logs, images, emptyDir volumes.",
@@ -128,7 +128,7 @@ export const nodes: readonly Cause[] = [
       { kind: "edit", says: "Free disk on the node: logs, images, emptyDir volumes." },
     ],
   }),
-  sick({
+  conditionCause({
     ...{ slug: "node-pid-pressure", type: "PIDPressure" },
     means: "A node is short of process ids: programs there can't start others.",
     mend: "Find what starts so many processes, and set podPidsLimit.",

@@ -1,7 +1,7 @@
 // Finds scheduled pods that are stuck before their first container starts, on a volume or on the network.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, countOf, type Group, isWanted, onWorkload } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, type Group, isWanted, onWorkload } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
 import { containersOf } from "../containers.ts";
@@ -61,12 +61,12 @@ const hanging = (
   ...{ slug: words.slug, means: words.means, mend: words.mend, layer: "pod" },
   shownBy: "Kubernetes' events about a pod that stays in ContainerCreating.",
   find: (world) =>
-    amongPods(world, (pod) => {
+    groupPodsBySymptom(world, (pod) => {
       const found = hangs(world, pod);
       return found?.key === key ? found : null;
     }).map((group) => ({
       ...onWorkload(group),
-      says: `${countOf(world, group)} can't start: ${words.says(group.sign)}`,
+      says: `${formatPodCount(world, group)} can't start: ${words.says(group.sign)}`,
       evidence: [{ says: group.sign.said, weight: 85 }],
       next: next(world, group),
     })),

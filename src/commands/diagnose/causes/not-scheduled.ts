@@ -1,7 +1,7 @@
 // Finds pods that no scheduler considers, because of a scheduling gate or a missing scheduler.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, countOf, isWanted, onWorkload } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { conditionOf } from "../conditions.ts";
 import { momentAt } from "../times.ts";
@@ -15,7 +15,7 @@ const gated: Cause = {
   shownBy: "The reason SchedulingGated in the pod's status, and the names in spec.schedulingGates.",
   mend: "See why the controller that set the gate, such as a job queue, does not let the pods go.",
   find: (world) =>
-    amongPods(world, (pod) => {
+    groupPodsBySymptom(world, (pod) => {
       const since = waitsSince(world, pod);
       const condition = conditionOf(pod, "PodScheduled");
       if (since === null || textAt(condition, "reason") !== "SchedulingGated") return null;
@@ -25,7 +25,7 @@ const gated: Cause = {
       const gates = group.sign.gates.join(", ");
       return {
         ...onWorkload(group),
-        says: `${countOf(world, group)} can't get a node: the scheduling gate ${gates} is closed`,
+        says: `${formatPodCount(world, group)} can't get a node: the scheduling gate ${gates} is closed`,
         evidence: [{ says: `${group.sign.said || "SchedulingGated"}.`, weight: 85 }],
         next: [{ kind: "edit", says: `See why the controller that set ${gates} does not remove it.` }],
       };
@@ -39,7 +39,7 @@ const noScheduler: Cause = {
   shownBy: "Pods without a node and without a word of a scheduler in their status.",
   mend: "See whether the scheduler runs, and whether spec.schedulerName is right.",
   find: (world) =>
-    amongPods(world, (pod) => {
+    groupPodsBySymptom(world, (pod) => {
       const since = waitsSince(world, pod);
       if (since === null || conditionOf(pod, "PodScheduled") !== undefined) return null;
       const name = textAt(pod, "spec", "schedulerName") || "default-scheduler";
@@ -48,7 +48,7 @@ const noScheduler: Cause = {
       const { name } = group.sign;
       return {
         ...onWorkload(group),
-        says: `${countOf(world, group)} can't get a node: the scheduler ${name} does not answer`,
+        says: `${formatPodCount(world, group)} can't get a node: the scheduler ${name} does not answer`,
         evidence: [{ says: "The status has no word of a scheduler.", weight: 80 }],
         next: [
           {

@@ -1,11 +1,11 @@
 // Finds containers that the kernel killed for running out of memory.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf, firstEndOf, isFailing } from "../containers.ts";
 import { nameOf } from "../named.ts";
-import { releaseBehind, rollBack } from "../release.ts";
+import { releaseBehind, rollbackSteps } from "../release.ts";
 import { earliest } from "../times.ts";
 import type { World } from "../world.ts";
 
@@ -16,7 +16,7 @@ export const outOfMemory: Cause = {
   shownBy: "OOMKilled in the pod's status.",
   mend: "Raise the memory limit, or find what grows. If it began with a release, roll back.",
   find: (world) =>
-    amongPods(world, (pod) => signOf(world, pod)).map((group) => {
+    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const { name, limit } = group.sign;
       const release = releaseBehind(world, group);
       const within = limit === "" ? "the node's memory" : `its limit of ${limit}`;
@@ -24,11 +24,11 @@ export const outOfMemory: Cause = {
         ...onWorkload(group),
         says: `Container ${name} runs out of memory: it needs more than ${within}`,
         evidence: [
-          { says: `OOMKilled in the status of ${countOf(world, group)}.`, weight: 90 },
+          { says: `OOMKilled in the status of ${formatPodCount(world, group)}.`, weight: 90 },
           ...(release?.evidence ?? []),
         ],
         next: [
-          ...rollBack(release, group.workload),
+          ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Usage", verb: "top", on: nameOf(group.workload) },
           { kind: "edit", says: `Raise resources.limits.memory of container ${name}.` },
         ],
@@ -36,11 +36,11 @@ export const outOfMemory: Cause = {
     }),
 };
 
-function signOf(world: World, pod: KubeObject) {
+function symptomOf(world: World, pod: KubeObject) {
   if (!isWanted(pod)) return null;
   const container = containersOf(pod).find((one) => one.end?.reason === "OOMKilled" && isFailing(one, world.at));
   if (container === undefined) return null;
-  const told = troubledSince(world, pod, ["BackOff", "OOMKilling"]) ?? container.end?.finishedAt ?? null;
+  const told = problemSince(world, pod, ["BackOff", "OOMKilling"]) ?? container.end?.finishedAt ?? null;
   const since = earliest([told, firstEndOf(pod, container)]);
   return {
     ...{ key: container.name, since, name: container.name },

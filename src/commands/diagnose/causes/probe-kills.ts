@@ -1,11 +1,11 @@
 // Finds containers that the kubelet restarts because a liveness or startup probe fails.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { type Container, containersOf, isFailing } from "../containers.ts";
 import { nameOf } from "../named.ts";
-import { releaseBehind, rollBack } from "../release.ts";
+import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 
 export const probeKills: Cause = {
@@ -15,28 +15,28 @@ export const probeKills: Cause = {
   shownBy: "Kubernetes' events Killing and Unhealthy about the pod.",
   mend: "See why the probe's address does not answer in time; if the program only starts slowly, give it a startup probe.",
   find: (world) =>
-    amongPods(world, (pod) => signOf(world, pod)).map((group) => {
+    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const { kind, said } = group.sign;
       const release = releaseBehind(world, group);
       return {
         ...onWorkload(group),
-        says: `Kubernetes restarts ${countOf(world, group)}: the ${kind} probe fails`,
+        says: `Kubernetes restarts ${formatPodCount(world, group)}: the ${kind} probe fails`,
         evidence: [{ says: said, weight: 85 }, ...(release?.evidence ?? [])],
         next: [
-          ...rollBack(release, group.workload),
+          ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Log", verb: "logs", on: nameOf(group.pods[0] ?? group.workload) },
         ],
       };
     }),
 };
 
-function signOf(world: World, pod: KubeObject) {
+function symptomOf(world: World, pod: KubeObject) {
   if (!isWanted(pod)) return null;
   const container = containersOf(pod).find((one) => isFailing(one, world.at) && isKilledByProbe(world, pod, one));
   if (container === undefined) return null;
   const kind = killing(world, pod, container);
   const said = world.events(nameOf(pod)).find((event) => probeIn(event)?.toLowerCase() === kind);
-  const since = troubledSince(world, pod, ["Unhealthy"]);
+  const since = problemSince(world, pod, ["Unhealthy"]);
   return { key: `${container.name} ${kind}`, since, kind, said: said === undefined ? "" : textAt(said, "message") };
 }
 

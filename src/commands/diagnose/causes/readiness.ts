@@ -1,12 +1,12 @@
 // Finds running pods that get no requests because a readiness probe or gate fails.
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, countOf, isWanted, onWorkload, troubledSince } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt, conditionOf, isTrue } from "../conditions.ts";
 import { type Container, containersOf } from "../containers.ts";
 import { nameOf } from "../named.ts";
-import { releaseBehind, rollBack } from "../release.ts";
+import { releaseBehind, rollbackSteps } from "../release.ts";
 import { momentAt } from "../times.ts";
 import { lastSeen, type World } from "../world.ts";
 
@@ -38,7 +38,7 @@ const probeFails: Cause = {
   shownBy: "Kubernetes' events Unhealthy about a pod that runs and is not ready.",
   mend: "See why the probe's address does not answer: often something that the program itself needs. If it began with a release, roll back.",
   find: (world) =>
-    amongPods(world, (pod) => {
+    groupPodsBySymptom(world, (pod) => {
       const since = unreadySince(world, pod);
       const container = containersOf(pod).find((one) => !one.isReady && isRunning(one));
       const said = probeFailures(world, pod).find((text) => text.startsWith("Readiness probe"));
@@ -49,10 +49,10 @@ const probeFails: Cause = {
       const release = releaseBehind(world, group);
       return {
         ...onWorkload(group),
-        says: `the readiness probe of ${countOf(world, group)} fails${whyIn(group.sign.said)}`,
+        says: `the readiness probe of ${formatPodCount(world, group)} fails${whyIn(group.sign.said)}`,
         evidence: [{ says: group.sign.said, weight: 80 }, ...(release?.evidence ?? [])],
         next: [
-          ...rollBack(release, group.workload),
+          ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Log", verb: "logs", on: nameOf(group.pods[0] ?? group.workload) },
         ],
       };
@@ -74,24 +74,24 @@ const wrongPort: Cause = {
   shownBy: "The connection is refused, and the probe's port is none of the container's ports.",
   mend: "Correct the probe's port, or the port that the program listens on.",
   find: (world) =>
-    amongPods(world, (pod) => {
+    groupPodsBySymptom(world, (pod) => {
       if (!isWanted(pod) || isTrue(pod, "Ready")) return null;
       const said = probeFailures(world, pod).find((text) => /connection refused|port \S+ not found/.test(text));
       if (said === undefined) return null;
       const kind = said.split(" ", 1)[0]?.toLowerCase() ?? "";
       const wrong = containersOf(pod).flatMap((one) => wrongPortOf(one.spec, kind));
       const [port] = wrong;
-      const since = troubledSince(world, pod, ["Unhealthy"]);
+      const since = problemSince(world, pod, ["Unhealthy"]);
       return port === undefined ? null : { key: `${kind} ${port.asks}`, since, said, kind, ...port };
     }).map((group) => {
       const { kind, asks, has, said } = group.sign;
       const release = releaseBehind(world, group);
       return {
         ...onWorkload(group),
-        says: `the ${kind} probe of ${countOf(world, group)} asks port ${asks}, but the container has ${has}`,
+        says: `the ${kind} probe of ${formatPodCount(world, group)} asks port ${asks}, but the container has ${has}`,
         evidence: [{ says: said, weight: 85 }, ...(release?.evidence ?? [])],
         next: [
-          ...rollBack(release, group.workload),
+          ...rollbackSteps(release, group.workload),
           { kind: "edit", says: `Set the port of ${kind}Probe to ${has}, or open ${asks} in the program.` },
         ],
       };
@@ -117,7 +117,7 @@ const gates: Cause = {
   shownBy: "The conditions that spec.readinessGates names are not True.",
   mend: "See why the controller that sets the condition does not.",
   find: (world) =>
-    amongPods(world, (pod) => {
+    groupPodsBySymptom(world, (pod) => {
       const since = unreadySince(world, pod);
       if (since === null || !isTrue(pod, "ContainersReady")) return null;
       const unmet = listAt(pod, "spec", "readinessGates")
@@ -130,7 +130,7 @@ const gates: Cause = {
       const { gate, said } = group.sign;
       return {
         ...onWorkload(group),
-        says: `the readiness gate ${gate} holds ${countOf(world, group)} back`,
+        says: `the readiness gate ${gate} holds ${formatPodCount(world, group)} back`,
         evidence: [{ says: said || `All containers are ready, and the condition ${gate} is not True.`, weight: 90 }],
         next: [{ kind: "edit", says: `See why the controller that sets ${gate} does not.` }],
       };

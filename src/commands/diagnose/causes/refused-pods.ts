@@ -4,11 +4,11 @@ import type { Cause } from "../cause.ts";
 import { type Uncreated, uncreated } from "../creation.ts";
 import type { Next } from "../finding.ts";
 import { type Named, nameOf } from "../named.ts";
-import { rollBack } from "../release.ts";
-import { allowsMore, quotaText, securityContext } from "./refused-pods-mended.ts";
+import { rollbackSteps } from "../release.ts";
+import { quotaPatchCommand, quotaText, securityContext } from "./refused-pods-fixes.ts";
 
 /** Sources: k8s.io/apiserver pkg/admission, k8s.io/kubernetes plugin/pkg/admission, k8s.io/pod-security-admission. */
-interface Words extends Pick<Cause, "slug" | "layer" | "means" | "mend"> {
+interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "mend"> {
   readonly said: RegExp;
   readonly says: (match: RegExpExecArray) => string;
   /** The object to fix, if it is not the workload. */
@@ -16,7 +16,7 @@ interface Words extends Pick<Cause, "slug" | "layer" | "means" | "mend"> {
   readonly next: (match: RegExpExecArray, one: Uncreated) => readonly Next[];
 }
 
-const known: readonly Words[] = [
+const known: readonly RefusalCause[] = [
   // First: a policy may quote any of the others.
   {
     ...{
@@ -40,7 +40,7 @@ const known: readonly Words[] = [
     says: ([, name = "", requested = "", used = "", limited = ""]) =>
       `the quota ${name} has no room for ${requested}: ${quotaText(used, limited)} used`,
     object: ([, name = ""]) => ({ kind: "ResourceQuota", name }),
-    next: (match, one) => [{ kind: "edit", says: "To make room for them:", paste: allowsMore(match, one) }],
+    next: (match, one) => [{ kind: "edit", says: "To make room for them:", paste: quotaPatchCommand(match, one) }],
   },
   {
     ...{ slug: "quota-needs-requests", layer: "quota", said: /failed quota: (\S+): must specify (.+)/ },
@@ -86,7 +86,7 @@ const known: readonly Words[] = [
 /** Other causes report these: an unreachable webhook, and a namespace that is being deleted. */
 const others = /failed calling webhook|because it is being terminated/;
 
-const refused = ({ said, says, object, next, ...words }: Words): Cause => ({
+const refused = ({ said, says, object, next, ...words }: RefusalCause): Cause => ({
   ...words,
   shownBy: "The API server's own words in the workload's status or events.",
   find: (world) =>
@@ -100,7 +100,7 @@ const refused = ({ said, says, object, next, ...words }: Words): Cause => ({
           ...{ object: named === undefined ? on : { ...on, ...named }, since: one.since, harmed: [on] },
           says: `New pods can't be created: ${says(match)}`,
           evidence: [{ says: one.said, weight: 90 }, ...(one.release?.evidence ?? [])],
-          next: [...rollBack(one.release, one.workload), ...next(match, one)],
+          next: [...rollbackSteps(one.release, one.workload), ...next(match, one)],
         },
       ];
     }),
@@ -119,7 +119,7 @@ const unknown: Cause = {
         says: `New pods can't be created: ${firstLine(one.said.replace(/^pods "[^"]*" is forbidden: /, ""))}`,
         evidence: [{ says: one.said, weight: 80, isSaid: true }, ...(one.release?.evidence ?? [])],
         next: [
-          ...rollBack(one.release, one.workload),
+          ...rollbackSteps(one.release, one.workload),
           { kind: "run", label: "Events", verb: "events", on: nameOf(one.workload) },
         ],
       })),

@@ -2,7 +2,7 @@
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
-import { podsBehind, workloadsIn } from "../behind.ts";
+import { podsBehind, workloadsIn } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { keyOf, nameOf } from "../named.ts";
 import { isCordoned } from "../node-rules.ts";

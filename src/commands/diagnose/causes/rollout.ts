@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
 import { nameOf } from "../named.ts";
-import { releaseOf, revisionOf, rollBack } from "../release.ts";
+import { releaseOf, revisionOf, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 
 /** A rollout on hold or late says so in its condition Progressing; source: k8s.io/kubernetes pkg/controller/deployment. */
@@ -27,7 +27,7 @@ const late: Cause = {
           says: `${release === null ? "The last release" : `Release ${release.revision}`} does not come up: its pods are not ready in time`,
           evidence: [{ says: progressing.message, weight: 70 }, ...(release?.evidence ?? [])],
           next: [
-            ...rollBack(release, workload),
+            ...rollbackSteps(release, workload),
             { kind: "run", label: "Events", verb: "events", on: nameOf(workload) },
           ],
         },

@@ -1,6 +1,6 @@
 // Finds services whose target port no container declares.
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
-import { podsBehind, portsIn } from "../behind.ts";
+import { podsBehind, portsIn } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 

@@ -1,9 +1,9 @@
 // Finds services whose selector matches no pod. One without a selector, or for a workload scaled to 0, is healthy.
 import { mapAt, numberAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { endpointsChangedAt, endpointsOf, workloadsIn } from "../behind.ts";
+import { endpointsChangedAt, endpointsOf, workloadsIn } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import { timesOf } from "../changed.ts";
+import { recentChangeEvidence } from "../changed.ts";
 import type { Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
 import { revisionOf } from "../release.ts";
@@ -49,7 +49,7 @@ export const serviceSelectsNothing: Cause = {
           evidence: [
             { says: `No pod in ${namespace} has the labels that the service ${name} looks for.`, weight: 75 },
             ...(before === null
-              ? timesOf(service, since)
+              ? recentChangeEvidence(service, since)
               : [{ says: `Release ${before} still had them.`, weight: 20 }]),
           ],
           next: [

@@ -1,6 +1,6 @@
 // Finds correctly configured services that are unreachable: no pod is ready, or there is no load balancer.
 import { listAt, textAt } from "../../../core/json/json.ts";
-import { hasReadyEndpoint, podsBehind } from "../behind.ts";
+import { hasReadyEndpoint, podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 import { isReady } from "../release.ts";

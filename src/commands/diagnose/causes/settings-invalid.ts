@@ -1,9 +1,9 @@
 // Finds programs that exit because they can't parse a file from a ConfigMap or Secret.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, countOf, isWanted, namedIn, onWorkload, troubledSince } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
-import { timesOf } from "../changed.ts";
+import { recentChangeEvidence } from "../changed.ts";
 import { type Container, containersOf, isFailing } from "../containers.ts";
 import { reasonIn } from "../log-reason.ts";
 import type { Named } from "../named.ts";
@@ -23,7 +23,7 @@ export const settingsInvalid: Cause = {
   shownBy: "The last lines of its log name a file of that volume, and what is wrong in it. No release came with it.",
   mend: "Correct the file in the ConfigMap or Secret, then restart the workload.",
   find: (world) =>
-    amongPods(world, (pod) => signOf(world, pod))
+    groupPodsBySymptom(world, (pod) => symptomOf(world, pod))
       .filter((group) => releaseBehind(world, group) === null)
       .map((group) => {
         const { object, file, why } = group.sign;
@@ -33,24 +33,24 @@ export const settingsInvalid: Cause = {
           ...onWorkload(group),
           object,
           // The file is named already.
-          says: `${countOf(world, group)} can't read ${file} of the ${what}: ${why.replace(/^\/\S+:\s+/, "")}`,
+          says: `${formatPodCount(world, group)} can't read ${file} of the ${what}: ${why.replace(/^\/\S+:\s+/, "")}`,
           evidence: [
             { says: `Its log ends with: ${why}`, weight: 75, isSaid: true },
-            ...(settings === undefined ? [] : timesOf(settings, group.since)),
+            ...(settings === undefined ? [] : recentChangeEvidence(settings, group.since)),
           ],
           next: [{ kind: "edit", says: `Correct ${file} in the ${what}, then restart the workload.` }],
         };
       }),
 };
 
-function signOf(world: World, pod: KubeObject) {
+function symptomOf(world: World, pod: KubeObject) {
   if (!isWanted(pod)) return null;
   for (const container of containersOf(pod)) {
     if (!isFailing(container, world.at) || !isCrash(container)) continue;
     const why = reasonIn(world.log(pod, container.name));
     const found = unreadable.test(why) && !elsewhere.test(why) ? fileIn(pod, container, why) : null;
     if (found === null) continue;
-    const since = troubledSince(world, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
+    const since = problemSince(world, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
     return { key: `${found.object.kind} ${found.object.name}`, since, why, ...found };
   }
   return null;

@@ -1,7 +1,7 @@
 // Finds workloads with too few ready pods: the effect of most causes, and the fallback if none is found.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { workloadState } from "../../../kubernetes/health.ts";
-import { isWanted, troubledSince } from "../among-pods.ts";
+import { isWanted, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 import { isReady } from "../release.ts";
@@ -30,7 +30,7 @@ export const shortOfPods: Cause = {
         // A new or replacement pod is starting while the others serve.
         const isStarting = !late && state.ready > 0 && state.ready + unready.length >= state.desired;
         if (!late && (isStarting || !["stuck", "degraded"].includes(state.health))) return [];
-        const since = earliest(unready.map((pod) => troubledSince(world, pod, []) ?? startOf(pod)));
+        const since = earliest(unready.map((pod) => problemSince(world, pod, []) ?? startOf(pod)));
         return [
           {
             ...{ object: nameOf(workload), since, harmed: [nameOf(workload)] },

@@ -1,21 +1,21 @@
 // Defines the causes for Spark applications that fail or do not start; src/diagnosis/spark/ picks the one that fits.
 
-import { kept } from "../../../core/async/kept.ts";
+import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { isSuspended, scheduleOf } from "../../../kubernetes/spark/application.ts";
-import { namedIn } from "../among-pods.ts";
+import { namedIn } from "../pod-groups.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
-import { matters } from "../spark/runs.ts";
-import { troubleOf } from "../spark/trouble.ts";
+import { isRelevantRun } from "../spark/runs.ts";
+import { findSparkProblem } from "../spark/find-problem.ts";
 import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 
-const troubles = kept((world: World) =>
+const problems = memoizeWeak((world: World) =>
   world.all("SparkApplication").flatMap((app) => {
-    const trouble = matters(world, app) ? troubleOf(world, app) : null;
-    return trouble === null ? [] : [{ app, ...trouble }];
+    const problem = isRelevantRun(world, app) ? findSparkProblem(world, app) : null;
+    return problem === null ? [] : [{ app, ...problem }];
   }),
 );
 
@@ -23,7 +23,7 @@ const troubles = kept((world: World) =>
 const sparkCause = (words: Omit<Cause, "find">): Cause => ({
   ...words,
   find: (world) =>
-    troubles(world)
+    problems(world)
       .filter(({ slug }) => slug === words.slug)
       .map(({ app, pods, says, evidence, next }) => {
         const schedule = scheduleOf(app) === "" ? [] : [namedIn(app, "ScheduledSparkApplication", scheduleOf(app))];

@@ -1,7 +1,7 @@
 // Finds StatefulSets that are blocked by one broken pod, or that lack their headless service.
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
-import { isWanted } from "../among-pods.ts";
+import { isWanted } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { linesOf, unresolved } from "../logged.ts";
 import { nameOf } from "../named.ts";
@@ -33,7 +33,7 @@ const brokenSince = (pod: KubeObject): number | null => {
 const revisionOf = (pod: KubeObject): string => String(labelsOf(pod)["controller-revision-hash"] ?? "");
 
 /** https://github.com/kubernetes/kubernetes/issues/67250 */
-const mendedTooLate: Cause = {
+const blocksUpdate: Cause = {
   ...{ slug: "broken-pod-blocks-update", layer: "configuration" },
   means:
     "A StatefulSet was changed, and its broken pod still runs the old release: Kubernetes replaces it only once it is ready, which it never is.",
@@ -119,4 +119,4 @@ function headless(set: KubeObject, name: string): string {
   ].join("\n");
 }
 
-export const statefulCauses: readonly Cause[] = [mendedTooLate, firstBlocks, missingService];
+export const statefulCauses: readonly Cause[] = [blocksUpdate, firstBlocks, missingService];

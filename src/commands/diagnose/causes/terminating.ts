@@ -1,7 +1,7 @@
 // Finds pods that are stuck in Terminating.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, onWorkload } from "../among-pods.ts";
+import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 import { momentAt } from "../times.ts";
@@ -10,7 +10,7 @@ import type { World } from "../world.ts";
 /** The deletion timestamp is when the grace period ends; the kubelet then needs moments. */
 const slackMs = 60_000;
 
-function signOf(world: World, pod: KubeObject) {
+function symptomOf(world: World, pod: KubeObject) {
   const since = momentAt(pod, "metadata", "deletionTimestamp");
   if (since === null || world.at - since <= slackMs) return null;
   const finalizers = listAt(pod, "metadata", "finalizers").map(String);
@@ -24,7 +24,7 @@ export const terminating: Cause = {
   shownBy: "A deletion timestamp that has passed, and metadata.finalizers.",
   mend: "See why the controller of the finalizer, or the node, does not answer. End the pod by force only if its program can't run any more.",
   find: (world) =>
-    amongPods(world, (pod) => signOf(world, pod)).map((group) => {
+    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const { finalizers } = group.sign;
       const [pod = group.workload] = group.pods;
       const { namespace, name } = nameOf(pod);

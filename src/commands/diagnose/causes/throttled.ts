@@ -4,7 +4,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Signalled } from "../../../core/ports/signals.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
-import { isWanted } from "../among-pods.ts";
+import { isWanted } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf, isFailing } from "../containers.ts";
 import type { Finding, Next } from "../finding.ts";

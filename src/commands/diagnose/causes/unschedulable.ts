@@ -2,12 +2,12 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { cpuMillicores, quantity } from "../../../kubernetes/quantity.ts";
-import { amongPods, countOf, type Group, onWorkload } from "../among-pods.ts";
+import { groupPodsBySymptom, formatPodCount, type Group, onWorkload } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import type { Evidence, Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
-import { asksFor, isOfTrouble, largest, taintText, untolerated } from "../node-rules.ts";
-import { releaseBehind, rollBack } from "../release.ts";
+import { selectsNode, isUnhealthyNodeTaint, maxAllocatable, taintText, untolerated } from "../node-rules.ts";
+import { releaseBehind, rollbackSteps } from "../release.ts";
 import { cordonedFor, resourceIn, type Unscheduled, unscheduledOf } from "../unscheduled.ts";
 import type { World } from "../world.ts";
 import { type Barrier, barriers } from "./barriers.ts";
@@ -19,7 +19,7 @@ export const unschedulable: readonly Cause[] = barriers.map((barrier) => ({
   shownBy: "The scheduler's own words in the pod's status, with the number of nodes.",
   mend: barrier.mend,
   find: (world) =>
-    amongPods(world, (pod) => {
+    groupPodsBySymptom(world, (pod) => {
       const found = unscheduledOf(world, pod);
       return found !== null && barriers.find((one) => isBehind(one, found)) === barrier ? found : null;
     }).map((group) => findingOf(world, barrier, group)),
@@ -49,7 +49,7 @@ function findingOf(world: World, barrier: Barrier, group: Group<Unscheduled>) {
   const asked = resourceIn(exclusion) === "" ? [] : requestOf(world, pod, resourceIn(exclusion));
   return {
     ...onWorkload(group),
-    says: `${countOf(world, group)} can't get a node: ${what}`,
+    says: `${formatPodCount(world, group)} can't get a node: ${what}`,
     evidence: [
       { says: said, weight: barrier.weight },
       ...asked,
@@ -59,7 +59,7 @@ function findingOf(world: World, barrier: Barrier, group: Group<Unscheduled>) {
       ...(release?.evidence ?? []),
     ],
     next: [
-      ...rollBack(release, group.workload),
+      ...rollbackSteps(release, group.workload),
       ...(["cordon", "room", "spread", "neighbours"].includes(obstacle) ? uncordon : []),
       { kind: "edit" as const, says: barrier.edit(resourceIn(exclusion)), ...tolerationsFor(obstacle, taints) },
     ],
@@ -82,16 +82,16 @@ const whereOf = (excluded: number, all: number): string =>
 function taintsFor(world: World, pod: KubeObject) {
   const found = world
     .all("Node")
-    .filter((node) => asksFor(pod, node))
+    .filter((node) => selectsNode(pod, node))
     .flatMap((node) => untolerated(pod, node));
-  const own = found.filter((taint) => !isOfTrouble(taint) && !/control-plane|master/.test(textAt(taint, "key")));
+  const own = found.filter((taint) => !isUnhealthyNodeTaint(taint) && !/control-plane|master/.test(textAt(taint, "key")));
   const chosen = own.length > 0 ? own : found;
   return [...new Map(chosen.map((taint) => [taintText(taint), taint])).values()];
 }
 
 function tolerationsFor(obstacle: string, taints: ReturnType<typeof taintsFor>): { readonly paste?: string } {
   const [taint] = taints;
-  if (obstacle !== "taint" || taint === undefined || isOfTrouble(taint)) return {};
+  if (obstacle !== "taint" || taint === undefined || isUnhealthyNodeTaint(taint)) return {};
   const value = textAt(taint, "value");
   const how = value === "" ? "    operator: Exists" : `    operator: Equal\n    value: ${JSON.stringify(value)}`;
   return { paste: `tolerations:\n  - key: ${textAt(taint, "key")}\n${how}\n    effect: ${textAt(taint, "effect")}` };
@@ -104,7 +104,7 @@ function requestOf(world: World, pod: KubeObject, resource: string): readonly Ev
     .map((one) => textAt(one, "resources", "requests", resource))
     .filter((text) => text !== "");
   if (asked.length === 0) return [];
-  const most = largest(world.all("Node"), amountIn, resource);
+  const most = maxAllocatable(world.all("Node"), amountIn, resource);
   const text = `Each pod requests ${asked.join(" + ")} ${resource}`;
   return most !== null && asked.reduce((sum, one) => sum + amountIn(one), 0) > most
     ? [{ says: `${text}, which is more than any node has.`, weight: 10 }]

@@ -5,7 +5,7 @@ import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 
 /** https://kubernetes.io/releases/version-skew-policy/: a kubelet may be three minor versions older than the API server. */
-const supported = 3;
+const maxMinorSkew = 3;
 
 const versionOf = (node: KubeObject): string => textAt(node, "status", "nodeInfo", "kubeletVersion");
 const minorOf = (node: KubeObject): number => Number(/^v1\.(\d+)\./.exec(versionOf(node))?.[1] ?? 0);
@@ -27,7 +27,7 @@ export const versionSkew: Cause = {
     const newest = all.find(({ minor }) => minor === most)?.node;
     if (newest === undefined) return [];
     return all
-      .filter(({ minor }) => most - minor > supported)
+      .filter(({ minor }) => most - minor > maxMinorSkew)
       .map(({ node }) => ({
         ...{ object: nameOf(node), since: null, harmed: [nameOf(node)] },
         says: `the kubelet of ${nameOf(node).name} has ${versionOf(node)}, too old for a cluster with ${versionOf(newest)}`,

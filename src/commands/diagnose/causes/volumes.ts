@@ -1,7 +1,7 @@
 // Finds volumes that are full, or whose resize is stuck.
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { amongPods, isWanted, namedIn, onWorkload, troubledSince } from "../among-pods.ts";
+import { groupPodsBySymptom, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { conditionOf, isTrue } from "../conditions.ts";
@@ -23,7 +23,7 @@ function claimBehind(pod: KubeObject, container: Json, line: string): string {
   return (named ?? (found.length === 1 && !/\/(tmp|var|dev)\//.test(line) ? found[0] : undefined))?.claim ?? "";
 }
 
-function signOf(world: World, pod: KubeObject) {
+function symptomOf(world: World, pod: KubeObject) {
   if (!isWanted(pod)) return null;
   for (const container of containersOf(pod).filter((one) => isFailing(one, world.at))) {
     const line = world
@@ -32,7 +32,7 @@ function signOf(world: World, pod: KubeObject) {
       .findLast((one) => isFull.test(one));
     const claim = line === undefined ? "" : claimBehind(pod, container.spec, line);
     if (line !== undefined && claim !== "")
-      return { key: claim, since: troubledSince(world, pod, ["BackOff"]), claim, said: brief(line.trim(), 300) };
+      return { key: claim, since: problemSince(world, pod, ["BackOff"]), claim, said: brief(line.trim(), 300) };
   }
   return null;
 }
@@ -44,7 +44,7 @@ const full: Cause = {
   shownBy: "The program's log says that no space is left, and it has a PersistentVolumeClaim.",
   mend: "Enlarge the claim if its StorageClass allows it, or remove what is no longer needed.",
   find: (world) =>
-    amongPods(world, (pod) => signOf(world, pod)).map((group) => {
+    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const object = namedIn(group.workload, "PersistentVolumeClaim", group.sign.claim);
       const size = textAt(world.get(object), "spec", "resources", "requests", "storage");
       return {

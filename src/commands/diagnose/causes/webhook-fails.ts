@@ -14,7 +14,7 @@ import { selects, type World } from "../world.ts";
 export const failedWebhook = /failed calling webhook "([^"]+)":?\s*(.*)/s;
 const address = /https:\/\/([^./]+)\.([^./]+)\.svc[:/]/;
 
-const whys: readonly (readonly [RegExp, string])[] = [
+const failureReasons: readonly (readonly [RegExp, string])[] = [
   [/x509|certificate/i, "its certificate is refused"],
   [/no endpoints available/i, "no pod of it is ready"],
   [/service "[^"]+" not found/i, "its service does not exist"],
@@ -36,7 +36,7 @@ export const webhookFails: Cause = {
       const [first] = all;
       if (first === undefined) return [];
       const service = serviceIn(first.why);
-      const reason = whys.find(([word]) => word.test(first.why))?.[1] ?? "it does not answer";
+      const reason = failureReasons.find(([word]) => word.test(first.why))?.[1] ?? "it does not answer";
       return [
         {
           object: service ?? nameOf(first.workload),

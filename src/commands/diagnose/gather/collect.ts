@@ -4,7 +4,7 @@ import { listAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
 import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
-import type { Cluster, Overview, OverviewScope, TroubledPod } from "../../../core/ports/clusters.ts";
+import type { Cluster, Overview, OverviewScope, UnhealthyPod } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
@@ -15,23 +15,23 @@ import { isTrue } from "../conditions.ts";
 import { isArgoRollout, isUnready } from "../custom.ts";
 import type { Facts } from "../facts.ts";
 import { type FactKind, Gathering, isFactKind } from "./gathering.ts";
-import { degradedRollouts, warnedAbout } from "./of-custom.ts";
-import { aroundPods } from "./of-pods.ts";
+import { gatherDegradedRollouts, gatherWarnedResources } from "./of-custom.ts";
+import { gatherPodFacts } from "./of-pods.ts";
 import { podsOf } from "./pods-of.ts";
-import { pointedTo } from "./pointed.ts";
+import { gatherFurtherFacts } from "./further-facts.ts";
 
 /** A person is waiting. The answer names every read that did not finish in time. */
 const objectMs = 3_000;
 const scopeMs = 5_000;
 
 /** In a namespace or cluster, only this many unhealthy workloads and pods are inspected, the worst first. */
-const mostWorkloads = 12;
-const mostPods = 10;
+const maxWorkloads = 12;
+const maxPods = 10;
 
 /** The facts without signals from external systems and without recent changes. */
-export type Read = Omit<Facts, "signals" | "changes">;
+export type ClusterFacts = Omit<Facts, "signals" | "changes">;
 
-export function collect(cluster: Cluster, clock: Clock, target: Target): Promise<Read | Refusal> {
+export function collect(cluster: Cluster, clock: Clock, target: Target): Promise<ClusterFacts | Refusal> {
   switch (target.kind) {
     case "object":
       return ofObject(cluster, clock, target.object);
@@ -43,7 +43,7 @@ export function collect(cluster: Cluster, clock: Clock, target: Target): Promise
   }
 }
 
-async function ofObject(cluster: Cluster, clock: Clock, named: ObjectRef): Promise<Read | Refusal> {
+async function ofObject(cluster: Cluster, clock: Clock, named: ObjectRef): Promise<ClusterFacts | Refusal> {
   const now = clock.now();
   if (!isFactKind(named.kind.kind) && isBuiltInGroup(named.kind.group)) return notChecked(named);
   const gathering = new Gathering(cluster, clock, objectMs);
@@ -54,13 +54,13 @@ async function ofObject(cluster: Cluster, clock: Clock, named: ObjectRef): Promi
   const pods = await podsOf(gathering, live);
   const namespace = object.namespace ?? textAt(pods[0], "metadata", "namespace");
   await Promise.all([
-    aroundPods(gathering, pods, now),
-    above(gathering, pods),
-    namespace === "" ? [] : aroundNamespace(gathering, namespace),
+    gatherPodFacts(gathering, pods, now),
+    gatherOwners(gathering, pods),
+    namespace === "" ? [] : gatherNamespace(gathering, namespace),
     object.namespace === null ? eventsOf(gathering, object) : gathering.neighbours(object.namespace),
   ]);
   const target = { kind: object.kind.kind, namespace: object.namespace ?? "", name: object.name };
-  await pointedTo(gathering, target, now);
+  await gatherFurtherFacts(gathering, target, now);
   return gathering.facts({ at: now, target });
 }
 
@@ -111,14 +111,14 @@ const notChecked = (object: ObjectRef): Refusal =>
 const owning = ["Job", "CronJob", "PersistentVolumeClaim"] as const satisfies readonly FactKind[];
 
 /** Starts from what is unhealthy in the watch caches, so the cost grows with the problems, not with the cluster. */
-async function ofScope(cluster: Cluster, clock: Clock, scope: OverviewScope): Promise<Read | Refusal> {
+async function ofScope(cluster: Cluster, clock: Clock, scope: OverviewScope): Promise<ClusterFacts | Refusal> {
   const now = clock.now();
   const gathering = new Gathering(cluster, clock, scopeMs);
   const seen = await gathering.first(overview(cluster, clock, scope), () => notYet(cluster));
   if (isRefusal(seen)) return seen;
   const unwell = seen.workloads.filter(({ health }) => !["healthy", "scaled-to-zero", "paused"].includes(health));
-  const workloads = unwell.slice(0, mostWorkloads).map(({ object }) => object);
-  const alone = seen.troubled.filter((pod) => !workloads.some((one) => isOf(pod, one))).slice(0, mostPods);
+  const workloads = unwell.slice(0, maxWorkloads).map(({ object }) => object);
+  const alone = seen.troubled.filter((pod) => !workloads.some((one) => isOf(pod, one))).slice(0, maxPods);
   const namespaces = new Set([
     ...workloads.map(({ namespace }) => namespace ?? ""),
     ...alone.map((pod) => pod.namespace),
@@ -126,18 +126,18 @@ async function ofScope(cluster: Cluster, clock: Clock, scope: OverviewScope): Pr
   if (scope.kind === "namespace") namespaces.add(scope.namespace);
   await Promise.all([
     ...workloads.map((one) => workload(gathering, one, now)),
-    ...alone.map((pod) => single(gathering, pod, now)),
-    degradedRollouts(gathering, scope.kind === "namespace" ? scope.namespace : null, now),
-    ...[...namespaces].map((one) => aroundNamespace(gathering, one)),
+    ...alone.map((pod) => gatherPod(gathering, pod, now)),
+    gatherDegradedRollouts(gathering, scope.kind === "namespace" ? scope.namespace : null, now),
+    ...[...namespaces].map((one) => gatherNamespace(gathering, one)),
     ...(scope.kind === "cluster" ? [gathering.list({ kind: "Node", namespace: null })] : []),
     ...(scope.kind === "namespace" ? owning.map((kind) => gathering.list({ kind, namespace: scope.namespace })) : []),
   ]);
   const target = scope.kind === "namespace" ? { kind: "Namespace", namespace: "", name: scope.namespace } : null;
-  await Promise.all([pointedTo(gathering, target, now), warnedAbout(gathering)]);
+  await Promise.all([gatherFurtherFacts(gathering, target, now), gatherWarnedResources(gathering)]);
   return gathering.facts({ at: now, target });
 }
 
-const isOf = (pod: TroubledPod, { kind, namespace, name }: ObjectRef): boolean =>
+const isOf = (pod: UnhealthyPod, { kind, namespace, name }: ObjectRef): boolean =>
   pod.namespace === namespace && pod.workload === `${kind.kind}/${name}`;
 
 /** The caches are warm some seconds after a start. */
@@ -161,16 +161,16 @@ async function workload(gathering: Gathering, { kind, namespace, name }: ObjectR
   const live = await gathering.read({ kind: kind.kind, namespace: namespace ?? "", name });
   if (live === null) return;
   const pods = await podsOf(gathering, live);
-  await aroundPods(gathering, pods, now);
+  await gatherPodFacts(gathering, pods, now);
 }
 
-async function single(
+async function gatherPod(
   gathering: Gathering,
   { namespace, name }: { readonly namespace: string; readonly name: string },
   now: number,
 ): Promise<void> {
   const pod = await gathering.read({ kind: "Pod", namespace, name });
-  if (pod !== null) await Promise.all([aroundPods(gathering, [pod], now), above(gathering, [pod])]);
+  if (pod !== null) await Promise.all([gatherPodFacts(gathering, [pod], now), gatherOwners(gathering, [pod])]);
 }
 
 const around = [
@@ -183,7 +183,7 @@ const around = [
   "NetworkPolicy",
 ] as const satisfies readonly FactKind[];
 
-async function aroundNamespace(gathering: Gathering, namespace: string): Promise<void> {
+async function gatherNamespace(gathering: Gathering, namespace: string): Promise<void> {
   await Promise.all([
     ...around.map((kind) => gathering.list({ kind, namespace })),
     gathering.list({ kind: "Event", namespace, fieldSelector: "type=Warning" }),
@@ -198,7 +198,7 @@ async function eventsOf(gathering: Gathering, { kind, name }: ObjectRef): Promis
 }
 
 /** Reads the owners of the objects, up to the workload. */
-async function above(gathering: Gathering, objects: readonly KubeObject[]): Promise<void> {
+async function gatherOwners(gathering: Gathering, objects: readonly KubeObject[]): Promise<void> {
   const owners = objects.flatMap((object) =>
     listAt(object, "metadata", "ownerReferences").map((one) => ({
       ...{ kind: textAt(one, "kind"), name: textAt(one, "name") },
@@ -208,9 +208,9 @@ async function above(gathering: Gathering, objects: readonly KubeObject[]): Prom
   const unknown = new Map(owners.filter((one) => !gathering.has(one)).map((one) => [`${one.kind} ${one.name}`, one]));
   const read = await Promise.all(
     [...unknown.values()]
-      .slice(0, mostWorkloads)
+      .slice(0, maxWorkloads)
       .map(({ kind, ...place }) => (isFactKind(kind) ? gathering.read({ kind, ...place }) : null)),
   );
   const found = read.filter((one) => one !== null);
-  if (found.length > 0) await above(gathering, found);
+  if (found.length > 0) await gatherOwners(gathering, found);
 }

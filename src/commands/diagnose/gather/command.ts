@@ -2,13 +2,13 @@
 import type { Next } from "../finding.ts";
 import type { Named } from "../named.ts";
 
-export function typed({ kind, namespace, name }: Named, cluster: string): string {
+export function formatTarget({ kind, namespace, name }: Named, cluster: string): string {
   if (kind === "Cluster" && name === "") return `${cluster}:`;
   if (kind === "Namespace") return `${cluster}:${name}`;
   return `${cluster}:${namespace === "" ? "" : `${namespace}/`}${kind.toLowerCase()}/${name}`;
 }
 
 export function commandOf({ verb, on, words, flags }: Extract<Next, { kind: "run" }>, cluster: string): string {
-  const what = words === undefined ? typed(on, cluster) : `${words} --cluster ${cluster}`;
+  const what = words === undefined ? formatTarget(on, cluster) : `${words} --cluster ${cluster}`;
   return `${verb} ${what}${flags === undefined ? "" : ` ${flags}`}`;
 }

@@ -48,9 +48,9 @@ export const isFactKind = (kind: string): kind is FactKind => Object.hasOwn(apiV
 const earlier: Partial<Readonly<Record<FactKind, string>>> = { ExternalSecret: "external-secrets.io/v1beta1" };
 
 /** At most this many objects of a kind are read. A diagnosis has found what fails by then. */
-const most = 500;
+const maxPerKind = 500;
 
-export interface Wanted {
+export interface GatherQuery {
   readonly kind: FactKind;
   readonly namespace: string | null;
   readonly labelSelector?: string;
@@ -73,9 +73,9 @@ export class Gathering {
   readonly #late: Promise<"late">;
   readonly #over = new AbortController();
 
-  constructor(cluster: Cluster, clock: Clock, mostMs: number) {
+  constructor(cluster: Cluster, clock: Clock, timeoutMs: number) {
     this.#cluster = cluster;
-    this.#late = clock.wait(mostMs, this.#over.signal).then(() => "late");
+    this.#late = clock.wait(timeoutMs, this.#over.signal).then(() => "late");
   }
 
   add(objects: readonly KubeObject[]): void {
@@ -114,10 +114,10 @@ export class Gathering {
     return kinds?.some((one) => one.kind === kind) ?? false;
   }
 
-  async list({ kind, ...query }: Wanted): Promise<readonly KubeObject[]> {
+  async list({ kind, ...query }: GatherQuery): Promise<readonly KubeObject[]> {
     const found = await this.#inTime(plural(kind), async () => {
       const known = await this.#served(kind);
-      return isRefusal(known) ? known : await this.#cluster.shared.list({ ...query, kind: known, limit: most });
+      return isRefusal(known) ? known : await this.#cluster.shared.list({ ...query, kind: known, limit: maxPerKind });
     });
     if (found === null) return [];
     this.add(found.items);
@@ -183,10 +183,10 @@ export class Gathering {
   }
 
   /** Lists only names and table columns, for objects that are large or private. Empty if they may not be listed. */
-  async rows({ kind, ...query }: Wanted): Promise<KubeTable["rows"]> {
+  async rows({ kind, ...query }: GatherQuery): Promise<KubeTable["rows"]> {
     const found = await this.#inTime("", async () => {
       const known = await this.#served(kind);
-      return isRefusal(known) ? known : await this.#cluster.shared.table({ ...query, kind: known, limit: most });
+      return isRefusal(known) ? known : await this.#cluster.shared.table({ ...query, kind: known, limit: maxPerKind });
     });
     return found?.rows ?? [];
   }

@@ -5,16 +5,16 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { settingsUsedBy } from "../../cluster/workloads/settings-used.ts";
 import type { UsedChange } from "../facts.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
-import type { Read } from "./collect.ts";
+import type { ClusterFacts } from "./collect.ts";
 
 /** The changes are in memory. Only the check of what the person may list can need a call. */
-const mostMs = 1_000;
+const timeoutMs = 1_000;
 
 /** Returns nothing if the answer is late, because a diagnosis works without it. */
 export async function usedChanges(
   cluster: Cluster,
   clock: Clock,
-  { objects }: Pick<Read, "objects">,
+  { objects }: Pick<ClusterFacts, "objects">,
 ): Promise<readonly UsedChange[]> {
   const users = new Map<string, { readonly object: Named; readonly pods: Named[] }>();
   for (const pod of objects.filter(({ kind }) => kind === "Pod"))
@@ -28,7 +28,7 @@ export async function usedChanges(
   const over = new AbortController();
   const seen = await Promise.race([
     cluster.changes({ since: 0, namespace: null, about }),
-    clock.wait(mostMs, over.signal).then(() => null),
+    clock.wait(timeoutMs, over.signal).then(() => null),
   ]);
   over.abort();
   if (seen === null || isRefusal(seen)) return [];

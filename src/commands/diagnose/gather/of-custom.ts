@@ -5,18 +5,18 @@ import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { isCustomApi, isUnready } from "../custom.ts";
 import { keyOf } from "../named.ts";
 import { type Gathering, isFactKind } from "./gathering.ts";
-import { aroundPods } from "./of-pods.ts";
+import { gatherPodFacts } from "./of-pods.ts";
 import { podsOf } from "./pods-of.ts";
 
-const most = 10;
+const maxObjects = 10;
 
-export async function degradedRollouts(gathering: Gathering, namespace: string | null, now: number): Promise<void> {
+export async function gatherDegradedRollouts(gathering: Gathering, namespace: string | null, now: number): Promise<void> {
   const all = await gathering.list({ kind: "Rollout", namespace });
-  const degraded = all.filter((one) => rolloutState(one).phase === "Degraded").slice(0, most);
-  await Promise.all(degraded.map(async (one) => aroundPods(gathering, await podsOf(gathering, one), now)));
+  const degraded = all.filter((one) => rolloutState(one).phase === "Degraded").slice(0, maxObjects);
+  await Promise.all(degraded.map(async (one) => gatherPodFacts(gathering, await podsOf(gathering, one), now)));
 }
 
-export async function warnedAbout(gathering: Gathering): Promise<void> {
+export async function gatherWarnedResources(gathering: Gathering): Promise<void> {
   const named = gathering.all("Event").flatMap((event) => {
     const field = (name: string) => textAt(event, "involvedObject", name);
     const one = { kind: field("kind"), namespace: field("namespace"), name: field("name") };
@@ -25,7 +25,7 @@ export async function warnedAbout(gathering: Gathering): Promise<void> {
     const isWanted = isHere && isCustomApi(field("apiVersion")) && !isFactKind(one.kind);
     return isWanted ? [[keyOf(one), { ...one, apiVersion: field("apiVersion") }] as const] : [];
   });
-  const some = [...new Map(named).values()].slice(0, most);
+  const some = [...new Map(named).values()].slice(0, maxObjects);
   const read = await Promise.all(some.map((one) => gathering.peek(one.apiVersion, one)));
   gathering.add(read.filter((one) => one !== null).filter(isUnready));
 }

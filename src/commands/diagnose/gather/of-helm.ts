@@ -6,9 +6,9 @@ import { nameOf } from "../named.ts";
 import type { Gathering } from "./gathering.ts";
 
 /** A few releases are enough in a namespace that has many. */
-const most = 3;
+const maxReleases = 3;
 
-export async function helmReleases(gathering: Gathering): Promise<void> {
+export async function gatherHelmReleases(gathering: Gathering): Promise<void> {
   const managed = [...gathering.all("Deployment"), ...gathering.all("StatefulSet"), ...gathering.all("DaemonSet")];
   const releases = managed.map((one) => ({
     ...{ namespace: nameOf(one).namespace, name: textAt(one, "metadata", "annotations", releaseAnnotation) },
@@ -16,7 +16,7 @@ export async function helmReleases(gathering: Gathering): Promise<void> {
   const unique = new Map(
     releases.filter(({ name }) => name !== "").map((one) => [`${one.namespace} ${one.name}`, one]),
   );
-  await Promise.all([...unique.values()].slice(0, most).map((one) => helmRelease(gathering, one.namespace, one.name)));
+  await Promise.all([...unique.values()].slice(0, maxReleases).map((one) => helmRelease(gathering, one.namespace, one.name)));
 }
 
 async function helmRelease(gathering: Gathering, namespace: string, name: string): Promise<void> {

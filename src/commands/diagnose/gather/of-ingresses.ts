@@ -7,19 +7,19 @@ import { backendsOf, selects, templateLabels } from "../world.ts";
 import type { FactKind, Gathering } from "./gathering.ts";
 
 /** A few ingresses are enough in a namespace that has hundreds. */
-const most = 10;
+const maxIngresses = 10;
 
-export async function aroundIngresses(gathering: Gathering, target: Named | null, now: number): Promise<void> {
+export async function gatherIngressFacts(gathering: Gathering, target: Named | null, now: number): Promise<void> {
   const asked = gathering.all("Ingress").filter((ingress) => isAsked(gathering, ingress, target));
   const named = new Map(
-    asked.slice(0, most).flatMap((one) => namesIn(one).map((each) => [`${each.kind} ${each.name}`, each])),
+    asked.slice(0, maxIngresses).flatMap((one) => namesIn(one).map((each) => [`${each.kind} ${each.name}`, each])),
   );
   await Promise.all(
     [...named.values()].map((one) =>
       one.kind === "Secret" ? gathering.certificate(one) : gathering.has(one) ? null : gathering.read(one),
     ),
   );
-  await makers(gathering, now);
+  await gatherSecretSources(gathering, now);
 }
 
 /** When the target is a workload, only ingresses that lead to it matter. */
@@ -53,7 +53,7 @@ function namesIn(ingress: KubeObject): readonly (Named & { readonly kind: FactKi
 }
 
 /** cert-manager and External Secrets say why a Secret is not there. */
-async function makers(gathering: Gathering, now: number): Promise<void> {
+async function gatherSecretSources(gathering: Gathering, now: number): Promise<void> {
   const missing = gathering.absent.filter(({ kind }) => kind === "Secret").map(({ namespace }) => namespace);
   const expired = gathering.certificates.filter(({ notAfter }) => notAfter < now).map(({ secret }) => secret.namespace);
   const namespaces = [...new Set([...missing, ...expired])].slice(0, 3);

@@ -6,13 +6,13 @@ import { type Named, nameOf } from "../named.ts";
 import { sparkContainer } from "../spark/exits.ts";
 import { isUnsettled } from "../spark/runs.ts";
 import type { Gathering } from "./gathering.ts";
-import { aroundPods } from "./of-pods.ts";
+import { gatherPodFacts } from "./of-pods.ts";
 
-const mostRuns = 8;
+const maxRuns = 8;
 /** Stack traces and shutdown messages come between the cause and the end of Spark's log. */
 const logLines = 400;
 
-export async function aroundSpark(gathering: Gathering, target: Named | null, now: number): Promise<void> {
+export async function gatherSparkFacts(gathering: Gathering, target: Named | null, now: number): Promise<void> {
   const isSchedule = target?.kind === "ScheduledSparkApplication";
   if ((target === null || target.kind === "Namespace" || isSchedule) && (await gathering.serves("SparkApplication"))) {
     const namespace = target === null ? null : target.namespace || target.name;
@@ -25,12 +25,12 @@ export async function aroundSpark(gathering: Gathering, target: Named | null, no
     .all("SparkApplication")
     .filter((app) => isUnsettled(app) && (!isSchedule || scheduleOf(app) === target.name))
     .toSorted((a, b) => Number(hasFailed(b)) - Number(hasFailed(a)) || newestFirst(a, b));
-  if (runs.length > mostRuns)
-    gathering.leftOut.push(`Only ${mostRuns} of ${runs.length} Spark runs were looked at closely.`);
-  await Promise.all(runs.slice(0, mostRuns).map((app) => aroundRun(gathering, app, now)));
+  if (runs.length > maxRuns)
+    gathering.leftOut.push(`Only ${maxRuns} of ${runs.length} Spark runs were looked at closely.`);
+  await Promise.all(runs.slice(0, maxRuns).map((app) => gatherRunFacts(gathering, app, now)));
 }
 
-async function aroundRun(gathering: Gathering, app: KubeObject, now: number): Promise<void> {
+async function gatherRunFacts(gathering: Gathering, app: KubeObject, now: number): Promise<void> {
   const { namespace, name } = nameOf(app);
   const [pods] = await Promise.all([
     gathering.list({ kind: "Pod", namespace, labelSelector: `${appLabel}=${name}` }),
@@ -43,7 +43,7 @@ async function aroundRun(gathering: Gathering, app: KubeObject, now: number): Pr
   const waiting = pods.filter((pod) => textAt(pod, "status", "phase") === "Pending");
   const driver = pods.find((pod) => nameOf(pod).name === driverOf(app) && !waiting.includes(pod));
   await Promise.all([
-    aroundPods(gathering, waiting, now),
+    gatherPodFacts(gathering, waiting, now),
     driver && gathering.log(nameOf(driver), sparkContainer(driver)?.name ?? "", false, logLines),
   ]);
 }

@@ -29,11 +29,11 @@ export async function podsOf(gathering: Gathering, live: KubeObject): Promise<re
 }
 
 /** An ingress may name hundreds of services. */
-const mostServices = 10;
+const maxServices = 10;
 
 async function podsBehind(gathering: Gathering, ingress: KubeObject): Promise<readonly KubeObject[]> {
   const { namespace } = nameOf(ingress);
-  const names = backendsOf(ingress).slice(0, mostServices);
+  const names = backendsOf(ingress).slice(0, maxServices);
   const services = await Promise.all(names.map((name) => gathering.read({ kind: "Service", namespace, name })));
   const pods = await Promise.all(services.map((service) => (service === null ? [] : podsOf(gathering, service))));
   return pods.flat();

@@ -3,24 +3,24 @@
 import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../core/messages/message.ts";
 import { durationText } from "../../../core/verbs/params.ts";
-import { type Diagnosis, risksToTell } from "../diagnose.ts";
+import { type Diagnosis, risksToShow } from "../diagnose.ts";
 import type { Next } from "../finding.ts";
 import { keyOf, type Named } from "../named.ts";
 import type { Ranked } from "../rank.ts";
-import { commandOf, typed } from "./command.ts";
+import { commandOf, formatTarget } from "./command.ts";
 import { isFactKind } from "./gathering.ts";
 import { checksOf, checksTitle } from "./tell-apart.ts";
 
-interface Told {
+interface RenderOptions {
   readonly cluster: string;
   /** Shows all evidence, with its weights. */
   readonly isWhole: boolean;
 }
 
 /** How many causes are shown. Nobody reads more at night. */
-const shown = 3;
+const maxCausesShown = 3;
 
-export function render(diagnosis: Diagnosis, told: Told): Message {
+export function render(diagnosis: Diagnosis, told: RenderOptions): Message {
   const { causes, since, state, at } = diagnosis;
   const what = titleOf(diagnosis, told.cluster);
   if (state === "well") return well(diagnosis, told, what);
@@ -33,21 +33,21 @@ export function render(diagnosis: Diagnosis, told: Told): Message {
     },
     ...(state === "unsure" && causes.length > 1 ? [{ kind: "text" as const, text: ["Possible causes:"] }] : []),
     ...causes
-      .slice(0, told.isWhole ? 10 : shown)
+      .slice(0, told.isWhole ? 10 : maxCausesShown)
       .flatMap((cause, index) => causeParts(cause, index, { ...told, isTold: isNamed(diagnosis, cause) })),
     ...toTellApart(diagnosis, told),
     ...(told.isWhole ? [] : [{ kind: "buttons" as const, buttons: [howIKnow(diagnosis, told)] }]),
   ];
-  if (causes.length > shown && !told.isWhole)
+  if (causes.length > maxCausesShown && !told.isWhole)
     parts.push({
       kind: "small",
-      text: [`${causes.length - shown} more. All: `, code(`/ops ${again(diagnosis, told)}`)],
+      text: [`${causes.length - maxCausesShown} more. All: `, code(`/ops ${whyCommand(diagnosis, told)}`)],
     });
   parts.push(...others(diagnosis, told));
   return message(`${headline}${causes[0] === undefined ? "" : `: ${causes[0].says}`}`, parts);
 }
 
-function toTellApart(diagnosis: Diagnosis, { cluster }: Told): readonly Part[] {
+function toTellApart(diagnosis: Diagnosis, { cluster }: RenderOptions): readonly Part[] {
   const checks = checksOf(diagnosis, cluster);
   if (checks.length === 0) return [];
   return [
@@ -73,7 +73,7 @@ function toTellApart(diagnosis: Diagnosis, { cluster }: Told): readonly Part[] {
 const isNamed = (diagnosis: Diagnosis, { on }: Ranked): boolean =>
   failingOf(diagnosis) !== null || (diagnosis.target !== null && keyOf(diagnosis.target) === keyOf(on));
 
-function well(diagnosis: Diagnosis, told: Told, what: string): Message {
+function well(diagnosis: Diagnosis, told: RenderOptions, what: string): Message {
   const { rollout, risks, target } = diagnosis;
   // Somebody who asks why it is down must not read that it looks well.
   const isOff = risks.some(
@@ -93,7 +93,7 @@ function well(diagnosis: Diagnosis, told: Told, what: string): Message {
 function causeParts(
   cause: Ranked,
   index: number,
-  { isTold, ...told }: Told & { readonly isTold: boolean },
+  { isTold, ...told }: RenderOptions & { readonly isTold: boolean },
 ): readonly Part[] {
   const on = isTold || cause.says.includes(cause.on.name) ? [] : [bold(shortName(cause.on)), ": "];
   const says: Text = [`${index + 1}. `, ...on, on.length === 0 ? upper(cause.says) : cause.says];
@@ -110,11 +110,11 @@ function causeParts(
     ...(told.isWhole && harmed.length > 0
       ? [{ kind: "small" as const, text: [`Explains: ${harmed.join("; ")}.`] }]
       : []),
-    ...waysOut(cause, told.cluster),
+    ...nextStepParts(cause, told.cluster),
   ];
 }
 
-function waysOut({ next }: Ranked, cluster: string): readonly Part[] {
+function nextStepParts({ next }: Ranked, cluster: string): readonly Part[] {
   const buttons = next.flatMap((one) => buttonOf(one, cluster));
   return [
     ...next.flatMap((one): readonly Part[] =>
@@ -134,14 +134,14 @@ function buttonOf(next: Next, cluster: string): readonly Button[] {
   return [{ action: "run-command", label: next.label, value: commandOf(next, cluster) }];
 }
 
-function others(diagnosis: Diagnosis, { isWhole, cluster }: Told): readonly Part[] {
+function others(diagnosis: Diagnosis, { isWhole, cluster }: RenderOptions): readonly Part[] {
   const { unaffected, unread } = diagnosis;
-  const told = risksToTell(diagnosis, isWhole);
+  const told = risksToShow(diagnosis, isWhole);
   return [
     ...(unaffected.length === 0 ? [] : [{ kind: "small" as const, text: [`Not affected: ${unaffected.join(", ")}.`] }]),
     ...told.flatMap((risk): readonly Part[] => [
       { kind: "small", text: [`Worth a look: ${risk.says}.`] },
-      ...waysOut(risk, cluster),
+      ...nextStepParts(risk, cluster),
     ]),
     ...unread.map((one): Part => ({ kind: "small", text: [one] })),
   ];
@@ -178,10 +178,10 @@ function failingOf({ target, causes }: Diagnosis): string | null {
 
 const shortName = ({ namespace, name }: Named): string => (namespace === "" ? name : `${namespace}/${name}`);
 
-const howIKnow = (diagnosis: Diagnosis, told: Told): Button => ({
+const howIKnow = (diagnosis: Diagnosis, told: RenderOptions): Button => ({
   action: "run-command",
   label: "How I know",
-  value: again(diagnosis, told),
+  value: whyCommand(diagnosis, told),
 });
 
 const titleOf = ({ target }: Diagnosis, cluster: string): string =>
@@ -191,8 +191,8 @@ const titleOf = ({ target }: Diagnosis, cluster: string): string =>
       ? `${target.name} on ${cluster}`
       : `${target.namespace}/${target.name}`;
 
-function again({ target }: Diagnosis, { cluster }: Told): string {
-  return `diagnose ${target === null ? `${cluster}:` : typed(target, cluster)} --why`;
+function whyCommand({ target }: Diagnosis, { cluster }: RenderOptions): string {
+  return `diagnose ${target === null ? `${cluster}:` : formatTarget(target, cluster)} --why`;
 }
 
 /** Whole minutes: nobody compares seconds at night. */

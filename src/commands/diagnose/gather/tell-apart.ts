@@ -2,7 +2,7 @@
 import type { Diagnosis } from "../diagnose.ts";
 import type { Named } from "../named.ts";
 import type { Ranked } from "../rank.ts";
-import { commandOf, typed } from "./command.ts";
+import { commandOf, formatTarget } from "./command.ts";
 
 export interface Check {
   /** The position of the cause in the list, from 1. */
@@ -12,7 +12,7 @@ export interface Check {
   readonly command: string;
 }
 
-const most = 3;
+const maxChecks = 3;
 
 const questions: Readonly<Record<string, (name: string) => string>> = {
   logs: (name) => `Does the log of ${name} show errors since it began?`,
@@ -29,8 +29,8 @@ const withLogs = ["Deployment", "StatefulSet", "DaemonSet", "Job", "Pod"];
 export function checksOf({ state, causes }: Diagnosis, cluster: string): readonly Check[] {
   if (state !== "unsure") return [];
   const checks: Check[] = [];
-  for (const [index, cause] of causes.slice(0, most).entries()) {
-    const fresh = looksAt(cause, cluster).find(({ command }) => checks.every((one) => one.command !== command));
+  for (const [index, cause] of causes.slice(0, maxChecks).entries()) {
+    const fresh = candidateChecks(cause, cluster).find(({ command }) => checks.every((one) => one.command !== command));
     if (fresh !== undefined) checks.push({ number: index + 1, ...fresh });
   }
   return checks;
@@ -40,7 +40,7 @@ export const checksTitle = ({ causes }: Diagnosis): string =>
   causes.length > 1 ? "To tell them apart:" : "To confirm it:";
 
 /** What the cause itself offers to read comes first. */
-function looksAt({ cause, next, on: named }: Ranked, cluster: string): readonly Omit<Check, "number">[] {
+function candidateChecks({ cause, next, on: named }: Ranked, cluster: string): readonly Omit<Check, "number">[] {
   const look = (verb: string, { name }: Named, command: string) => {
     const question = questions[verb]?.(name || cluster);
     return question === undefined ? [] : [{ question, command }];
@@ -55,6 +55,6 @@ function looksAt({ cause, next, on: named }: Ranked, cluster: string): readonly 
   ];
   return [
     ...next.flatMap((one) => (one.kind === "run" ? look(one.verb, one.on, commandOf(one, cluster)) : [])),
-    ...usual.flatMap((verb) => look(verb, on, `${verb} ${typed(on, cluster)}`)),
+    ...usual.flatMap((verb) => look(verb, on, `${verb} ${formatTarget(on, cluster)}`)),
   ];
 }

@@ -7,7 +7,7 @@ import { isRefusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 
 /** Returns the same clusters, but without logs if a rule denies them for any part of the target. */
-export async function asPolicyLets(
+export async function withoutDeniedLogs(
   { clusters, policy }: Pick<Ports, "clusters" | "policy">,
   target: Target,
   person: Person,

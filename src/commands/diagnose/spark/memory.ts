@@ -1,12 +1,12 @@
 // Detects whether a Spark driver or executor ran out of heap or of overhead memory.
 // More heap does not help a pod that the kernel killed, and more overhead does not help a full heap.
-import { adviceFor, memoryFormula, type Short } from "../../../kubernetes/spark/advice.ts";
+import { adviceFor, memoryFormula, type MemoryShortage } from "../../../kubernetes/spark/advice.ts";
 import { hasFailed, type Role, runSpecOf } from "../../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../../kubernetes/spark/memory.ts";
 import { sizeOf } from "../../../kubernetes/spark/size.ts";
 import type { Evidence } from "../finding.ts";
 import type { Run } from "./runs.ts";
-import { offer, type Trouble } from "./sign.ts";
+import { sparkStep, type SparkProblem } from "./problem.ts";
 
 /** SparkExitCode.OOM */
 const jvmOutOfMemory = 52;
@@ -17,7 +17,7 @@ const otherFull = /OutOfMemoryError: (?:Metaspace|Direct buffer|Cannot reserve|u
 const ofTask = /Lost task|most recent failure/;
 const gaveUp = /ExecutorLostFailure|Max number of executor failures|FetchFailed/;
 
-export function memoryTrouble(run: Run): Trouble | null {
+export function memoryProblem(run: Run): SparkProblem | null {
   const { app, exit, log } = run;
   if (exit?.reason === "OOMKilled")
     return short(run, "driver", "overhead", { says: "The kernel killed the driver (OOMKilled).", weight: 90 });
@@ -28,7 +28,7 @@ export function memoryTrouble(run: Run): Trouble | null {
     });
   const lines = log.split("\n").filter((line) => heapFull.test(line));
   const own = lines.some((line) => line.startsWith("Exception in thread") && !ofTask.test(line));
-  const ofExecutors = own && hasFailed(app) ? null : executorTrouble(run, lines);
+  const ofExecutors = own && hasFailed(app) ? null : executorProblem(run, lines);
   const isOfDriver = own || (lines.length > 0 && !lines.some((line) => ofTask.test(line)));
   if (ofExecutors !== null || !hasFailed(app) || !isOfDriver) return ofExecutors;
   return short(run, "driver", "heap", {
@@ -37,7 +37,7 @@ export function memoryTrouble(run: Run): Trouble | null {
   });
 }
 
-function executorTrouble(run: Run, heapLines: readonly string[]): Trouble | null {
+function executorProblem(run: Run, heapLines: readonly string[]): SparkProblem | null {
   const { app, exits, log } = run;
   const killed =
     exits.filter(({ reason }) => reason === "OOMKilled").length ||
@@ -62,7 +62,7 @@ function executorTrouble(run: Run, heapLines: readonly string[]): Trouble | null
     : short(run, "executor", "heap", { says: `${those} ended with Java's OutOfMemoryError.`, weight: 90 });
 }
 
-function short({ app, pods }: Run, role: Role, part: Short, evidence: Evidence): Trouble {
+function short({ app, pods }: Run, role: Role, part: MemoryShortage, evidence: Evidence): SparkProblem {
   const size = sizeOf(runSpecOf(app))[role];
   const advice = adviceFor(role, part, size);
   const who = role === "driver" ? "The Spark driver needs" : "Spark executors need";
@@ -75,9 +75,9 @@ function short({ app, pods }: Run, role: Role, part: Short, evidence: Evidence):
       { says: `${role === "driver" ? "It" : "Each"} has ${memoryFormula(size)}. ${advice.formula}`, weight: 0 },
     ],
     next: [
-      offer(app, `Re-run with ${advice.amount} ${part}`, "rerun", advice.flags),
-      offer(app, "Sizing", "size"),
-      offer(app, "Driver log", "logs"),
+      sparkStep(app, `Re-run with ${advice.amount} ${part}`, "rerun", advice.flags),
+      sparkStep(app, "Sizing", "size"),
+      sparkStep(app, "Driver log", "logs"),
     ],
   };
 }

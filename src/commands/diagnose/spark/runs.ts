@@ -15,9 +15,9 @@ import {
   scheduleOf,
   stateOf,
 } from "../../../kubernetes/spark/application.ts";
-import { namedIn } from "../among-pods.ts";
+import { namedIn } from "../pod-groups.ts";
 import { keyOf, nameOf } from "../named.ts";
-import { isLongOver } from "../over.ts";
+import { isLongOver } from "../past-failures.ts";
 import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 import { executorExit, podExit, sparkContainer } from "./exits.ts";
@@ -50,7 +50,7 @@ export const isUnsettled = (app: KubeObject): boolean =>
  * False for a run that completed, is suspended, failed days ago or has a later run of its schedule. A failed run that
  * is the target always counts.
  */
-export function matters(world: World, app: KubeObject): boolean {
+export function isRelevantRun(world: World, app: KubeObject): boolean {
   if (!isUnsettled(app)) return false;
   if (!hasEnded(app) || (world.target !== null && keyOf(world.target) === keyOf(nameOf(app)))) return true;
   const schedule = world.get(namedIn(app, "ScheduledSparkApplication", scheduleOf(app)));

@@ -6,7 +6,7 @@ import type { FreezeScope } from "../../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 
-export interface ScopeWords {
+export interface FreezeScopeArgs {
   readonly places: readonly string[];
   readonly kinds: readonly string[];
   readonly verbs: readonly string[];
@@ -22,7 +22,7 @@ interface Place {
 export async function readScope(
   clusters: Clusters,
   catalogue: Catalogue,
-  words: ScopeWords,
+  words: FreezeScopeArgs,
 ): Promise<FreezeScope | Refusal> {
   const places: Place[] = [];
   for (const word of words.places) {
@@ -58,7 +58,7 @@ async function readPlace(clusters: Clusters, word: string): Promise<Place | Refu
   const found = isEnvironment
     ? { environment: wide, cluster: null, ...of }
     : { environment: null, cluster: wide, ...of };
-  return (await noSuchNamespace(clusters, found)) ?? found;
+  return (await checkNamespaceExists(clusters, found)) ?? found;
 }
 
 async function noSuchPlace(clusters: Clusters, wide: string): Promise<Refusal> {
@@ -84,7 +84,7 @@ async function environmentsWith(clusters: Clusters, namespace: string): Promise<
  * Refuses a mistyped namespace, which would freeze nothing. If a cluster does not answer, the name is accepted: the
  * outage may be the reason for the freeze.
  */
-async function noSuchNamespace(clusters: Clusters, place: Place): Promise<Refusal | null> {
+async function checkNamespaceExists(clusters: Clusters, place: Place): Promise<Refusal | null> {
   const { namespace } = place;
   if (namespace === null || namespace.includes("*")) return null;
   const concerned = clusters

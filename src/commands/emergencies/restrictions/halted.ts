@@ -19,6 +19,6 @@ export interface Halts {
   readonly agents: Halt | null;
 }
 
-export async function halts({ requests }: Pick<Ports, "requests">): Promise<Halts> {
+export async function readHalts({ requests }: Pick<Ports, "requests">): Promise<Halts> {
   return { halted: await requests.halted("halted"), agents: await requests.halted("agents-halted") };
 }

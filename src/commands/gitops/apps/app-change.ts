@@ -2,26 +2,26 @@
 
 import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { appKinds, appResources } from "../../../core/kube/app.ts";
+import { appKinds, appResources } from "../../../core/kube/gitops-app.ts";
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
 import type { Invocation } from "../../../core/records/plan.ts";
-import type { PlannedEnd } from "../../../core/records/timed.ts";
+import type { PlannedEnd } from "../../../core/records/temporary-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { durationText, readDuration, target } from "../../../core/verbs/params.ts";
 import { appTitle, isArgo, isSuspended, suspension, syncsByItself } from "../../../kubernetes/gitops/app.ts";
-import { controllerOf } from "../../../kubernetes/gitops/claims.ts";
+import { controllerOf } from "../../../kubernetes/gitops/claimed-owners.ts";
 import {
   type Children,
   deployedBy,
   deployedThrough,
-  destinationWords,
+  formatAppDestination,
   formatChildren,
 } from "../../../kubernetes/gitops/deployed.ts";
 import { clusterOf, type Live, readLive } from "../../../kubernetes/live/live.ts";
-import { readIfPossible, sourceWords } from "../../../kubernetes/live/owners.ts";
+import { readIfPossible, readSourceText } from "../../../kubernetes/live/owners.ts";
 import { readChildren } from "./children.ts";
 
 export const appParam = target({
@@ -30,14 +30,14 @@ export const appParam = target({
   summary: "the Application, Kustomization or HelmRelease",
 });
 
-export const onApps = (...verbs: readonly string[]): readonly AccessRule[] =>
+export const appAccessRules = (...verbs: readonly string[]): readonly AccessRule[] =>
   Object.values(appKinds).map((kind) => ({ ...kind, verbs }));
 
-const [shortestMs, longestMs] = [60_000, 7 * 86_400_000];
+const [minSuspensionMs, maxSuspensionMs] = [60_000, 7 * 86_400_000];
 
 export function readLength(text: string): number | Refusal {
   const ms = readDuration(text);
-  if (isRefusal(ms) || (ms >= shortestMs && ms <= longestMs)) return ms;
+  if (isRefusal(ms) || (ms >= minSuspensionMs && ms <= maxSuspensionMs)) return ms;
   return refuse("over-limit", `A suspension lasts from 1m to 7d, not ${text}.`, "Example: `/ops suspend APP for 1h`");
 }
 
@@ -59,7 +59,7 @@ export async function readApp(clusters: Clusters, ref: ObjectRef): Promise<App |
   const [generator, children, source] = await Promise.all([
     textAt(parent, "kind") === kind ? readIfPossible(cluster, set) : null,
     readChildren(cluster, live),
-    isArgo(live.object) ? null : sourceWords(cluster, live),
+    isArgo(live.object) ? null : readSourceText(cluster, live),
   ]);
   return { ...live, generator, children, source };
 }
@@ -92,10 +92,10 @@ export const fieldPatch = (path: readonly string[], value: Json): JsonObject =>
 /** `apply` can make the same change to an app, so its policy rules apply too. */
 export const asApply = ({ ref }: Live): Invocation => ({ verb: "apply", args: { cluster: ref.cluster } });
 
-export const appSpoken = ({ object, ref }: Live): string => `${appTitle(object)} on ${ref.cluster}`;
+export const formatApp = ({ object, ref }: Live): string => `${appTitle(object)} on ${ref.cluster}`;
 
 export const deploysNote = ({ object, children }: App): string =>
-  `It deploys to ${destinationWords(object)}. ${formatChildren(children)}`.trim();
+  `It deploys to ${formatAppDestination(object)}. ${formatChildren(children)}`.trim();
 
 export const endNote = ({ afterMs }: PlannedEnd): string =>
   `After ${durationText(afterMs)} it syncs by itself again, also during a halt or a freeze. Update the source before then to keep your change.`;

@@ -6,13 +6,13 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { PastChange } from "../../../core/ports/past-changes.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import { appTitle, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import type { App } from "./app-change.ts";
 import { syncedRevisions } from "./argo-sync.ts";
 
 /** Refuses a request that waited if somebody synced the app to its revision in the meantime. */
-export function whySyncedSince({ object, ref }: App, to: string | undefined, asking: Asking): Refusal | null {
+export function checkSyncedSince({ object, ref }: App, to: string | undefined, asking: CommandContext): Refusal | null {
   const last = listAt(object, "status", "history").at(-1);
   // Argo CD keeps whole seconds.
   const isNewer = Date.parse(textAt(last, "deployedAt")) + 1_000 > asking.requestedAt;

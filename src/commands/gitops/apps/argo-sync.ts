@@ -6,15 +6,15 @@ import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.
 import { exactName, fullName, requestAnnotation } from "../../../core/kube/kube.ts";
 import type { Draft, Invocation, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import { durationText } from "../../../core/verbs/params.ts";
 import { appTitle, isSyncing, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
-import { deployedBy, destinationWords } from "../../../kubernetes/gitops/deployed.ts";
+import { deployedBy, formatAppDestination } from "../../../kubernetes/gitops/deployed.ts";
 import { argoSync } from "../../../kubernetes/judges/gitops.ts";
 import {
   type App,
   appPatch,
-  appSpoken,
+  formatApp,
   asApply,
   boundToSource,
   deploysNote,
@@ -35,7 +35,7 @@ export const syncedRevisions = (app: JsonObject): readonly string[] =>
     .map((one) => textAt(one, "revision"))
     .filter((one) => one !== "");
 
-export function argoDraft(app: App & { readonly windows: Windows }, wanted: Wanted, asking: Asking): Draft | Refusal {
+export function argoDraft(app: App & { readonly windows: Windows }, wanted: Wanted, asking: CommandContext): Draft | Refusal {
   const { object, ref } = app;
   const name = fullName(ref);
   // The patch would replace a waiting operation.
@@ -67,10 +67,10 @@ export function argoDraft(app: App & { readonly windows: Windows }, wanted: Want
   ];
   const says = "Its source still names another revision, and the next sync deploys that again.";
   return draft({
-    title: `Sync ${appSpoken(app)} to ${shortRevision(revisions.join(", "))}${end === null ? "" : ` and suspend it for ${durationText(end.afterMs)}`}`,
+    title: `Sync ${formatApp(app)} to ${shortRevision(revisions.join(", "))}${end === null ? "" : ` and suspend it for ${durationText(end.afterMs)}`}`,
     changes: [boundToSource(appPatch(app, body, deployedBy(object, isUnseen ? "anything" : "listed")), app, "sync")],
     goals: [
-      { kind: "status", object: ref, judge: argoSync.name, expected: { token, deploysTo: destinationWords(object) } },
+      { kind: "status", object: ref, judge: argoSync.name, expected: { token, deploysTo: formatAppDestination(object) } },
     ],
     undo: undoOf(app, revision),
     notes: [

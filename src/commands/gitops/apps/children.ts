@@ -1,6 +1,6 @@
 // Reads the child apps that a GitOps app deploys, to any depth, with the person's own rights.
 
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { type ChildName, type Children, childrenOf, isRemote } from "../../../kubernetes/gitops/deployed.ts";
@@ -26,7 +26,7 @@ export async function readChildren(cluster: Cluster, { object, ref }: Live): Pro
       .filter((one) => !isRemote(one))
       .flatMap(childrenOf)
       .filter(isNew);
-    const found = await severalAtOnce(wanted.slice(0, maxChildren - apps.length), atOnce, (child) =>
+    const found = await mapConcurrently(wanted.slice(0, maxChildren - apps.length), atOnce, (child) =>
       readIfPossible(cluster, child),
     );
     unread.push(...wanted.filter((_, index) => !found[index]).map(keyOf));

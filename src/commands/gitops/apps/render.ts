@@ -1,7 +1,7 @@
 // Renders GitOps apps: a list with the worst first, or the details of one app.
 
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
-import { type AppRow, appStates } from "../../../core/kube/app.ts";
+import { type AppRow, appStates } from "../../../core/kube/gitops-app.ts";
 import { fullName, type Locator } from "../../../core/kube/kube.ts";
 import {
   type Button,
@@ -21,7 +21,7 @@ import {
   shortRevision,
   syncsByItself,
 } from "../../../kubernetes/gitops/app.ts";
-import { type Children, destinationWords, formatChildren } from "../../../kubernetes/gitops/deployed.ts";
+import { type Children, formatAppDestination, formatChildren } from "../../../kubernetes/gitops/deployed.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { syncedRevisions } from "./argo-sync.ts";
 import { formatWindows, type Windows } from "./windows.ts";
@@ -32,7 +32,7 @@ export interface AppList {
   readonly gaps: readonly string[];
 }
 
-const mostShown = 20;
+const maxShown = 20;
 const icons = {
   failing: "stop",
   "out of sync": "warn",
@@ -55,8 +55,8 @@ export function listMessage(lists: readonly AppList[]): Message {
   const counts = groups.filter(({ found }) => found.length > 0).map(({ state, found }) => `${found.length} ${state}`);
   const summary = `Apps${gaps.length > 0 ? " (incomplete)" : ""}: ${counts.join(", ") || "no Argo CD or Flux apps found"}`;
   const rows = groups
-    .flatMap(({ found }) => found.slice(0, mostShown))
-    .slice(0, mostShown)
+    .flatMap(({ found }) => found.slice(0, maxShown))
+    .slice(0, maxShown)
     .map(({ of, row }) => [rowPart(`${row.namespace}/${row.name} on ${of.cluster}`, row)]);
   return message(summary, [
     { kind: "heading", text: summary },
@@ -65,7 +65,7 @@ export function listMessage(lists: readonly AppList[]): Message {
   ]);
 }
 
-function driftWords(app: JsonObject): string {
+function formatDriftHandling(app: JsonObject): string {
   if (isSuspended(app)) return "stay while it is suspended";
   if (isArgo(app)) return healsItself(app) ? "are reverted by self-heal" : "stay until the next sync";
   const corrects = app.kind !== "HelmRelease" || textAt(app, "spec", "driftDetection", "mode") === "enabled";
@@ -83,10 +83,10 @@ export function appParts({ app: { object, ref }, source, children, windows }: Ap
   const comparedAt = Date.parse(textAt(object, "status", "reconciledAt"));
   const facts = {
     Source: source,
-    "Deploys to": destinationWords(object),
+    "Deploys to": formatAppDestination(object),
     "Child apps": children ? formatChildren(children) : "",
     "Sync windows": windows ? formatWindows(windows) : "",
-    "Manual changes": driftWords(object),
+    "Manual changes": formatDriftHandling(object),
     "Last syncs, newest first": shortRevision(syncedRevisions(object).slice(-10).reverse().join(", ")),
     "Last compared": Number.isNaN(comparedAt) ? "" : time(comparedAt),
   };

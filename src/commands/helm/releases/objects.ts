@@ -1,6 +1,6 @@
 // Previews what Helm would do to each object of a release, by comparing with the live objects.
 
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type Call, fullName, type KubeObject, labelsOf, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
@@ -9,7 +9,7 @@ import { mergedValues } from "../../../kubernetes/helm-values.ts";
 import { locate } from "../../cluster/manifests/apply-object.ts";
 import type { FoundRelease } from "./release.ts";
 
-export interface Touched {
+export interface TouchedObject {
   readonly change: PreviewedChange;
   /** The live object's labels, so that rules on labels added by hand apply too. */
   readonly liveLabels: Readonly<Record<string, string>> | null;
@@ -23,7 +23,7 @@ interface Pair {
 
 type Sides = Readonly<Record<"old" | "next", readonly KubeObject[]>>;
 
-export async function touchedBy(found: FoundRelease, sides: Sides): Promise<readonly Touched[] | Refusal> {
+export async function touchedBy(found: FoundRelease, sides: Sides): Promise<readonly TouchedObject[] | Refusal> {
   const pairs = new Map<string, Pair>();
   for (const side of ["old", "next"] as const)
     for (const content of sides[side]) {
@@ -31,8 +31,8 @@ export async function touchedBy(found: FoundRelease, sides: Sides): Promise<read
       if (isRefusal(object)) return object;
       pairs.set(fullName(object), { ...pairs.get(fullName(object)), object, [side]: content });
     }
-  const all = await severalAtOnce([...pairs.values()], 8, (pair) => touched(found, pair));
-  return all.find(isRefusal) ?? all.filter((one): one is Touched => one !== null);
+  const all = await mapConcurrently([...pairs.values()], 8, (pair) => touched(found, pair));
+  return all.find(isRefusal) ?? all.filter((one): one is TouchedObject => one !== null);
 }
 
 export async function refOf({ cluster, newest }: FoundRelease, content: KubeObject): Promise<ObjectRef | Refusal> {
@@ -40,7 +40,7 @@ export async function refOf({ cluster, newest }: FoundRelease, content: KubeObje
   return isRefusal(place) ? place : { ...place, uid: "" };
 }
 
-async function touched({ cluster }: FoundRelease, { object, old, next }: Pair): Promise<Touched | null | Refusal> {
+async function touched({ cluster }: FoundRelease, { object, old, next }: Pair): Promise<TouchedObject | null | Refusal> {
   const live = await cluster.read(object);
   if (isRefusal(live)) return live;
   if (live === null) return next === undefined ? null : { change: changeOf(object, null, next), liveLabels: null };

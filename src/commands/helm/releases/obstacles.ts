@@ -6,7 +6,7 @@ import { isPending } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { type FoundRelease, revisionOf } from "./release.ts";
 
-export function whyPending(found: FoundRelease): Refusal | null {
+export function checkNotPending(found: FoundRelease): Refusal | null {
   const { newest, title, words } = found;
   const { name, namespace, revision, status, createdAt } = newest;
   if (!isPending(status)) return null;
@@ -28,7 +28,7 @@ function whoLeft({ request, requester, manager }: RevisionHead): string {
 }
 
 /** Flux's helm-controller labels every object before Helm stores the manifest. */
-export function whyFlux({ title, cluster, newest }: FoundRelease, { objects }: ReleaseContent): Refusal | null {
+export function checkNotOwnedByFlux({ title, cluster, newest }: FoundRelease, { objects }: ReleaseContent): Refusal | null {
   const labels = objects.map(labelsOf).find((one) => "helm.toolkit.fluxcd.io/name" in one);
   if (labels === undefined) return null;
   const name = labels["helm.toolkit.fluxcd.io/name"];

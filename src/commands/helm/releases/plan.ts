@@ -2,7 +2,7 @@
 
 import { draft } from "../../../changes/drafts/change.ts";
 import { rolloutOf } from "../../../changes/drafts/rollout.ts";
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { ReleaseContent } from "../../../core/ports/helm.ts";
@@ -12,8 +12,8 @@ import type { Draft, Goal, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
-import { changeOf, refOf, type Touched, touchedBy } from "./objects.ts";
-import { whyFlux, whyPending } from "./obstacles.ts";
+import { changeOf, refOf, type TouchedObject, touchedBy } from "./objects.ts";
+import { checkNotOwnedByFlux, checkNotPending } from "./obstacles.ts";
 import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, secretOf } from "./release.ts";
 import { placesTouched, sameAs } from "./same-as.ts";
 
@@ -22,19 +22,19 @@ export const helmAccess: readonly AccessRule[] = [
   { listed: true, verbs: ["get", "list", "watch", "create", "update", "patch", "delete"] },
 ];
 
-export interface Changeable extends FoundRelease {
+export interface ChangeableRelease extends FoundRelease {
   readonly current: ReleaseContent;
 }
 
-export async function findChangeable(ports: HelmPorts, args: ReleaseArgs): Promise<Changeable | Refusal> {
+export async function findChangeable(ports: HelmPorts, args: ReleaseArgs): Promise<ChangeableRelease | Refusal> {
   const found = await findRelease(ports, args);
   if (isRefusal(found)) return found;
-  const current = whyPending(found) ?? (await found.helm.content(found.newest));
+  const current = checkNotPending(found) ?? (await found.helm.content(found.newest));
   if (isRefusal(current)) return current;
-  return whyFlux(found, current) ?? found.helm.whyNoProgram() ?? { ...found, current };
+  return checkNotOwnedByFlux(found, current) ?? found.helm.checkProgram() ?? { ...found, current };
 }
 
-export function whyNotDeployed({ newest, title, words }: FoundRelease): Refusal | null {
+export function checkDeployed({ newest, title, words }: FoundRelease): Refusal | null {
   if (newest.status === "deployed") return null;
   const says = `Revision ${newest.revision} of ${title} is ${newest.status}, not deployed.`;
   return refuse("unsupported-strategy", says, `Roll it back first: \`/ops helm rollback ${words}\``);
@@ -45,7 +45,7 @@ interface Wanted extends Pick<ReleaseChange, "action" | "base" | "set" | "number
   readonly title: string;
 }
 
-export async function planRelease(found: Changeable, wanted: Wanted): Promise<Draft | Refusal> {
+export async function planRelease(found: ChangeableRelease, wanted: Wanted): Promise<Draft | Refusal> {
   const { action, next, title } = wanted;
   const all = action === "test" ? [] : await touchedBy(found, { old: found.current.objects, next: next.objects });
   if (isRefusal(all)) return all;
@@ -55,7 +55,7 @@ export async function planRelease(found: Changeable, wanted: Wanted): Promise<Dr
   const secret = await secretOf(found.cluster, { ...change, revision: revisionAfter(change) });
   if (isRefusal(secret)) return secret;
   const objects = all.map((one) => one.change);
-  const lacking = await lackingRight(found, { secret, objects, hooks });
+  const lacking = await checkRights(found, { secret, objects, hooks });
   if (lacking !== null) return lacking;
   const rollouts = objects.flatMap(({ object, after }) =>
     after !== null && rollsOut(object) ? [rolloutOf(after, object)] : [],
@@ -92,7 +92,7 @@ async function hooksOf(found: FoundRelease, { action, next }: Wanted): Promise<H
 function releaseChange(
   { cluster: { info }, newest, helm }: FoundRelease,
   { action, base, set, numberTypes, next }: Wanted,
-  { all, hooks }: { readonly all: readonly Touched[]; readonly hooks: Hooks },
+  { all, hooks }: { readonly all: readonly TouchedObject[]; readonly hooks: Hooks },
 ): ReleaseChange {
   const { name, namespace, revision, uid } = newest;
   const { name: cluster, environment } = info;
@@ -118,7 +118,7 @@ function releaseChange(
 }
 
 /** Checks all rights in advance. Helm would find a missing one halfway, and leave a failed release. */
-async function lackingRight(
+async function checkRights(
   { cluster }: FoundRelease,
   {
     secret,
@@ -129,7 +129,7 @@ async function lackingRight(
   const removals = hooks.map(({ object }) => changeOf(object, {}, null));
   const storing = { ...changeOf(secret, null, {}).call, method: "PUT" } as const;
   const calls = [storing, ...[...objects, ...hooks, ...removals].map(({ call }) => call)];
-  return (await severalAtOnce(calls, 8, (call) => cluster.mayWrite(call))).find(isRefusal) ?? null;
+  return (await mapConcurrently(calls, 8, (call) => cluster.mayWrite(call))).find(isRefusal) ?? null;
 }
 
 function hookRisk({ object, events }: Hooks[number]): RiskFact {

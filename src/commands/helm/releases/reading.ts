@@ -1,19 +1,19 @@
 // Shared code of the Helm read verbs: policy checks on release Secrets, and long text as a file.
 
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { type Message, message, type Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
-import { clusterFor, scopeIn } from "../../../kubernetes/live/place.ts";
+import { clusterFor, scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, secretOf } from "./release.ts";
 
 export const readNeeds = ["clusters", "manifests", "checks"] as const;
 type ReadPorts = HelmPorts & Pick<Ports, "checks">;
 
-export function whyNoSecrets({ checks }: ReadPorts, cluster: Cluster, namespace: string | null): Refusal | null {
+export function checkSecretAccess({ checks }: ReadPorts, cluster: Cluster, namespace: string | null): Refusal | null {
   return deniedBy(checks.denies("get", [scopeIn(cluster, namespace)], { kind: "secrets" }));
 }
 
@@ -26,7 +26,7 @@ function deniedBy(why: string | null): Refusal | null {
 /** Without -n: `default` if it has the release, as with Helm; else the only namespace in which `helm list` shows it. */
 async function namespaceOf(ports: ReadPorts, args: ReleaseArgs): Promise<string | undefined | Refusal> {
   const cluster = clusterFor(ports.clusters, args.cluster);
-  if (args.namespace !== undefined || isRefusal(cluster) || whyNoSecrets(ports, cluster, null) !== null)
+  if (args.namespace !== undefined || isRefusal(cluster) || checkSecretAccess(ports, cluster, null) !== null)
     return args.namespace;
   if (ports.checks.denies("helm list", [scopeIn(cluster, null)]) !== null) return undefined;
   const all = await (await cluster.helm(ports.manifests)).releases(null);
@@ -60,12 +60,12 @@ export async function findReadable(ports: ReadPorts, args: ReleaseArgs): Promise
   const object = await secretOf(found.cluster, found.newest);
   if (isRefusal(object)) return object;
   const denied = deniedBy(ports.checks.denies("describe", [{ kind: "object", object }]));
-  return denied ?? whyNoSecrets(ports, found.cluster, object.namespace) ?? found;
+  return denied ?? checkSecretAccess(ports, found.cluster, object.namespace) ?? found;
 }
 
 /** Two at a time, since each may unpack to 16 MB. One damaged revision does not hide the others. */
 export function summariesOf(helm: Helm, heads: readonly RevisionHead[]) {
-  return severalAtOnce(heads, 2, async (head) => {
+  return mapConcurrently(heads, 2, async (head) => {
     const summary = await helm.summary(head);
     return isRefusal(summary) ? { chart: "(unreadable)", appVersion: "", description: "" } : summary;
   });

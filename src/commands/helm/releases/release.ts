@@ -4,10 +4,10 @@ import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import type { Ports } from "../../../core/ports/index.ts";
-import { releaseSecretName, releaseWords } from "../../../core/records/helm.ts";
+import { releaseSecretName, formatReleaseArgs } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { type ArgsOf, flag, flagOf, wholeNumber, wordOf } from "../../../core/verbs/params.ts";
-import { clusterFor } from "../../../kubernetes/live/place.ts";
+import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
 
 /** Release and namespace names go into a label selector, a path and Helm's arguments. */
 const readName = (text: string): string | Refusal =>
@@ -52,7 +52,7 @@ export async function findRelease(ports: HelmPorts, args: ReleaseArgs): Promise<
   if (isRefusal(history)) return history;
   const title = `Helm release ${release.name} in ${release.namespace} on ${release.cluster}`;
   const [newest] = history;
-  if (newest !== undefined) return { cluster, helm, newest, history, title, words: releaseWords(release) };
+  if (newest !== undefined) return { cluster, helm, newest, history, title, words: formatReleaseArgs(release) };
   return refuse(
     "no-such-target",
     `There is no ${title}.`,

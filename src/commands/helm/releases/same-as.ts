@@ -7,16 +7,16 @@ import type { Place } from "../../../core/policy/policy.ts";
 import type { ReleaseChange, SameAs } from "../../../core/records/helm.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
-import type { Touched } from "./objects.ts";
+import type { TouchedObject } from "./objects.ts";
 
-export function placesTouched({ change, liveLabels }: Touched, environment: string): readonly Place[] {
+export function placesTouched({ change, liveLabels }: TouchedObject, environment: string): readonly Place[] {
   const states = liveLabels === null ? [change] : [change, { ...change, labels: liveLabels }];
   return states.flatMap((state) => placesOfChange(state, environment));
 }
 
 export function sameAs(
   action: ReleaseChange["action"],
-  changed: readonly Touched[],
+  changed: readonly TouchedObject[],
   environment: string,
 ): readonly SameAs[] {
   return changed.flatMap((one) => {
@@ -45,15 +45,15 @@ function argsFor(verb: string, { object, before, after }: PreviewedChange): Same
   if (verb === "set image")
     return {
       target,
-      images: imageWords(after)
-        .filter((one) => !imageWords(before).includes(one))
+      images: imageArgs(after)
+        .filter((one) => !imageArgs(before).includes(one))
         .join(" "),
     };
   return verb === "scale" ? { target, replicas: String(numberAt(after, 1, "spec", "replicas")) } : { target };
 }
 
 /** As they are typed after `set image`. */
-function imageWords(workload: Json): readonly string[] {
+function imageArgs(workload: Json): readonly string[] {
   return ["initContainers", "containers"]
     .flatMap((list) => listAt(workload, "spec", "template", "spec", list))
     .map((one) => `${textAt(one, "name")}=${textAt(one, "image")}`);

@@ -9,7 +9,7 @@ import type { EngineServer } from "../../../core/ports/systems.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 
 /** The load, or a sentence that says why it is unknown. */
-export type Seen = Load | string;
+export type LoadOrReason = Load | string;
 
 export function runsOn({ cluster, engine: { workers } }: EngineServer, object: Locator): boolean {
   const isThere = cluster === object.cluster && workers.namespace === object.namespace;
@@ -17,7 +17,7 @@ export function runsOn({ cluster, engine: { workers } }: EngineServer, object: L
 }
 
 /** The engine is asked only for those who may use `queries` there. */
-export async function loadFor(policy: PolicyView, server: EngineServer, person: Person): Promise<Seen> {
+export async function loadFor(policy: PolicyView, server: EngineServer, person: Person): Promise<LoadOrReason> {
   const { name: instance, cluster, engine } = server;
   const question = await policy.suppose(
     { verb: "queries", target: { kind: "cluster", cluster }, args: { instance, cluster }, gains: null },

@@ -1,6 +1,6 @@
 // Renders query clusters: the verdict first, then size, load and cost, then a button for the next step.
 
-import { saidText } from "../../../changes/render/request.ts";
+import { sentenceText } from "../../../changes/render/request.ts";
 import type { Prices } from "../../../core/config/prices.ts";
 import { numberAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
@@ -12,17 +12,17 @@ import { counted } from "../../../core/text/plural.ts";
 import { durationText } from "../../../core/verbs/params.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { costOf, requestedByPod } from "./cost.ts";
-import type { Seen } from "./engine.ts";
+import type { LoadOrReason } from "./engine.ts";
 import { type Size, type Verdict, verdictOn } from "./verdict.ts";
 
 export interface QueryCluster {
   readonly server: EngineServer;
   readonly live: Live | Refusal;
-  readonly load: Seen;
+  readonly load: LoadOrReason;
   readonly prices: Prices | null;
 }
 
-interface Told {
+interface VerdictText {
   readonly icon: Icon;
   /** Follows the cluster's name. */
   readonly is: string;
@@ -39,20 +39,20 @@ export function render(clusters: readonly QueryCluster[]): Message {
 function rowOf({ server, live, load, prices }: QueryCluster) {
   const { engine, cluster } = server;
   const name = `${engine.workers.namespace}/${engine.workers.name}`;
-  const headed = ({ icon, is }: Told, pieces: readonly Piece[]) => {
+  const headed = ({ icon, is }: VerdictText, pieces: readonly Piece[]) => {
     const head: Piece = { kind: "text", icon, text: [bold(`${name} ${is}`), ` (${engine.product} on ${cluster})`] };
     return { icon, line: `${name} ${is}`, row: [head, ...pieces] };
   };
   if (isRefusal(live))
-    return headed({ icon: "warn", is: "can't be read" }, [{ kind: "text", text: saidText(live.message) }]);
+    return headed({ icon: "warn", is: "can't be read" }, [{ kind: "text", text: sentenceText(live.message) }]);
   const size = {
     wanted: numberAt(live.object, 1, "spec", "replicas"),
     ready: numberAt(live.object, 0, "status", "readyReplicas"),
   };
-  const told: Told =
+  const told: VerdictText =
     typeof load === "string"
       ? { icon: "info", is: `has ${counted(size.wanted, "worker")}` }
-      : toldOf(verdictOn(size, load, engine.acceptableWaitMs), typedName(live.ref), size);
+      : describeVerdict(verdictOn(size, load, engine.acceptableWaitMs), typedName(live.ref), size);
   const lines = [
     `Workers: ${size.ready} of ${size.wanted} ready`,
     ...(typeof load === "string" ? [load] : loadLines(load, size.ready * requestedByPod(live.object).memoryBytes)),
@@ -79,7 +79,7 @@ function loadLines({ running, queued, longestWaitMs, memoryBytes }: Load, reques
 
 const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
 
-function toldOf(verdict: Verdict, target: string, { wanted, ready }: Size): Told {
+function describeVerdict(verdict: Verdict, target: string, { wanted, ready }: Size): VerdictText {
   switch (verdict.kind) {
     case "keeps-up":
       return { icon: "ok", is: "keeps up" };

@@ -15,7 +15,7 @@ export type Verdict =
   | { readonly kind: "too-small"; readonly to: number; readonly why: string };
 
 /** A burst of queries must not put a huge cluster one tap away. */
-const mostGrowth = 4;
+const maxGrowthFactor = 4;
 
 export function verdictOn({ wanted, ready }: Size, load: Load, acceptableWaitMs: number): Verdict {
   const { running, queued } = load;
@@ -25,8 +25,8 @@ export function verdictOn({ wanted, ready }: Size, load: Load, acceptableWaitMs:
   if (queued === 0 || load.longestWaitMs <= acceptableWaitMs) return { kind: "keeps-up" };
   if (running === 0) return { kind: "held-back" };
   const enough = Math.ceil((wanted * (running + queued)) / running);
-  const to = Math.min(enough, wanted * mostGrowth);
-  const limit = to < enough ? ` (the bot suggests at most ${mostGrowth} times the size)` : "";
+  const to = Math.min(enough, wanted * maxGrowthFactor);
+  const limit = to < enough ? ` (the bot suggests at most ${maxGrowthFactor} times the size)` : "";
   return {
     kind: "too-small",
     to,

@@ -1,10 +1,10 @@
 // Adapts the plans of `pause` and `resume` to an Argo Rollout.
 
-import { goalOf, whyNotAsApproved } from "../../../changes/drafts/argo-rollout.ts";
+import { goalOf, checkAsApproved } from "../../../changes/drafts/argo-rollout.ts";
 import { mergePatchWhile } from "../../../changes/drafts/change.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
@@ -15,10 +15,10 @@ export function pauseRollout(live: Live, usual: Draft): Draft {
   return { ...usual, changes, notes, goals: [goalOf(live, { after: "pause", hash: "" })] };
 }
 
-export function resumeRollout(live: Live, usual: Draft, asking: Asking): Draft | Refusal {
+export function resumeRollout(live: Live, usual: Draft, asking: CommandContext): Draft | Refusal {
   const { hash, isAborted } = rolloutState(live.object);
   return (
-    whyNotAsApproved(live, asking) ?? {
+    checkAsApproved(live, asking) ?? {
       ...usual,
       changes: [mergePatchWhile(live, { spec: { paused: false } }, ["currentPodHash"])],
       goals: [goalOf(live, { after: isAborted ? "abort" : "resume", hash })],

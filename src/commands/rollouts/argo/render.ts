@@ -6,8 +6,8 @@ import {
   analysisLines,
   type RolloutState,
   rolloutState,
-  standingWords,
-  stepWords,
+  formatRolloutState,
+  formatRolloutStep,
 } from "../../../kubernetes/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
@@ -25,7 +25,7 @@ const icons = {
   healthy: "ok",
 } as const;
 const order = Object.keys(icons);
-const mostRows = 20;
+const maxRows = 20;
 
 /** Drops the pod template and managed fields, which make up most of a long list. */
 export function shownPart(object: KubeObject): KubeObject {
@@ -37,8 +37,8 @@ export function shownPart(object: KubeObject): KubeObject {
 export function render({ items, gaps }: Found): Message {
   const all = items
     .map((live) => ({ live, state: rolloutState(live.object) }))
-    .sort((a, b) => order.indexOf(wordOf(a.state)) - order.indexOf(wordOf(b.state)));
-  const counts = [...Map.groupBy(all, ({ state }) => wordOf(state))].map(([word, some]) => `${some.length} ${word}`);
+    .sort((a, b) => order.indexOf(stateLabel(a.state)) - order.indexOf(stateLabel(b.state)));
+  const counts = [...Map.groupBy(all, ({ state }) => stateLabel(state))].map(([word, some]) => `${some.length} ${word}`);
   const summary = `Rollouts${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ") || "none found"}`;
   const parts: Part[] = [{ kind: "heading", text: summary }];
   if (gaps.length > 0) parts.push({ kind: "small", text: [`Not read: ${gaps.join(" ")}`] });
@@ -48,25 +48,25 @@ export function render({ items, gaps }: Found): Message {
       ...parts,
       { kind: "text", text: ["This lists Argo Rollouts. For Deployments: `/ops status`"] },
     ]);
-  const rows = all.slice(0, mostRows).map(({ live, state }) => rowOf(live, state));
+  const rows = all.slice(0, maxRows).map(({ live, state }) => rowOf(live, state));
   parts.push({ kind: "list", rows, others: all.length - rows.length, toSee: "To see one: `/ops rollouts NAME`" });
   const { steps, step } = first.state;
   if (all.length === 1 && step < steps.length)
     parts.push({
       kind: "code",
-      text: steps.map((one, at) => `${at === step ? "→" : " "} ${at + 1}. ${stepWords(one)}`).join("\n"),
+      text: steps.map((one, at) => `${at === step ? "→" : " "} ${at + 1}. ${formatRolloutStep(one)}`).join("\n"),
     });
   return message(summary, parts);
 }
 
-function wordOf({ isSeen, isAborted, phase }: RolloutState): keyof typeof icons {
+function stateLabel({ isSeen, isAborted, phase }: RolloutState): keyof typeof icons {
   if (!isSeen) return "waiting for the controller";
   if (isAborted) return "aborted";
   return (["degraded", "paused", "healthy"] as const).find((word) => word === phase.toLowerCase()) ?? "progressing";
 }
 
 function rowOf({ ref, object }: Live, state: RolloutState): readonly Piece[] {
-  const word = wordOf(state);
+  const word = stateLabel(state);
   const lines = [
     `: ${state.isBlueGreen ? "blue-green" : "canary"}, ${word}`,
     ...(state.message === "" || state.pauses.includes(state.message) ? [] : [state.message]),
@@ -79,7 +79,7 @@ function rowOf({ ref, object }: Live, state: RolloutState): readonly Piece[] {
       icon: icons[word],
       text: [bold(`${ref.namespace}/${ref.name} on ${ref.cluster}`), lines.join("\n")],
     },
-    { kind: "progress", done: state.weight, total: 100, label: standingWords(state) },
+    { kind: "progress", done: state.weight, total: 100, label: formatRolloutState(state) },
     ...(buttons.length === 0 ? [] : [{ kind: "buttons", buttons } as const]),
   ];
 }

@@ -3,14 +3,14 @@
 import { typedName } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { orCommands } from "../../../core/verbs/command-text.ts";
-import { rolloutState, standingWords } from "../../../kubernetes/argo-rollout.ts";
+import { rolloutState, formatRolloutState } from "../../../kubernetes/argo-rollout.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
 
 export const formatRunBy = ({ ref, rollouts }: WorkloadWithRollouts): string =>
   `The pods of ${typedName(ref)} are run by ${rollouts.map((one) => `Rollout ${one.ref.name}`).join(" and ")} (workloadRef).`;
 
 /** null where no Rollout refers to it. `rest` follows the target in the command. */
-export function useRollout(live: WorkloadWithRollouts, verb: string, rest = ""): Refusal | null {
+export function redirectToRollout(live: WorkloadWithRollouts, verb: string, rest = ""): Refusal | null {
   if (live.rollouts.length === 0) return null;
   const choices = live.rollouts.slice(0, 3).map(({ ref }) => ({
     label: `${verb} Rollout ${ref.name}`.slice(0, 70),
@@ -30,7 +30,7 @@ export function checkRolledOut({ ref, rollouts }: WorkloadWithRollouts): Refusal
   if (behind === undefined) return null;
   return refuse(
     "not-confirmed",
-    `${typedName(ref)} has this template already, but Rollout ${behind.ref.name} has not rolled it out. ${standingWords(rolloutState(behind.object))}`,
+    `${typedName(ref)} has this template already, but Rollout ${behind.ref.name} has not rolled it out. ${formatRolloutState(rolloutState(behind.object))}`,
     `To promote or retry it: \`/ops rollouts ${typedName(behind.ref)}\``,
   );
 }

@@ -1,18 +1,18 @@
 // Defines the flags that say when a schedule repeats.
 
-import type { Repeat } from "../../../core/records/procedure.ts";
+import type { Repeat } from "../../../core/records/planned-runbook.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { flag, flagOf } from "../../../core/verbs/params.ts";
 
-export const longestDays = 90;
+export const maxDays = 90;
 
-export const usualDays = 30;
+export const defaultDays = 30;
 
 export const repeatFlags = {
   ends: flag({
     usage: "END",
-    summary: `its last day, or a duration: at most ${longestDays}d, by default ${usualDays}d`,
+    summary: `its last day, or a duration: at most ${maxDays}d, by default ${defaultDays}d`,
   }),
   missed: flagOf({ usage: "skip|catch-up", summary: "what it does after an outage; by default skip" }, readMissed),
   except: flag({ usage: "CALENDAR", summary: "a calendar of the policy, on whose days it does not act" }),

@@ -6,28 +6,28 @@ import { isDayOf, nextTime } from "../../../core/cron/times.ts";
 import type { RequestId } from "../../../core/ids.ts";
 import type { Calendar } from "../../../core/policy/policy.ts";
 import type { Draft } from "../../../core/records/plan.ts";
-import type { Repeat } from "../../../core/records/procedure.ts";
+import type { Repeat } from "../../../core/records/planned-runbook.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { momentText, reachedAt, zonedAt } from "../../../core/time/zone.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import { readDuration } from "../../../core/verbs/params.ts";
-import type { Procedures, Rehearsed } from "../../../features/runbooks/model/port.ts";
-import { longestDays, usualDays } from "./flags.ts";
-import { stillScheduled, type Wanted, wholeSchedule } from "./whole-schedule.ts";
+import type { RunbookService, RunbookDryRun } from "../../../features/runbooks/model/port.ts";
+import { maxDays, defaultDays } from "./flags.ts";
+import { withScheduledSuggestions, type ScheduleArgs, formatScheduleCommand } from "./schedule-command.ts";
 
 const dayMs = 86_400_000;
 
-export const whenWords = {
+export const whenParam = {
   usage: "WHEN",
   summary: "such as weekdays at 01:30 Europe/Berlin until 06:00, or a cron expression",
 };
 
-export async function rehearsedRepeat(
-  procedures: Procedures,
-  wanted: Wanted,
-  asking: Asking,
-): Promise<Rehearsed | Refusal> {
+export async function dryRunSchedule(
+  procedures: RunbookService,
+  wanted: ScheduleArgs,
+  asking: CommandContext,
+): Promise<RunbookDryRun | Refusal> {
   const { command, before } = wanted;
   const now = asking.requestedAt;
   const here = { zone: before?.timing.zone ?? asking.person.zone, now };
@@ -35,13 +35,13 @@ export async function rehearsedRepeat(
   if (isRefusal(timing)) {
     const meant = withNearestZones(wanted.when);
     const next = isRefusal(readTiming(meant, here))
-      ? `${wholeSchedule({ ...wanted, when: "WHEN" })}, with WHEN such as weekdays at 01:30 until 06:00.`
-      : wholeSchedule({ ...wanted, when: meant });
+      ? `${formatScheduleCommand({ ...wanted, when: "WHEN" })}, with WHEN such as weekdays at 01:30 until 06:00.`
+      : formatScheduleCommand({ ...wanted, when: meant });
     return refuse(timing.code, timing.message, `${timing.hint} Type ${next}`);
   }
-  const longest = wholeSchedule({ ...wanted, ends: `${longestDays}d` });
+  const longest = formatScheduleCommand({ ...wanted, ends: `${maxDays}d` });
   const endsAt =
-    wanted.ends === undefined ? (before?.endsAt ?? now + usualDays * dayMs) : readEnd(wanted.ends, timing.zone, now);
+    wanted.ends === undefined ? (before?.endsAt ?? now + defaultDays * dayMs) : readEnd(wanted.ends, timing.zone, now);
   if (isRefusal(endsAt)) return refuse(endsAt.code, endsAt.message, `${endsAt.hint} Type ${longest}`);
   const except = wanted.except ?? before?.except ?? null;
   const names = procedures.calendars().map(({ name }) => name);
@@ -51,7 +51,7 @@ export async function rehearsedRepeat(
       `The policy has no calendar “${except}”.`,
       names.length > 0 ? `It has ${names.join(", ")}.` : "The bot's admin can add one under policy.calendars.",
     );
-  const times = nextFive({ timing, endsAt, except }, procedures.calendars(), now);
+  const times = nextFiveTimes({ timing, endsAt, except }, procedures.calendars(), now);
   if (times.length === 0)
     return refuse(
       "bad-argument",
@@ -60,8 +60,8 @@ export async function rehearsedRepeat(
     );
   const missed = wanted.missed ?? before?.missed ?? "skip";
   const repeat = { command, timing, endsAt, missed, except, times, replaces: before?.id ?? null };
-  const rehearsed = await procedures.rehearseSchedule(repeat, asking);
-  return isRefusal(rehearsed) ? stillScheduled(rehearsed, wanted) : rehearsed;
+  const rehearsed = await procedures.dryRunSchedule(repeat, asking);
+  return isRefusal(rehearsed) ? withScheduledSuggestions(rehearsed, wanted) : rehearsed;
 }
 
 function readEnd(text: string, zone: string, now: number): number | Refusal {
@@ -74,15 +74,15 @@ function readEnd(text: string, zone: string, now: number): number | Refusal {
       `--ends must be a day or a duration, not “${text}”.`,
       "Write it like 2027-01-31 or 60d.",
     );
-  if (ms <= longestDays * dayMs) return now + ms;
+  if (ms <= maxDays * dayMs) return now + ms;
   return refuse(
     "too-long",
-    `A schedule lasts at most ${longestDays} days, and --ends ${text} is later.`,
+    `A schedule lasts at most ${maxDays} days, and --ends ${text} is later.`,
     "Renew it before it ends.",
   );
 }
 
-export function nextFive(
+export function nextFiveTimes(
   { timing, endsAt, except }: Pick<Repeat, "timing" | "endsAt" | "except">,
   calendars: readonly Calendar[],
   now: number,
@@ -101,7 +101,7 @@ function endOfDay(ms: number, zone: string): number {
   return Math.max(ms + 1, reachedAt(Date.UTC(year, month - 1, day + 1), zone));
 }
 
-export function scheduleDraft({ change, risks }: Rehearsed, { requestId = "SCHEDULE" as RequestId }: Asking): Draft {
+export function scheduleDraft({ change, risks }: RunbookDryRun, { requestId = "SCHEDULE" as RequestId }: CommandContext): Draft {
   const { command = "", timing, replaces = null } = change.repeat ?? {};
   const when = timing?.words ?? "";
   return draft({

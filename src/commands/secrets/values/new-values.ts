@@ -3,7 +3,7 @@ import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 
 /** The risk makes policy rules on Secret changes apply, although the bot writes another object. */
-export function newValuesIn(
+export function secretOverwriteParts(
   secret: string,
   source: ObjectRef,
 ): Pick<Draft, "risks" | "notes" | "undo" | "alsoDecidedAs"> {

@@ -5,26 +5,26 @@ import { code, type Message, message, type Piece, time } from "../../../core/mes
 import type { Ports } from "../../../core/ports/index.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { isSynced } from "../../../kubernetes/external-secrets.ts";
-import { readable } from "../../../kubernetes/live/in-clusters.ts";
-import { titleOf } from "../../checks/findings/mends.ts";
-import { isFailing, type Stored, syncWords } from "./stored.ts";
+import { listReadable } from "../../../kubernetes/live/in-clusters.ts";
+import { titleOf } from "../../checks/findings/fixes.ts";
+import { isFailing, type SecretInfo, formatSyncState } from "./stored.ts";
 import { gapParts, type Survey, survey } from "./survey.ts";
-import { type Use, useBy } from "./users.ts";
+import { type SecretUse, useBy } from "./users.ts";
 
-export interface User {
+export interface SecretUser {
   readonly pod: ObjectRef;
-  readonly use: Use;
+  readonly use: SecretUse;
   readonly owner: string;
 }
 
-const mostRows = 20;
+const maxRows = 20;
 
 export function readUsers(
   ports: Pick<Ports, "clusters" | "checks">,
-  { ref, name, written }: Stored,
-): Promise<Survey<User>> {
+  { ref, name, written }: SecretInfo,
+): Promise<Survey<SecretUser>> {
   return survey(ports, { kind: "object", object: ref }, async (here) => {
-    const { items, gaps } = await readable(here, "pods", {
+    const { items, gaps } = await listReadable(here, "pods", {
       keep: (pod) => ({ use: useBy(pod, name, written), owner: textAt(pod, "metadata", "ownerReferences", 0, "kind") }),
     });
     const users = items.flatMap(({ ref: pod, object }) => {
@@ -35,7 +35,7 @@ export function readUsers(
   });
 }
 
-function usersWords({ items, gaps }: Survey<User>): string {
+function formatUsers({ items, gaps }: Survey<SecretUser>): string {
   const old = items.filter(({ use }) => use === "old").length;
   if (old > 0) return `${old} ${old === 1 ? "pod" : "pods"} may still use the old value`;
   if (gaps.length > 0) return "not all pods could be read";
@@ -49,7 +49,7 @@ function usersWords({ items, gaps }: Survey<User>): string {
  * Refuses unless the Secret is synced and no pod may use its old value. It names no pod, because all who may list runs
  * can read why a step failed.
  */
-export function whyNotVerified({ ref, external }: Stored, users: Survey<User>): Refusal | null {
+export function checkRotated({ ref, external }: SecretInfo, users: Survey<SecretUser>): Refusal | null {
   if (external !== null && !isSynced(external.object))
     return refuse(
       "not-confirmed",
@@ -59,20 +59,20 @@ export function whyNotVerified({ ref, external }: Stored, users: Survey<User>): 
   if (users.gaps.length === 0 && users.items.every(({ use }) => use !== "old")) return null;
   return refuse(
     "not-confirmed",
-    `${titleOf(ref)}: ${usersWords(users)}.`,
+    `${titleOf(ref)}: ${formatUsers(users)}.`,
     `To see which: \`/ops secrets ${typedName(ref)}\``,
   );
 }
 
-export function oneSecret(
-  stored: Stored,
-  users: Survey<User>,
+export function renderSecret(
+  stored: SecretInfo,
+  users: Survey<SecretUser>,
   { gaps, now }: { readonly gaps: readonly string[]; readonly now: number },
 ): Message {
   const { ref, written, external } = stored;
-  const title = `${titleOf(ref)}: ${isFailing(stored) ? "not synced from its store" : usersWords(users)}`;
+  const title = `${titleOf(ref)}: ${isFailing(stored) ? "not synced from its store" : formatUsers(users)}`;
   const old = ["old", "stopping"].flatMap((wanted) => users.items.filter(({ use }) => use === wanted));
-  const rows = old.slice(0, mostRows).map(({ pod, use, owner }): readonly Piece[] => {
+  const rows = old.slice(0, maxRows).map(({ pod, use, owner }): readonly Piece[] => {
     const state =
       use === "stopping"
         ? "is stopping"
@@ -82,13 +82,13 @@ export function oneSecret(
     return [{ kind: "text", text: [code(pod.name), ` (${owner || "no controller"}) ${state}`] }];
   });
   return message(title, [
-    { kind: "heading", icon: whyNotVerified(stored, users) === null ? "ok" : "warn", text: title },
+    { kind: "heading", icon: checkRotated(stored, users) === null ? "ok" : "warn", text: title },
     {
       kind: "fields",
       fields: [
         { label: "Last written", value: [written === null ? "unknown" : time(written)] },
         { label: "Pods started since", value: [`${users.items.length - old.length} of ${users.items.length}`] },
-        ...(external === null ? [] : [{ label: "External Secrets", value: [syncWords(external, now)] }]),
+        ...(external === null ? [] : [{ label: "External Secrets", value: [formatSyncState(external, now)] }]),
       ],
     },
     { kind: "list", rows, others: old.length - rows.length, toSee: "Restart these first, then ask again." },

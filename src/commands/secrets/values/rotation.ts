@@ -1,7 +1,7 @@
 // Works out the steps that rotate one Secret, from the objects of its namespace. Pure.
 
 import { rolloutWithinMs } from "../../../changes/drafts/change.ts";
-import { heldBack } from "../../../changes/drafts/rollout.ts";
+import { rolloutBlocker } from "../../../changes/drafts/rollout.ts";
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
@@ -15,7 +15,7 @@ import { usesSecret } from "./users.ts";
 
 export const kindsAround = [externalSecretKind, certificateKind, ...workloads];
 
-const mostRestarts = 30;
+const maxRestarts = 30;
 
 interface Rotation {
   readonly steps: readonly TypedStep[];
@@ -33,7 +33,7 @@ export function rotationOf(secret: ObjectRef, around: readonly Live[]): Rotation
   // A restart of the Deployment that holds a Rollout's template would start a release.
   const lent = new Set(holders.values());
   const users = around.filter((one) => uses(one) && !lent.has(one));
-  const held = users.filter(({ object }) => at(object, "spec", "paused") === true || heldBack(object) !== null);
+  const held = users.filter(({ object }) => at(object, "spec", "paused") === true || rolloutBlocker(object) !== null);
   const sources = [...externals.map(stepOn("refresh")), ...certificates.map(stepOn("renew"))];
   const restarted = users.filter((one) => !held.includes(one));
   const restarts = restarted.map(stepOn("restart"));
@@ -44,10 +44,10 @@ export function rotationOf(secret: ObjectRef, around: readonly Live[]): Rotation
       `${fullName(secret)} has no ExternalSecret, no Certificate and no workload that the bot can restart.`,
       `To see who uses it: \`/ops ${show}\``,
     );
-  if (restarts.length > mostRestarts)
+  if (restarts.length > maxRestarts)
     return refuse(
       "over-limit",
-      `${restarts.length} workloads use ${fullName(secret)}, and a rotation restarts at most ${mostRestarts}.`,
+      `${restarts.length} workloads use ${fullName(secret)}, and a rotation restarts at most ${maxRestarts}.`,
       `Write a runbook for them. To see who uses it: \`/ops ${show}\``,
     );
   return {

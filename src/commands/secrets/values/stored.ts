@@ -4,14 +4,14 @@ import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { age } from "../../../kubernetes/age.ts";
 import { statusTime } from "../../../kubernetes/cert-manager.ts";
 import { externalSecretKind, isSynced, secretNameOf, syncProblem } from "../../../kubernetes/external-secrets.ts";
-import { type Reading, readable } from "../../../kubernetes/live/in-clusters.ts";
+import { type ListingContext, listReadable } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { createdAt } from "../../../kubernetes/writers.ts";
-import { shortName } from "../../checks/findings/mends.ts";
+import { shortName } from "../../checks/findings/fixes.ts";
 import type { Survey } from "./survey.ts";
 import { writtenAt } from "./users.ts";
 
-export interface Stored {
+export interface SecretInfo {
   /** The Secret, or the ExternalSecret where the Secret was not seen. */
   readonly ref: ObjectRef;
   /** The Secret's name. */
@@ -23,16 +23,16 @@ export interface Stored {
 }
 
 /** Reads one Secret by name, or all except Helm's release records. */
-export async function readStored(here: Reading, only: string | null): Promise<Survey<Stored>> {
+export async function readSecretInfos(here: ListingContext, only: string | null): Promise<Survey<SecretInfo>> {
   const [secrets, externals] = await Promise.all([
-    readable(here, "secrets", {
+    listReadable(here, "secrets", {
       fieldSelector: only === null ? "type!=helm.sh/release.v1" : `metadata.name=${only}`,
       outline: "names",
       keep: (secret) => ({ created: createdAt(secret) * 1_000, written: writtenAt(secret) }),
     }),
-    readable(here, externalSecretKind),
+    listReadable(here, externalSecretKind),
   ]);
-  const all = new Map<string, Stored>();
+  const all = new Map<string, SecretInfo>();
   for (const { ref, object } of secrets.items) {
     const times = { created: numberAt(object, 0, "created"), written: numberAt(object, 0, "written") || null };
     all.set(shortName(ref), { ref, name: ref.name, ...times, external: null });
@@ -47,9 +47,9 @@ export async function readStored(here: Reading, only: string | null): Promise<Su
   return { items: [...all.values()], gaps: [...secrets.gaps, ...externals.gaps] };
 }
 
-export const isFailing = ({ external }: Stored): boolean => external !== null && !isSynced(external.object);
+export const isFailing = ({ external }: SecretInfo): boolean => external !== null && !isSynced(external.object);
 
-export function syncWords({ object }: Live, now: number): string {
+export function formatSyncState({ object }: Live, now: number): string {
   const store = textAt(object, "spec", "secretStoreRef", "name") || "its store";
   if (!isSynced(object)) return `not synced from ${store}: ${syncProblem(object)}`;
   return `synced from ${store} ${age(now - (statusTime(object, "refreshTime") ?? now))} ago`;

@@ -3,9 +3,9 @@ import type { Part } from "../../../core/messages/message.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { clusterIn, type Target } from "../../../core/verbs/params.ts";
-import type { Reading } from "../../../kubernetes/live/in-clusters.ts";
+import type { ListingContext } from "../../../kubernetes/live/in-clusters.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
-import { scopeIn } from "../../../kubernetes/live/place.ts";
+import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 
 export interface Survey<T> {
   readonly items: readonly T[];
@@ -16,7 +16,7 @@ export interface Survey<T> {
 export async function survey<T>(
   ports: Pick<Ports, "clusters" | "checks">,
   target: Target,
-  read: (here: Reading) => Promise<Survey<T>>,
+  read: (here: ListingContext) => Promise<Survey<T>>,
 ): Promise<Survey<T>> {
   const only = clusterIn(target);
   const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];

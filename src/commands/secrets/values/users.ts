@@ -25,10 +25,10 @@ export function writtenAt(secret: KubeObject): number | null {
   return times.length === 0 ? null : Math.max(...times);
 }
 
-export type Use = "new" | "old" | "stopping";
+export type SecretUse = "new" | "old" | "stopping";
 
 /** null: it does not use the Secret, or has ended. Without a time of writing, no pod is known to be new. */
-export function useBy(pod: KubeObject, name: string, written: number | null): Use | null {
+export function useBy(pod: KubeObject, name: string, written: number | null): SecretUse | null {
   if (!usesSecret(pod.spec, name) || ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase"))) return null;
   // Both times are the API server's, so a node's clock does not matter.
   if (written !== null && createdAt(pod) * 1_000 >= written) return "new";

@@ -1,5 +1,5 @@
 // Estimates the cost of a Spark run from its pods' resource requests, and formats the formula.
-import { costFormula, costPerHour, money, type Prices, type Requested } from "../../../core/config/prices.ts";
+import { costFormula, costPerHour, formatMoney, type Prices, type Requested } from "../../../core/config/prices.ts";
 import type { RunSize } from "../../../kubernetes/spark/size.ts";
 
 function requested({ driver, executor }: RunSize, count: number): Requested {
@@ -13,7 +13,7 @@ function requested({ driver, executor }: RunSize, count: number): Requested {
 /** `0.30 EUR`. Under dynamic allocation a range: nothing records how long each executor lived. */
 export function costOf(size: RunSize, prices: Prices, hours = 1): string {
   const { least, most } = size.executors;
-  const at = (count: number) => money(costPerHour(requested(size, count), prices) * hours, prices);
+  const at = (count: number) => formatMoney(costPerHour(requested(size, count), prices) * hours, prices);
   if (most === null) return `at least ${at(least)}`;
   return at(least) === at(most) ? at(least) : `${at(least)} to ${at(most)}`;
 }

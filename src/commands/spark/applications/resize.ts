@@ -7,13 +7,13 @@ import { sparkAmount, sparkMiB } from "../../../kubernetes/spark/memory.ts";
 import { sizeOf } from "../../../kubernetes/spark/size.ts";
 
 /** Spark refuses a heap under 450m. The upper bound catches bytes typed as MiB. */
-const leastMiB = { heap: 450, overhead: 1, most: 4096 * 1024 };
+const limitsMiB = { heap: 450, overhead: 1, most: 4096 * 1024 };
 
 function memoryFlag(role: Role, part: "heap" | "overhead") {
   const read = (text: string): string | Refusal => {
     const mib = sparkMiB(text);
-    if (mib !== null && mib >= leastMiB[part] && mib <= leastMiB.most) return sparkAmount(mib);
-    const range = `${sparkAmount(leastMiB[part])} to ${sparkAmount(leastMiB.most)}`;
+    if (mib !== null && mib >= limitsMiB[part] && mib <= limitsMiB.most) return sparkAmount(mib);
+    const range = `${sparkAmount(limitsMiB[part])} to ${sparkAmount(limitsMiB.most)}`;
     return refuse(
       "bad-argument",
       `“${text}” can't be the ${role} ${part}: it takes a whole number with Spark's unit m or g, from ${range}.`,

@@ -18,10 +18,10 @@ export function mutualTls(namespace: string, policies: Listed, destinations: Lis
     ...policies.items.filter(here).flatMap(ofWorkload),
     ...destinations.items.filter(here).flatMap(ofClients),
   ];
-  return [`Mutual TLS in ${namespace}: ${usualMode(namespace, policies)}.`, ...exceptions].join(" ");
+  return [`Mutual TLS in ${namespace}: ${namespaceMode(namespace, policies)}.`, ...exceptions].join(" ");
 }
 
-function usualMode(namespace: string, { items, whole }: Listed): string {
+function namespaceMode(namespace: string, { items, whole }: Listed): string {
   for (const place of [namespace, rootNamespace]) {
     if (!whole.includes(null) && !whole.includes(place)) return `unknown, since the policies in ${place} can't be read`;
     const [policy] = items

@@ -19,7 +19,7 @@ export function routingChange(live: Live, body: Json): Pick<Draft, "changes" | "
 }
 
 /** Refuses an object that a controller owns: Flagger and Argo Rollouts set selectors and weights themselves. */
-export function whyControlled({ object, ref }: Live): Refusal | null {
+export function checkNotControlled({ object, ref }: Live): Refusal | null {
   const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
   const isArgo = at(object, "spec", "selector", "rollouts-pod-template-hash") !== undefined;
   if (owner === undefined && !isArgo) return null;

@@ -6,14 +6,14 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { placeholdersIn } from "../../../core/runbooks/fill.ts";
 import type { Runbook, RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
-import { within } from "../../checks.ts";
+import { prefixProblemPaths } from "../../checks.ts";
 import type { Path, Problem } from "../../problem.ts";
-import { unknown, unlessKnown } from "../../suggestion.ts";
+import { unknownNameProblem, unlessKnown } from "../../suggestion.ts";
 
 /** Parses a command into its verb and `--cluster`, or refuses it as a runbook step. */
 export type StepCommand = (text: string) => { readonly action: AnyAction; readonly cluster: string | null } | Refusal;
 
-interface Known {
+interface RunbookCheckContext {
   readonly config: Config;
   readonly stepCommand: StepCommand | undefined;
 }
@@ -28,8 +28,8 @@ export function runbookProblems(config: Config, stepCommand?: StepCommand): read
     ...stepProblems(runbook, { config, stepCommand }),
   ];
   return [
-    ...(config.schedules === null ? [] : within(["schedules"], ofAccount(config.schedules))),
-    ...config.runbooks.flatMap((runbook, index) => within(["runbooks", index], ofRunbook(runbook))),
+    ...(config.schedules === null ? [] : prefixProblemPaths(["schedules"], ofAccount(config.schedules))),
+    ...config.runbooks.flatMap((runbook, index) => prefixProblemPaths(["runbooks", index], ofRunbook(runbook))),
   ];
 }
 
@@ -38,75 +38,75 @@ function clusterProblems(path: Path, cluster: string | null, { clusters }: Confi
   return cluster === null || placeholdersIn(cluster).length > 0 ? [] : unlessKnown(path, "cluster", cluster, names);
 }
 
-function stepProblems(runbook: Runbook, known: Known): readonly Problem[] {
+function stepProblems(runbook: Runbook, known: RunbookCheckContext): readonly Problem[] {
   const all = [...runbook.steps, ...runbook.finally];
   const earlier = new Map<string, Task>();
   const undoOfProblems = (name: string): readonly Problem[] => {
     const undone = earlier.get(name);
-    if (undone !== undefined) return said("undoOf", whyNoOwnUndo(name, undone, known));
-    if (!all.some((one) => one.name === name)) return [unknown(["undoOf"], "step", name, [...earlier.keys()])];
-    return said("undoOf", `Step “${name}” has not run at this point. Name an earlier step.`);
+    if (undone !== undefined) return problemAt("undoOf", checkBuiltInUndo(name, undone, known));
+    if (!all.some((one) => one.name === name)) return [unknownNameProblem(["undoOf"], "step", name, [...earlier.keys()])];
+    return problemAt("undoOf", `Step “${name}” has not run at this point. Name an earlier step.`);
   };
   return all.flatMap((step, index) => {
     const { name, task, undo } = step;
     const isFinal = index >= runbook.steps.length;
     const problems = [
-      ...said("name", earlier.has(name) ? `There are two steps named “${name}”; rename one.` : null),
+      ...problemAt("name", earlier.has(name) ? `There are two steps named “${name}”; rename one.` : null),
       ...(task.kind === "undo-of" ? undoOfProblems(task.step) : taskProblems(task, known)),
       ...(isFinal && undo !== null
-        ? said("undo", "Steps of “finally” are never undone; remove “undo”.")
+        ? problemAt("undo", "Steps of “finally” are never undone; remove “undo”.")
         : undoProblems(step, known)),
     ];
     earlier.set(name, task);
-    return within(isFinal ? ["finally", index - runbook.steps.length] : ["steps", index], problems);
+    return prefixProblemPaths(isFinal ? ["finally", index - runbook.steps.length] : ["steps", index], problems);
   });
 }
 
-function undoProblems({ name, task, undo }: RunbookStep, known: Known): readonly Problem[] {
+function undoProblems({ name, task, undo }: RunbookStep, known: RunbookCheckContext): readonly Problem[] {
   if (undo === null) return [];
-  if (undo.kind === "undo-of" || !isChange(task, known)) return said("undo", whyNoOwnUndo(name, task, known));
-  return within(["undo"], taskProblems(undo, known));
+  if (undo.kind === "undo-of" || !isChange(task, known)) return problemAt("undo", checkBuiltInUndo(name, task, known));
+  return prefixProblemPaths(["undo"], taskProblems(undo, known));
 }
 
-function whyNoOwnUndo(name: string, task: Task, known: Known): string | null {
+function checkBuiltInUndo(name: string, task: Task, known: RunbookCheckContext): string | null {
   if (!isChange(task, known)) return `Step “${name}” changes nothing, so there is nothing to undo.`;
   return task.kind === "http" ? `The bot can't know what undoes the HTTP call “${name}”. Write that call out.` : null;
 }
 
 /** A refused command counts as a change, so that only the refusal is reported. */
-function isChange(task: Task, { stepCommand }: Known): boolean {
+function isChange(task: Task, { stepCommand }: RunbookCheckContext): boolean {
   if (task.kind !== "command") return task.kind === "create" || task.kind === "http" || task.kind === "undo-of";
   const parsed = stepCommand?.(task.command);
   return parsed === undefined || isRefusal(parsed) || parsed.action.kind === "change";
 }
 
-function taskProblems(task: Task, { config, stepCommand }: Known): readonly Problem[] {
+function taskProblems(task: Task, { config, stepCommand }: RunbookCheckContext): readonly Problem[] {
   if (task.kind === "approval") {
     const groups = config.policy.groups.map(({ name }) => name);
     return task.from.flatMap((group) => unlessKnown(["approval", "from"], "group", group, groups));
   }
-  if (task.kind === "http") return within(["http"], callProblems(task, { config, stepCommand }));
+  if (task.kind === "http") return prefixProblemPaths(["http"], callProblems(task, { config, stepCommand }));
   if (task.kind !== "command" || stepCommand === undefined) return [];
   const parsed = stepCommand(task.command);
-  if (isRefusal(parsed)) return said("command", `${parsed.message} ${parsed.hint}`);
+  if (isRefusal(parsed)) return problemAt("command", `${parsed.message} ${parsed.hint}`);
   const { name, params } = parsed.action;
   const takesManifest = Object.values(params).some(({ place }) => place === "document");
-  if (takesManifest && task.manifest === null) return said("command", `“${name}” needs “manifest” beside it.`);
-  if (!takesManifest && task.manifest !== null) return said("manifest", `“${name}” takes no manifest; remove it.`);
+  if (takesManifest && task.manifest === null) return problemAt("command", `“${name}” needs “manifest” beside it.`);
+  if (!takesManifest && task.manifest !== null) return problemAt("manifest", `“${name}” takes no manifest; remove it.`);
   return clusterProblems(["command"], parsed.cluster, config);
 }
 
 /** An HTTP step runs as the verb `call`, which validates the path. */
-function callProblems({ endpoint, method, path, body }: Task & { kind: "http" }, known: Known): readonly Problem[] {
+function callProblems({ endpoint, method, path, body }: Task & { kind: "http" }, known: RunbookCheckContext): readonly Problem[] {
   const endpoints = listAt(known.config.file, "endpoints").map((one) => textAt(one, "name") || "endpoints");
   const call = known.stepCommand?.(`call ${method} "${path}"`);
   return [
     ...unlessKnown(["endpoint"], "endpoint", endpoint, endpoints),
-    ...said("path", isRefusal(call) ? call.message : null),
-    ...said("body", method === "GET" && body !== null ? "A GET has no body; remove it." : null),
+    ...problemAt("path", isRefusal(call) ? call.message : null),
+    ...problemAt("body", method === "GET" && body !== null ? "A GET has no body; remove it." : null),
   ];
 }
 
-function said(key: string, says: string | null): readonly Problem[] {
+function problemAt(key: string, says: string | null): readonly Problem[] {
   return says === null ? [] : [{ path: [key], says }];
 }

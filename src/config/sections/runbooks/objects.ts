@@ -2,7 +2,7 @@
 
 import * as s from "../../../core/config/settings.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
-import { within } from "../../checks.ts";
+import { prefixProblemPaths } from "../../checks.ts";
 
 export const anyMap = s.kind<JsonObject>({ type: "object" });
 
@@ -16,7 +16,7 @@ export function objectProblems(object: Json): readonly s.Problem[] {
     return [{ path: ["kind"], says }];
   }
   if (kind === "Job" && textAt(object, "apiVersion") === "batch/v1") return jobProblems(object);
-  return listAt(object, "items").flatMap((item, index) => within(["items", index], objectProblems(item)));
+  return listAt(object, "items").flatMap((item, index) => prefixProblemPaths(["items", index], objectProblems(item)));
 }
 
 export function jobProblems(job: Json): readonly s.Problem[] {

@@ -2,11 +2,11 @@
 
 import * as s from "../../../core/config/settings.ts";
 import { type Json, mapAt } from "../../../core/json/json.ts";
-import { templateWords } from "../../../core/runbooks/fill.ts";
-import { whyNoPattern, whyWrong } from "../../../core/runbooks/parameter.ts";
+import { templateKeywords } from "../../../core/runbooks/fill.ts";
+import { checkPatternSyntax, checkParameterValue } from "../../../core/runbooks/parameter.ts";
 import type { Parameter, ParameterValue } from "../../../core/runbooks/runbook.ts";
-import { within } from "../../checks.ts";
-import { shown } from "../../problem.ts";
+import { prefixProblemPaths } from "../../checks.ts";
+import { formatConfigValue } from "../../problem.ts";
 
 export const number = s.kind<number>({ type: "number" });
 const value = s.kind<ParameterValue>({ type: ["string", "number", "boolean"] });
@@ -31,7 +31,7 @@ export const parameters = s.map("By name. Texts of the steps use them as `{{name
   default: {},
   check: (written: Json) =>
     Object.entries(mapAt(written)).flatMap(([name, one]) =>
-      within([name], [...nameProblems(name), ...schemaProblems({ name, ...s.readSetting(parameter, one) })]),
+      prefixProblemPaths([name], [...nameProblems(name), ...schemaProblems({ name, ...s.readSetting(parameter, one) })]),
     ),
 });
 
@@ -43,7 +43,7 @@ export function parametersOf(read: s.ValueOf<typeof parameters>): readonly Param
 }
 
 /** `{{run}}` is the run's id, and values with a `kind` could pass for a refusal. */
-const reserved: readonly string[] = ["run", "kind", ...templateWords];
+const reserved: readonly string[] = ["run", "kind", ...templateKeywords];
 
 function nameProblems(name: string): readonly s.Problem[] {
   if (reserved.includes(name)) return [{ path: [], says: `The name “${name}” is reserved; rename the parameter.` }];
@@ -52,7 +52,7 @@ function nameProblems(name: string): readonly s.Problem[] {
 }
 
 function schemaProblems(one: Parameter): readonly s.Problem[] {
-  const why = one.pattern === undefined ? null : whyNoPattern(one.pattern);
+  const why = one.pattern === undefined ? null : checkPatternSyntax(one.pattern);
   if (why !== null) return [{ path: ["pattern"], says: `This is not a pattern in RE2 syntax: ${why}.` }];
   const foreign = [
     ...(one.type === "string" ? [] : ["pattern", "minLength", "maxLength"]),
@@ -62,15 +62,15 @@ function schemaProblems(one: Parameter): readonly s.Problem[] {
   return [
     ...foreign.map((key) => ({ path: [key], says: `“${key}” does not apply to the type ${one.type}; remove it.` })),
     ...(isEmpty ? [{ path: [], says: "Its lower bound is above its upper bound, so no value is right." }] : []),
-    ...(one.enum ?? []).flatMap((choice, index) => within(["enum", index], valueProblems(one, choice))),
-    ...(one.default === undefined ? [] : within(["default"], valueProblems(one, one.default))),
+    ...(one.enum ?? []).flatMap((choice, index) => prefixProblemPaths(["enum", index], valueProblems(one, choice))),
+    ...(one.default === undefined ? [] : prefixProblemPaths(["default"], valueProblems(one, one.default))),
   ];
 }
 
 function valueProblems(one: Parameter, written: ParameterValue): readonly s.Problem[] {
   const type: string = typeof written;
   const isOfType = type === (one.type === "integer" ? "number" : one.type);
-  const why = isOfType ? whyWrong(one, String(written)) : `must be of the type ${one.type}; only strings take quotes`;
-  const came = shown(written);
+  const why = isOfType ? checkParameterValue(one, String(written)) : `must be of the type ${one.type}; only strings take quotes`;
+  const came = formatConfigValue(written);
   return why === null ? [] : [{ path: [], says: `${one.name} can't be ${came}. It ${why}.`, came }];
 }

@@ -5,13 +5,13 @@ import { digestOf } from "../../../core/json/digest.ts";
 import type { Json } from "../../../core/json/json.ts";
 import { normalised } from "../../../core/runbooks/fill.ts";
 import type { Runbook } from "../../../core/runbooks/runbook.ts";
-import { ownNames, unlessText } from "../../checks.ts";
+import { uniqueNames, unlessText } from "../../checks.ts";
 import { name } from "../../kinds.ts";
 import { parameters, parametersOf } from "./parameters.ts";
 import { step, stepOf } from "./step.ts";
-import { placeholderProblems } from "./texts.ts";
+import { placeholderProblems } from "./value-checks.ts";
 
-const wordsOfRun: readonly string[] = ["runbook", "cronjob", "cronjobs", "cj"];
+const runKeywords: readonly string[] = ["runbook", "cronjob", "cronjobs", "cj"];
 const version = s.kind({ type: ["string", "number"], minLength: 1, maxLength: 40 }, String);
 
 const runbook = s.object(
@@ -20,7 +20,7 @@ const runbook = s.object(
   {
     name: name("What people type after `run`: at most 30 lower-case letters, digits and dashes.", {
       ...{ pattern: "^[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?$", examples: ["restore-orders"] },
-      check: unlessText((text) => !wordsOfRun.includes(text), "has another meaning after “run”; rename the runbook."),
+      check: unlessText((text) => !runKeywords.includes(text), "has another meaning after “run”; rename the runbook."),
     }),
     title: s.text("What people see."),
     version: version("As its authors count. An approval holds for the content, whatever this says."),
@@ -44,7 +44,7 @@ const runbook = s.object(
 
 export const runbooks = s.list("Procedures that people start with `run NAME`.", runbook, {
   default: [],
-  check: ownNames("runbook"),
+  check: uniqueNames("runbook"),
 });
 
 export const schedules = s.object("Without this section only runbooks can be scheduled.", ["account"], {

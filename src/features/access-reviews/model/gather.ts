@@ -4,28 +4,28 @@ import { digestOf } from "../../../core/json/digest.ts";
 import { type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
 import { type Grant, grantLabel } from "../../../core/records/access.ts";
-import type { CampaignItem, CampaignTerms } from "../../../core/records/campaign.ts";
+import type { AccessReviewItem, AccessReviewTerms } from "../../../core/records/access-review.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { type ClusterReader, readAcross, targetsAcross } from "../../../kubernetes/live/across-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
-type Found = Pick<CampaignItem, "what" | "access">;
+type Found = Pick<AccessReviewItem, "what" | "access">;
 
-const grantsMost = 10_000;
+const maxGrants = 10_000;
 
 export async function gatherAccess(
   reader: ClusterReader,
-  place: Pick<CampaignTerms, "cluster" | "namespace">,
+  place: Pick<AccessReviewTerms, "cluster" | "namespace">,
 ): Promise<{ readonly found: readonly Found[]; readonly gaps: readonly string[] }> {
   const { clusters, grants, checks } = reader.ports;
   const targets = targetsAcross(clusters, place);
   if (isRefusal(targets)) return { found: [], gaps: [targets.message] };
   const denied = checks.denies("grants", []);
-  const live = await grants.list({ states: ["planned", "active", "ending"], limit: grantsMost });
+  const live = await grants.list({ states: ["planned", "active", "ending"], limit: maxGrants });
   const bindings = await readAcross(reader, targets, async (here) => {
     const kinds = here.namespace === null ? ["clusterrolebindings", "rolebindings"] : ["rolebindings"];
     const { items } = await here.list(...kinds.map((kind) => `${kind}.rbac.authorization.k8s.io`));
-    return items.filter((one) => !isDefault(one.object) && !isOfGrant(one, live)).map(ofBinding);
+    return items.filter((one) => !isDefaultBinding(one.object) && !isOfGrant(one, live)).map(ofBinding);
   });
   const there = live.filter(
     ({ state, objects }) =>
@@ -64,7 +64,7 @@ const forEverybody =
   /^system:(basic-user|public-info-viewer|(service-account-issuer-|cluster-trust-bundle-)?discovery)$/;
 
 /** Whether this is one of Kubernetes' default bindings, with no subject added to it. */
-export function isDefault(binding: KubeObject): boolean {
+export function isDefaultBinding(binding: KubeObject): boolean {
   const role = textAt(binding, "roleRef", "name");
   const isSystem = (one: Json): boolean => {
     const name = textAt(one, "name");
@@ -82,7 +82,7 @@ export function isDefault(binding: KubeObject): boolean {
   );
 }
 
-export const bindingContent = (binding: KubeObject): string =>
+export const bindingDigest = (binding: KubeObject): string =>
   digestOf([textAt(binding, "metadata", "uid"), mapAt(binding, "roleRef"), listAt(binding, "subjects")]);
 
 function ofBinding({ ref, object }: Live): Found {
@@ -97,7 +97,7 @@ function ofBinding({ ref, object }: Live): Found {
     access: {
       kind: "binding",
       object: ref,
-      content: bindingContent(object),
+      content: bindingDigest(object),
       users: named("User"),
       groups: named("Group"),
     },

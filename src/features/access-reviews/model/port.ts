@@ -2,31 +2,31 @@
 
 import type { Json } from "../../../core/json/json.ts";
 import type { Person } from "../../../core/person.ts";
-import type { Campaign, CampaignItem, KeepOrRevoke } from "../../../core/records/campaign.ts";
+import type { AccessReview, AccessReviewItem, KeepOrRevoke } from "../../../core/records/access-review.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 
-export interface CampaignAnswer {
+export interface AccessReviewAnswer {
   readonly choice: KeepOrRevoke;
   readonly by: Person;
   readonly reason: string;
   readonly isPressed: boolean;
 }
 
-export interface Campaigns {
+export interface AccessReviews {
   /** The stored terms that a new review replaces. Refuses while one runs. */
   toReplace(): Promise<Json | Refusal>;
   /** Returns the review with the items that this reviewer can answer now. Refuses everybody but reviewers. */
   waitingFor(
     person: Person,
-  ): Promise<{ readonly campaign: Campaign; readonly items: readonly CampaignItem[] } | Refusal>;
+  ): Promise<{ readonly campaign: AccessReview; readonly items: readonly AccessReviewItem[] } | Refusal>;
   /** The first answer counts. A revocation follows by a job. */
-  answer(item: string, answer: CampaignAnswer): Promise<CampaignItem | Refusal>;
+  answer(item: string, answer: AccessReviewAnswer): Promise<AccessReviewItem | Refusal>;
   /** Stops the review. Unanswered items are not revoked. */
-  stop(by: Person): Promise<Campaign | Refusal>;
+  stop(by: Person): Promise<AccessReview | Refusal>;
 }
 
 declare module "../../../core/ports/index.ts" {
   interface Ports {
-    readonly campaigns: Campaigns;
+    readonly campaigns: AccessReviews;
   }
 }

@@ -5,7 +5,7 @@ import type { Grant } from "../../../core/records/access.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Grants } from "./port.ts";
 
-export const grantWords = { usage: "GRANT", summary: "the grant's id, such as r-4k7m2qx" };
+export const grantParam = { usage: "GRANT", summary: "the grant's id, such as r-4k7m2qx" };
 
 export function readGrantId(text: string): RequestId | Refusal {
   const hint = "Ids look like r-4k7m2qx. List them: `/ops grants`";
@@ -18,7 +18,7 @@ export async function findGrant(grants: Grants, id: RequestId): Promise<Grant | 
 }
 
 /** Formats the hint that tells the holder how to request the same access again. */
-export function grantAgain({ role, objects }: Grant): string {
+export function formatRegrantHint({ role, objects }: Grant): string {
   const own = objects.at(-1);
   const where = own === undefined ? "" : ` on ${own.cluster}:${own.namespace === null ? "" : `${own.namespace}/`}`;
   return `For new access: \`/ops grant me ${role}${where} for 1h\``;

@@ -10,9 +10,9 @@ import type { Person, PersonRef } from "../../../core/person.ts";
 import type { Credential, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
 import { reasonOf } from "../../../core/records/agent.ts";
 import type { Goal } from "../../../core/records/plan.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import { durationText } from "../../../core/verbs/params.ts";
-import type { Gained } from "./rights.ts";
+import type { GainedRights } from "./rights.ts";
 
 const readBackWithinMs = 60_000;
 
@@ -27,19 +27,19 @@ export interface GrantFacts {
   readonly names: ClusterNames;
   readonly kinds: GrantKinds;
   readonly rules: readonly RightsRule[];
-  readonly gained: Gained;
+  readonly gained: GainedRights;
   readonly notBefore: number | null;
 }
 
-export interface For {
+export interface GrantTerms {
   readonly lengthMs: number;
-  readonly asking: Asking;
+  readonly asking: CommandContext;
   readonly beneficiary: PersonRef;
 }
 
-export function grantDraft(facts: GrantFacts, { lengthMs, asking, beneficiary }: For): DraftParts {
+export function grantDraft(facts: GrantFacts, { lengthMs, asking, beneficiary }: GrantTerms): DraftParts {
   const { role, credential, cluster, namespace, names, notBefore, gained } = facts;
-  const id = plannedFor(asking);
+  const id = requestIdOfGrant(asking);
   const subject = credential === "token" ? accountNames(id, facts.accountNamespace) : names;
   const changes = grantChanges({
     ...{ id, cluster: asClusterName(cluster), kinds: facts.kinds, role, credential, namespace, lengthMs },
@@ -67,7 +67,7 @@ export function grantDraft(facts: GrantFacts, { lengthMs, asking, beneficiary }:
 export const whereText = (cluster: string, namespace: string | null): string =>
   namespace === null ? `all of ${cluster}` : `${namespace} on ${cluster}`;
 
-export function plannedFor(asking: Asking): RequestId {
+export function requestIdOfGrant(asking: CommandContext): RequestId {
   if (asking.requestId === undefined) throw new Error("a grant is planned for a request, whose id its objects carry");
   return asking.requestId;
 }

@@ -10,7 +10,7 @@ export interface GrantJob {
 const minute = 60_000;
 
 /** An active grant is polled at this interval, so that the bot notices if somebody removed it by hand. */
-export const lookEveryMs = 5 * minute;
+export const grantPollIntervalMs = 5 * minute;
 
 /**
  * The job is due when the grant expires. For a grant that is already ending it is due at once, under its own id, so
@@ -21,25 +21,25 @@ export function endJob(grant: Grant): GrantJob {
   return { job: "grant-end", id: `grant-end:${grant.id}:${grant.endsAt ?? 0}`, dueAt: grant.endsAt ?? 0 };
 }
 
-const soonMs = 2_000;
-const seldomMs = 60_000;
+const minRetryDelayMs = 2_000;
+const maxRetryDelayMs = 60_000;
 
 /**
  * Returns the delay before a failed attempt to end a grant is retried. The delay grows, because each attempt is audited
  * and a cluster that refuses for an hour would flood the audit log.
  */
-export function againMsOf(ending: Grant["ending"], now: number): number {
+export function endRetryDelayMs(ending: Grant["ending"], now: number): number {
   const sinceMs = ending === null ? 0 : now - ending.at;
-  return Math.min(seldomMs, Math.max(soonMs, sinceMs / 4));
+  return Math.min(maxRetryDelayMs, Math.max(minRetryDelayMs, sinceMs / 4));
 }
 
 export function warnJob(grant: Grant): GrantJob {
-  const dueAt = Math.min(...warningsOf(grant).map((before) => (grant.endsAt ?? 0) - before), nextLook(grant));
+  const dueAt = Math.min(...warningsOf(grant).map((before) => (grant.endsAt ?? 0) - before), nextPollAt(grant));
   return { job: "grant-warn", id: `grant-warn:${grant.id}:${grant.endsAt ?? 0}`, dueAt };
 }
 
-function nextLook(grant: Grant): number {
-  return (grant.activeAt ?? 0) + lookEveryMs;
+function nextPollAt(grant: Grant): number {
+  return (grant.activeAt ?? 0) + grantPollIntervalMs;
 }
 
 /**
@@ -62,7 +62,7 @@ export function warningDue(grant: Grant, now: number): number | null {
 /** Returns the time of the next warning or poll, or null if the grant ends first. */
 export function nextWarning(grant: Grant, now: number): number | null {
   const endsAt = grant.endsAt ?? 0;
-  const times = [...warningsOf(grant).map((before) => endsAt - before), now + lookEveryMs].filter((at) => at > now);
+  const times = [...warningsOf(grant).map((before) => endsAt - before), now + grantPollIntervalMs].filter((at) => at > now);
   const next = Math.min(...times);
   return next < endsAt ? next : null;
 }

@@ -7,8 +7,8 @@ import type { Grant, HeldMembership, PlannedAccess, RoleConfig } from "../../../
 import { membershipChange } from "../../../core/records/membership.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { durationText } from "../../../core/verbs/params.ts";
-import { type For, plannedFor, startText } from "./grant-draft.ts";
-import { type HeldForATime, heldUntil, isSameMembership } from "./grant-overlap.ts";
+import { type GrantTerms, requestIdOfGrant, startText } from "./grant-draft.ts";
+import { type OverlappingGrants, refuseAlreadyHeld, isSameMembership } from "./grant-overlap.ts";
 import type { Grants } from "./port.ts";
 
 export interface MembershipFacts {
@@ -30,7 +30,7 @@ const readBackWithinMs = 2 * 60_000;
 export async function observeMembership(
   grants: Grants,
   role: RoleConfig,
-  whom: { readonly grantee: Person; readonly notBefore: number | null; readonly held: HeldForATime },
+  whom: { readonly grantee: Person; readonly notBefore: number | null; readonly held: OverlappingGrants },
 ): Promise<MembershipFacts | Refusal> {
   if (role.bound.kind !== "membership") throw new Error(`${role.name} is a role of a cluster`);
   const { target: name, name: of } = role.bound;
@@ -61,16 +61,16 @@ export async function observeMembership(
   };
 }
 
-export function membershipDraft(facts: MembershipFacts, wanted: For): DraftParts | Refusal {
+export function membershipDraft(facts: MembershipFacts, wanted: GrantTerms): DraftParts | Refusal {
   const { role, target, of, member, now, running, lasting, grantee, notBefore } = facts;
   const says = `${grantee.name} is a member of ${of} on ${target.name} already`;
   const [longer] = lasting;
-  if (now.isMember && longer !== undefined) return heldUntil(says, longer);
+  if (now.isMember && longer !== undefined) return refuseAlreadyHeld(says, longer);
   // A membership that comes only from another grant, which ends earlier, is taken over by this grant.
   if (now.isMember && (running.length === 0 || now.otherwise !== ""))
     return refuse("already-so", `${says}.`, "No access is needed.");
   const { lengthMs, asking, beneficiary } = wanted;
-  const id = plannedFor(asking);
+  const id = requestIdOfGrant(asking);
   const where = target.title;
   const held: HeldMembership = { target: target.name, role: of, member };
   const access: PlannedAccess = {

@@ -4,15 +4,15 @@
 import { utc } from "../../../changes/grants/grant-time.ts";
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
 import type { Person } from "../../../core/person.ts";
-import { type Grant, type HeldMembership, leastGrantMs } from "../../../core/records/access.ts";
+import { type Grant, type HeldMembership, minGrantMs } from "../../../core/records/access.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Grants } from "./port.ts";
 
 /** More grants than anybody holds at once. */
-const most = 200;
+const maxGrants = 200;
 
-export interface HeldForATime {
+export interface OverlappingGrants {
   readonly running: readonly Grant[];
   /** The running grants that last as long as the requested one, or at most a minute less. */
   readonly lasting: readonly Grant[];
@@ -22,17 +22,17 @@ export interface HeldForATime {
  * Lists the grantee's running grants. For a request that is already approved, none counts as lasting: it is granted as
  * approved, because another grant may have been extended since, or be revoked a minute later.
  */
-export async function heldForATime(
+export async function findOverlappingGrants(
   grants: Grants,
   grantee: Person,
-  asked: { readonly asking: Asking; readonly notBefore: number | null; readonly lengthMs: number },
-): Promise<HeldForATime> {
+  asked: { readonly asking: CommandContext; readonly notBefore: number | null; readonly lengthMs: number },
+): Promise<OverlappingGrants> {
   const { asking, notBefore, lengthMs } = asked;
   const { userId } = grantee.account;
-  const running = await grants.list({ states: ["active", "ending"], beneficiaryUserId: userId, limit: most });
+  const running = await grants.list({ states: ["active", "ending"], beneficiaryUserId: userId, limit: maxGrants });
   const isApproved = asking.requestId !== undefined && (await grants.get(asking.requestId)) !== null;
   const endsAt = (notBefore ?? asking.requestedAt) + lengthMs;
-  const lasts = (grant: Grant) => grant.state === "active" && (grant.endsAt ?? 0) + leastGrantMs > endsAt;
+  const lasts = (grant: Grant) => grant.state === "active" && (grant.endsAt ?? 0) + minGrantMs > endsAt;
   return { running, lasting: isApproved ? [] : running.filter(lasts) };
 }
 
@@ -42,7 +42,7 @@ export function grantNamedIn(reason: string): RequestId | null {
 }
 
 /** Whether the grant gives this role in this scope to the holder's own credentials. */
-export function isOwnRights(grant: Grant, of: Pick<Grant, "role" | "where">): boolean {
+export function isBindingGrantOf(grant: Grant, of: Pick<Grant, "role" | "where">): boolean {
   return grant.role === of.role && grant.where === of.where && grant.credential === "binding";
 }
 
@@ -53,7 +53,7 @@ export function isSameMembership(a: HeldMembership | undefined, b: HeldMembershi
 }
 
 /** Refuses because `grant` already gives the access. `says` describes that access, without a full stop. */
-export function heldUntil(says: string, grant: Grant): Refusal {
+export function refuseAlreadyHeld(says: string, grant: Grant): Refusal {
   return refuse(
     "already-so",
     `${says}, until ${utc(grant.endsAt ?? 0)} by ${grant.id}.`,

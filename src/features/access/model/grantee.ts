@@ -4,7 +4,7 @@ import type { ClusterNames } from "../../../core/kube/access.ts";
 import type { Person } from "../../../core/person.ts";
 import type { People } from "../../../core/ports/people.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Grants } from "./port.ts";
 
 /** A user id, or "me". */
@@ -20,12 +20,12 @@ export function readPerson(text: string): string | Refusal {
 }
 
 /** Looks the person up on every call, so that a departure or a recent sign-in is seen. */
-export function granteeOf(people: People, typed: string, asking: Asking): Promise<Person | Refusal> {
+export function granteeOf(people: People, typed: string, asking: CommandContext): Promise<Person | Refusal> {
   return people.person(typed === "me" ? asking.person.account.userId : typed);
 }
 
 /** Fails closed: a binding for somebody whose name in the cluster is a guess could be somebody else's. */
-export function namesIn(grants: Grants, person: Person, cluster: string, asking: Asking): ClusterNames | Refusal {
+export function granteeClusterNames(grants: Grants, person: Person, cluster: string, asking: CommandContext): ClusterNames | Refusal {
   const names = grants.clusterNamesOf(person, cluster);
   if (names !== null && names.user !== "" && !names.user.startsWith("system:")) return names;
   const isSelf = person.account.userId === asking.person.account.userId;

@@ -4,17 +4,17 @@ import { isHuman, type Person } from "../../../core/person.ts";
 import type { AccessConfig, Grant } from "../../../core/records/access.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 
-export interface Ender {
+export interface GrantEndActor {
   readonly person: Person;
   /** Whether the person may approve such grants. */
   readonly isApprover: boolean;
 }
 
 /** Returns null if the person may end the grant. Only the holder can mark it as done. */
-export function mayEnd(
+export function checkMayEndGrant(
   grant: Grant,
   how: "revoked" | "done",
-  { person, isApprover }: Ender,
+  { person, isApprover }: GrantEndActor,
   access: Pick<AccessConfig, "admins">,
 ): Refusal | null {
   if (isHuman(person, grant.beneficiary.human)) return null;

@@ -2,17 +2,17 @@
 
 import type { ClusterNames } from "../../../core/kube/access.ts";
 import { isHuman, type Person } from "../../../core/person.ts";
-import type { Campaign, CampaignItem } from "../../../core/records/campaign.ts";
+import type { AccessReview, AccessReviewItem } from "../../../core/records/access-review.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 
-export function whyNoReviewer({ id, reviewers }: Campaign, person: Person): Refusal | null {
+export function checkIsAccessReviewer({ id, reviewers }: AccessReview, person: Person): Refusal | null {
   if (person.groups.includes(reviewers)) return null;
   return refuse("not-eligible", `Only members of ${reviewers} review ${id}.`, "See your groups: `/ops whoami`");
 }
 
 /** Also refuses if the bot can't tell whether the access is the person's own. */
-export function whyOwnAccess(
-  { id, access }: CampaignItem,
+export function checkNotOwnAccess(
+  { id, access }: AccessReviewItem,
   person: Person,
   namesOf: (person: Person, cluster: string) => ClusterNames | null,
 ): Refusal | null {

@@ -5,7 +5,7 @@ import type { ClusterNames } from "../../../core/kube/access.ts";
 import type { Person } from "../../../core/person.ts";
 import type { AccessTargets } from "../../../core/ports/access-targets.ts";
 import type { GrantFilter } from "../../../core/ports/store.ts";
-import type { AccessConfig, EndedHow, Grant, TemporaryThing } from "../../../core/records/access.ts";
+import type { AccessConfig, GrantEndCause, Grant, TemporaryThing } from "../../../core/records/access.ts";
 import type { Request } from "../../../core/records/request.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 
@@ -22,7 +22,7 @@ export interface Grants {
    * continues in the background, and its end is reported. Refuses with `not-yours`, and with `grant-over` the second
    * time.
    */
-  end(id: RequestId, by: Person, said: EndSaid): Promise<Grant | Refusal>;
+  end(id: RequestId, by: Person, said: EndGrantOptions): Promise<Grant | Refusal>;
   /**
    * Shortens the requested time, which makes a new version that needs new votes. It never extends, and never applies
    * after approval.
@@ -32,8 +32,8 @@ export interface Grants {
   temporary(): Promise<readonly TemporaryThing[]>;
 }
 
-export interface EndSaid {
-  readonly how: Extract<EndedHow, "revoked" | "done">;
+export interface EndGrantOptions {
+  readonly how: Extract<GrantEndCause, "revoked" | "done">;
   readonly reason: string | null;
 }
 

@@ -8,7 +8,7 @@ import type { Grant } from "../../../core/records/access.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { grantNamedIn } from "./grant-overlap.ts";
 
-export interface Gained {
+export interface GainedRights {
   readonly accesses: readonly Access[];
   /** A line per resource, for people: "get, list pods". */
   readonly lines: readonly string[];
@@ -19,11 +19,11 @@ export interface Gained {
 }
 
 /** Each right costs one access review. Nobody reads a larger role right by right either. */
-const mostReviews = 400;
+const maxAccessReviews = 400;
 const atOnce = 16;
 
 /** Asks the cluster about each right of the role. A right that ends before the new grant does counts as gained. */
-export async function gainedBy(
+export async function findGainedRights(
   cluster: Cluster,
   subject: ClusterNames,
   role: {
@@ -33,10 +33,10 @@ export async function gainedBy(
     /** The lasting grant, if any, of the same role in the same scope. */
     readonly same: Grant | null;
   },
-): Promise<Gained | Refusal> {
+): Promise<GainedRights | Refusal> {
   const all = accessesOf(role.rules, role.namespace);
   const urls = urlLines(role);
-  if (all.length > mostReviews)
+  if (all.length > maxAccessReviews)
     return { accesses: all, lines: [...rightsLines(all), ...urls], heldBy: null, isCompared: false };
   const gained: Access[] = [];
   let heldBy: Grant | null = null;

@@ -8,7 +8,7 @@ import { readJson } from "../../../core/json/read-json.ts";
 import { rejection } from "./gate.ts";
 
 /** Only specification 2025-03-26 has batches. */
-const longestBatch = 10;
+const maxBatch = 10;
 
 /** A manifest's limit counts neither its indentation nor JSON's escapes. */
 export const bodyLimit = (manifestBytes: number): number => 2 * manifestBytes + 65_536;
@@ -26,7 +26,7 @@ function messagesIn(bytes: Buffer): { json: Json } | WebResponse {
   if (read?.kind === "over-limit")
     return rejection(413, `The request ${read.problem}. Pass a manifest as one string.`, -32_600);
   if (read?.kind !== "json") return rejection(400, "The body is not JSON in UTF-8.", -32_700);
-  if (Array.isArray(read.value) && read.value.length > longestBatch)
-    return rejection(400, `A batch may hold ${longestBatch} messages at most. Send them one by one.`, -32_600);
+  if (Array.isArray(read.value) && read.value.length > maxBatch)
+    return rejection(400, `A batch may hold ${maxBatch} messages at most. Send them one by one.`, -32_600);
   return { json: read.value };
 }

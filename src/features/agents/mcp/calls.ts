@@ -5,20 +5,20 @@ import type { z } from "zod";
 import type { PlanView } from "../../../core/ports/agents.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
-import type { Asked } from "./kept-pages.ts";
+import type { PagedCall } from "./page-cache.ts";
 import { argumentName, readCommand } from "./read-command.ts";
-import { answerResult, askedOf, firstOfPlan, type Serving } from "./results.ts";
+import { answerResult, pagedCallOf, firstOfPlan, type ToolContext } from "./results.ts";
 import { scopeOfTool } from "./scopes.ts";
 import { planInputs, type ReadTool } from "./tools.ts";
 
 type Outcome = Promise<CallToolResult | Refusal>;
 
-export async function read(serving: Serving, tool: ReadTool & { readonly verbs: Verbs }, given: unknown): Outcome {
+export async function read(serving: ToolContext, tool: ReadTool & { readonly verbs: Verbs }, given: unknown): Outcome {
   const { action, keys, verbs } = tool;
   const input = tool.input.safeParse(given);
   if (!input.success) return counted(serving, action.name, wrongArguments(action.name, input.error));
   const { cursor, ...args } = input.data;
-  const asked = askedOf(serving, action.name, args);
+  const asked = pagedCallOf(serving, action.name, args);
   if (typeof cursor === "string") return furtherPage(serving, asked, cursor);
   const document = keys.find((key) => action.params[key]?.place === "document");
   const manifest = document === undefined ? null : args[argumentName(document)];
@@ -38,24 +38,24 @@ export async function read(serving: Serving, tool: ReadTool & { readonly verbs: 
   return isRefusal(answer) ? answer : answerResult(serving, asked, answer);
 }
 
-export async function propose(serving: Serving, given: unknown): Promise<PlanView | Refusal> {
+export async function propose(serving: ToolContext, given: unknown): Promise<PlanView | Refusal> {
   const input = planInputs.propose_change.safeParse(given);
   if (!input.success) return counted(serving, "propose_change", wrongArguments("propose_change", input.error));
   const { command, manifest = null, reason, idempotency_key: key = null } = input.data;
   return serving.desk.propose(serving.call, { command, manifest, reason, key });
 }
 
-export async function getPlan(serving: Serving, given: unknown): Outcome {
+export async function getPlan(serving: ToolContext, given: unknown): Outcome {
   const input = planInputs.get_plan.safeParse(given);
   if (!input.success) return counted(serving, "get_plan", wrongArguments("get_plan", input.error));
   const { plan_id, wait_seconds = 0, cursor } = input.data;
-  if (cursor !== undefined) return furtherPage(serving, askedOf(serving, "get_plan", { plan_id }), cursor);
+  if (cursor !== undefined) return furtherPage(serving, pagedCallOf(serving, "get_plan", { plan_id }), cursor);
   const wait = wait_seconds === 0 ? undefined : { ms: wait_seconds * 1_000, signal: serving.signal };
   const plan = await serving.desk.plan(serving.call, plan_id, wait);
   return isRefusal(plan) ? plan : firstOfPlan(serving, plan);
 }
 
-export async function withdraw(serving: Serving, given: unknown): Outcome {
+export async function withdraw(serving: ToolContext, given: unknown): Outcome {
   const input = planInputs.withdraw_plan.safeParse(given);
   if (!input.success) return counted(serving, "withdraw_plan", wrongArguments("withdraw_plan", input.error));
   const plan = await serving.desk.withdraw(serving.call, input.data.plan_id, input.data.reason ?? null);
@@ -63,11 +63,11 @@ export async function withdraw(serving: Serving, given: unknown): Outcome {
 }
 
 /** The person may have lost their rights since the first page. */
-const furtherPage = (serving: Serving, asked: Asked, cursor: string): Outcome =>
+const furtherPage = (serving: ToolContext, asked: PagedCall, cursor: string): Outcome =>
   counted(serving, asked.tool, serving.kept.page(asked, cursor));
 
 /** A call that never reaches the agent service still counts against the limits. */
-async function counted<T>({ desk, call }: Serving, tool: string, answer: T): Promise<T | Refusal> {
+async function counted<T>({ desk, call }: ToolContext, tool: string, answer: T): Promise<T | Refusal> {
   return (await desk.admit(call, scopeOfTool(tool) ?? call.bearer.scopes[0] ?? "read")) ?? answer;
 }
 

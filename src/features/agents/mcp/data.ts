@@ -5,13 +5,13 @@ import { visibleLines } from "../../../core/text/visible.ts";
 const selectors = /[\u{E0100}-\u{E01EF}]|[\uFE00-\uFE0D]|(?<!\p{Emoji})[\uFE0E\uFE0F]/gu;
 
 /** Escapes all invisible characters except line feeds and tabs. */
-export function seen(text: string): string {
+export function escapeInvisible(text: string): string {
   return visibleLines(text).replace(selectors, (found) => `\\u{${found.codePointAt(0)?.toString(16).toUpperCase()}}`);
 }
 
 /** Every line of it begins with our mark, so none is the end of the block or a line of ours. */
 export function dataLines(text: string): readonly string[] {
-  return seen(text)
+  return escapeInvisible(text)
     .split("\n")
     .map((line) => `| ${line}`);
 }
@@ -19,7 +19,7 @@ export function dataLines(text: string): readonly string[] {
 /** The command that a button would run. It may hold an object's name, so it goes inside the block too. */
 export function suggestedLine(label: string, command: string): string {
   // Every proposal is a dry run first, and propose_change refuses the flag.
-  return `> ${seen(`${label}: /ops ${command.replace(/ --dry-run$/, "")}`).replaceAll("\n", "\\n")}`;
+  return `> ${escapeInvisible(`${label}: /ops ${command.replace(/ --dry-run$/, "")}`).replaceAll("\n", "\\n")}`;
 }
 
 /** Before the rest of a line that was too long for a page. */

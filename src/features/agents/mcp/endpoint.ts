@@ -4,10 +4,10 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
 import type { AgentScope } from "../../../core/config/agent-oauth.ts";
 import { type BodyBudget, bodyBudget, type RequestBody } from "../../../core/http/request-body.ts";
-import type { Answering, WebRequest, WebResponse } from "../../../core/http/route.ts";
+import type { HttpHandler, WebRequest, WebResponse } from "../../../core/http/route.ts";
 import type { Bearer } from "../../../core/ports/agents.ts";
 import { readBody } from "./body.ts";
-import { foreignRefusal, ownNameOf, rejection, sessionHeaders } from "./gate.ts";
+import { foreignRefusal, selfReportedName, rejection, sessionHeaders } from "./gate.ts";
 import type { Protocol, ProtocolSettings } from "./protocol.ts";
 import { scopeOf } from "./scopes.ts";
 
@@ -20,18 +20,18 @@ export interface EndpointSettings extends ProtocolSettings {
 }
 
 export interface Endpoint {
-  readonly answer: Answering;
+  readonly answer: HttpHandler;
   /** Takes no more calls, ends all waits, and gives the calls under way a few seconds to be answered. */
   stop(): Promise<void>;
 }
 
 /** The limit for one person on one replica. Each request may hold a body, or wait for a plan. */
-export const mostOpenRequests = 16;
+export const maxOpenRequests = 16;
 const answeredWithinMs = 5_000;
 /** The SDK takes a `Request`, which needs an address. Nothing is sent there. */
 const inProcess = "http://localhost/mcp";
 
-interface Door extends EndpointSettings {
+interface EndpointState extends EndpointSettings {
   readonly protocol: () => Promise<Protocol>;
   /** One budget for the calls of all people. */
   readonly bodyOf: BodyBudget;
@@ -49,11 +49,11 @@ export function mcpEndpoint(settings: EndpointSettings): Endpoint {
     return loaded;
   };
   const bodyOf = bodyBudget(settings.maxBodyBytes);
-  const door: Door = { ...settings, protocol, bodyOf, stopping: stopping.signal, open: new Map() };
+  const endpoint: EndpointState = { ...settings, protocol, bodyOf, stopping: stopping.signal, open: new Map() };
   return {
     answer(request, response) {
       if (!/^\/mcp\/?(\?|$)/.test(request.url ?? "")) return false;
-      const one = serve(door, request, response).finally(() => underWay.delete(one));
+      const one = serve(endpoint, request, response).finally(() => underWay.delete(one));
       underWay.add(one);
       return true;
     },
@@ -67,25 +67,25 @@ export function mcpEndpoint(settings: EndpointSettings): Endpoint {
   };
 }
 
-async function serve(door: Door, request: IncomingMessage, response: ServerResponse): Promise<void> {
+async function serve(endpoint: EndpointState, request: IncomingMessage, response: ServerResponse): Promise<void> {
   const hungUp = new AbortController();
   response.once("close", () => hungUp.abort());
   const send = ({ status, headers, body }: WebResponse): void => {
     request.resume();
     response.writeHead(status, headers).end(body);
   };
-  const sent = door.bodyOf(request);
+  const sent = endpoint.bodyOf(request);
   try {
-    const refused = await answerOne(door, { request, response, sent, hungUp: hungUp.signal });
+    const refused = await answerOne(endpoint, { request, response, sent, hungUp: hungUp.signal });
     if (refused !== null) send(refused);
   } catch (error) {
     if (hungUp.signal.aborted || request.socket.destroyed) return;
-    door.log.error("an MCP request failed", { error: error instanceof Error ? error : undefined });
+    endpoint.log.error("an MCP request failed", { error: error instanceof Error ? error : undefined });
     if (response.headersSent) response.destroy();
     else send(rejection(500, "Internal error: see the bot's log.", -32_603));
   } finally {
     sent.release();
-    door.open.delete(response);
+    endpoint.open.delete(response);
   }
 }
 
@@ -97,9 +97,9 @@ interface Exchange {
 }
 
 /** Returns an error response to send, or null if it has already answered. */
-async function answerOne(door: Door, { request, response, sent, hungUp }: Exchange): Promise<WebResponse | null> {
+async function answerOne(endpoint: EndpointState, { request, response, sent, hungUp }: Exchange): Promise<WebResponse | null> {
   const headers = new Map(Object.entries(request.headersDistinct).map(([name, values]) => [name, values?.[0] ?? ""]));
-  const bearer = await admitted(door, headers, new URL(request.url ?? "", inProcess).searchParams);
+  const bearer = await admitted(endpoint, headers, new URL(request.url ?? "", inProcess).searchParams);
   if ("status" in bearer) return bearer;
   if (request.method !== "POST")
     return adding(
@@ -107,40 +107,40 @@ async function answerOne(door: Door, { request, response, sent, hungUp }: Exchan
       rejection(405, "Only POST is served: this server keeps no stream and no session."),
     );
   const person = JSON.stringify([bearer.subject.issuer, bearer.subject.subject]);
-  if ([...door.open.values()].filter((one) => one === person).length >= mostOpenRequests)
-    return adding(soon, rejection(429, `You have ${mostOpenRequests} calls under way. Wait until one is answered.`));
-  door.open.set(response, person);
-  const body = await readBody(sent, door.maxBodyBytes);
+  if ([...endpoint.open.values()].filter((one) => one === person).length >= maxOpenRequests)
+    return adding(soon, rejection(429, `You have ${maxOpenRequests} calls under way. Wait until one is answered.`));
+  endpoint.open.set(response, person);
+  const body = await readBody(sent, endpoint.maxBodyBytes);
   if ("status" in body) return body;
   const needed = (Array.isArray(body.json) ? body.json : [body.json]).map(scopeOf);
   const missing = needed.find((scope) => scope !== null && !bearer.scopes.includes(scope)) ?? null;
-  if (missing !== null) return door.lacksScope(missing);
+  if (missing !== null) return endpoint.lacksScope(missing);
   const forSdk = [...headers].filter(([name]) => /^(accept|content-type|mcp-.*)$/.test(name));
-  const answer = await (await door.protocol())({
+  const answer = await (await endpoint.protocol())({
     request: new Request(inProcess, { method: "POST", headers: forSdk, signal: hungUp }),
     body: body.json,
-    call: { bearer, ownName: ownNameOf(headers, body.json) },
-    signal: AbortSignal.any([hungUp, door.stopping]),
+    call: { bearer, ownName: selfReportedName(headers, body.json) },
+    signal: AbortSignal.any([hungUp, endpoint.stopping]),
   });
-  const session = answer.ok ? sessionHeaders(body.json, door.newId) : {};
+  const session = answer.ok ? sessionHeaders(body.json, endpoint.newId) : {};
   response.writeHead(answer.status, { ...Object.fromEntries(answer.headers), ...session, "cache-control": "no-store" });
   await pipeline(answer.body ?? [], response);
   return null;
 }
 
 async function admitted(
-  door: Door,
+  endpoint: EndpointState,
   headers: WebRequest["headers"],
   query: URLSearchParams,
 ): Promise<Bearer | WebResponse> {
-  const baseUrl = door.baseUrl();
+  const baseUrl = endpoint.baseUrl();
   if (baseUrl === null)
     return rejection(
       404,
       "Agents are not let in: the configuration in force has no section “agents”. Ask the bot's admin.",
     );
-  if (door.stopping.aborted) return adding(soon, rejection(503, "The bot is stopping. Try again in a few seconds."));
-  return foreignRefusal(headers, baseUrl) ?? door.bearerOf(headers, query);
+  if (endpoint.stopping.aborted) return adding(soon, rejection(503, "The bot is stopping. Try again in a few seconds."));
+  return foreignRefusal(headers, baseUrl) ?? endpoint.bearerOf(headers, query);
 }
 
 const soon = { "retry-after": "2" };

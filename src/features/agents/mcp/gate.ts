@@ -36,17 +36,17 @@ export function foreignRefusal(headers: Headers, baseUrl: string): WebResponse |
 
 const nameIn = (host = ""): string => URL.parse(`http://${host.trim()}`)?.hostname ?? "";
 
-const longestName = 64;
+const maxNameLength = 64;
 
 /** The name that the client gives itself, for display only. Rules and limits use the token's client. */
-export function ownNameOf(headers: Headers, body: Json): string | null {
+export function selfReportedName(headers: Headers, body: Json): string | null {
   const [, inSession = ""] = (headers.get("mcp-session-id") ?? "").split(".");
   const names = [
     textAt(body, "params", "_meta", "io.modelcontextprotocol/clientInfo", "name"),
     headers.get("x-countersign-client") ?? "",
     Buffer.from(inSession, "base64url").toString(),
   ];
-  return names.find((name) => name !== "")?.slice(0, longestName) ?? null;
+  return names.find((name) => name !== "")?.slice(0, maxNameLength) ?? null;
 }
 
 /**
@@ -55,6 +55,6 @@ export function ownNameOf(headers: Headers, body: Json): string | null {
  */
 export function sessionHeaders(body: Json, newId: () => string): Readonly<Record<string, string>> {
   if (textAt(body, "method") !== "initialize") return {};
-  const name = textAt(body, "params", "clientInfo", "name").slice(0, longestName);
+  const name = textAt(body, "params", "clientInfo", "name").slice(0, maxNameLength);
   return { "mcp-session-id": `${newId()}.${Buffer.from(name).toString("base64url")}` };
 }

@@ -8,7 +8,7 @@ import { continued } from "./data.ts";
 export const pageBytes = 14_000;
 
 /** Nobody reads more: 2.8 MB. */
-export const mostPages = 200;
+export const maxAnswerPages = 200;
 
 /** In order; each page has at most `bytes`, or a single item. */
 export function packed<T>(items: readonly T[], bytes: number, sizeOf: (item: T) => number): readonly (readonly T[])[] {
@@ -54,7 +54,7 @@ export function pagesOfLines(lines: readonly string[]): readonly (readonly strin
   return packed(fitting, room, (line) => Buffer.byteLength(line) + 1);
 }
 
-export interface PagePlace {
+export interface PagePosition {
   /** From 1. */
   readonly page: number;
   readonly pages: number;
@@ -63,9 +63,9 @@ export interface PagePlace {
 }
 
 /** Our sentence under a page; none under an answer of one page. */
-export function pageNotice({ page, pages, nextCursor }: PagePlace, tool: string): readonly string[] {
+export function pageNotice({ page, pages, nextCursor }: PagePosition, tool: string): readonly string[] {
   if (pages === 1) return [];
   const which = `Page ${page} of ${pages}.`;
   if (nextCursor !== null) return [`${which} For the next page, call ${tool} with cursor "${nextCursor}".`];
-  return [page === pages ? which : `${which} Only ${mostPages} pages are kept. To see the rest, ask for less at once.`];
+  return [page === pages ? which : `${which} Only ${maxAnswerPages} pages are kept. To see the rest, ask for less at once.`];
 }

@@ -4,9 +4,9 @@ import { z } from "zod";
 import type { PlanView } from "../../../core/ports/agents.ts";
 import { requestStates } from "../../../core/records/request.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { block, dataLines, dataNotice, seen } from "./data.ts";
+import { block, dataLines, dataNotice, escapeInvisible } from "./data.ts";
 import { meaningOf } from "./meaning.ts";
-import { type PagePlace, packed, pageNotice, pieces } from "./pages.ts";
+import { type PagePosition, packed, pageNotice, pieces } from "./pages.ts";
 
 const words = z.string();
 
@@ -48,7 +48,7 @@ const entriesBytes = 3_000;
 
 /** Redacted before it is cut, since half a secret is not recognised. The card has all of it. */
 function short(text: string, bytes = 800): string {
-  const [first = "", ...rest] = pieces(seen(redact(text)), bytes);
+  const [first = "", ...rest] = pieces(escapeInvisible(redact(text)), bytes);
   return rest.length === 0 ? first : `${first}… (cut)`;
 }
 
@@ -66,7 +66,7 @@ export function planPages(plan: PlanView): readonly PlanPage[] {
     ...plan.steps.map(({ object, state, says }) => ({
       steps: [{ object: short(object), state: short(state), says: short(says) }],
     })),
-    ...seen(redact(plan.diff))
+    ...escapeInvisible(redact(plan.diff))
       .split(/(?<=\n)/)
       .flatMap((line) => pieces(line, entriesBytes / 2).map((diff) => ({ diff }))),
   ];
@@ -89,7 +89,7 @@ export function planPages(plan: PlanView): readonly PlanPage[] {
 
 export const moment = (ms: number): string => new Date(ms).toISOString();
 
-export function planResult(plan: PlanView, page: PlanPage, at: PagePlace & { readonly mark: string }): CallToolResult {
+export function planResult(plan: PlanView, page: PlanPage, at: PagePosition & { readonly mark: string }): CallToolResult {
   const [more] = pageNotice(at, "get_plan");
   const structuredContent: z.infer<typeof planSchema> = {
     ...{ plan_id: plan.id, version: plan.version, digest: plan.digest, state: plan.state, is_over: plan.isOver },

@@ -12,19 +12,19 @@ import {
 } from "@modelcontextprotocol/server";
 import { declaresTasksExtension } from "@modelcontextprotocol/server/ext/tasks";
 import { at, type Json, textAt } from "../../../core/json/json.ts";
-import type { AgentCall, AgentDesk } from "../../../core/ports/agents.ts";
+import type { AgentCall, AgentService } from "../../../core/ports/agents.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import { getPlan, propose, read, withdraw } from "./calls.ts";
-import { keptPages } from "./kept-pages.ts";
-import { firstOfPlan, refusalResult, type Serving } from "./results.ts";
+import { makePageCache } from "./page-cache.ts";
+import { firstOfPlan, refusalResult, type ToolContext } from "./results.ts";
 import { type PlanTasks, planTasks } from "./tasks.ts";
 import { instructions, listedTools, type ReadTool, readTools } from "./tools.ts";
 
 export interface ProtocolSettings {
-  readonly desk: AgentDesk;
+  readonly desk: AgentService;
   readonly verbs: Verbs;
   readonly version: string;
   readonly clock: Clock;
@@ -53,7 +53,7 @@ export function openProtocol(settings: ProtocolSettings): Protocol {
   const { desk, verbs, newId, log } = settings;
   const reads = readTools(verbs);
   const offered = { ...settings, reads, listed: listedTools(verbs, reads) };
-  const kept = keptPages(settings);
+  const kept = makePageCache(settings);
   // The SDK's error messages repeat what the client sent, so they stay out of the log.
   const onerror = ({ name }: Error): void => log.debug("an MCP request was rejected", { kind: name });
   return ({ request, body, call, signal }) => {
@@ -68,7 +68,7 @@ export function openProtocol(settings: ProtocolSettings): Protocol {
   };
 }
 
-function serverFor(offered: Offered, serving: Serving): McpServer {
+function serverFor(offered: Offered, serving: ToolContext): McpServer {
   const tasks = planTasks(serving);
   const about = { name: "countersign", title: "Countersign", version: offered.version };
   const mcp = new McpServer(about, { instructions, extensions: [tasks.extension] });
@@ -100,7 +100,7 @@ interface Called {
   readonly context: ServerContext;
 }
 
-async function called({ reads, verbs }: Offered, serving: Serving, of: Called): Promise<CallToolResult | Refusal> {
+async function called({ reads, verbs }: Offered, serving: ToolContext, of: Called): Promise<CallToolResult | Refusal> {
   const { name, args, tasks, context } = of;
   const tool = reads.get(name);
   if (tool !== undefined) return read(serving, { ...tool, verbs }, args);

@@ -66,9 +66,9 @@ function pieceLines(piece: Piece): readonly string[] {
 const isCommand = ({ action }: Button): boolean => ["run-command", "undo", "ask-anyway", "next-page"].includes(action);
 
 /** Often the icon alone says that something is wrong. */
-const iconWords: Readonly<Record<Icon, string>> = {
+const iconLabels: Readonly<Record<Icon, string>> = {
   ...{ ok: "[ok] ", wait: "[waiting] ", run: "[running] ", warn: "[warning] ", stop: "[problem] " },
   ...{ lock: "[locked] ", undo: "", info: "", high: "[high] ", medium: "[medium] ", low: "[low] " },
 };
 
-const iconWord = (icon: Icon | undefined): string => (icon === undefined ? "" : iconWords[icon]);
+const iconWord = (icon: Icon | undefined): string => (icon === undefined ? "" : iconLabels[icon]);

@@ -2,52 +2,52 @@
 import { createHash } from "node:crypto";
 import type { CallToolResult } from "@modelcontextprotocol/server";
 import type { Message } from "../../../core/messages/message.ts";
-import type { AgentCall, AgentDesk, PlanView } from "../../../core/ports/agents.ts";
+import type { AgentCall, AgentService, PlanView } from "../../../core/ports/agents.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { block, dataLines } from "./data.ts";
 import { ownerOf } from "./gate.ts";
-import type { Asked, KeptPages } from "./kept-pages.ts";
+import type { PagedCall, PageCache } from "./page-cache.ts";
 import { pageNotice, pagesOfLines } from "./pages.ts";
 import { planPages, planResult } from "./plan.ts";
 import { messageLines, refusalLines } from "./render.ts";
 
 /** The context of one request of one agent. */
-export interface Serving {
-  readonly desk: AgentDesk;
+export interface ToolContext {
+  readonly desk: AgentService;
   readonly call: AgentCall;
-  readonly kept: KeptPages;
+  readonly kept: PageCache;
   /** Random letters and digits. */
   readonly newId: () => string;
   /** Aborts when the client hangs up or the bot stops, which ends all waits. */
   readonly signal: AbortSignal;
 }
 
-export function askedOf({ call }: Serving, tool: string, args: Readonly<Record<string, unknown>>): Asked {
+export function pagedCallOf({ call }: ToolContext, tool: string, args: Readonly<Record<string, unknown>>): PagedCall {
   const said = Object.entries(args).map((entry) => createHash("sha256").update(JSON.stringify(entry)).digest("hex"));
   return { owner: ownerOf(call.bearer), tool, said };
 }
 
-export function answerResult({ kept, newId }: Serving, asked: Asked, answer: Message): CallToolResult {
+export function answerResult({ kept, newId }: ToolContext, asked: PagedCall, answer: Message): CallToolResult {
   return kept.keep(asked, pagesOfLines(messageLines(answer)), (lines, place) => ({
     content: [{ type: "text", text: [block(lines, newId()), ...pageNotice(place, asked.tool)].join("\n") }],
   }));
 }
 
 /** Whichever tool gave the first page, `get_plan` gives the others. */
-export function firstOfPlan(serving: Serving, plan: PlanView): CallToolResult {
-  const asked = askedOf(serving, "get_plan", { plan_id: plan.id });
+export function firstOfPlan(serving: ToolContext, plan: PlanView): CallToolResult {
+  const asked = pagedCallOf(serving, "get_plan", { plan_id: plan.id });
   return serving.kept.keep(asked, planPages(plan), (page, place) =>
     planResult(plan, page, { ...place, mark: serving.newId() }),
   );
 }
 
 /** A refusal repeats what a cluster or a webhook said, so it is data too. */
-export function refusalText({ newId }: Serving, refusal: Refusal): string {
+export function refusalText({ newId }: ToolContext, refusal: Refusal): string {
   const [first = [], ...others] = pagesOfLines(refusalLines(refusal));
   const lines = others.length === 0 ? first : [...first, ...dataLines("… (cut)")];
   return `Refused: ${refusal.code}\n${block(lines, newId())}`;
 }
 
-export function refusalResult(serving: Serving, refusal: Refusal): CallToolResult {
+export function refusalResult(serving: ToolContext, refusal: Refusal): CallToolResult {
   return { isError: true, content: [{ type: "text", text: refusalText(serving, refusal) }] };
 }

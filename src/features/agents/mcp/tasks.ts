@@ -10,7 +10,7 @@ import { type DetailedTask, type Task, TasksExtension } from "@modelcontextproto
 import type { PlanView } from "../../../core/ports/agents.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { moment, planPages, planText } from "./plan.ts";
-import { firstOfPlan, refusalText, type Serving } from "./results.ts";
+import { firstOfPlan, refusalText, type ToolContext } from "./results.ts";
 
 /** Each poll counts against the limits: five open plans take half of an agent's default. */
 const pollIntervalMs = 10_000;
@@ -21,7 +21,7 @@ export interface PlanTasks {
   asTask(plan: PlanView, context: ServerContext): Promise<CallToolResult>;
 }
 
-export function planTasks(serving: Serving): PlanTasks {
+export function planTasks(serving: ToolContext): PlanTasks {
   const { desk, call } = serving;
   let proposed: PlanView | null = null;
   const find = async (id: string): Promise<PlanView | null> => {
@@ -60,7 +60,7 @@ export function planTasks(serving: Serving): PlanTasks {
   };
 }
 
-function taskOf({ newId }: Serving, plan: PlanView): Task {
+function taskOf({ newId }: ToolContext, plan: PlanView): Task {
   const pages = planPages(plan);
   const said = pages.slice(0, 1).map((page) => planText(plan, page, newId()));
   return {
@@ -76,12 +76,12 @@ function taskOf({ newId }: Serving, plan: PlanView): Task {
 }
 
 /** `failed` is for faults of the protocol only: a plan that was denied or failed is completed, with a result that is an error. */
-function detailed(serving: Serving, plan: PlanView): DetailedTask {
+function detailed(serving: ToolContext, plan: PlanView): DetailedTask {
   const task = taskOf(serving, plan);
   if (task.status !== "completed") return { ...task, status: task.status === "cancelled" ? "cancelled" : "working" };
   return { ...task, status: "completed", result: { ...firstOfPlan(serving, plan), isError: plan.state !== "done" } };
 }
 
-function asError(serving: Serving, refusal: Refusal): ProtocolError {
+function asError(serving: ToolContext, refusal: Refusal): ProtocolError {
   return new ProtocolError(ProtocolErrorCode.InternalError, refusalText(serving, refusal), { refusal: refusal.code });
 }

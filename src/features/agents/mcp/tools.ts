@@ -19,7 +19,7 @@ export const instructions = [
   opsNotice,
 ].join("\n");
 
-export const longestWaitSeconds = 30;
+export const maxWaitSeconds = 30;
 
 const text = (says: string, most = 1_000) => z.string().min(1).max(most).describe(says);
 const manifest = (says: string) => z.string().min(1).describe(says).optional();
@@ -35,7 +35,7 @@ export const planInputs = {
   }),
   get_plan: z.strictObject({
     plan_id: planId,
-    wait_seconds: z.int().min(0).max(longestWaitSeconds).describe("Wait this long for the plan to end.").optional(),
+    wait_seconds: z.int().min(0).max(maxWaitSeconds).describe("Wait this long for the plan to end.").optional(),
     cursor,
   }),
   withdraw_plan: z.strictObject({ plan_id: planId, reason: text("Why, for the card.").optional() }),

@@ -16,7 +16,7 @@ export function json(status: number, body: JsonObject, headers: WebResponse["hea
 }
 
 /** Only the statement is signed: the rest is for people and for deciding whether to poll again. */
-export function standingOf({ id, state, statement, says, expiresAt, invocation }: Request): JsonObject {
+export function approvalStatusOf({ id, state, statement, says, expiresAt, invocation }: Request): JsonObject {
   const known = { id, digest: invocation.args.digest ?? "" };
   if (statement === undefined) {
     const isAsking = state === "planned" || state === "pending";

@@ -16,7 +16,7 @@ export function callerOf(callers: readonly KnownCaller[], headers: WebRequest["h
   return callers.filter(({ token }) => timingSafeEqual(given, hash("sha256", token, "buffer")))[0];
 }
 
-export function stranger(): WebResponse {
+export function unknownCallerResponse(): WebResponse {
   const refusal = refuse(
     "no-such-caller",
     "The token is missing or wrong.",

@@ -8,13 +8,13 @@ import type { Caller } from "../../../core/ports/statements.ts";
 import { StoreUnavailable } from "../../../core/ports/store.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { storeAway } from "../../../core/store-away.ts";
-import { askedLimits } from "../model/asked.ts";
+import { storeUnavailableRefusal } from "../../../core/store-unavailable.ts";
+import { approvalBodyLimits } from "../model/request-body.ts";
 import { keyPaths, type Purpose } from "../model/keys.ts";
 import { shown, wrong } from "../model/strict-json.ts";
 import type { ApprovalService } from "../service.ts";
-import { json, refused, standingOf } from "./answers.ts";
-import { callerOf, callerRate, type KnownCaller, type Rate, stranger } from "./callers.ts";
+import { json, refused, approvalStatusOf } from "./answers.ts";
+import { callerOf, callerRate, type KnownCaller, type Rate, unknownCallerResponse } from "./callers.ts";
 
 export interface Served {
   readonly service: ApprovalService;
@@ -24,13 +24,13 @@ export interface Served {
   readonly clock: Pick<Clock, "now">;
 }
 
-const longestWaitSeconds = 30;
+const maxWaitSeconds = 30;
 
 export function approvalRoutes(served: Served): readonly Route[] {
   const { service, callers, jwks, clock } = served;
   const asks = callerRate(clock, "requests", ({ requestsPerMinute }) => requestsPerMinute);
   const polls = callerRate(clock, "polls", ({ requestsPerMinute }) => 10 * requestsPerMinute);
-  const tooLarge = wrong(`The body is larger than ${askedLimits.bodyBytes} bytes.`, "Send fewer parameters.");
+  const tooLarge = wrong(`The body is larger than ${approvalBodyLimits.bodyBytes} bytes.`, "Send fewer parameters.");
   const keys = (purpose: Purpose): Route => ({
     ...{ method: "GET", path: keyPaths[purpose] },
     answer: () => (callers().length === 0 ? off() : json(200, jwks(purpose), { "cache-control": "max-age=300" })),
@@ -39,24 +39,24 @@ export function approvalRoutes(served: Served): readonly Route[] {
     keys("approval"),
     keys("refusal"),
     {
-      ...{ method: "POST", path: "/approvals", maxBodyBytes: askedLimits.bodyBytes, tooLarge: refused(tooLarge, 413) },
+      ...{ method: "POST", path: "/approvals", maxBodyBytes: approvalBodyLimits.bodyBytes, tooLarge: refused(tooLarge, 413) },
       ...forCaller(served, asks, async (caller, { body, headers }) => {
         const taken = await service.take({ caller, body, key: headers.get("idempotency-key") });
         if (isRefusal(taken)) return refused(taken);
         const { request, isNew } = taken;
-        return json(isNew ? 201 : 200, standingOf(request), { location: `/approvals/${request.id}` });
+        return json(isNew ? 201 : 200, approvalStatusOf(request), { location: `/approvals/${request.id}` });
       }),
     },
     {
       ...{ method: "GET", path: "/approvals/:id" },
       ...forCaller(served, polls, async (caller, { id = "", query, signal = AbortSignal.abort() }) => {
         const forMs = waitIn(query);
-        return told(isRefusal(forMs) ? forMs : await service.get(caller, id, { forMs, signal }));
+        return statusResponse(isRefusal(forMs) ? forMs : await service.get(caller, id, { forMs, signal }));
       }),
     },
     {
       ...{ method: "POST", path: "/approvals/:id/withdraw" },
-      ...forCaller(served, polls, async (caller, { id = "" }) => told(await service.withdraw(caller, id))),
+      ...forCaller(served, polls, async (caller, { id = "" }) => statusResponse(await service.withdraw(caller, id))),
     },
   ];
 }
@@ -71,22 +71,22 @@ function forCaller(
       const all = callers();
       if (all.length === 0) return off();
       const caller = callerOf(all, headers);
-      return caller === undefined ? stranger() : rate(caller);
+      return caller === undefined ? unknownCallerResponse() : rate(caller);
     },
     async answer(request) {
       const caller = callerOf(callers(), request.headers);
       try {
-        return caller === undefined ? stranger() : await answer(caller, request);
+        return caller === undefined ? unknownCallerResponse() : await answer(caller, request);
       } catch (error) {
-        if (error instanceof StoreUnavailable) return refused(storeAway(error));
+        if (error instanceof StoreUnavailable) return refused(storeUnavailableRefusal(error));
         throw error;
       }
     },
   };
 }
 
-const told = (request: Request | Refusal): WebResponse =>
-  isRefusal(request) ? refused(request) : json(200, standingOf(request));
+const statusResponse = (request: Request | Refusal): WebResponse =>
+  isRefusal(request) ? refused(request) : json(200, approvalStatusOf(request));
 
 function off(): WebResponse {
   const hint = "The bot's admin can add “approval-service” to the configuration.";
@@ -95,6 +95,6 @@ function off(): WebResponse {
 
 function waitIn(query: URLSearchParams): number | Refusal {
   const typed = query.get("wait") ?? "0";
-  if (/^\d{1,2}$/.test(typed) && Number(typed) <= longestWaitSeconds) return Number(typed) * 1_000;
-  return wrong(`“wait” can't be “${shown(typed)}”.`, `Send whole seconds from 0 to ${longestWaitSeconds}.`);
+  if (/^\d{1,2}$/.test(typed) && Number(typed) <= maxWaitSeconds) return Number(typed) * 1_000;
+  return wrong(`“wait” can't be “${shown(typed)}”.`, `Send whole seconds from 0 to ${maxWaitSeconds}.`);
 }

@@ -4,7 +4,7 @@ import type { Refusal } from "../../../core/refusal.ts";
 
 export interface Canaries {
   /** Refuses while another request's canary runs on the route. */
-  whyTaken(route: ObjectRef, request: string | undefined): Promise<Refusal | null>;
+  checkRouteFree(route: ObjectRef, request: string | undefined): Promise<Refusal | null>;
   /** The key of the cluster's Prometheus, if the policy lets the person read it. */
   serverFor(cluster: string, instance: string | undefined): string | Refusal;
   /** Stores the stop. A job then puts the weights back. */

@@ -8,13 +8,13 @@ import type { Job } from "../../../core/ports/store.ts";
 import type { Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
-import { append } from "../../../dispatch/append.ts";
+import { appendAudit } from "../../../dispatch/append-audit.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { replyAs } from "../../../dispatch/handle.ts";
-import type { Handling } from "../../../dispatch/handling.ts";
+import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { isFirst } from "../../../dispatch/once.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
-import { plainEvent } from "../../../dispatch/record.ts";
+import { plainEvent } from "../../../dispatch/audit-events.ts";
 import { rememberIn } from "../remember.ts";
 import { reportJob, timesAround } from "./times.ts";
 
@@ -28,7 +28,7 @@ const monthlyLateMs = 24 * lateMs;
  * command runs again.
  */
 export async function runReport(
-  handling: Handling,
+  handling: CommandDeps,
   job: Job,
   signal: AbortSignal,
 ): Promise<undefined | { readonly againAt: number }> {
@@ -59,7 +59,7 @@ interface Due {
   readonly due: number;
 }
 
-async function post(handling: Handling, { report, account, due }: Due): Promise<void> {
+async function post(handling: CommandDeps, { report, account, due }: Due): Promise<void> {
   const { deps } = handling;
   const { name, command } = report;
   const person = accountPerson(account, report.timeZone);
@@ -75,7 +75,7 @@ async function post(handling: Handling, { report, account, due }: Due): Promise<
   });
   await deps.store.transact(async (tx) => {
     if (!(await isFirst(tx, key, deps.clock))) return;
-    await append(tx, event, deps.channels.audit);
+    await appendAudit(tx, event, deps.channels.audit);
     if (isRefusal(channelId) || reply === null) return;
     const to = { channelId, thread: null };
     const said = headed(await rememberIn(tx, answerOf(reply)), { report, person });
@@ -91,7 +91,7 @@ interface Typed {
   readonly key: string;
 }
 
-async function typed(handling: Handling, { person, command, channelId, key }: Typed): Promise<Reply> {
+async function typed(handling: CommandDeps, { person, command, channelId, key }: Typed): Promise<Reply> {
   const parsed = parse(command, handling.deps.verbs);
   if (isRefusal(parsed)) return { kind: "refusal", refusal: parsed };
   const origin = { account: person.account, channelId, threadTs: null, surface: "slash", deliveryKey: key } as const;

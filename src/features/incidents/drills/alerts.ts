@@ -3,19 +3,19 @@
 import { accountPerson } from "../../../core/account.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import type { Incident } from "../../../core/records/incident.ts";
-import type { TimedChange } from "../../../core/records/timed.ts";
+import type { TemporaryChange } from "../../../core/records/temporary-change.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { announcementChannel, occasionOf } from "../declare.ts";
 import { realIncidentOn, settleMs } from "../model/drill.ts";
 import { openIncident } from "../model/open.ts";
-import { changeIncident, storeStep } from "../record/store-step.ts";
+import { changeIncident, storeIncidentStep } from "../record/store-step.ts";
 
 /** True when no alert of the ended drill fires any more. */
 export async function handOverAlerts(
   deps: Deps,
   { id, endedAt, alerts }: Incident,
-  { object, as }: TimedChange,
+  { object, as }: TemporaryChange,
 ): Promise<boolean> {
   if (endedAt === null) return false;
   if (alerts.firing === 0) return true;
@@ -41,7 +41,7 @@ export async function handOverAlerts(
       ...{ ...real, alert: real.alert ?? drill.alert, linked: [...new Set([...real.linked, id])] },
       alerts: { all: real.alerts.all + drill.alerts.all, firing: real.alerts.firing + drill.alerts.firing },
     };
-    await storeStep(deps, tx, { incident, happened: [...happened, moved], says }, { actor: null, before });
+    await storeIncidentStep(deps, tx, { incident, happened: [...happened, moved], says }, { actor: null, before });
     await tx.incidents.moveAlerts(id, real.id);
     return { incident: { ...drill, alerts: { all: 0, firing: 0 } }, happened: [moved], says };
   });

@@ -3,17 +3,17 @@
 import { fullName } from "../../../core/kube/kube.ts";
 import { type Incident, isOngoing } from "../../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { whyTaken } from "../../../dispatch/timed/record.ts";
+import { checkNoTemporaryChange } from "../../../dispatch/temporary/record.ts";
 import { endedDrill, realIncidentOn } from "../model/drill.ts";
 import type { Drills } from "../model/drills-port.ts";
 import { findToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
 
 /** `drills` searches this many of the newest incidents. */
-const searchedMost = 500;
+const maxSearched = 500;
 
 export function drillsPort(deps: Deps): Drills {
   const { store, clock } = deps;
@@ -21,7 +21,7 @@ export function drillsPort(deps: Deps): Drills {
     config: () => deps.inForce().incidents.drills,
     async whyNot(object, request) {
       const real = realIncidentOn(await ongoingIncidents(store), object);
-      if (real === undefined) return whyTaken(store.timed, object, request);
+      if (real === undefined) return checkNoTemporaryChange(store.timed, object, request);
       return refuse(
         "bad-argument",
         `No drill can start on ${fullName(object)} while a real incident is open on it.`,
@@ -39,13 +39,13 @@ export function drillsPort(deps: Deps): Drills {
           : refuse("incident-over", `The drill ${id} has already ended.`, "See its results: `/ops drills`"),
       );
     },
-    recent: async () => (await store.incidents.list({ limit: searchedMost })).filter(isPublicDrill),
+    recent: async () => (await store.incidents.list({ limit: maxSearched })).filter(isPublicDrill),
   };
 }
 
 const isPublicDrill = ({ isDrill, isPrivate }: Incident): boolean => isDrill && !isPrivate;
 
-async function drillMeant(deps: Deps, typed: string | undefined, asking: Asking): Promise<Incident | Refusal> {
+async function drillMeant(deps: Deps, typed: string | undefined, asking: CommandContext): Promise<Incident | Refusal> {
   if (typed !== undefined || asking.incident?.isDrill === true) return findToChange(deps, typed, asking);
   const running = (await ongoingIncidents(deps.store)).filter(isPublicDrill);
   const [first] = running;

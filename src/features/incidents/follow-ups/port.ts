@@ -1,21 +1,21 @@
 // Implements the port through which verbs add, change and list the follow-ups of incidents.
 
 import type { PersonRef } from "../../../core/person.ts";
-import type { PlacedFollowUp } from "../../../core/records/follow-up-listing.ts";
+import type { IncidentFollowUp } from "../../../core/records/follow-up-listing.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { isMember, mayKnow } from "../../../dispatch/privacy/members.ts";
 import { occasionOf } from "../declare.ts";
-import { actOnFollowUp, addedFollowUp } from "../model/follow-ups/life.ts";
-import { followUpId } from "../model/follow-ups/words.ts";
+import { actOnFollowUp, addedFollowUp } from "../model/follow-ups/lifecycle.ts";
+import { followUpId } from "../model/follow-ups/format.ts";
 import type { FollowUpList, FollowUps } from "../model/follow-ups-port.ts";
 import { findIncident, findToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
-import { asIncidentStep, placedIn } from "./store.ts";
+import { asIncidentStep, followUpIn } from "./store.ts";
 
-const incidentsMost = 500;
+const maxIncidents = 500;
 
 export function followUpsPort(deps: Deps): FollowUps {
   return {
@@ -26,7 +26,7 @@ export function followUpsPort(deps: Deps): FollowUps {
         const step = addedFollowUp(incident, wanted, occasionOf(deps, asking.person));
         return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
       });
-      return isRefusal(stored) ? stored : placedIn(stored, stored.followUps?.length ?? 0);
+      return isRefusal(stored) ? stored : followUpIn(stored, stored.followUps?.length ?? 0);
     },
     async act({ incident: id, number }, act, asking) {
       const found = await forOwner(
@@ -36,11 +36,11 @@ export function followUpsPort(deps: Deps): FollowUps {
       );
       if (isRefusal(found)) return found;
       const stored = await changeIncident(deps, { id: found.id, actor: asking.person }, (incident, tx) => {
-        const placed = placedIn(incident, number);
+        const placed = followUpIn(incident, number);
         const step = isRefusal(placed) ? placed : actOnFollowUp(placed, act, occasionOf(deps, asking.person));
         return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
       });
-      return isRefusal(stored) ? stored : placedIn(stored, number);
+      return isRefusal(stored) ? stored : followUpIn(stored, number);
     },
     list: (which, asking) => list(deps, which, asking),
   };
@@ -57,14 +57,14 @@ async function forOwner(deps: Deps, found: Incident | Refusal, owner: PersonRef 
   );
 }
 
-async function list(deps: Deps, which: string, asking: Asking): Promise<FollowUpList | Refusal> {
+async function list(deps: Deps, which: string, asking: CommandContext): Promise<FollowUpList | Refusal> {
   const owner = which === "mine" ? asking.person.account.userId : null;
   const isOfOne = which !== "mine" && which !== "open";
   const incidents = isOfOne
     ? await withMerged(deps, which, asking)
-    : await deps.store.incidents.withOpenFollowUps(owner, incidentsMost);
+    : await deps.store.incidents.withOpenFollowUps(owner, maxIncidents);
   if (isRefusal(incidents)) return incidents;
-  const shown: PlacedFollowUp[] = [];
+  const shown: IncidentFollowUp[] = [];
   const hidden: string[] = [];
   for (const incident of incidents) {
     const some = (incident.followUps ?? [])
@@ -76,10 +76,10 @@ async function list(deps: Deps, which: string, asking: Asking): Promise<FollowUp
     else if (owner === null || asking.isShared !== true) hidden.push(...some.map(followUpId));
   }
   shown.sort(({ followUp: a }, { followUp: b }) => (a.doneAt ?? 0) - (b.doneAt ?? 0) || a.dueAt - b.dueAt);
-  return { shown, hidden, isCut: incidents.length === incidentsMost };
+  return { shown, hidden, isCut: incidents.length === maxIncidents };
 }
 
-async function withMerged(deps: Deps, id: string, asking: Asking): Promise<readonly Incident[] | Refusal> {
+async function withMerged(deps: Deps, id: string, asking: CommandContext): Promise<readonly Incident[] | Refusal> {
   const found = await findIncident(deps, id, asking);
   if (isRefusal(found)) return found;
   const merged = await Promise.all(found.merged.map((one) => deps.store.incidents.get(one)));

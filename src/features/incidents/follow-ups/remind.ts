@@ -7,14 +7,14 @@ import { sentence } from "../../../core/verbs/command-text.ts";
 import { isDeactivated } from "../../../dispatch/deactivated.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { nextReminder } from "../model/follow-ups/dates.ts";
-import { ownerMessage } from "../model/follow-ups/words.ts";
+import { ownerMessage } from "../model/follow-ups/format.ts";
 import { changeIncident } from "../record/store-step.ts";
 import type { TaskHandler } from "../task-handler.ts";
-import { ofJob } from "./store.ts";
+import { parseFollowUpJob } from "./store.ts";
 
 export const remindOwner: TaskHandler = async ({ deps }, before, job) => {
   const { id } = before;
-  const { number } = ofJob(job);
+  const { number } = parseFollowUpJob(job);
   const owner = before.followUps?.[number - 1]?.owner;
   const instead =
     owner !== undefined && (await isDeactivated(deps.people, owner.userId)) ? await standbyOf(deps, before) : null;

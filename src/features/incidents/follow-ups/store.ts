@@ -4,17 +4,17 @@ import { noRequest } from "../../../core/ids.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { Job } from "../../../core/ports/stored-jobs.ts";
-import type { PlacedFollowUp } from "../../../core/records/follow-up-listing.ts";
+import type { IncidentFollowUp } from "../../../core/records/follow-up-listing.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { postTo } from "../../../core/records/outbox.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { nextReminder } from "../model/follow-ups/dates.ts";
-import type { FollowUpStep } from "../model/follow-ups/life.ts";
-import { ownerMessage } from "../model/follow-ups/words.ts";
+import type { FollowUpStep } from "../model/follow-ups/lifecycle.ts";
+import { ownerMessage } from "../model/follow-ups/format.ts";
 import type { IncidentStep } from "../model/step.ts";
 
-export function placedIn(incident: Incident, number: number): PlacedFollowUp | Refusal {
+export function followUpIn(incident: Incident, number: number): IncidentFollowUp | Refusal {
   const followUp = incident.followUps?.find((one) => one.number === number);
   return followUp === undefined
     ? refuse(
@@ -26,7 +26,7 @@ export function placedIn(incident: Incident, number: number): PlacedFollowUp | R
 }
 
 /** The jobs of a follow-up are called `incident:ID:TASK:NUMBER:ROUND`. */
-export function ofJob({ id }: Job): { readonly number: number; readonly round: number } {
+export function parseFollowUpJob({ id }: Job): { readonly number: number; readonly round: number } {
   const [number = 0, round = 0] = id.split(":").slice(3).map(Number);
   return { number, round };
 }

@@ -3,24 +3,24 @@
 import type { Tx } from "../../../core/ports/store.ts";
 import type { TrackerServer } from "../../../core/ports/systems.ts";
 import type { Ticket, Tracker } from "../../../core/ports/tracker.ts";
-import type { Filing } from "../../../core/records/follow-up.ts";
-import type { PlacedFollowUp } from "../../../core/records/follow-up-listing.ts";
+import type { TicketFiling } from "../../../core/records/follow-up.ts";
+import type { IncidentFollowUp } from "../../../core/records/follow-up-listing.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { type FollowUpStep, settleMs } from "../model/follow-ups/life.ts";
-import { followUpId, ticketDraft } from "../model/follow-ups/words.ts";
+import { type FollowUpStep, settleMs } from "../model/follow-ups/lifecycle.ts";
+import { followUpId, ticketDraft } from "../model/follow-ups/format.ts";
 import { changeIncident, recordHappening } from "../record/store-step.ts";
 import type { TaskHandler } from "../task-handler.ts";
-import { asIncidentStep, ofJob } from "./store.ts";
+import { asIncidentStep, parseFollowUpJob } from "./store.ts";
 
 const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 const pollMs = 15 * minuteMs;
 
-interface Work extends PlacedFollowUp {
+interface Work extends IncidentFollowUp {
   readonly deps: Deps;
-  readonly filing: Filing;
+  readonly filing: TicketFiling;
   readonly server: TrackerServer;
   /** Address and project. In another project, a ticket's number means another ticket. */
   readonly to: string;
@@ -31,7 +31,7 @@ const busy = new WeakSet<Tracker>();
 const pausedUntil = new WeakMap<Tracker, number>();
 
 export const syncTicket: TaskHandler = async ({ deps }, incident, job) => {
-  const { number, round } = ofJob(job);
+  const { number, round } = parseFollowUpJob(job);
   const followUp = incident.followUps?.[number - 1];
   if (followUp?.filing?.round !== round || followUp.doneAt !== null) return undefined;
   const [server, config, now] = [deps.systems.tracker(), deps.inForce().incidents.tracker, deps.clock.now()];
@@ -55,7 +55,7 @@ async function advance(work: Work): Promise<number> {
   const { sent } = work.filing;
   const now = deps.clock.now();
   if (sent !== null && sent.to !== to)
-    return troubled(work, "Its ticket was sent to a tracker that is no longer configured.");
+    return recordProblem(work, "Its ticket was sent to a tracker that is no longer configured.");
   if (followUp.ticket !== null) return watch(work, followUp.ticket);
   // Also before the first call: a tracker that is down then fails on a read, which leaves no doubt. Its clock may differ.
   const found = await server.tracker.find(
@@ -66,7 +66,7 @@ async function advance(work: Work): Promise<number> {
   if (found !== null) return filed(work, found);
   if (sent !== null && now < sent.at + settleMs) return minuteMs;
   if (sent === null || !server.tracker.searchLags) return send(work);
-  return troubled(
+  return recordProblem(
     work,
     `${server.title} did not confirm the ticket. Look there. If it is missing: \`/ops followup ticket ${followUpId(work)}\``,
   );
@@ -90,7 +90,7 @@ async function send(work: Work): Promise<number> {
       await update(sending, ({ followUp }) => ({ followUp: { ...followUp, filing: { ...filing, trouble: null } } }));
     return work.filing.sent === null
       ? minuteMs
-      : troubled(sending, `${server.title} did not confirm the ticket. The bot keeps trying.`);
+      : recordProblem(sending, `${server.title} did not confirm the ticket. The bot keeps trying.`);
   }
   return isRefusal(made) ? refused(sending, made, work.filing.sent) : filed(sending, made);
 }
@@ -127,11 +127,11 @@ function refused(work: Work, refusal: Refusal, sent = work.filing.sent): Promise
   const seconds = /try again in (\d+) s/.exec(refusal.message)?.[1];
   if (seconds !== undefined)
     pausedUntil.set(work.server.tracker, work.deps.clock.now() + Math.min(hourMs, Number(seconds) * 1_000));
-  return troubled(work, `${oneLine(refusal.message, 400)} The bot keeps trying.`, sent);
+  return recordProblem(work, `${oneLine(refusal.message, 400)} The bot keeps trying.`, sent);
 }
 
 /** Lists and reminders show the problem. The owner of a missing ticket is notified once. */
-async function troubled(work: Work, says: string, sent = work.filing.sent): Promise<number> {
+async function recordProblem(work: Work, says: string, sent = work.filing.sent): Promise<number> {
   const { deps, filing, server } = work;
   const now = deps.clock.now();
   const since = filing.trouble?.since ?? now;
@@ -152,9 +152,9 @@ async function troubled(work: Work, says: string, sent = work.filing.sent): Prom
 /** Compare-and-set on the filing, since another replica may have taken the job over. null: nothing was stored. */
 async function update(
   { deps, incident: { id }, followUp: { number }, filing }: Work,
-  decide: (placed: PlacedFollowUp, tx: Tx) => FollowUpStep | null | Promise<FollowUpStep | null>,
-): Promise<PlacedFollowUp | null> {
-  let stored: PlacedFollowUp | null = null;
+  decide: (placed: IncidentFollowUp, tx: Tx) => FollowUpStep | null | Promise<FollowUpStep | null>,
+): Promise<IncidentFollowUp | null> {
+  let stored: IncidentFollowUp | null = null;
   await changeIncident(deps, { id, actor: null }, async (incident, tx) => {
     const followUp = incident.followUps?.[number - 1];
     const step =

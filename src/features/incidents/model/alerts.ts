@@ -4,14 +4,14 @@ import type { Attachment, Message, Text } from "../../../core/messages/message.t
 import { bold, code, message, time } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import type { Picture } from "../../../core/messages/picture.ts";
-import type { Bookmark } from "../../../core/ports/rooms.ts";
+import type { Bookmark } from "../../../core/ports/incident-channels.ts";
 import { alertTitle, type FiredAlert } from "../../../core/records/alert.ts";
 import type { Incident, IncidentsConfig, Severity, SeveritySource } from "../../../core/records/incident.ts";
 import { isOngoing, severities } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { titleMost } from "./open.ts";
+import { maxIncidentTitleLength } from "./open.ts";
 import type { IncidentStep } from "./step.ts";
 
 export function proposedSeverity({ severity: label }: FiredAlert, { severityLabels }: IncidentsConfig): Severity {
@@ -26,7 +26,7 @@ export function subjectOf(alert: FiredAlert): Pick<Incident, "title" | "service"
   // Such alerts are grouped by this title, so it holds nothing that differs between them.
   const what = `${workload ?? name}${namespace === null ? "" : ` in ${namespace}`}`;
   const value = unknownCluster?.value ? ` (${unknownCluster.value})` : "";
-  return { title: oneLine(`${what}, cluster unknown${value}`, titleMost), service: null };
+  return { title: oneLine(`${what}, cluster unknown${value}`, maxIncidentTitleLength), service: null };
 }
 
 /** Returns the alert's query, or null if it would run in a cluster other than the alert's. */
@@ -35,7 +35,7 @@ export function queryToPlot(alert: FiredAlert | null, service: Incident["service
   return (alert.cluster ?? service.cluster) === service.cluster ? alert.query : null;
 }
 
-export type Rated = Pick<Incident, "severity" | "severityBy"> & { readonly alert: FiredAlert };
+export type RatedAlert = Pick<Incident, "severity" | "severityBy"> & { readonly alert: FiredAlert };
 
 /**
  * Picks the most severe alert. On a tie a trusted one wins, then the oldest. `trusted` is empty for alerts that did not
@@ -45,8 +45,8 @@ export function worstOf(
   alerts: readonly FiredAlert[],
   config: IncidentsConfig,
   trusted: Readonly<Record<string, Severity>>,
-): Rated | null {
-  const rated = alerts.map((alert): Rated => {
+): RatedAlert | null {
+  const rated = alerts.map((alert): RatedAlert => {
     const set = Object.hasOwn(trusted, alert.name) ? trusted[alert.name] : undefined;
     return {
       alert,
@@ -57,7 +57,7 @@ export function worstOf(
   return rated.sort((a, b) => rankOf(a) - rankOf(b) || a.alert.since - b.alert.since)[0] ?? null;
 }
 
-const rankOf = ({ severity, severityBy }: Omit<Rated, "alert">): number =>
+const rankOf = ({ severity, severityBy }: Omit<RatedAlert, "alert">): number =>
   2 * severities.indexOf(severity) + Number(settingAlert(severityBy) === null && severityBy.kind !== "person");
 
 /** The name of the firing alert that set the severity, or null. */
@@ -65,7 +65,7 @@ const settingAlert = (by: SeveritySource): string | null =>
   by.kind === "alert" && by.hasStopped !== true ? by.name : null;
 
 /** An alert raises the severity. It never lowers it, and never overrules a person. */
-export function withWorst(incident: Incident, worst: Rated, now: number): IncidentStep {
+export function withWorst(incident: Incident, worst: RatedAlert, now: number): IncidentStep {
   const next = { ...incident, alert: incident.alert ?? worst.alert };
   if (incident.severityBy.kind === "person" || rankOf(worst) >= rankOf(incident)) return { incident: next };
   const text = `Alert ${worst.alert.name} ${worst.severityBy.kind === "alert" ? "sets" : "proposes"} the severity ${worst.severity}.`;

@@ -9,10 +9,10 @@ import type { ChecklistItem, Incident } from "../../../core/records/incident.ts"
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { escapedText, orCommands } from "../../../core/verbs/command-text.ts";
-import type { IncidentStep, Occasion } from "./step.ts";
-import { commandButton } from "./words.ts";
+import type { IncidentStep, IncidentActionContext } from "./step.ts";
+import { commandButton } from "./message-parts.ts";
 
-export function withChecklist(incident: Incident, typed: string, { by, config }: Occasion): IncidentStep | Refusal {
+export function withChecklist(incident: Incident, typed: string, { by, config }: IncidentActionContext): IncidentStep | Refusal {
   const wanted = typed.toLowerCase().replaceAll(/\s+/g, "-");
   const found = config.checklists.find(({ name }) => name.toLowerCase() === wanted);
   if (found === undefined) {

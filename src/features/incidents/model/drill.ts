@@ -5,8 +5,8 @@ import { notice } from "../../../core/messages/notice.ts";
 import { type Incident, isOngoing, type Service, serviceText } from "../../../core/records/incident.ts";
 import { changedObjects } from "../../../core/records/plan.ts";
 import type { Request } from "../../../core/records/request.ts";
-import type { TimedChange } from "../../../core/records/timed.ts";
-import { drillResults, drillTimes } from "./drill-words.ts";
+import type { TemporaryChange } from "../../../core/records/temporary-change.ts";
+import { drillResults, drillTimes } from "./drill-messages.ts";
 import { isAboutTheSame } from "./open.ts";
 import type { IncidentStep } from "./step.ts";
 
@@ -36,7 +36,7 @@ export function endedDrill(incident: Incident, why: string, now: number): Incide
   };
 }
 
-type Fault = Pick<TimedChange, "ending" | "outcome"> & { readonly isReady: boolean };
+type Fault = Pick<TemporaryChange, "ending" | "outcome"> & { readonly isReady: boolean };
 
 /** null when there is nothing new. */
 export function drillStep(stored: Incident, { ending, outcome, isReady }: Fault, now: number): IncidentStep | null {

@@ -4,14 +4,14 @@ import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { DrillsConfig } from "../../../core/records/drill.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 
 export interface Drills {
   config(): DrillsConfig;
   /** Why this request can't start a drill on the object now, or null. */
   whyNot(object: ObjectRef, request: string | undefined): Promise<Refusal | null>;
   /** Without an id: the drill of the channel, or else the only one that runs. */
-  stop(id: string | undefined, asking: Asking): Promise<Incident | Refusal>;
+  stop(id: string | undefined, asking: CommandContext): Promise<Incident | Refusal>;
   /** Newest first, without private ones. */
   recent(): Promise<readonly Incident[]>;
 }

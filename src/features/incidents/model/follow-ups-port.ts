@@ -2,9 +2,9 @@
 
 import type { PersonRef } from "../../../core/person.ts";
 import type { FollowUpId } from "../../../core/records/follow-up.ts";
-import type { PlacedFollowUp } from "../../../core/records/follow-up-listing.ts";
+import type { IncidentFollowUp } from "../../../core/records/follow-up-listing.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 
 export interface NewFollowUp {
   readonly text: string;
@@ -19,17 +19,17 @@ export type FollowUpAct =
 
 export interface FollowUpList {
   /** Open ones first, by due date. */
-  readonly shown: readonly PlacedFollowUp[];
+  readonly shown: readonly IncidentFollowUp[];
   /** The ids of those whose incident is private. */
   readonly hidden: readonly string[];
   readonly isCut: boolean;
 }
 
 export interface FollowUps {
-  add(incident: string | undefined, wanted: NewFollowUp, asking: Asking): Promise<PlacedFollowUp | Refusal>;
-  act(id: FollowUpId, act: FollowUpAct, asking: Asking): Promise<PlacedFollowUp | Refusal>;
+  add(incident: string | undefined, wanted: NewFollowUp, asking: CommandContext): Promise<IncidentFollowUp | Refusal>;
+  act(id: FollowUpId, act: FollowUpAct, asking: CommandContext): Promise<IncidentFollowUp | Refusal>;
   /** `which` is `mine`, `open` or an incident's id. */
-  list(which: string, asking: Asking): Promise<FollowUpList | Refusal>;
+  list(which: string, asking: CommandContext): Promise<FollowUpList | Refusal>;
 }
 
 declare module "../../../core/ports/index.ts" {

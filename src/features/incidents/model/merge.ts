@@ -5,19 +5,19 @@ import type { Incident } from "../../../core/records/incident.ts";
 import { isOngoing, isWorse } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
-import { hasEnded } from "./life.ts";
-import type { IncidentStep, Occasion } from "./step.ts";
+import { refuseEndedIncident } from "./lifecycle.ts";
+import type { IncidentStep, IncidentActionContext } from "./step.ts";
 import { withPeople } from "./step.ts";
-import { roomSpan } from "./words.ts";
+import { incidentChannelSpan } from "./message-parts.ts";
 
 export function mergeSteps(
   from: Incident,
   into: Incident,
-  { by, now }: Occasion,
+  { by, now }: IncidentActionContext,
 ): readonly [IncidentStep, IncidentStep] | Refusal {
   const ended = [from, into].find((one) => !isOngoing(one));
-  if (ended !== undefined) return hasEnded(ended);
-  const why = whyApart(from, into);
+  if (ended !== undefined) return refuseEndedIncident(ended);
+  const why = mergeBlocker(from, into);
   if (why !== null)
     return refuse(
       "bad-argument",
@@ -44,17 +44,17 @@ export function mergeSteps(
   return [
     {
       incident: { ...from, state: "merged", mergedInto: into.id, endedAt: now },
-      says: [notice("info", [text, " Go on in ", roomSpan(into), "."])],
+      says: [notice("info", [text, " Go on in ", incidentChannelSpan(into), "."])],
     },
     {
       incident: next,
       happened: [{ kind: "state", text }],
-      says: [notice("info", [text, ` It was “${from.title}”, in `, roomSpan(from), ".", passed])],
+      says: [notice("info", [text, ` It was “${from.title}”, in `, incidentChannelSpan(from), ".", passed])],
     },
   ];
 }
 
-function whyApart(from: Incident, into: Incident): string | null {
+function mergeBlocker(from: Incident, into: Incident): string | null {
   if (from.id === into.id) return "they are the same";
   if (from.isPrivate || into.isPrivate) return "a private incident would get readers that nobody invited";
   return from.isDrill || into.isDrill ? "one is a drill" : null;

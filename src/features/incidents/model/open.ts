@@ -1,17 +1,17 @@
 // Creates an incident, names its channel, and detects whether two incidents are about the same thing.
 
 import { accountPrefix } from "../../../core/account.ts";
-import type { Incident, Room, Service } from "../../../core/records/incident.ts";
+import type { Incident, IncidentChannel, Service } from "../../../core/records/incident.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import type { IncidentStep, Occasion } from "./step.ts";
+import type { IncidentStep, IncidentActionContext } from "./step.ts";
 
 export type Declared = Pick<Incident, "title" | "service" | "announcedIn"> &
   Partial<Pick<Incident, "severity" | "severityBy" | "isPrivate" | "isDrill" | "linked">>;
 
-export const titleMost = 150;
+export const maxIncidentTitleLength = 150;
 
-export function openIncident(id: string, declared: Declared, { by, now, config }: Occasion): IncidentStep {
-  const named = { id, isPrivate: false, isDrill: false, ...declared, title: oneLine(declared.title, titleMost) };
+export function openIncident(id: string, declared: Declared, { by, now, config }: IncidentActionContext): IncidentStep {
+  const named = { id, isPrivate: false, isDrill: false, ...declared, title: oneLine(declared.title, maxIncidentTitleLength) };
   const title = named.title.toLowerCase();
   const checklist =
     config.checklists.find(({ words = [] }) => words.some((word) => title.includes(word.toLowerCase()))) ??
@@ -28,7 +28,7 @@ export function openIncident(id: string, declared: Declared, { by, now, config }
     ...{ startedAt: now, declaredAt: now, openedAt: now, changedAt: now },
     ...{ acknowledgedAt: null, mitigatedAt: null, endedAt: null, remindedAt: null, update: null },
     ...{ roles: {}, people: by.userId.startsWith(accountPrefix) ? [] : [by.userId], escalation: { steps: 0, at: now } },
-    ...{ room: roomFor(named, 1, now), formerChannels: [], linked: [], merged: [], mergedInto: null },
+    ...{ room: channelFor(named, 1, now), formerChannels: [], linked: [], merged: [], mergedInto: null },
     ...{ alert: null, alerts: { all: 0, firing: 0 }, impact: null, cause: null, latest: null },
     checklist: checklist === undefined ? null : { name: checklist.name, items: checklist.items },
     ...named,
@@ -40,18 +40,18 @@ export function openIncident(id: string, declared: Declared, { by, now, config }
 }
 
 /** Moves the incident to a new channel, because a bot can neither unarchive a channel nor make one private. */
-export function inNewRoom(incident: Incident, now: number): Incident {
+export function inNewChannel(incident: Incident, now: number): Incident {
   const { channelId } = incident.room;
   const formerChannels = [...incident.formerChannels, ...(channelId === null ? [] : [channelId])];
-  return { ...incident, formerChannels, room: roomFor(incident, formerChannels.length + 1, now) };
+  return { ...incident, formerChannels, room: channelFor(incident, formerChannels.length + 1, now) };
 }
 
 /** A private incident's channel name reveals nothing, because Slack's admins see the names of private channels. */
-function roomFor(
+function channelFor(
   of: Pick<Incident, "id" | "title" | "service" | "isPrivate" | "isDrill"> & Partial<Pick<Incident, "alert">>,
   count: number,
   now: number,
-): Room {
+): IncidentChannel {
   // An alert of an unknown cluster gives no service, but still names a workload.
   const workload = of.service === null && of.alert?.unknownCluster !== undefined ? of.alert.workload : null;
   const about = of.isPrivate ? "private" : (of.service?.name ?? workload ?? of.title).slice(0, 40);

@@ -10,7 +10,7 @@ import type {
   TimelineEntry,
 } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 
 export interface Declaration {
   readonly title: string;
@@ -34,23 +34,23 @@ export type IncidentAct =
 
 /** `id` is what the person typed; without one it is the incident of the channel. All refuse a private one to those outside it. */
 export interface Incidents {
-  find(id: string | undefined, asking: Asking): Promise<Incident | Refusal>;
+  find(id: string | undefined, asking: CommandContext): Promise<Incident | Refusal>;
   declare(
     declaration: Declaration,
-    asking: Asking,
+    asking: CommandContext,
   ): Promise<{ readonly incident: Incident; readonly isNew: boolean } | Refusal>;
-  act(id: string | undefined, act: IncidentAct, asking: Asking): Promise<Incident | Refusal>;
-  makePrivate(id: string | undefined, asking: Asking): Promise<Incident | Refusal>;
-  serviceOf(target: string, asking: Asking): Promise<Service | Refusal>;
-  merge(id: string | undefined, into: string, asking: Asking): Promise<Incident | Refusal>;
+  act(id: string | undefined, act: IncidentAct, asking: CommandContext): Promise<Incident | Refusal>;
+  makePrivate(id: string | undefined, asking: CommandContext): Promise<Incident | Refusal>;
+  serviceOf(target: string, asking: CommandContext): Promise<Service | Refusal>;
+  merge(id: string | undefined, into: string, asking: CommandContext): Promise<Incident | Refusal>;
   /** Adds the person's words, or the message of this channel with that `ts`, to the timeline. */
   note(
     id: string | undefined,
     what: { readonly text: string } | { readonly ts: string },
-    asking: Asking,
+    asking: CommandContext,
   ): Promise<Incident | Refusal>;
   /** Returns the channel that the update is sent to. */
-  sendUpdate(id: string | undefined, text: string, asking: Asking): Promise<string | Refusal>;
+  sendUpdate(id: string | undefined, text: string, asking: CommandContext): Promise<string | Refusal>;
   /** Includes the timelines of the incidents that were merged into it. */
   timeline(incident: Incident, limit: number): Promise<readonly TimelineEntry[]>;
   config(): IncidentsConfig;

@@ -3,7 +3,7 @@
 import type { Incident } from "../../../core/records/incident.ts";
 import type { Report, ReportVersion } from "../../../core/records/incident-report.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 
 export interface ShownReport {
   readonly incident: Incident;
@@ -18,11 +18,11 @@ export interface IncidentReports {
    * Without a version, returns the newest. It is drafted again if nobody has edited it and the incident's record has
    * changed.
    */
-  get(id: string | undefined, version: number | undefined, asking: Asking): Promise<ShownReport | Refusal>;
-  versions(id: string | undefined, asking: Asking): Promise<readonly ReportVersion[] | Refusal>;
+  get(id: string | undefined, version: number | undefined, asking: CommandContext): Promise<ShownReport | Refusal>;
+  versions(id: string | undefined, asking: CommandContext): Promise<readonly ReportVersion[] | Refusal>;
   /** Drafts a new version even if people have edited the report. Their versions stay. */
-  draft(id: string | undefined, asking: Asking): Promise<ShownReport | Refusal>;
-  save(id: string | undefined, markdown: string, asking: Asking): Promise<ShownReport | Refusal>;
+  draft(id: string | undefined, asking: CommandContext): Promise<ShownReport | Refusal>;
+  save(id: string | undefined, markdown: string, asking: CommandContext): Promise<ShownReport | Refusal>;
   /** The ongoing ones, and the newest that were declared since then. Private ones are among them: show only their ids. */
   list(since: number, limit: number): Promise<Readonly<Record<"ongoing" | "declared", readonly Incident[]>>>;
 }

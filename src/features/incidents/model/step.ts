@@ -4,7 +4,7 @@ import type { Message } from "../../../core/messages/message.ts";
 import type { PersonRef } from "../../../core/person.ts";
 import type { Incident, IncidentsConfig, TimelineEntry, TimelineKind } from "../../../core/records/incident.ts";
 
-export interface Happening
+export interface NewTimelineEntry
   extends Partial<Pick<TimelineEntry, "key" | "at" | "by" | "message" | "request" | "pictures">> {
   readonly kind: TimelineKind;
   readonly text: string;
@@ -12,12 +12,12 @@ export interface Happening
 
 export interface IncidentStep {
   readonly incident: Incident;
-  readonly happened?: readonly Happening[];
+  readonly happened?: readonly NewTimelineEntry[];
   /** Posted in its channel. */
   readonly says?: readonly Message[];
 }
 
-export interface Occasion {
+export interface IncidentActionContext {
   readonly by: PersonRef;
   readonly now: number;
   readonly config: IncidentsConfig;

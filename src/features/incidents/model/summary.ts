@@ -6,7 +6,7 @@ import { buttonRow, notice } from "../../../core/messages/notice.ts";
 import type { Incident, IncidentsConfig, TimelineEntry } from "../../../core/records/incident.ts";
 import { isOngoing, serviceText } from "../../../core/records/incident.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { drillParts } from "./drill-words.ts";
+import { drillParts } from "./drill-messages.ts";
 import { updateDue } from "./due.ts";
 import {
   commandButton,
@@ -17,10 +17,10 @@ import {
   leadButton,
   leadName,
   lengthText,
-  roomSpan,
+  incidentChannelSpan,
   updateButton,
   zonedText,
-} from "./words.ts";
+} from "./message-parts.ts";
 
 const line = (label: string, text: Text | string | null): readonly Part[] =>
   text === null
@@ -113,7 +113,7 @@ function footer({
 /** The public announcement, which anybody may read. */
 export function announcement(incident: Incident): Message {
   if (incident.isPrivate) return notice("lock", [`${incident.id} is private.`]);
-  const text = [bold(headline(incident)), " · ", roomSpan(incident), ` · Lead: ${leadName(incident)}`];
+  const text = [bold(headline(incident)), " · ", incidentChannelSpan(incident), ` · Lead: ${leadName(incident)}`];
   const said = notice(
     incidentIcon(incident),
     text,

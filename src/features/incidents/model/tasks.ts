@@ -6,8 +6,8 @@ import type { Job } from "../../../core/ports/stored-jobs.ts";
 import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
 import { channelOf, isOngoing, serviceText } from "../../../core/records/incident.ts";
 import { escalationDue, reminderDue } from "./due.ts";
-import type { Occasion } from "./step.ts";
-import { topicOf } from "./words.ts";
+import type { IncidentActionContext } from "./step.ts";
+import { topicOf } from "./message-parts.ts";
 
 export type IncidentTask =
   | "room"
@@ -67,7 +67,7 @@ export function evidenceKey({ room, openedAt, service }: Incident): string {
 export function jobsAfter(
   before: Incident | null,
   after: Incident,
-  { config, now }: Omit<Occasion, "by">,
+  { config, now }: Omit<IncidentActionContext, "by">,
 ): readonly Job[] {
   const earlier = before === null ? null : needsOf(before, config);
   return Object.entries(needsOf(after, config)).flatMap(([task, need]): Job[] => {

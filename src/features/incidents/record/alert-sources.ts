@@ -10,7 +10,7 @@ import { alertSenders } from "./alert-senders.ts";
 /** A restarted Alertmanager has no alerts until Prometheus sends them again, which it does every minute by default. */
 const warmUpMs = 5 * 60_000;
 
-export interface Listing {
+export interface AlertListing {
   /** When the bot began to ask. */
   readonly askedAt: number;
   /** By fingerprint. Silenced and inhibited alerts fire too. */
@@ -20,7 +20,7 @@ export interface Listing {
   readonly isComplete: boolean;
 }
 
-export async function listAlerts(deps: Pick<Deps, "systems" | "clock" | "inForce" | "clusters">): Promise<Listing> {
+export async function listAlerts(deps: Pick<Deps, "systems" | "clock" | "inForce" | "clusters">): Promise<AlertListing> {
   const askedAt = deps.clock.now();
   const sources = alertSources(deps);
   const answers = await Promise.all(
@@ -41,7 +41,7 @@ export async function listAlerts(deps: Pick<Deps, "systems" | "clock" | "inForce
 }
 
 /** Only the Alertmanager that has listed an alert can say that it ended: the webhook may have other senders. */
-export function hasEnded(known: KnownAlert, { firing, startedAt, askedAt }: Listing): boolean {
+export function hasEnded(known: KnownAlert, { firing, startedAt, askedAt }: AlertListing): boolean {
   const [server = "", then] = known.listedBy.split(" ");
   const since = startedAt.get(server);
   if (since === undefined || firing.has(fingerprintOf(known))) return false;

@@ -5,11 +5,11 @@ import type { Incident } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { mayKnow } from "../../../dispatch/privacy/members.ts";
-import { headline } from "../model/words.ts";
+import { headline } from "../model/message-parts.ts";
 
 export function noSuchIncident(id: string): Refusal {
   return refuse("no-such-incident", `There is no incident ${id}.`, "List of incidents: `/ops incidents`");
@@ -24,7 +24,7 @@ export async function incidentIn(
   return isRefusal(channel) || channel.isOurs !== true ? null : store.incidents.inChannel(channelId);
 }
 
-export async function findIncident(deps: Deps, typed: string | undefined, asking: Asking): Promise<Incident | Refusal> {
+export async function findIncident(deps: Deps, typed: string | undefined, asking: CommandContext): Promise<Incident | Refusal> {
   const id = typed ?? asking.incident?.id;
   if (id === undefined) return whichIncident(deps, asking);
   const incident = await deps.store.incidents.get(id);
@@ -34,7 +34,7 @@ export async function findIncident(deps: Deps, typed: string | undefined, asking
 }
 
 /** Finds an incident to change. Refuses in another incident's channel, so that text never lands in the wrong one. */
-export async function findToChange(deps: Deps, typed: string | undefined, asking: Asking): Promise<Incident | Refusal> {
+export async function findToChange(deps: Deps, typed: string | undefined, asking: CommandContext): Promise<Incident | Refusal> {
   const here = asking.incident?.id;
   if (typed === undefined || here === undefined || typed === here) return findIncident(deps, typed, asking);
   return refuse(
@@ -44,7 +44,7 @@ export async function findToChange(deps: Deps, typed: string | undefined, asking
   );
 }
 
-async function whichIncident(deps: Deps, { withIncident }: Asking): Promise<Refusal> {
+async function whichIncident(deps: Deps, { withIncident }: CommandContext): Promise<Refusal> {
   const open = (await ongoingIncidents(deps.store)).filter(({ isPrivate }) => !isPrivate).slice(0, 10);
   const choices =
     withIncident === undefined

@@ -5,17 +5,17 @@ import { buttonRow } from "../../../core/messages/notice.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { announcement } from "../model/summary.ts";
-import { commandButton } from "../model/words.ts";
+import { commandButton } from "../model/message-parts.ts";
 
-const shownMost = 4;
+const maxShown = 4;
 
 /** `mayRead`: a rule lets the person see incidents. */
 export async function incidentHomeParts(deps: Deps, mayRead: boolean): Promise<readonly Part[]> {
   const open = mayRead ? await ongoingIncidents(deps.store) : [];
   return [
-    ...open.slice(0, shownMost).flatMap((incident) => announcement(incident).parts.slice(0, 1)),
-    ...(open.length > shownMost
-      ? [{ kind: "small", text: [`${open.length - shownMost} more incidents are open.`] } as const]
+    ...open.slice(0, maxShown).flatMap((incident) => announcement(incident).parts.slice(0, 1)),
+    ...(open.length > maxShown
+      ? [{ kind: "small", text: [`${open.length - maxShown} more incidents are open.`] } as const]
       : []),
     ...buttonRow([commandButton("Declare an incident", "incident")]),
   ];

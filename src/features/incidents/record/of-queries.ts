@@ -9,18 +9,18 @@ import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { escapedText, sentence } from "../../../core/verbs/command-text.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { commandText } from "../../../dispatch/parse/command-text.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
 import type { Parsed } from "../../../dispatch/parse/parsed.ts";
 import { isAnsweredToAll } from "../../../dispatch/privacy/channel-incident.ts";
 import { ticked } from "../model/checklist.ts";
-import type { Happening } from "../model/step.ts";
+import type { NewTimelineEntry } from "../model/step.ts";
 import { changeIncident } from "./store-step.ts";
 
 /** In an incident, "no such log line" is a finding, not a mistake by the requester. */
-export function asFinding(answer: Message | Refusal, { incident }: Asking): Message | Refusal {
+export function asFinding(answer: Message | Refusal, { incident }: CommandContext): Message | Refusal {
   if (incident === undefined || !isRefusal(answer) || answer.code !== "no-logs") return answer;
   return message(answer.message, [
     { kind: "text", icon: "info", text: [answer.message] },
@@ -31,7 +31,7 @@ export function asFinding(answer: Message | Refusal, { incident }: Asking): Mess
 /** Runs in the background, so a read is answered even while the store is down. */
 export function noteQuery(
   deps: Deps,
-  { person, incident, message: typedIn }: Asking,
+  { person, incident, message: typedIn }: CommandContext,
   parsed: Parsed,
   answer: Message,
 ): void {
@@ -40,7 +40,7 @@ export function noteQuery(
   const textOf = (one: Parsed | Refusal) =>
     isRefusal(one) ? null : commandText(one.action, one.typed, { place: one });
   const command = textOf(parsed);
-  const happening: Happening = {
+  const happening: NewTimelineEntry = {
     kind: "query",
     text: oneLine(`${person.name} ran “${command}”${isPersonal ? "." : `: ${answer.summary}`}`, 400),
     ...(typedIn === undefined ? {} : { message: { channelId: typedIn.channelId, ts: typedIn.ts } }),

@@ -1,13 +1,13 @@
 // Adds requests, votes and results to an incident's timeline, in the transaction that records them.
 
 import { isDeepStrictEqual } from "node:util";
-import { Names } from "../../../audit/told/say.ts";
-import { clauseOf, sentence } from "../../../audit/told/sentence.ts";
+import { Names } from "../../../audit/sentences/phrases.ts";
+import { clauseOf, sentence } from "../../../audit/sentences/sentence.ts";
 import { stateOf } from "../../../changes/render/request.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import { plainText } from "../../../core/messages/plain-text.ts";
 import type { Tx } from "../../../core/ports/store.ts";
-import { askerName } from "../../../core/records/agent.ts";
+import { formatRequester } from "../../../core/records/agent.ts";
 import type { AuditCode, AuditRecord } from "../../../core/records/audit.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
 import { serviceText } from "../../../core/records/incident.ts";
@@ -17,9 +17,9 @@ import { redact } from "../../../core/secrets/secrets.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { withProposal } from "../model/drill.ts";
-import { storeStep } from "./store-step.ts";
+import { storeIncidentStep } from "./store-step.ts";
 
-const untold: readonly AuditCode[] = [
+const omittedCodes: readonly AuditCode[] = [
   "request.posted",
   "approvers.asked",
   "look.started",
@@ -28,7 +28,7 @@ const untold: readonly AuditCode[] = [
   "write.done",
 ];
 
-export async function followInIncident(
+export async function noteRequestInIncident(
   deps: Deps,
   tx: Tx,
   request: Request,
@@ -41,7 +41,7 @@ export async function followInIncident(
   const names = new Names();
   names.know([request.requester, ...request.votes.map(({ voter }) => voter)]);
   names.learn(records);
-  for (const record of records.filter(({ code }) => !untold.includes(code)))
+  for (const record of records.filter(({ code }) => !omittedCodes.includes(code)))
     await tx.incidents.putEntry(
       entryOf(before, request, record, `${request.id}: ${plainText(sentence(clauseOf(record, names)))}`),
     );
@@ -54,7 +54,7 @@ export async function followInIncident(
     reviewAt: isPending ? deps.linkTo(request.card) : null,
   };
   if (!isNews && isDeepStrictEqual(latest, before.latest)) return;
-  await storeStep(
+  await storeIncidentStep(
     deps,
     tx,
     { incident: { ...withProposal(before, request), latest, changedAt: deps.clock.now() } },
@@ -68,13 +68,13 @@ async function noteOutsideChange(deps: Deps, tx: Tx, request: Request, records: 
   if (ended === undefined) return;
   const changed = changedObjects(request.plan.changes).map((object) => serviceText(object));
   const text = redact(
-    `${request.plan.title} ${stateOf(request)}. ${askerName(request.requester)} requested it in another channel (${request.id}).`,
+    `${request.plan.title} ${stateOf(request)}. ${formatRequester(request.requester)} requested it in another channel (${request.id}).`,
   );
   for (const before of await ongoingIncidents(tx)) {
     if ([before.id, ...before.merged].includes(request.incident ?? "")) continue;
     if (before.service === null || !changed.includes(serviceText(before.service))) continue;
     await tx.incidents.putEntry(entryOf(before, request, ended, text));
-    await storeStep(
+    await storeIncidentStep(
       deps,
       tx,
       { incident: { ...before, changedAt: ended.at }, says: [notice("info", [text])] },

@@ -11,18 +11,18 @@ import { postTo } from "../../../core/records/outbox.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { append } from "../../../dispatch/append.ts";
+import { appendAudit } from "../../../dispatch/append-audit.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { plainEvent } from "../../../dispatch/record.ts";
-import { timedJob } from "../../../dispatch/timed/record.ts";
+import { plainEvent } from "../../../dispatch/audit-events.ts";
+import { temporaryChangeJob } from "../../../dispatch/temporary/record.ts";
 import { checklistMessage } from "../model/checklist.ts";
-import type { Happening, IncidentStep } from "../model/step.ts";
+import type { NewTimelineEntry, IncidentStep } from "../model/step.ts";
 import { announcement, summaryMessage } from "../model/summary.ts";
 import { jobsAfter } from "../model/tasks.ts";
 import { boundJobs } from "./bound.ts";
 import { noSuchIncident } from "./find.ts";
 
-export interface Stepping {
+export interface IncidentStepContext {
   /** null for the bot itself. */
   readonly actor: Person | null;
   /** null for a new incident. */
@@ -40,21 +40,21 @@ export async function changeIncident(
     if (before === null) return noSuchIncident(id);
     const step = await decide(before, tx);
     if (step === null || isRefusal(step)) return step ?? before;
-    return storeStep(deps, tx, step, { actor, before });
+    return storeIncidentStep(deps, tx, step, { actor, before });
   });
 }
 
-export async function storeStep(
+export async function storeIncidentStep(
   deps: Deps,
   tx: Tx,
   step: IncidentStep,
-  { actor, before }: Stepping,
+  { actor, before }: IncidentStepContext,
 ): Promise<Incident> {
   const incident = { ...step.incident, revision: (before?.revision ?? 0) + 1 };
   const config = deps.inForce().incidents;
   await tx.incidents.put(incident);
   if (incident.drill !== undefined && incident.state !== before?.state)
-    await tx.jobs.put(timedJob(incident.drill.request, deps.clock.now()));
+    await tx.jobs.put(temporaryChangeJob(incident.drill.request, deps.clock.now()));
   for (const happening of step.happened ?? []) {
     const { seq, at } = await recordHappening(deps, tx, happening, { incident, actor });
     const by = actor === null ? null : refOf(actor);
@@ -85,7 +85,7 @@ const quietKinds: readonly TimelineKind[] = ["query", "join", "note", "evidence"
 export function recordHappening(
   deps: Deps,
   tx: Tx,
-  { kind, text }: Happening,
+  { kind, text }: NewTimelineEntry,
   of: { readonly incident: Incident; readonly actor: Person | null },
 ): Promise<AuditRecord> {
   const { id, isPrivate, isDrill, room } = of.incident;
@@ -104,7 +104,7 @@ export function recordHappening(
       },
     },
   );
-  return isQuiet ? tx.audit.append(event) : append(tx, event, deps.channels.audit);
+  return isQuiet ? tx.audit.append(event) : appendAudit(tx, event, deps.channels.audit);
 }
 
 export const summaryKey = ({ room }: Incident): string => `summary:${room.name}`;

@@ -1,7 +1,7 @@
 // Syncs an incident report with the channel's canvas. A write replaces it, so people's edits are saved first.
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import { TryLater } from "../../../core/ports/rooms.ts";
+import { TryLater } from "../../../core/ports/incident-channels.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";

@@ -4,13 +4,13 @@ import type { Person } from "../../../core/person.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import type { Handling } from "../../../dispatch/handling.ts";
+import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { draftReport } from "../model/report/draft.ts";
 import type { ShownReport } from "../model/reports-port.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { trySaveCanvas } from "./canvas.ts";
 import { reportFacts, wholePlot } from "./gather.ts";
-import { addVersion, newestReport, newestVersion, storedText, whyNoMore } from "./versions.ts";
+import { addVersion, newestReport, newestVersion, storedText, checkVersionLimit } from "./versions.ts";
 
 async function stored({ store }: Deps, before: Incident) {
   const incident = (await store.incidents.get(before.id)) ?? before;
@@ -19,7 +19,7 @@ async function stored({ store }: Deps, before: Incident) {
 
 /** `actor` asks for a new draft even though people have edited the report. */
 export async function currentReport(
-  handling: Handling,
+  handling: CommandDeps,
   before: Incident,
   actor: Person | null = null,
 ): Promise<ShownReport> {
@@ -31,12 +31,12 @@ export async function currentReport(
 }
 
 /** False: another version was stored meanwhile. */
-async function redraft(handling: Handling, before: Incident, actor: Person | null): Promise<boolean> {
+async function redraft(handling: CommandDeps, before: Incident, actor: Person | null): Promise<boolean> {
   const { deps } = handling;
   const { incident, report } = await stored(deps, before);
   // After archiving, retention may take its requests: a new draft would know less.
   const isSettled = report !== null && (report.source !== "draft" || incident.room.isArchived);
-  if ((isSettled && actor === null) || whyNoMore(incident) !== null) return true;
+  if ((isSettled && actor === null) || checkVersionLimit(incident) !== null) return true;
   const facts = await reportFacts(deps, incident);
   const draftWith = (whole: readonly Plot[]) => {
     const plots = [...whole, ...facts.plots];

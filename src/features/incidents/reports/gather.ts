@@ -1,20 +1,20 @@
 // Reads the timelines, requests and metrics from which an incident report is drafted.
 
 import { stateOf } from "../../../changes/render/request.ts";
-import { askerName } from "../../../core/records/agent.ts";
+import { formatRequester } from "../../../core/records/agent.ts";
 import { type Incident, serviceText, type TimelineEntry } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
-import { isCovered, type Request, standingGlass, standingVotes } from "../../../core/records/request.ts";
+import { isApprovedWithRun, type Request, activeBreakGlassUse, activeVotes } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import type { Handling } from "../../../dispatch/handling.ts";
+import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { plottedOf, queryToPlot } from "../model/alerts.ts";
-import type { Deed, ReportFacts } from "../model/report/facts.ts";
+import type { ReportedRequest, ReportFacts } from "../model/report/facts.ts";
 import { marginMs, overIncident } from "../model/report/plots.ts";
-import { readFor } from "../read-for.ts";
+import { readForIncident } from "../read-for.ts";
 
 const limit = 10_000;
-const plotsMost = 4;
+const maxPlots = 4;
 
 export async function reportFacts(deps: Deps, incident: Incident): Promise<ReportFacts> {
   const { incidents } = deps.store;
@@ -42,14 +42,14 @@ export async function reportFacts(deps: Deps, incident: Incident): Promise<Repor
     entries,
     merged: merged.filter((one) => one !== null),
     deeds: await deedsOf(deps, entries),
-    plots: plots.slice(0, plotsMost),
+    plots: plots.slice(0, maxPlots),
     zone: deps.inForce().incidents.timeZone,
     linkTo: deps.linkTo,
   };
 }
 
-async function deedsOf({ store, linkTo }: Deps, entries: readonly TimelineEntry[]): Promise<readonly Deed[]> {
-  const deeds: Deed[] = [];
+async function deedsOf({ store, linkTo }: Deps, entries: readonly TimelineEntry[]): Promise<readonly ReportedRequest[]> {
+  const deeds: ReportedRequest[] = [];
   for (const [id, { at, text, incident }] of new Map(entries.map((entry) => [entry.request, entry]))) {
     if (id === undefined) continue;
     const request = await store.requests.get(id);
@@ -59,21 +59,21 @@ async function deedsOf({ store, linkTo }: Deps, entries: readonly TimelineEntry[
       at,
       ...(request === null || isHidden
         ? { url: null, says: text }
-        : { url: linkTo(request.card), says: deedText(request) }),
+        : { url: linkTo(request.card), says: formatDeed(request) }),
     });
   }
   return deeds.sort((a, b) => a.at - b.at);
 }
 
-function deedText(request: Request): string {
+function formatDeed(request: Request): string {
   const voted = (choice: string, did: string) => {
-    const names = standingVotes(request).flatMap((vote) => (vote.choice === choice ? [vote.voter.name] : []));
+    const names = activeVotes(request).flatMap((vote) => (vote.choice === choice ? [vote.voter.name] : []));
     return names.length === 0 ? "" : ` ${new Intl.ListFormat("en").format(names)} ${did} it.`;
   };
-  const glass = standingGlass(request);
-  const unvoted = isCovered(request) ? ` It was approved with ${request.under.request}.` : " It needed no approval.";
+  const glass = activeBreakGlassUse(request);
+  const unvoted = isApprovedWithRun(request) ? ` It was approved with ${request.under.request}.` : " It needed no approval.";
   return [
-    `${request.plan.title} ${stateOf(request)}. ${askerName(request.requester)} requested it.`,
+    `${request.plan.title} ${stateOf(request)}. ${formatRequester(request.requester)} requested it.`,
     request.requirement === null ? unvoted : voted("approve", "approved") || " Nobody approved it.",
     voted("deny", "denied"),
     glass === null ? "" : ` ${glass.by.name} used break-glass: ${glass.reason}`,
@@ -81,7 +81,7 @@ function deedText(request: Request): string {
 }
 
 /** The alert's query, or else the service's errors. Empty where neither can be read. */
-export async function wholePlot(handling: Handling, incident: Incident): Promise<readonly Plot[]> {
+export async function wholePlot(handling: CommandDeps, incident: Incident): Promise<readonly Plot[]> {
   const { systems, clock, inForce } = handling.deps;
   const { alert, service, startedAt } = incident;
   if (systems.gauges().length === 0) return [];
@@ -91,7 +91,7 @@ export async function wholePlot(handling: Handling, incident: Incident): Promise
     service?.name && `errors ${serviceText(service)}`,
   ]) {
     if (!metric) continue;
-    const read = await readFor(handling, incident, `metrics ${metric} --since ${minutes}m`);
+    const read = await readForIncident(handling, incident, `metrics ${metric} --since ${minutes}m`);
     const picture = isRefusal(read) ? undefined : read.attachments.find((one) => one.picture !== undefined)?.picture;
     if (picture !== undefined)
       return [{ picture: overIncident(picture, incident, inForce().incidents.timeZone), source: { metric } }];

@@ -3,27 +3,27 @@
 import { notice } from "../../../core/messages/notice.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Incident } from "../../../core/records/incident.ts";
-import { reportCharactersMost } from "../../../core/records/incident-report.ts";
+import { maxReportCharacters } from "../../../core/records/incident-report.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import type { Handling } from "../../../dispatch/handling.ts";
+import type { CommandDeps } from "../../../dispatch/handling.ts";
 import type { IncidentReports, ShownReport } from "../model/reports-port.ts";
-import { commandButton } from "../model/words.ts";
+import { commandButton } from "../model/message-parts.ts";
 import { findIncident, findToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { trySaveCanvas } from "./canvas.ts";
 import { currentReport } from "./draft.ts";
-import { addVersion, newestReport, newestVersion, storedText, whyNoMore } from "./versions.ts";
+import { addVersion, newestReport, newestVersion, storedText, checkVersionLimit } from "./versions.ts";
 
-export function incidentReportsPort(handling: Handling): IncidentReports {
+export function incidentReportsPort(handling: CommandDeps): IncidentReports {
   const { deps } = handling;
   return {
     async get(id, version, asking) {
       const found = await findIncident(deps, id, asking);
       if (isRefusal(found)) return found;
       return version === undefined
-        ? (whyElsewhere(found) ?? currentReport(handling, found))
+        ? (checkNotMerged(found) ?? currentReport(handling, found))
         : versionOf(deps, found, version);
     },
     async versions(id, asking) {
@@ -33,7 +33,7 @@ export function incidentReportsPort(handling: Handling): IncidentReports {
       const versions = await deps.store.incidents.reports(found.id);
       if (versions.length > 0) return versions;
       return (
-        whyElsewhere(found) ??
+        checkNotMerged(found) ??
         refuse(
           "no-such-revision",
           `${found.id} has no report yet.`,
@@ -45,14 +45,14 @@ export function incidentReportsPort(handling: Handling): IncidentReports {
       const found = await findToChange(deps, id, asking);
       return isRefusal(found)
         ? found
-        : (whyElsewhere(found) ?? whyNoMore(found) ?? currentReport(handling, found, asking.person));
+        : (checkNotMerged(found) ?? checkVersionLimit(found) ?? currentReport(handling, found, asking.person));
     },
     async save(id, markdown, asking) {
       const found = await findToChange(deps, id, asking);
       return isRefusal(found)
         ? found
-        : (whyElsewhere(found) ??
-            whyNoReport(found, markdown) ??
+        : (checkNotMerged(found) ??
+            checkReportText(found, markdown) ??
             save(deps, found, { markdown, actor: asking.person }));
     },
     list: async (declaredSince, limit) => ({
@@ -62,7 +62,7 @@ export function incidentReportsPort(handling: Handling): IncidentReports {
   };
 }
 
-function whyElsewhere({ id, mergedInto }: Incident): Refusal | null {
+function checkNotMerged({ id, mergedInto }: Incident): Refusal | null {
   if (mergedInto === null) return null;
   return refuse(
     "incident-over",
@@ -82,13 +82,13 @@ async function versionOf({ store }: Deps, incident: Incident, version: number): 
   );
 }
 
-function whyNoReport({ id }: Incident, markdown: string): Refusal | null {
+function checkReportText({ id }: Incident, markdown: string): Refusal | null {
   const hint = `Hand in the edited file: \`/ops incident report save ${id}\``;
   if (markdown.trim() === "") return refuse("bad-argument", "The report is empty.", hint);
-  if (markdown.length > reportCharactersMost)
+  if (markdown.length > maxReportCharacters)
     return refuse(
       "too-long",
-      `The report has ${markdown.length} characters, and the limit is ${reportCharactersMost}.`,
+      `The report has ${markdown.length} characters, and the limit is ${maxReportCharacters}.`,
       "Shorten it.",
     );
   // The wrong file could be the report of a private incident.
@@ -113,7 +113,7 @@ async function save(
         `This is the same text as version ${before.version}.`,
         `Save your edits to the file, then type \`/ops incident report save ${id}\``,
       );
-    const full = whyNoMore(now);
+    const full = checkVersionLimit(now);
     if (full !== null) return full;
     if (before !== null && before.source !== "draft" && before.by?.userId !== actor.account.userId)
       warning ||= `Version ${before.version} was edited too, and is kept. Check that your file has its changes.`;

@@ -6,7 +6,7 @@ import { type Store, StoreUnavailable } from "../../../core/ports/store.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { channelOf } from "../../../core/records/incident.ts";
 import { filesAsTextKey, postTo } from "../../../core/records/outbox.ts";
-import type { Handling } from "../../../dispatch/handling.ts";
+import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { isFirst } from "../../../dispatch/once.ts";
 import { reportMessage } from "../model/report/messages.ts";
 import type { ShownReport } from "../model/reports-port.ts";
@@ -15,9 +15,9 @@ import { currentReport } from "./draft.ts";
 import { newestReport, withReport } from "./versions.ts";
 
 /** After this the channel is archived anyway. The report stays in the store. */
-const waitMostMs = 3_600_000;
+const maxWaitMs = 3_600_000;
 
-async function tryReport(handling: Handling, incident: Incident): Promise<ShownReport | null> {
+async function tryReport(handling: CommandDeps, incident: Incident): Promise<ShownReport | null> {
   try {
     return await currentReport(handling, incident);
   } catch (error) {
@@ -43,7 +43,7 @@ function resolvedMessages({ id }: Incident, shown: ShownReport | null): readonly
   return [reportMessage(shown), ...(shown.report.source === "draft" ? [] : [kept])];
 }
 
-export async function postReport(handling: Handling, incident: Incident): Promise<undefined> {
+export async function postReport(handling: CommandDeps, incident: Incident): Promise<undefined> {
   const { deps } = handling;
   const { id, endedAt } = incident;
   if (incident.state !== "resolved") return;
@@ -58,7 +58,7 @@ export async function postReport(handling: Handling, incident: Incident): Promis
 }
 
 /** When to look again; null once Slack has the newest version with its files, or the wait is over. */
-export async function postFinalReport(handling: Handling, incident: Incident): Promise<number | null> {
+export async function postFinalReport(handling: CommandDeps, incident: Incident): Promise<number | null> {
   const { deps } = handling;
   const { id, endedAt, room } = incident;
   const { channelId } = room;
@@ -67,7 +67,7 @@ export async function postFinalReport(handling: Handling, incident: Incident): P
   const closing = incident.report?.closing;
   const { since, key: posted } = closing?.endedAt === endedAt ? closing : { since: at, key: null };
   const againAt = at + Math.round(Math.min(60_000, Math.max(300, (at - since) / 5)));
-  const isOver = at - since >= waitMostMs;
+  const isOver = at - since >= maxWaitMs;
   if (!isOver && posted !== null && !(await isPostedWhole(deps.store, posted))) return againAt;
   const shown = await tryReport(handling, incident);
   if (isOver) {

@@ -4,7 +4,7 @@ import { type Person, refOf } from "../../../core/person.ts";
 import type { IncidentReads } from "../../../core/ports/incidents.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { Incident } from "../../../core/records/incident.ts";
-import { type Report, type ReportState, versionsMost } from "../../../core/records/incident-report.ts";
+import { type Report, type ReportState, maxReportVersions } from "../../../core/records/incident-report.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -24,11 +24,11 @@ export const withReport = (incident: Incident, state: ReportState): Incident => 
 
 export const storedText = (markdown: string): string => redact(tidied(markdown));
 
-export function whyNoMore(incident: Incident): Refusal | null {
-  if (newestVersion(incident) < versionsMost) return null;
+export function checkVersionLimit(incident: Incident): Refusal | null {
+  if (newestVersion(incident) < maxReportVersions) return null;
   return refuse(
     "over-limit",
-    `The report of ${incident.id} has reached the limit of ${versionsMost} versions.`,
+    `The report of ${incident.id} has reached the limit of ${maxReportVersions} versions.`,
     `Get the newest and edit it elsewhere: \`/ops incident report ${incident.id}\``,
   );
 }

@@ -1,6 +1,6 @@
 // Reads the CronJobs that consume a dataset, and those that its quarantine holds.
 
-import { severalAtOnce } from "../../../core/async/several-at-once.ts";
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
@@ -11,7 +11,7 @@ import { quoted, shortName } from "./dataset.ts";
 import { heldNames } from "./holds.ts";
 import type { Dataset } from "./port.ts";
 
-export interface Consumed {
+export interface DatasetConsumers {
   readonly dataset: Dataset;
   readonly consumers: readonly Live[];
   /** Notes for the card on CronJobs that may read the dataset but are not in `consumers`. */
@@ -21,10 +21,10 @@ export interface Consumed {
 /** The label that marks a consumer of the dataset. Its value is the dataset's namespace. */
 export const consumerLabel = ({ name }: ObjectRef): string => `consumes.countersign.dev/${name}`;
 
-const mostConsumers = 50;
+const maxConsumers = 50;
 
 /** Lists the CronJobs with the consumer label, in every namespace that the person may list. */
-export async function readConsumers(clusters: Clusters, dataset: Dataset): Promise<Consumed | Refusal> {
+export async function readConsumers(clusters: Clusters, dataset: Dataset): Promise<DatasetConsumers | Refusal> {
   const { ref } = dataset;
   const cluster = clusterOf(clusters, ref.cluster);
   const list = isRefusal(cluster) ? cluster : await listerOf(cluster, null);
@@ -39,8 +39,8 @@ export async function readConsumers(clusters: Clusters, dataset: Dataset): Promi
     (["", "true"].includes(labelOf(one)) ? one.ref.namespace : labelOf(one)) === ref.namespace;
   const labelled = items.filter((one) => one.ref.uid !== ref.uid);
   const consumers = labelled.filter(isOurs);
-  if (consumers.length > mostConsumers) {
-    const says = `${shortName(ref)} has ${consumers.length} consumers. A quarantine holds at most ${mostConsumers}.`;
+  if (consumers.length > maxConsumers) {
+    const says = `${shortName(ref)} has ${consumers.length} consumers. A quarantine holds at most ${maxConsumers}.`;
     return refuse("bad-argument", says, again);
   }
   const others = labelled
@@ -57,7 +57,7 @@ export async function readConsumers(clusters: Clusters, dataset: Dataset): Promi
 export async function readHeld(clusters: Clusters, dataset: Dataset): Promise<readonly Live[] | Refusal> {
   const cluster = clusterOf(clusters, dataset.ref.cluster);
   if (isRefusal(cluster)) return cluster;
-  const read = await severalAtOnce(heldNames(dataset), 4, async (text): Promise<readonly Live[] | Refusal> => {
+  const read = await mapConcurrently(heldNames(dataset), 4, async (text): Promise<readonly Live[] | Refusal> => {
     const [namespace = "", name = ""] = text.split("/");
     const object = await cluster.read({ ...dataset.ref, namespace, name });
     if (isRefusal(object)) {

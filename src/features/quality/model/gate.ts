@@ -9,12 +9,12 @@ import type { Dataset, Validations } from "./port.ts";
 import { slackMs } from "./readers/read-log.ts";
 
 /** The worst first. */
-export const states = ["quarantined", "failed", "no result", "stale", "unknown", "running", "passed"] as const;
-export type State = (typeof states)[number];
+export const gateStates = ["quarantined", "failed", "no result", "stale", "unknown", "running", "passed"] as const;
+export type GateState = (typeof gateStates)[number];
 
 export interface Gate {
   /** The gate is open only in the state `passed`. */
-  readonly state: State;
+  readonly state: GateState;
   /** Whole sentences, without the names of checks. */
   readonly says: string;
 }
@@ -30,7 +30,7 @@ export const scoreOf = (tally: Tally): number => tally.passed / totalOf(tally);
 /** Rounded down, so that 100% means all. */
 export const percentOf = (tally: Tally): number => Math.floor((tally.passed * 100) / totalOf(tally));
 
-export function resultWords({ tally, trouble }: Validation): string {
+export function formatValidationResult({ tally, trouble }: Validation): string {
   if (tally === null) return trouble ?? "";
   const others = [
     tally.failed > 0 ? `, ${tally.failed} failed` : "",
@@ -48,8 +48,8 @@ export function gateOf(dataset: Dataset, validations: Validations | Refusal, now
   if (last === undefined) return { state: "no result", says: "No validation was found." };
   if (hasLostRun(dataset, last))
     return { state: "no result", says: "A later validation was deleted before anybody read its result." };
-  if (!hasPassed(last)) return { state: last.tally === null ? "no result" : "failed", says: resultWords(last) };
-  return whyStale(dataset, last, now) ?? { state: "passed", says: resultWords(last) };
+  if (!hasPassed(last)) return { state: last.tally === null ? "no result" : "failed", says: formatValidationResult(last) };
+  return checkFreshness(dataset, last, now) ?? { state: "passed", says: formatValidationResult(last) };
 }
 
 /** The controller and the API server have a clock each. Two starts are at least a minute apart. */
@@ -59,7 +59,7 @@ const skewMs = 30_000;
 const hasLostRun = ({ object }: Dataset, last: Validation): boolean =>
   Date.parse(textAt(object, "status", "lastScheduleTime")) > last.at + skewMs;
 
-function whyStale(dataset: Dataset, last: Validation, now: number): Gate | null {
+function checkFreshness(dataset: Dataset, last: Validation, now: number): Gate | null {
   const maxAge = annotationOf(dataset, maxAgeAnnotation) || defaultMaxAge;
   const ms = readDuration(maxAge);
   if (isRefusal(ms))

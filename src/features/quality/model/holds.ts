@@ -8,7 +8,7 @@ import type { ObjectChange } from "../../../core/records/object-change.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 import { annotationOf, shortName } from "./dataset.ts";
@@ -65,7 +65,7 @@ export function editsDraft(edits: readonly Edit[]): Pick<Draft, "changes" | "goa
  * Refuses to start a held CronJob by hand, which would bypass the hold. A runbook step that is planned ahead passes,
  * because an earlier step may end the hold.
  */
-export function whyHeld(cronJob: Live, { isAhead }: Asking): Refusal | null {
+export function checkNotHeld(cronJob: Live, { isAhead }: CommandContext): Refusal | null {
   const [holder] = holdersOf(cronJob);
   if (holder === undefined || !isSuspended(cronJob) || isAhead === true) return null;
   return refuse(

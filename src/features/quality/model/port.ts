@@ -23,7 +23,7 @@ export interface Datasets {
    */
   validations(dataset: Dataset): Promise<Validations | Refusal>;
   /** Returns null if the result of a Job of this name could be read. */
-  whyUnreadable(dataset: ObjectRef, job: string): Promise<Refusal | null>;
+  checkReadable(dataset: ObjectRef, job: string): Promise<Refusal | null>;
 }
 
 declare module "../../../core/ports/index.ts" {

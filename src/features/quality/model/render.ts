@@ -12,20 +12,20 @@ import {
 import type { Validation } from "../../../core/records/quality.ts";
 import { age } from "../../../kubernetes/age.ts";
 import { annotationOf, qualityLabel, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
-import type { Found, Standing } from "./find.ts";
-import { hasPassed, percentOf, resultWords } from "./gate.ts";
+import type { FoundDatasets, DatasetStatus } from "./find.ts";
+import { hasPassed, percentOf, formatValidationResult } from "./gate.ts";
 import { heldNames } from "./holds.ts";
 import { plotOf } from "./plot.ts";
 
-export interface Shown extends Found {
+export interface Shown extends FoundDatasets {
   readonly now: number;
   readonly zone: string;
   /** One dataset was named, so its history is the table. */
   readonly isOne: boolean;
 }
 
-const mostGaps = 10;
-const mostRows = 10;
+const maxGaps = 10;
+const maxRows = 10;
 
 export function render(shown: Shown): Message {
   const { standings, gaps, isOne, now } = shown;
@@ -37,10 +37,10 @@ export function render(shown: Shown): Message {
   const list: Part[] = rows.length === 0 ? [] : [{ kind: "list", rows, toSee }];
   const parts: Part[] = [
     { kind: "heading", icon: isWell ? "ok" : "warn", text: summary },
-    ...gaps.slice(0, mostGaps).map((gap): Part => ({ kind: "small", text: [`Not read: ${gap}`] })),
+    ...gaps.slice(0, maxGaps).map((gap): Part => ({ kind: "small", text: [`Not read: ${gap}`] })),
     ...(isOne ? [...list, ...historyOf(standings[0]?.ended ?? [], now)] : [...tableOf(standings, now), ...list]),
   ];
-  if (gaps.length > mostGaps) parts.push({ kind: "small", text: [`${gaps.length - mostGaps} more were not read.`] });
+  if (gaps.length > maxGaps) parts.push({ kind: "small", text: [`${gaps.length - maxGaps} more were not read.`] });
   if (standings.length + gaps.length === 0)
     parts.push({
       kind: "text",
@@ -61,7 +61,7 @@ function summaryOf({ standings, gaps, isOne }: Shown): string {
 }
 
 /** Four narrow columns fit a phone. */
-function tableOf(standings: readonly Standing[], now: number): readonly Part[] {
+function tableOf(standings: readonly DatasetStatus[], now: number): readonly Part[] {
   const rows = standings.map(({ dataset: { ref }, gate, ended }) => [
     standings.filter((one) => one.dataset.ref.name === ref.name).length > 1
       ? `${ref.cluster}:${shortName(ref)}`
@@ -75,7 +75,7 @@ function tableOf(standings: readonly Standing[], now: number): readonly Part[] {
 
 function historyOf(ended: readonly Validation[], now: number): readonly Part[] {
   const rows = ended
-    .slice(0, mostRows)
+    .slice(0, maxRows)
     .map((one, at) => [
       ageOf(one, now),
       hasPassed(one) ? "passed" : one.tally === null ? "no result" : "failed",
@@ -94,10 +94,10 @@ function trendOf([last, ...earlier]: readonly Validation[]): string {
   return points === 0 ? "" : `${points > 0 ? "↑" : "↓"}${Math.abs(points)}`;
 }
 
-function detailsOf(standing: Standing): readonly Piece[] {
-  const { dataset, gate, ended } = standing;
+function detailsOf(status: DatasetStatus): readonly Piece[] {
+  const { dataset, gate, ended } = status;
   const [last] = ended;
-  const result = last === undefined || gate.says === resultWords(last) ? [] : [`Last result: ${resultWords(last)}`];
+  const result = last === undefined || gate.says === formatValidationResult(last) ? [] : [`Last result: ${formatValidationResult(last)}`];
   const { findings = [], failed = 0, warned = 0 } = last?.tally ?? {};
   const others = failed + warned - findings.length;
   const held = heldNames(dataset).join(", ") || "no CronJob";
@@ -112,11 +112,11 @@ function detailsOf(standing: Standing): readonly Piece[] {
     gate.state === "passed" ? "ok" : gate.state === "running" ? "wait" : gate.state === "failed" ? "stop" : "warn";
   return [
     { kind: "text", icon, text: [bold(shortName(dataset.ref)), `: ${gate.state}\n${lines.join("\n")}`] },
-    { kind: "buttons", buttons: buttonsOf(standing) },
+    { kind: "buttons", buttons: buttonsOf(status) },
   ];
 }
 
-function buttonsOf({ dataset, gate }: Standing): readonly Button[] {
+function buttonsOf({ dataset, gate }: DatasetStatus): readonly Button[] {
   const button = (label: string, verb: string): Button => ({
     ...{ action: "run-command", label },
     value: `${verb} ${typedName(dataset.ref)}`,

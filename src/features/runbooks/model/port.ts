@@ -4,25 +4,25 @@ import type { RequestId } from "../../../core/ids.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Calendar } from "../../../core/policy/policy.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
-import type { RunReads, ScheduleReads } from "../../../core/ports/procedures.ts";
-import type { ProcedureChange, Repeat } from "../../../core/records/procedure.ts";
+import type { RunReads, ScheduleReads } from "../../../core/ports/runbooks.ts";
+import type { RunbookChange, Repeat } from "../../../core/records/planned-runbook.ts";
 import type { Run, Schedule, StepResult } from "../../../core/records/run.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import type { Runbook } from "../../../core/runbooks/runbook.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 
-export interface Procedures {
+export interface RunbookService {
   /** As they are accepted now. */
   runbooks(): readonly Runbook[];
   calendars(): readonly Calendar[];
   /** Dry-runs every step as the runbook's account, to show what it would do now. Changes nothing. */
-  rehearse(runbook: Runbook, values: Readonly<Record<string, string>>, asking: Asking): Promise<Rehearsed | Refusal>;
+  rehearse(runbook: Runbook, values: Readonly<Record<string, string>>, asking: CommandContext): Promise<RunbookDryRun | Refusal>;
   /**
    * Dry-runs steps that a verb has put together. The requester must be able to request each. They run as the account of
    * schedules.
    */
-  rehearseCommands(title: string, steps: readonly TypedStep[], asking: Asking): Promise<Rehearsed | Refusal>;
-  rehearseSchedule(repeat: Repeat, asking: Asking): Promise<Rehearsed | Refusal>;
+  dryRunCommands(title: string, steps: readonly TypedStep[], asking: CommandContext): Promise<RunbookDryRun | Refusal>;
+  dryRunSchedule(repeat: Repeat, asking: CommandContext): Promise<RunbookDryRun | Refusal>;
   readonly runs: Pick<RunReads, "get" | "list">;
   /** With the output of Jobs only where this person may read logs. */
   results(run: string, person: Person): Promise<readonly StepResult[]>;
@@ -43,13 +43,13 @@ export interface TypedStep {
   readonly timeoutMs: number;
 }
 
-export interface Rehearsed {
-  readonly change: ProcedureChange;
+export interface RunbookDryRun {
+  readonly change: RunbookChange;
   readonly risks: readonly RiskFact[];
 }
 
 declare module "../../../core/ports/index.ts" {
   interface Ports {
-    readonly procedures: Procedures;
+    readonly procedures: RunbookService;
   }
 }

@@ -1,6 +1,6 @@
 // Renders the status message of a runbook run, which is updated as the run goes on.
 
-import { stepTitle } from "../../../changes/procedure.ts";
+import { stepTitle } from "../../../changes/runbook.ts";
 import type { Button, Icon, Message, Part, Piece } from "../../../core/messages/message.ts";
 import { code, message, time } from "../../../core/messages/message.ts";
 import type { Run, RunState } from "../../../core/records/run.ts";
@@ -20,7 +20,7 @@ export function runMessage(run: Run): Message {
   const lines = recent.map((result) => resultLine({ ...result, says: cut(result.says) }));
   return message(`${title} ${states[state].words} (run ${id})`, [
     { kind: "heading", icon: states[state].icon, text: title },
-    ...(isActive(run) ? turnParts(run) : [{ kind: "text", text: [visible(run.says)] } as const]),
+    ...(isActive(run) ? currentStepParts(run) : [{ kind: "text", text: [visible(run.says)] } as const]),
     ...(lines.length === 0 ? [] : [{ kind: "code", text: lines.join("\n") } as const]),
     { kind: "buttons", buttons: buttonsOf(run) },
     { kind: "small", text: [`For ${visible(requester.name)} · started `, time(startedAt), " · ", code(id)] },
@@ -41,7 +41,7 @@ export function runLine({ id, title, state, startedAt }: Run): Piece {
   };
 }
 
-function turnParts({ state, turn, total, trouble, backAt }: Run): readonly Part[] {
+function currentStepParts({ state, turn, total, trouble, backAt }: Run): readonly Part[] {
   const { position, deadline } = turn;
   const label = turn.role === "step" ? `done. Step ${position + 1}: ${stepTitle(turn)}` : stepTitle(turn);
   const parts: Part[] = [];

@@ -1,6 +1,6 @@
 // Verbs that only runbooks use: create an object from a template, and ask for an approval between steps.
 
-import { draft, spoken } from "../../../changes/drafts/change.ts";
+import { draft, formatObjectInProse } from "../../../changes/drafts/change.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { Call, Kind } from "../../../core/kube/kube.ts";
@@ -55,7 +55,7 @@ export const createStep = defineChange({
       ...{ contentType: "application/json", body, guard: "create" },
     };
     return draft({
-      title: `${isJobKind(kind) ? "Run" : "Create"} ${kindTitle(kind)} ${spoken(object)}`,
+      title: `${isJobKind(kind) ? "Run" : "Create"} ${kindTitle(kind)} ${formatObjectInProse(object)}`,
       changes: [{ kind: "object", object, operation: "create", call, before: null }],
       goals: [{ kind: hasEnd(kind) ? "complete" : "present", object }],
       undo: isJobKind(kind)

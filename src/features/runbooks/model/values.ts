@@ -1,7 +1,7 @@
 // Validates the values given for a runbook's parameters, and fills in the defaults.
 
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { canonicalValue, whyWrong } from "../../../core/runbooks/parameter.ts";
+import { canonicalValue, checkParameterValue } from "../../../core/runbooks/parameter.ts";
 import type { Parameter, Runbook } from "../../../core/runbooks/runbook.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 
@@ -23,7 +23,7 @@ export function readValues(
   for (const parameter of runbook.parameters) {
     const text = given.get(parameter.name) ?? parameter.default?.toString();
     if (text === undefined) continue;
-    const why = whyWrong(parameter, text);
+    const why = checkParameterValue(parameter, text);
     if (why !== null)
       return refuse("bad-argument", `${parameter.name} can't be “${shown(text)}”. It ${why}.`, hint(runbook, given));
     values[parameter.name] = canonicalValue(parameter, text);
@@ -49,7 +49,7 @@ function hint({ name, parameters }: Declared, given: Given): string {
   const pairs = parameters.flatMap((parameter) => {
     const text = given.get(parameter.name);
     if (text === undefined && parameter.default !== undefined) return [];
-    const isKept = text !== undefined && !text.includes("`") && whyWrong(parameter, text) === null;
+    const isKept = text !== undefined && !text.includes("`") && checkParameterValue(parameter, text) === null;
     const value = isKept ? canonicalValue(parameter, text) : example(parameter, text ?? "");
     return [`${parameter.name}=${/[\s']/.test(value) ? `"${value}"` : value}`];
   });
@@ -60,7 +60,7 @@ function example(parameter: Parameter, typed: string): string {
   const choices = parameter.enum?.map(String) ?? [];
   const usual = parameter.type === "string" ? [] : [1, parameter.minimum, parameter.maximum, false];
   const all = [...nearest(typed, choices, 1), parameter.default, ...choices, ...usual];
-  return String(all.find((one) => one !== undefined && whyWrong(parameter, String(one)) === null) ?? "VALUE");
+  return String(all.find((one) => one !== undefined && checkParameterValue(parameter, String(one)) === null) ?? "VALUE");
 }
 
 function shown(text: string): string {

@@ -2,14 +2,14 @@
 
 import { textAt } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import type { Checking } from "../../../core/verbs/check.ts";
+import type { CheckContext } from "../../../core/verbs/check.ts";
 import { type ClusterReader, readAcross } from "../../../kubernetes/live/across-clusters.ts";
 import { workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
 import { allNodes, controlPlane, type Running, runningIn, type VersionsRead } from "../../../kubernetes/versions.ts";
 
 export async function readVersions(
   reader: ClusterReader,
-  targets: readonly Checking["target"][],
+  targets: readonly CheckContext["target"][],
 ): Promise<VersionsRead> {
   const { found, gaps } = await readAcross<Running>(reader, targets, async (here, missing) => {
     const cluster = here.cluster.info.name;

@@ -12,7 +12,7 @@ export interface Run {
   readonly ends: string;
 }
 
-export interface Kept {
+export interface StoredResource {
   resource: JsonObject;
   readonly uid: string;
   generation: number;
@@ -22,24 +22,24 @@ export interface Kept {
   replicas: number;
 }
 
-export const wantedReplicas = ({ resource }: Pick<Kept, "resource">): number =>
+export const wantedReplicas = ({ resource }: Pick<StoredResource, "resource">): number =>
   numberAt(resource, 0, ...(replicasPath(resource) ?? []));
 
 /** Advances one step towards the desired state. */
-export function moveOn(kept: Kept): void {
-  if (kept.status === "pending") kept.status = "active";
-  kept.replicas +=
-    Math.sign(wantedReplicas(kept) - kept.replicas) * Math.min(4, Math.abs(wantedReplicas(kept) - kept.replicas));
-  if (kept.run?.status !== "running") return;
-  kept.run.looksLeft -= 1;
-  if (kept.run.looksLeft <= 0) kept.run.status = kept.run.ends;
+export function advanceResource(stored: StoredResource): void {
+  if (stored.status === "pending") stored.status = "active";
+  stored.replicas +=
+    Math.sign(wantedReplicas(stored) - stored.replicas) * Math.min(4, Math.abs(wantedReplicas(stored) - stored.replicas));
+  if (stored.run?.status !== "running") return;
+  stored.run.looksLeft -= 1;
+  if (stored.run.looksLeft <= 0) stored.run.status = stored.run.ends;
 }
 
-export function runtimeStatus({ resource, run, replicas }: Kept): string {
+export function runtimeStatus({ resource, run, replicas }: StoredResource): string {
   return resource.type === "cluster" ? `running:${replicas}` : (run?.status ?? "");
 }
 
-export function nodesOf({ resource, run, replicas }: Kept): readonly JsonObject[] {
+export function nodesOf({ resource, run, replicas }: StoredResource): readonly JsonObject[] {
   const name = textAt(resource, "name");
   const node = (job: string, podName: string, phase: string) => ({
     ...{ name: podName, appSpecName: job, podName, phase, containers: ["main"] },
@@ -54,8 +54,8 @@ export function nodesOf({ resource, run, replicas }: Kept): readonly JsonObject[
   );
 }
 
-export function logsOf(kept: Kept): readonly JsonObject[] {
-  return nodesOf(kept).map(({ name = "", phase }) => ({
+export function logsOf(stored: StoredResource): readonly JsonObject[] {
+  return nodesOf(stored).map(({ name = "", phase }) => ({
     ...{ nodeName: name, containerName: "main" },
     logs: phase === "failed" ? failedLog : `INFO  Started\nINFO  The node is ${phase}`,
   }));

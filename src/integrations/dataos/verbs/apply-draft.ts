@@ -4,11 +4,11 @@ import { canonicalJson } from "../../../core/json/digest.ts";
 import { type Json, type JsonObject, numberAt } from "../../../core/json/json.ts";
 import type { Invocation } from "../../../core/records/plan.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
 import { nextText, scalingCronsOf, scheduleOf, zoneIn } from "../cron.ts";
 import { removed, runsAtOnce } from "../effects.ts";
-import { type Ref, refArgs, refFlags, refText, refWords } from "../ref.ts";
+import { type Ref, refArgs, refFlags, refText, formatRefPhrase } from "../ref.ts";
 import { definitionOf, fingerprintOf, hidden, leavesOf, replicasPath, withoutSecrets } from "../resource.ts";
 import { alreadySo, byTheBot, risk, sizeRisks } from "./parts.ts";
 
@@ -23,12 +23,12 @@ interface Facts {
 
 const activeWithinMs = 5 * 60_000;
 
-export function applyDraft(facts: Facts, asking: Asking): SystemDraft | Refusal {
+export function applyDraft(facts: Facts, asking: CommandContext): SystemDraft | Refusal {
   const { ref, live, resource, user } = facts;
   const fields = differences(live, resource);
   const look = `Details: \`/ops dataos details ${refFlags(ref)}\``;
   const same =
-    fields.length === 0 ? alreadySo(asking, `The ${refWords(ref)} is as the manifest says already.`, look) : null;
+    fields.length === 0 ? alreadySo(asking, `The ${formatRefPhrase(ref)} is as the manifest says already.`, look) : null;
   if (same !== null) return same;
   const runs = live === null && runsAtOnce(resource);
   const schedule = scheduleOf(resource);
@@ -40,11 +40,11 @@ export function applyDraft(facts: Facts, asking: Asking): SystemDraft | Refusal 
     Math.min(sizeOf(resource), ...(touches(paths, scalingField) ? cronSizes(resource) : [])),
   ];
   return {
-    title: `${live === null ? "Create" : "Change"} the DataOS ${refWords(ref)}`,
+    title: `${live === null ? "Create" : "Change"} the DataOS ${formatRefPhrase(ref)}`,
     ...{ effect: "apply", on: refText(ref), unshown: { resource } },
     counts: {
       operation: live === null ? "create" : "update",
-      replicas: { before: mostPods(live && definitionOf(live)), after: mostPods(resource) },
+      replicas: { before: maxPods(live && definitionOf(live)), after: maxPods(resource) },
     },
     input: Object.fromEntries(fields.map(({ path, is }) => [path, is])),
     before: live && {
@@ -85,7 +85,7 @@ const cronSizes = (cluster: Json) => scalingCronsOf(cluster).map((one) => number
 /**
  * Returns the highest replica count of clusters, their crons, services, workers and autoscalers, also inside a bundle.
  */
-const mostPods = (resource: Json): number =>
+const maxPods = (resource: Json): number =>
   leavesOf(resource)
     .filter(([path]) => /\.(replicas|(min|max)Replicas|instanceCount|maxInstanceCount)$/i.test(path))
     .reduce((most, [, value]) => Math.max(most, Math.ceil(Math.min(Number(value) || 0, 2 ** 31))), 0);

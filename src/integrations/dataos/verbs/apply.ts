@@ -11,7 +11,7 @@ import { errorsIn, placeholdersIn } from "../check.ts";
 import { findResource } from "../poros.ts";
 import { refOf, workspaceParam } from "../ref.ts";
 import { definitionOf, looksSecret } from "../resource.ts";
-import { asPerson, foreignUsers, givesAccess } from "../rights.ts";
+import { asPerson, foreignUsers, checkGrantsNoAccess } from "../rights.ts";
 import { system } from "../system.ts";
 import { applyDraft } from "./apply-draft.ts";
 
@@ -34,7 +34,7 @@ const change = system.change({
     if (isRefusal(written)) return written;
     const given = definitionOf(written);
     const errors = [...errorsIn(given), ...(args.disableInterpolation ? [] : placeholdersIn(given))];
-    const wrong = givesAccess(given) ?? wrongManifest(errors);
+    const wrong = checkGrantsNoAccess(given) ?? wrongManifest(errors);
     if (wrong !== null) return wrong;
     const ref = refOf(
       { type: textAt(given, "type"), name: textAt(given, "name"), workspace: args.workspace },
@@ -53,7 +53,7 @@ const change = system.change({
     const live = await findResource(api, ref);
     if (isRefusal(live)) return live;
     const acting = { user, runAsUsers, live };
-    const refusal = (live && givesAccess(live)) ?? wrongManifest(foreignUsers(given, acting));
+    const refusal = (live && checkGrantsNoAccess(live)) ?? wrongManifest(foreignUsers(given, acting));
     return refusal ?? { ref, live, user, longestRunMs, resource: asPerson(given, acting) };
   },
   decide: (facts, _args, asking) => applyDraft(facts, asking),
@@ -88,14 +88,14 @@ function onlyOne([first, ...others]: readonly ManifestDocument[]): JsonObject | 
   return wrongManifest(doubtful) ?? first.content;
 }
 
-const mostErrors = 12;
+const maxErrors = 12;
 
 function wrongManifest(errors: readonly string[]): Refusal | null {
   if (errors.length === 0) return null;
-  const more = errors.length > mostErrors ? [`and ${errors.length - mostErrors} more`] : [];
+  const more = errors.length > maxErrors ? [`and ${errors.length - maxErrors} more`] : [];
   const lines = [
     `The manifest has ${errors.length === 1 ? "an error" : `${errors.length} errors`}:`,
-    ...errors.slice(0, mostErrors),
+    ...errors.slice(0, maxErrors),
     ...more,
   ];
   return refuse(

@@ -1,15 +1,15 @@
 // `dataos delete`: deletes a resource, unless DataOS finds that another depends on it.
 import { isRefusal } from "../../../core/refusal.ts";
-import { refParams, refText, refWords } from "../ref.ts";
+import { refParams, refText, formatRefPhrase } from "../ref.ts";
 import { fingerprintOf, wordAt } from "../resource.ts";
-import { givesAccess } from "../rights.ts";
+import { checkGrantsNoAccess } from "../rights.ts";
 import { system } from "../system.ts";
-import { byTheBot, found, risk, spelled } from "./parts.ts";
+import { byTheBot, loadResource, risk, withCanonicalRef } from "./parts.ts";
 
 const wanted = { verb: "delete" };
 const withData = ["database", "volume", "lakehouse", "bundle", "secret", "instance-secret"];
 
-export const remove = spelled(
+export const remove = withCanonicalRef(
   wanted,
   system.change({
     name: "dataos delete",
@@ -21,16 +21,16 @@ export const remove = spelled(
     examples: ["dataos delete -t workflow -w public -n churn-features because it is replaced"],
     params: refParams,
     observe: async (dataos, args, asking) => {
-      const one = await found(dataos, args, asking, wanted);
-      return isRefusal(one) ? one : (givesAccess(one.live) ?? one);
+      const one = await loadResource(dataos, args, asking, wanted);
+      return isRefusal(one) ? one : (checkGrantsNoAccess(one.live) ?? one);
     },
     decide: ({ ref, live }) => {
       const risks = [
-        risk("deletion", "high", `The ${refWords(ref)} is deleted.`),
+        risk("deletion", "high", `The ${formatRefPhrase(ref)} is deleted.`),
         ...(withData.includes(ref.type) ? [risk("data-loss", "high", `What the ${ref.type} holds may be lost.`)] : []),
       ];
       return {
-        ...{ title: `Delete the DataOS ${refWords(ref)}`, effect: "delete", on: refText(ref), input: {} },
+        ...{ title: `Delete the DataOS ${formatRefPhrase(ref)}`, effect: "delete", on: refText(ref), input: {} },
         before: { owner: wordAt(live, "owner"), fingerprint: fingerprintOf(live) },
         counts: { operation: "delete" },
         notes: ["DataOS refuses this while another resource depends on it.", byTheBot],

@@ -5,10 +5,10 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { flag, onOff } from "../../../core/verbs/params.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { listResources, readResource } from "../poros.ts";
-import { type Ref, refFlags, refOf, refParams, refWords } from "../ref.ts";
+import { type Ref, refFlags, refOf, refParams, formatRefPhrase } from "../ref.ts";
 import { runtimeOf, statusOf, withoutSecrets, wordAt } from "../resource.ts";
 import { system } from "../system.ts";
-import { found, spelled } from "./parts.ts";
+import { loadResource, withCanonicalRef } from "./parts.ts";
 
 const columns = ["NAME", "VERSION", "TYPE", "WORKSPACE", "STATUS", "RUNTIME", "OWNER"];
 
@@ -24,7 +24,7 @@ function rowOf(one: JsonObject, { workspace }: Ref): readonly string[] {
 
 const listed = { verb: "get", isNameOptional: true } as const;
 
-export const get = spelled(
+export const get = withCanonicalRef(
   listed,
   system.read({
     name: "dataos get",
@@ -75,7 +75,7 @@ export const get = spelled(
   }),
 );
 
-export const details = spelled(
+export const details = withCanonicalRef(
   { verb: "details" },
   system.read({
     name: "dataos details",
@@ -84,9 +84,9 @@ export const details = spelled(
     summary: "Show a resource as YAML, without the values of secrets",
     examples: ["dataos details -t cluster -n minerva", 'dataos details -i "orders-nightly | v1 | workflow | public"'],
     params: refParams,
-    observe: (dataos, args, asking) => found(dataos, args, asking, { verb: "details" }),
+    observe: (dataos, args, asking) => loadResource(dataos, args, asking, { verb: "details" }),
     answer: ({ ref, live }, _args, on) => {
-      const summary = `The ${refWords(ref)} on ${on.title}`;
+      const summary = `The ${formatRefPhrase(ref)} on ${on.title}`;
       return message(summary, [
         { kind: "heading", text: summary },
         { kind: "table", columns, rows: [rowOf(live, ref)] },

@@ -6,15 +6,15 @@ import { visibleLines } from "../../../core/text/visible.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
 import { flag, flagOf, wholeNumber } from "../../../core/verbs/params.ts";
 import { readLogs } from "../poros.ts";
-import { refParams, refWords } from "../ref.ts";
+import { refParams, formatRefPhrase } from "../ref.ts";
 import { system } from "../system.ts";
-import { found, spelled } from "./parts.ts";
+import { loadResource, withCanonicalRef } from "./parts.ts";
 import { nodeParam, noNode, runnable } from "./runtime.ts";
 
 const wanted = { verb: "log", only: runnable };
 const lines = { usage: "N", summary: "-l: so many lines of each node; 300 when left out", min: 1, max: 10_000 };
 
-export const log = spelled(
+export const log = withCanonicalRef(
   wanted,
   system.read({
     name: "dataos log",
@@ -29,7 +29,7 @@ export const log = spelled(
       tailLines: flagOf(lines, wholeNumber(lines)),
     },
     observe: async (dataos, args, asking) => {
-      const one = await found(dataos, args, asking, wanted);
+      const one = await loadResource(dataos, args, asking, wanted);
       if (isRefusal(one)) return one;
       const { node, container, tailLines = 300 } = args;
       const query = { tailLines: String(tailLines), ...(node && { node }), ...(container && { container }) };
@@ -41,7 +41,7 @@ export const log = spelled(
     },
     answer: ({ ref, logs, tailLines }, { node, container }) => {
       if (node !== undefined && container === undefined && logs.length === 0) return noNode(ref, node);
-      const summary = `${logs.length === 0 ? "No log" : "Log"} of the ${refWords(ref)}`;
+      const summary = `${logs.length === 0 ? "No log" : "Log"} of the ${formatRefPhrase(ref)}`;
       const parts = logs.flatMap(({ node: name, container: of, text }): readonly Part[] => {
         const last = redact(withoutColours(text)).trimEnd().split(/\r?\n/).slice(-tailLines);
         return [

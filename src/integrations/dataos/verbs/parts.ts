@@ -4,24 +4,24 @@ import type { Json, JsonObject } from "../../../core/json/json.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
-import type { Asking } from "../../../core/verbs/context.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
 import { readResource } from "../poros.ts";
-import { type Named, type Ref, refArgs, refOf, refText, refWords, type Wanted } from "../ref.ts";
+import { type Named, type Ref, refArgs, refOf, refText, formatRefPhrase, type Wanted } from "../ref.ts";
 import { definitionOf, fingerprintOf, maskedPaths } from "../resource.ts";
 import type { Dataos } from "../system.ts";
 
-export interface Found {
+export interface LoadedResource {
   readonly ref: Ref;
   readonly live: JsonObject;
 }
 
-export async function found(
+export async function loadResource(
   { api, userOf }: Dataos,
   named: Named,
-  { person }: Asking,
+  { person }: CommandContext,
   wanted: Wanted,
-): Promise<Found | Refusal> {
+): Promise<LoadedResource | Refusal> {
   const ref = refOf(named, wanted);
   if (isRefusal(ref)) return ref;
   const user = await userOf(person);
@@ -30,7 +30,7 @@ export async function found(
 }
 
 /** Normalizes how a resource is named, so that a rule with `args: { workspace: finance }` holds for -i too. */
-export function spelled(wanted: Wanted, action: AnyAction): AnyAction {
+export function withCanonicalRef(wanted: Wanted, action: AnyAction): AnyAction {
   return {
     ...action,
     settle(typed) {
@@ -69,15 +69,15 @@ interface Edit {
 }
 
 /** The whole resource is written back, so one whose secrets DataOS masks is refused. */
-export function edited(
-  { ref, live }: Found,
+export function draftFieldEdit(
+  { ref, live }: LoadedResource,
   { path, value, shown }: Edit,
 ): Pick<SystemDraft, "on" | "input" | "before" | "unshown"> | Refusal {
   const [masked] = maskedPaths(definitionOf(live));
   if (masked !== undefined)
     return refuse(
       "bad-argument",
-      `DataOS masks ${masked} of the ${refWords(ref)}, and this change would overwrite it with the mask.`,
+      `DataOS masks ${masked} of the ${formatRefPhrase(ref)}, and this change would overwrite it with the mask.`,
       `Apply its whole manifest: \`/ops dataos apply${ref.workspace && ` -w ${ref.workspace}`}\``,
     );
   const [field, was, is] = shown;
@@ -90,6 +90,6 @@ export function edited(
 }
 
 /** In a dry run, a step is planned even if it would change nothing today. */
-export function alreadySo({ isAhead }: Asking, says: string, hint: string): Refusal | null {
+export function alreadySo({ isAhead }: CommandContext, says: string, hint: string): Refusal | null {
   return isAhead === true ? null : refuse("already-so", says, hint);
 }

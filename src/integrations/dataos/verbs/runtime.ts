@@ -5,10 +5,10 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { flag, onOff } from "../../../core/verbs/params.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { type Runtime, readRuntime } from "../poros.ts";
-import { type Ref, refFlags, refParams, refWords } from "../ref.ts";
+import { type Ref, refFlags, refParams, formatRefPhrase } from "../ref.ts";
 import { wordAt } from "../resource.ts";
 import { system } from "../system.ts";
-import { found, spelled } from "./parts.ts";
+import { loadResource, withCanonicalRef } from "./parts.ts";
 
 export const runnable = ["workflow", "service", "worker", "cluster", "depot"];
 const wanted = { verb: "runtime", only: runnable };
@@ -18,7 +18,7 @@ export const nodeParam = flag({ usage: "NODE", summary: "only this node" });
 export function noNode(ref: Ref, node: string): Refusal {
   return refuse(
     "no-such-target",
-    `The ${refWords(ref)} has no node “${node}”.`,
+    `The ${formatRefPhrase(ref)} has no node “${node}”.`,
     `Its nodes: \`/ops dataos runtime ${refFlags(ref)}\``,
   );
 }
@@ -26,7 +26,7 @@ export function noNode(ref: Ref, node: string): Refusal {
 const table = (columns: readonly string[], rows: readonly (readonly string[])[]): readonly Part[] =>
   rows.length === 0 ? [] : [{ kind: "table", columns, rows }];
 
-export const runtime = spelled(
+export const runtime = withCanonicalRef(
   wanted,
   system.read({
     name: "dataos runtime",
@@ -36,7 +36,7 @@ export const runtime = spelled(
     examples: ["dataos runtime -t workflow -w public -n orders-nightly"],
     params: { ...refParams, node: nodeParam, yaml: onOff("-y: the nodes as YAML"), details: onOff("-d: the same") },
     observe: async (dataos, args, asking) => {
-      const one = await found(dataos, args, asking, wanted);
+      const one = await loadResource(dataos, args, asking, wanted);
       if (isRefusal(one)) return one;
       const now = await readRuntime(dataos.api, one.ref);
       return isRefusal(now) ? now : { ...one, now };
@@ -51,7 +51,7 @@ export const runtime = spelled(
           .join(", "),
       ]);
       const rows = nodes.map((one) => [one.name, one.job, one.pod, one.type, one.containers, one.phase]);
-      const summary = `Runtime of the ${refWords(ref)}: ${now.status || "it has not run"}`;
+      const summary = `Runtime of the ${formatRefPhrase(ref)}: ${now.status || "it has not run"}`;
       return message(summary, [
         { kind: "heading", text: summary },
         ...table(["JOB NAME", "STACK", "JOB TITLE", "JOB DEPENDENCIES"], jobs),

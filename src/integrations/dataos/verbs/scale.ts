@@ -6,11 +6,11 @@ import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { flagOf, wholeNumber } from "../../../core/verbs/params.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { scalingCronsOf } from "../cron.ts";
-import { replicasText } from "../follow.ts";
-import { refArgs, refFlags, refParams, refWords } from "../ref.ts";
+import { replicasText } from "../watch.ts";
+import { refArgs, refFlags, refParams, formatRefPhrase } from "../ref.ts";
 import { replicasPath } from "../resource.ts";
 import { system } from "../system.ts";
-import { alreadySo, byTheBot, edited, found, sizeRisks, spelled } from "./parts.ts";
+import { alreadySo, byTheBot, draftFieldEdit, loadResource, sizeRisks, withCanonicalRef } from "./parts.ts";
 
 const wanted = { verb: "scale", only: ["cluster"] };
 
@@ -22,7 +22,7 @@ export function replicasParam(summary: string) {
 /** Pods of a query engine take minutes to start. */
 const verifyWithinMs = 10 * 60_000;
 
-export const scale = spelled(
+export const scale = withCanonicalRef(
   wanted,
   system.change({
     name: "dataos scale",
@@ -38,10 +38,10 @@ export const scale = spelled(
       currentReplicas: replicasParam("only if it has so many now"),
     },
     isPriced: true,
-    observe: (dataos, args, asking) => found(dataos, args, asking, wanted),
+    observe: (dataos, args, asking) => loadResource(dataos, args, asking, wanted),
     decide: (one, { replicas: to, currentReplicas: expected }, asking, prices) => {
       const { ref, live } = one;
-      const [what, flags, path] = [`The ${refWords(ref)}`, refFlags(ref), replicasPath(live)];
+      const [what, flags, path] = [`The ${formatRefPhrase(ref)}`, refFlags(ref), replicasPath(live)];
       const look = `Details: \`/ops dataos details ${flags}\``;
       if (path === null) return refuse("bad-argument", `${what} has no replicas to set.`, look);
       const now = numberAt(live, 0, ...path);
@@ -62,7 +62,7 @@ export const scale = spelled(
           `${has}, not ${expected}: somebody has changed it.`,
           `To scale it anyway: \`/ops dataos scale ${flags} --replicas ${to}\``,
         );
-      const edit = edited(one, { path, value: to, shown: ["replicas", from, to] });
+      const edit = draftFieldEdit(one, { path, value: to, shown: ["replicas", from, to] });
       if (isRefusal(edit)) return edit;
       const back = { ...refArgs(ref), replicas: String(from), currentReplicas: String(to) };
       const crons = scalingCronsOf(live).length === 0 ? [] : ["Its scaling crons override this number when they fire."];
@@ -70,7 +70,7 @@ export const scale = spelled(
       return {
         ...{ ...edit, effect: "scale", notes: [...crons, byTheBot] },
         counts: { operation: "update", replicas: { before: from, after: to } },
-        title: `Scale the DataOS ${refWords(ref)} from ${from} to ${replicasText(to)}`,
+        title: `Scale the DataOS ${formatRefPhrase(ref)} from ${from} to ${replicasText(to)}`,
         undo: { kind: "command", invocation: { verb: "dataos scale", args: back }, says: `Scale back to ${from}` },
         plan: { risks: sizeRisks(ref.name, from, to), verifyWithinMs, highlights: costLines(cost, asking) },
       };

@@ -4,16 +4,16 @@ import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { onOff } from "../../../core/verbs/params.ts";
 import { cronParam, nextText, scalingCronsOf, scalingPath, zoneIn, zoneParam } from "../cron.ts";
-import { replicasText } from "../follow.ts";
-import { type Ref, refArgs, refFlags, refParams, refWords } from "../ref.ts";
+import { replicasText } from "../watch.ts";
+import { type Ref, refArgs, refFlags, refParams, formatRefPhrase } from "../ref.ts";
 import { replicasPath } from "../resource.ts";
 import { system } from "../system.ts";
-import { alreadySo, byTheBot, edited, found, sizeRisks, spelled } from "./parts.ts";
+import { alreadySo, byTheBot, draftFieldEdit, loadResource, sizeRisks, withCanonicalRef } from "./parts.ts";
 import { replicasParam } from "./scale.ts";
 
 const wanted = { verb: "scaling", only: ["cluster"] };
 
-export const scaling = spelled(
+export const scaling = withCanonicalRef(
   wanted,
   system.change({
     name: "dataos scaling",
@@ -33,7 +33,7 @@ export const scaling = spelled(
       replicas: replicasParam("how many it gets then"),
       remove: onOff("remove this cron"),
     },
-    observe: (dataos, args, asking) => found(dataos, args, asking, wanted),
+    observe: (dataos, args, asking) => loadResource(dataos, args, asking, wanted),
     decide: (one, { cron, timezone: zone, replicas, remove }, asking) => {
       const { ref, live } = one;
       if (cron === undefined || remove === (replicas !== undefined))
@@ -58,7 +58,7 @@ export const scaling = spelled(
       const same =
         sizeText(old) === sizeText(made) ? alreadySo(asking, `${ref.name} has this scaling cron already.`, list) : null;
       const shown = [`at ${cron} ${timezone}`, sizeText(old), sizeText(made)] as const;
-      const edit = same ?? edited(one, { path: scalingPath, value: crons.length === 0 ? null : crons, shown });
+      const edit = same ?? draftFieldEdit(one, { path: scalingPath, value: crons.length === 0 ? null : crons, shown });
       if (isRefusal(edit)) return edit;
       const next = `Next times (${timezone}): ${nextText(made, asking.requestedAt)}. The size stays until another cron fires.`;
       const usual = numberAt(live, 0, ...(replicasPath(live) ?? []));
@@ -66,7 +66,7 @@ export const scaling = spelled(
       return {
         ...{ ...edit, effect: "scaling", notes: [...(remove ? [] : [next]), byTheBot] },
         counts: { operation: "update", replicas: { before: usual, after: replicas ?? usual } },
-        title: `${remove ? "Remove" : "Set"} the scaling cron ${cron} of the DataOS ${refWords(ref)}`,
+        title: `${remove ? "Remove" : "Set"} the scaling cron ${cron} of the DataOS ${formatRefPhrase(ref)}`,
         undo: undoOf(ref, { cron, timezone }, old),
         plan: { risks: sizeRisks(ref.name, usual, replicas ?? usual), alsoDecidedAs: asScale },
       };

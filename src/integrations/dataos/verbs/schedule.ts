@@ -2,14 +2,14 @@
 import { mapAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { cronParam, nextText, scheduleOf, schedulePath, zoneIn, zoneParam } from "../cron.ts";
-import { refArgs, refFlags, refParams, refWords } from "../ref.ts";
+import { refArgs, refFlags, refParams, formatRefPhrase } from "../ref.ts";
 import { wordAt } from "../resource.ts";
 import { system } from "../system.ts";
-import { alreadySo, byTheBot, edited, found, spelled } from "./parts.ts";
+import { alreadySo, byTheBot, draftFieldEdit, loadResource, withCanonicalRef } from "./parts.ts";
 
 const wanted = { verb: "schedule", only: ["workflow"] };
 
-export const schedule = spelled(
+export const schedule = withCanonicalRef(
   wanted,
   system.change({
     name: "dataos schedule",
@@ -23,7 +23,7 @@ export const schedule = spelled(
       'dataos schedule orders-nightly --cron "30 3 * * *" --timezone Europe/Berlin because the export is late',
     ],
     params: { ...refParams, cron: cronParam, timezone: zoneParam },
-    observe: (dataos, args, asking) => found(dataos, args, asking, wanted),
+    observe: (dataos, args, asking) => loadResource(dataos, args, asking, wanted),
     decide: (one, args, asking) => {
       const { ref, live } = one;
       const old = scheduleOf(live);
@@ -37,13 +37,13 @@ export const schedule = spelled(
         );
       const [from, to] = [old === undefined ? "none" : `${was.cron} ${was.timezone}`, `${cron} ${timezone}`];
       const list = `All schedules: \`/ops dataos schedules -w ${ref.workspace}\``;
-      const same = from === to ? alreadySo(asking, `The ${refWords(ref)} has this schedule already.`, list) : null;
+      const same = from === to ? alreadySo(asking, `The ${formatRefPhrase(ref)} has this schedule already.`, list) : null;
       const value = { ...mapAt(old), cron, timezone };
-      const edit = same ?? edited(one, { path: schedulePath, value, shown: ["schedule", from, to] });
+      const edit = same ?? draftFieldEdit(one, { path: schedulePath, value, shown: ["schedule", from, to] });
       if (isRefusal(edit)) return edit;
       const invocation = { verb: "dataos schedule", args: { ...refArgs(ref), ...was } };
       return {
-        ...{ ...edit, effect: "schedule", title: `Schedule the DataOS ${refWords(ref)} at ${to}` },
+        ...{ ...edit, effect: "schedule", title: `Schedule the DataOS ${formatRefPhrase(ref)} at ${to}` },
         notes: [`Next runs (${timezone}): ${nextText(value, asking.requestedAt)}.`, byTheBot],
         undo:
           old === undefined

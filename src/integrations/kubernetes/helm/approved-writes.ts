@@ -10,7 +10,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
 import { helmReleaseIn } from "../helm-manifest.ts";
 import { fingerprintOf } from "./content.ts";
-import { type HelmReply, type HelmWrite, turnedDown } from "./proxy.ts";
+import { type HelmReply, type HelmWrite, errorReply } from "./proxy.ts";
 import { sentObject } from "./sent-object.ts";
 import { historyOf, requesterAnnotation, secretsPath } from "./stored.ts";
 
@@ -34,15 +34,15 @@ export function approvedWrites(approved: Approved): (write: HelmWrite) => Promis
     if (!isRevision) {
       // Helm removes the pod of the last test before it records the next.
       const mayWrite = isStored || (change.action === "test" && write.method === "DELETE");
-      const why = mayWrite ? (whyNotObject(change, write, name) ?? (await approved.whyNotSend())) : whyNotStored;
-      return why === null ? forward(approved, write) : turnedDown(why);
+      const why = mayWrite ? (checkObject(change, write, name) ?? (await approved.checkBeforeSend())) : whyNotStored;
+      return why === null ? forward(approved, write) : errorReply(why);
     }
     const sent = asJson(write, name === own ? signed(object, approved) : object);
     // Also during a halt, Helm may record how it ended.
-    if (isStored) return write.method === "PUT" ? forward(approved, sent) : turnedDown("one revision was approved");
-    const why = name === own ? await whyNotRevision(approved, object) : moved(change);
+    if (isStored) return write.method === "PUT" ? forward(approved, sent) : errorReply("one revision was approved");
+    const why = name === own ? await checkRevision(approved, object) : moved(change);
     whyNotStored = why ?? whyNotStored;
-    const answer = why === null ? await store(approved, sent, own) : turnedDown(why);
+    const answer = why === null ? await store(approved, sent, own) : errorReply(why);
     isStored = answer.status < 300;
     return answer;
   };
@@ -51,17 +51,17 @@ export function approvedWrites(approved: Approved): (write: HelmWrite) => Promis
 const moved = ({ from }: ReleaseChange): string =>
   `the release changed after it was approved at revision ${from.revision}`;
 
-async function whyNotRevision({ api, change, key, whyNotSend }: Approved, secret: JsonObject): Promise<string | null> {
+async function checkRevision({ api, change, key, checkBeforeSend }: Approved, secret: JsonObject): Promise<string | null> {
   const release = helmReleaseIn(textAt(secret, "data", "release"));
   if (release === null || fingerprintOf(release, key) !== change.fingerprint)
     return "the manifests, hooks or values are not the approved ones";
   const history = await historyOf(api, change);
   if (isRefusal(history)) return history.message;
   // A writer between this read and the write takes the Secret's name, so the server rejects the second write.
-  return history[0]?.uid === change.from.uid && !isPending(history[0].status) ? whyNotSend() : moved(change);
+  return history[0]?.uid === change.from.uid && !isPending(history[0].status) ? checkBeforeSend() : moved(change);
 }
 
-function whyNotObject(change: ReleaseChange, { method, path }: HelmWrite, name: string): string | null {
+function checkObject(change: ReleaseChange, { method, path }: HelmWrite, name: string): string | null {
   const { group, resource, namespace, subresource } = accessOfRead(path);
   const isIt = (one: Locator): boolean =>
     one.kind.group === group &&
@@ -98,6 +98,6 @@ async function store(approved: Approved, write: HelmWrite, name: string): Promis
 
 async function forward({ api, requestId }: Approved, write: HelmWrite): Promise<HelmReply> {
   const answer = await api.send({ ...write, body: write.body.toString(), requestId, deadlineMs: api.timing.callMs });
-  if (isRefusal(answer)) return turnedDown(answer.message);
-  return answer.kind === "answer" ? answer : turnedDown(answer.says, 502);
+  if (isRefusal(answer)) return errorReply(answer.message);
+  return answer.kind === "answer" ? answer : errorReply(answer.says, 502);
 }

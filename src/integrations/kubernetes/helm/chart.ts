@@ -1,12 +1,12 @@
 // Turns the chart stored in a Helm release back into files that Helm can load.
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { parsed } from "../request.ts";
+import { parseClusterJson } from "../request.ts";
 
 export type ChartFiles = ReadonlyMap<string, string | Buffer>;
 
 const elsewhere = "Upgrade it from the chart's source. To go back to a revision: `/ops helm rollback RELEASE REVISION`";
-const mostFiles = 2_000;
+const maxFiles = 2_000;
 
 export function chartFiles(release: JsonObject): ChartFiles | Refusal {
   const chart = mapAt(release, "chart");
@@ -21,16 +21,16 @@ export function chartFiles(release: JsonObject): ChartFiles | Refusal {
   const files = new Map<string, string | Buffer>(
     stored.map((file) => [textAt(file, "name"), Buffer.from(textAt(file, "data"), "base64")]),
   );
-  if (files.size > mostFiles || ![...files.keys()].every(isInside))
+  if (files.size > maxFiles || ![...files.keys()].every(isInside))
     return refuse(
       "unsupported-strategy",
-      `${its} has more than ${mostFiles} files, or one outside its directory.`,
+      `${its} has more than ${maxFiles} files, or one outside its directory.`,
       elsewhere,
     );
   files.set("Chart.yaml", JSON.stringify(mapAt(chart, "metadata")));
   files.set("values.yaml", JSON.stringify(mapAt(chart, "values")));
   if (textAt(chart, "schema") !== "") files.set("values.schema.json", Buffer.from(textAt(chart, "schema"), "base64"));
-  const schema = parsed(String(files.get("values.schema.json") ?? "{}"));
+  const schema = parseClusterJson(String(files.get("values.schema.json") ?? "{}"));
   if (schema === undefined || refersOutside(schema))
     return refuse(
       "unsupported-strategy",

@@ -1,7 +1,7 @@
 // Splits a Helm release into objects, hooks and values, and collects its secrets so that they can be hidden.
 
 import { createHmac } from "node:crypto";
-import { timeSlices } from "../../../core/async/turns.ts";
+import { timeSlices } from "../../../core/async/event-loop.ts";
 import { canonicalJson } from "../../../core/json/digest.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";

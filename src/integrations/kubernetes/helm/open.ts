@@ -1,13 +1,13 @@
 // Implements the Helm port for one cluster and one caller.
 
-import { ownTurn } from "../../../core/async/turns.ts";
+import { yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import { type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import type { Helm, HelmRun, RenderedRelease, RevisionHead } from "../../../core/ports/helm.ts";
 import {
   type ReleaseChange,
   type ReleaseName,
-  releaseWords,
+  formatReleaseArgs,
   revisionAfter,
   type SetValues,
 } from "../../../core/records/helm.ts";
@@ -21,8 +21,8 @@ import { chartFiles } from "./chart.ts";
 import { contentOf, summaryOf, type Unpacking } from "./content.ts";
 import { integerArgs } from "./integers.ts";
 import { findHelm, type HelmCall, runProgram } from "./program.ts";
-import { turnedDown, withProxy } from "./proxy.ts";
-import { type ReleasePlace, renderUpgrade, type Upgrade } from "./render-upgrade.ts";
+import { errorReply, withProxy } from "./proxy.ts";
+import { type ReleaseLocation, renderUpgrade, type Upgrade } from "./render-upgrade.ts";
 import { historyOf, releasesIn, storedRelease } from "./stored.ts";
 
 export interface HelmParts extends Unpacking {
@@ -52,12 +52,12 @@ export function openHelm(parts: HelmParts): Helm {
     show: (object) => known.hide(redactObject(object, key)),
     async showValues(values) {
       // Each of these steps walks all values.
-      await ownTurn();
+      await yieldToEventLoop();
       const tagged = tagFields(values, key, "");
-      await ownTurn();
+      await yieldToEventLoop();
       return known.hide(tagged);
     },
-    whyNoProgram: () => (findHelm(parts.searchPath) === null ? noProgram() : null),
+    checkProgram: () => (findHelm(parts.searchPath) === null ? noProgram() : null),
     render: (head, values) => render(parts, head, values),
     run: (change, how) => run(parts, change, how),
   };
@@ -84,13 +84,13 @@ async function render(parts: HelmParts, head: RevisionHead, values: SetValues): 
   return isRefusal(content) ? content : { ...content, numberTypes: rendered.numberTypes };
 }
 
-async function dryRun(parts: HelmParts, place: ReleasePlace, upgrade: Upgrade): Promise<JsonObject | Refusal> {
+async function dryRun(parts: HelmParts, place: ReleaseLocation, upgrade: Upgrade): Promise<JsonObject | Refusal> {
   const program = findHelm(parts.searchPath);
   if (program === null) return noProgram();
   const call = upgradeCall(place, upgrade);
   if (isRefusal(call)) return call;
   const args = [...call.args, "--dry-run=server", "--output=json"];
-  const readOnly = { api: parts.reader, write: async () => turnedDown("a dry run writes nothing") };
+  const readOnly = { api: parts.reader, write: async () => errorReply("a dry run writes nothing") };
   const { output, error } = await withProxy(readOnly, (server) =>
     runProgram(program, server, { ...call, args, withinMs: renderWithinMs }),
   );
@@ -99,7 +99,7 @@ async function dryRun(parts: HelmParts, place: ReleasePlace, upgrade: Upgrade): 
   return refuse(
     "bad-argument",
     `Helm can't render ${place.name} with these values: ${await safeError(parts, error ?? "it printed no release, or one with too many values", [upgrade.base])}`,
-    `Its values: \`/ops helm values ${releaseWords(place)} --all\``,
+    `Its values: \`/ops helm values ${formatReleaseArgs(place)} --all\``,
   );
 }
 

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, isAbsolute, join } from "node:path";
 import type { JsonObject } from "../../../core/json/json.ts";
-import { mostReleaseBytes } from "../helm-manifest.ts";
+import { maxReleaseBytes } from "../helm-manifest.ts";
 import type { ChartFiles } from "./chart.ts";
 
 export function findHelm(searchPath: string): string | null {
@@ -46,7 +46,7 @@ export async function runProgram(program: string, server: string, call: HelmCall
 
 function execute(program: string, home: string, { args, values, withinMs }: HelmCall): Promise<HelmEnd> {
   const env = { HOME: home, TMPDIR: home, KUBECONFIG: join(home, "kubeconfig"), HELM_NO_PLUGINS: "1" };
-  const options = { cwd: home, env, timeout: withinMs, killSignal: "SIGKILL", maxBuffer: mostReleaseBytes } as const;
+  const options = { cwd: home, env, timeout: withinMs, killSignal: "SIGKILL", maxBuffer: maxReleaseBytes } as const;
   return new Promise((resolve) => {
     const child = execFile(program, args, options, (failure, output, errors) => {
       const said = /^Error: (.*)/ms.exec(errors)?.[1]?.trim();

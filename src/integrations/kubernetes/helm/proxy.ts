@@ -8,7 +8,7 @@ import { pipeline } from "node:stream/promises";
 import { accessOfRead } from "../../../core/kube/call-access.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
-import type { Ask } from "../request.ts";
+import type { ApiRequest } from "../request.ts";
 
 export interface HelmWrite {
   readonly method: "POST" | "PUT" | "PATCH" | "DELETE";
@@ -24,7 +24,7 @@ export interface HelmReply {
   readonly text: string;
 }
 
-export interface Proxying {
+export interface ProxyOptions {
   /** Forwards reads unchanged. */
   readonly api: Api;
   readonly requestId?: string;
@@ -34,18 +34,18 @@ export interface Proxying {
 /** The bot reads these itself: they hold no objects, and constrained impersonation does not cover them. */
 const discovery = /^\/(version|api(\/v1)?|apis(\/[\w.-]+){0,2}|openapi(\/[\w.-]+)+)$/;
 
-export function turnedDown(message: string, code = 403): HelmReply {
+export function errorReply(message: string, code = 403): HelmReply {
   return { status: code, text: JSON.stringify({ apiVersion: "v1", kind: "Status", status: "Failure", code, message }) };
 }
 
 /** The address has a random path, because client-go sends no token over plain HTTP. */
-export async function withProxy<T>(proxying: Proxying, work: (server: string) => Promise<T>): Promise<T> {
+export async function withProxy<T>(proxying: ProxyOptions, work: (server: string) => Promise<T>): Promise<T> {
   const prefix = Buffer.from(`/${randomBytes(24).toString("hex")}`);
   const server = createServer((request, response) => {
     const { url = "" } = request;
     const given = Buffer.from(url.slice(0, prefix.length));
     if (given.length !== prefix.length || !timingSafeEqual(given, prefix))
-      return reply(response, turnedDown("unknown caller"));
+      return reply(response, errorReply("unknown caller"));
     serve(proxying, url.slice(prefix.length), { request, response }).catch(() => response.destroy());
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
@@ -59,7 +59,7 @@ export async function withProxy<T>(proxying: Proxying, work: (server: string) =>
 }
 
 async function serve(
-  { api, requestId, write }: Proxying,
+  { api, requestId, write }: ProxyOptions,
   url: string,
   { request, response }: { readonly request: IncomingMessage; readonly response: ServerResponse },
 ): Promise<void> {
@@ -72,15 +72,15 @@ async function serve(
   }
   const subresource = path.startsWith("/api") ? accessOfRead(path).subresource : undefined;
   if (method !== "GET" || (subresource ?? "log") !== "log")
-    return reply(response, turnedDown("Helm may only read objects"));
+    return reply(response, errorReply("Helm may only read objects"));
   const left = new AbortController();
   response.on("close", () => left.abort());
-  const ask: Ask = { method, path, query, accept: headers.accept ?? "*/*", deadlineMs: 30_000, signal: left.signal };
+  const ask: ApiRequest = { method, path, query, accept: headers.accept ?? "*/*", deadlineMs: 30_000, signal: left.signal };
   const answer = await (discovery.test(path) ? api.asking(null) : api).open(
     requestId === undefined ? ask : { ...ask, requestId },
   );
-  if (isRefusal(answer)) return reply(response, turnedDown(answer.message));
-  if (answer.kind === "no-answer") return reply(response, turnedDown(answer.says, 502));
+  if (isRefusal(answer)) return reply(response, errorReply(answer.message));
+  if (answer.kind === "no-answer") return reply(response, errorReply(answer.says, 502));
   response.writeHead(answer.status, { "content-type": answer.header("content-type") }).flushHeaders();
   await pipeline(answer.chunks, response);
 }

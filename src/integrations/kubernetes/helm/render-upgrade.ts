@@ -1,13 +1,13 @@
 // Renders a Helm upgrade so that only the typed values change, using number types that reproduce the manifest.
 
 import type { JsonObject } from "../../../core/json/json.ts";
-import { type NumberTypes, type ReleaseName, releaseWords, type SetValues } from "../../../core/records/helm.ts";
+import { type NumberTypes, type ReleaseName, formatReleaseArgs, type SetValues } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { fingerprintOf } from "./content.ts";
 import { typingsToTry } from "./integers.ts";
 import { changedTemplates } from "./same-render.ts";
 
-export type ReleasePlace = ReleaseName & { readonly cluster: string };
+export type ReleaseLocation = ReleaseName & { readonly cluster: string };
 
 export interface Upgrade {
   /** The stored release. */
@@ -17,7 +17,7 @@ export interface Upgrade {
 }
 
 interface Renderer {
-  readonly place: ReleasePlace;
+  readonly place: ReleaseLocation;
   readonly release: JsonObject;
   readonly dryRun: (upgrade: Upgrade) => Promise<JsonObject | Refusal>;
   readonly key: Uint8Array;
@@ -61,11 +61,11 @@ function checkUnchanged({ place, release }: Renderer, rendered: JsonObject): Ref
   return refuse(
     "unstable-dry-run",
     `Helm release ${place.name} renders differently from its stored manifest even with unchanged values, in ${templates}. An upgrade would change more than you typed.`,
-    `Causes are random or time-based fields, lookups, a post-renderer, or number types that Helm does not store. Upgrade it from the chart's source. Its revisions: \`/ops helm history ${releaseWords(place)}\``,
+    `Causes are random or time-based fields, lookups, a post-renderer, or number types that Helm does not store. Upgrade it from the chart's source. Its revisions: \`/ops helm history ${formatReleaseArgs(place)}\``,
   );
 }
 
-function unstable({ name, namespace, cluster }: ReleasePlace): Refusal {
+function unstable({ name, namespace, cluster }: ReleaseLocation): Refusal {
   return refuse(
     "unstable-dry-run",
     `The chart of Helm release ${name} in ${namespace} on ${cluster} renders differently each time, so nobody can approve the result.`,

@@ -3,11 +3,11 @@
 
 import { type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { jsonLimits } from "../../../core/json/read-json.ts";
-import { parsed } from "../request.ts";
+import { parseClusterJson } from "../request.ts";
 import type { HelmWrite } from "./proxy.ts";
 
 export function sentObject({ contentType, body }: HelmWrite): JsonObject {
-  if (!contentType.includes("protobuf")) return mapAt(parsed(body.toString(), jsonLimits.cluster));
+  if (!contentType.includes("protobuf")) return mapAt(parseClusterJson(body.toString(), jsonLimits.cluster));
   // Four magic bytes come first, then a runtime.Unknown.
   const secret = first(body.subarray(4), 2);
   const metadata = first(secret, 1);

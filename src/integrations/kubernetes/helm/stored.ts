@@ -7,12 +7,12 @@ import type { RevisionHead } from "../../../core/ports/helm.ts";
 import { type ReleaseName, releaseSecretName } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
-import { configDigitsIn, mostReleaseBytes, readHelmRelease } from "../helm-manifest.ts";
+import { configDigitsIn, maxReleaseBytes, readHelmRelease } from "../helm-manifest.ts";
 
 export const requesterAnnotation = "countersign.dev/requester";
 const asMetadata = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io";
 const pageSize = 500;
-const mostPages = 20;
+const maxPages = 20;
 
 export const secretsPath = (namespace: string | null): string =>
   namespace === null ? "/api/v1/secrets" : `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets`;
@@ -31,7 +31,7 @@ export function historyOf(api: Api, { namespace, name }: ReleaseName): Promise<r
 async function heads(api: Api, namespace: string | null, selector: string): Promise<readonly RevisionHead[] | Refusal> {
   const found: RevisionHead[] = [];
   const query: Record<string, string> = { labelSelector: `owner=helm,${selector}`, limit: String(pageSize) };
-  for (let page = 0; page < mostPages; page += 1) {
+  for (let page = 0; page < maxPages; page += 1) {
     const body = await api.get(secretsPath(namespace), query, asMetadata);
     if (isRefusal(body)) return body;
     found.push(...listAt(body, "items").flatMap(headIn));
@@ -40,7 +40,7 @@ async function heads(api: Api, namespace: string | null, selector: string): Prom
   }
   return refuse(
     "over-limit",
-    `There are more than ${pageSize * mostPages} Helm revisions to read on ${api.cluster}.`,
+    `There are more than ${pageSize * maxPages} Helm revisions to read on ${api.cluster}.`,
     "Remove old revisions, or name one namespace: `/ops helm list -n NAMESPACE`",
   );
 }
@@ -80,7 +80,7 @@ export async function storedRelease(
     return { ...release, configDigits: isRounded ? configDigitsIn(textAt(body, "data", "release")) : {} };
   }
   const problem =
-    read.kind === "over-limit" ? read.problem : `is missing, damaged or larger than ${mostReleaseBytes / 1e6} MB`;
+    read.kind === "over-limit" ? read.problem : `is missing, damaged or larger than ${maxReleaseBytes / 1e6} MB`;
   return refuse(
     "no-such-revision",
     `Revision ${revision} of Helm release ${name} ${problem}.`,

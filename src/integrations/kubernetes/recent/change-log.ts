@@ -1,15 +1,15 @@
 // Keeps a bounded log of the last day's cluster changes: repeats are counted, and the oldest are dropped first.
-import { type ChangesQuery, changesKeptMs, type Deed, type RecentChange } from "../../../core/ports/recent-changes.ts";
+import { type ChangesQuery, recentChangesRetentionMs, type RecentChangeKind, type RecentChange } from "../../../core/ports/recent-changes.ts";
 
 /** Some 1.5 MB for a cluster in which everything changes. */
-const most = 5_000;
+const maxChanges = 5_000;
 /** Dropped together, so that they are sorted once for many. */
 const slack = 500;
 
 /** The same action on the same object within this time of the last counts as one change, with a count. */
-const togetherMs = 10 * 60_000;
+const mergeWithinMs = 10 * 60_000;
 const briefMs = 60_000;
-const isRoutine: ReadonlySet<Deed> = new Set(["changed", "scaled", "ready", "not-ready"]);
+const isRoutine: ReadonlySet<RecentChangeKind> = new Set(["changed", "scaled", "ready", "not-ready"]);
 
 type Once = Omit<RecentChange, "firstAt" | "times">;
 
@@ -25,26 +25,26 @@ export class ChangeLog {
   }
 
   get droppedUntil(): number | null {
-    return this.#droppedUntil !== null && this.#droppedUntil > this.#now() - changesKeptMs ? this.#droppedUntil : null;
+    return this.#droppedUntil !== null && this.#droppedUntil > this.#now() - recentChangesRetentionMs ? this.#droppedUntil : null;
   }
 
   add(once: Once): void {
-    if (once.at <= this.#now() - changesKeptMs) return;
+    if (once.at <= this.#now() - recentChangesRetentionMs) return;
     const key = keyOf(once);
     const place = this.#places.get(key);
     const last = place === undefined ? undefined : this.#changes[place];
-    if (place !== undefined && last !== undefined && isTogether(last, once)) {
+    if (place !== undefined && last !== undefined && shouldMerge(last, once)) {
       this.#changes[place] = joined(last, once);
       return;
     }
     this.#places.set(key, this.#changes.length);
     this.#changes.push({ ...once, firstAt: once.at, times: 1 });
-    if (this.#changes.length > most + slack) this.#keep(this.#sorted());
+    if (this.#changes.length > maxChanges + slack) this.#keep(this.#sorted());
   }
 
   /** The newest first. */
   list({ since, namespace, about }: ChangesQuery): readonly RecentChange[] {
-    const from = Math.max(since, this.#now() - changesKeptMs);
+    const from = Math.max(since, this.#now() - recentChangesRetentionMs);
     const names = about === undefined ? null : new Set(about.map(nameOf));
     return this.#sorted().filter(
       (one) =>
@@ -65,14 +65,14 @@ export class ChangeLog {
   }
 
   #sorted(): RecentChange[] {
-    const from = this.#now() - changesKeptMs;
+    const from = this.#now() - recentChangesRetentionMs;
     return this.#changes.filter(({ at }) => at > from).sort(newestFirst);
   }
 
   #keep(sorted: readonly RecentChange[]): void {
-    const cut = sorted[most];
+    const cut = sorted[maxChanges];
     if (cut !== undefined) this.#droppedUntil = Math.max(this.#droppedUntil ?? 0, cut.at);
-    this.#changes = sorted.slice(0, most).reverse();
+    this.#changes = sorted.slice(0, maxChanges).reverse();
     this.#places.clear();
     for (const [index, one] of this.#changes.entries()) this.#places.set(keyOf(one), index);
   }
@@ -85,10 +85,10 @@ const keyOf = (one: Once): string => `${nameOf(one)} ${one.what} ${one.by ?? ""}
 
 const newestFirst = (a: RecentChange, b: RecentChange): number => b.at - a.at;
 
-function isTogether(last: RecentChange, next: Once): boolean {
+function shouldMerge(last: RecentChange, next: Once): boolean {
   if (last.request !== next.request) return false;
   const apartMs = next.at - last.at;
-  return apartMs >= 0 && apartMs < (isRoutine.has(next.what) ? togetherMs : briefMs);
+  return apartMs >= 0 && apartMs < (isRoutine.has(next.what) ? mergeWithinMs : briefMs);
 }
 
 /** From the first state to the last. */

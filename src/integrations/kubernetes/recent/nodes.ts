@@ -2,17 +2,17 @@
 import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { isNodeReady } from "../../../kubernetes/nodes.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
-import type { Followed, Kept, Told } from "./following.ts";
+import type { ChangeDetector, ObjectSnapshot, DetectedChange } from "./tracker.ts";
 
-interface Node extends Kept {
+interface Node extends ObjectSnapshot {
   readonly isReady: boolean;
   readonly isCordoned: boolean;
 }
 
-const cordon = (is: boolean): Told => ({ what: is ? "cordoned" : "uncordoned", field: "unschedulable" });
-const readiness = (is: boolean): Told => ({ what: is ? "ready" : "not-ready", isByItself: true });
+const cordon = (is: boolean): DetectedChange => ({ what: is ? "cordoned" : "uncordoned", field: "unschedulable" });
+const readiness = (is: boolean): DetectedChange => ({ what: is ? "ready" : "not-ready", isByItself: true });
 
-export const nodes: Followed<Node> = {
+export const nodes: ChangeDetector<Node> = {
   kind: "Node",
   keep: (node) => ({
     written: lastWritten(node),
@@ -32,7 +32,7 @@ export const nodes: Followed<Node> = {
   ],
 };
 
-const since = (told: Told, moment: string): readonly Told[] =>
+const since = (told: DetectedChange, moment: string): readonly DetectedChange[] =>
   moment === "" ? [] : [{ ...told, at: Date.parse(moment) }];
 
 const unreadySince = (node: JsonObject): string =>

@@ -1,8 +1,8 @@
 // Holds the recent changes of one cluster, from this run's watches and from what an earlier run saved.
 import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
-import { type ChangesQuery, deeds, type RecentChange, type SeenChanges } from "../../../core/ports/recent-changes.ts";
+import { type ChangesQuery, recentChangeKinds, type RecentChange, type SeenChanges } from "../../../core/ports/recent-changes.ts";
 import { ChangeLog } from "./change-log.ts";
-import { type Followed, type Following, follow, type Kept } from "./following.ts";
+import { type ChangeDetector, type ChangeTracker, trackChanges, type ObjectSnapshot } from "./tracker.ts";
 import { nodes } from "./nodes.ts";
 import { settingsOf } from "./settings.ts";
 import { workloadsOf } from "./workloads.ts";
@@ -13,7 +13,7 @@ const roundedMs = 1_000;
 export class RecentChanges {
   readonly #now: () => number;
   readonly #log: ChangeLog;
-  readonly #sources = new Map<string, Following>();
+  readonly #sources = new Map<string, ChangeTracker>();
   /** The time up to which an earlier run knew every object's last change, in ms. */
   #known = 0;
 
@@ -22,15 +22,15 @@ export class RecentChanges {
     this.#log = new ChangeLog(now);
   }
 
-  workloadSink(kind: { readonly kind: string; readonly resource: string }): Following {
+  workloadSink(kind: { readonly kind: string; readonly resource: string }): ChangeTracker {
     return this.#source(kind.resource, workloadsOf(kind.kind));
   }
 
-  nodeSink(): Following {
+  nodeSink(): ChangeTracker {
     return this.#source("nodes", nodes);
   }
 
-  settingSink(kind: "ConfigMap" | "Secret"): Following {
+  settingSink(kind: "ConfigMap" | "Secret"): ChangeTracker {
     return this.#source(`${kind.toLowerCase()}s`, settingsOf(kind));
   }
 
@@ -66,14 +66,14 @@ export class RecentChanges {
     return watched.length === 0 || since.length < watched.length ? null : Math.max(...since);
   }
 
-  #source<K extends Kept>(resource: string, followed: Followed<K>): Following {
+  #source<K extends ObjectSnapshot>(resource: string, followed: ChangeDetector<K>): ChangeTracker {
     const add = (change: Parameters<ChangeLog["add"]>[0]): void => {
       if (change.at + roundedMs <= this.#known) return;
       const isTold =
         change.at < this.#known && this.#log.list({ since: change.at, namespace: null, about: [change] }).length > 0;
       if (!isTold) this.#log.add(change);
     };
-    const following = follow(followed, add, this.#now);
+    const following = trackChanges(followed, add, this.#now);
     this.#sources.set(resource, following);
     return following;
   }
@@ -88,7 +88,7 @@ function parsed(text: string): Json {
 }
 
 function changeIn(value: Json): readonly RecentChange[] {
-  const what = deeds.find((one) => one === textAt(value, "what"));
+  const what = recentChangeKinds.find((one) => one === textAt(value, "what"));
   const at = numberAt(value, 0, "at");
   if (!isJsonObject(value) || what === undefined || at === 0) return [];
   const words = (name: "from" | "to") => (typeof value[name] === "string" ? { [name]: value[name] } : {});

@@ -1,9 +1,9 @@
 // Detects changes of ConfigMaps and Secrets, and of the Helm releases stored in them, from metadata alone.
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
-import type { Followed, Kept, Told } from "./following.ts";
+import type { ChangeDetector, ObjectSnapshot, DetectedChange } from "./tracker.ts";
 
-interface Setting extends Kept {
+interface Setting extends ObjectSnapshot {
   /** Differs after every write. */
   readonly version: number;
   readonly release: Release | null;
@@ -35,18 +35,18 @@ function releaseOf(metadata: JsonObject): Release | null {
   return { name: textAt(labels, "name"), revision: textAt(labels, "version"), status: textAt(labels, "status") };
 }
 
-const outcomes: Readonly<Record<string, Told["what"]>> = {
+const outcomes: Readonly<Record<string, DetectedChange["what"]>> = {
   deployed: "deployed",
   failed: "failed",
   uninstalling: "uninstalled",
 };
 
-function ofRelease({ name, revision, status }: Release): readonly Told[] {
+function ofRelease({ name, revision, status }: Release): readonly DetectedChange[] {
   const what = Object.hasOwn(outcomes, status) ? outcomes[status] : undefined;
   return what === undefined ? [] : [{ kind: "HelmRelease", name, what, to: revision }];
 }
 
-export const settingsOf = (kind: "ConfigMap" | "Secret"): Followed<Setting> => ({
+export const settingsOf = (kind: "ConfigMap" | "Secret"): ChangeDetector<Setting> => ({
   kind,
   keep,
   created: ({ release }) => (release === null ? [{ what: "created" }] : ofRelease(release)),

@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
-import type { Followed, Kept, Told } from "./following.ts";
+import type { ChangeDetector, ObjectSnapshot, DetectedChange } from "./tracker.ts";
 
-interface Workload extends Kept {
+interface Workload extends ObjectSnapshot {
   /** Increases with changes of the spec, not of the status. */
   readonly generation: number;
   /** -1 for kinds that have none. */
@@ -31,16 +31,16 @@ function keep(object: JsonObject): Workload {
   };
 }
 
-function changed(before: Workload, now: Workload): readonly Told[] {
+function changed(before: Workload, now: Workload): readonly DetectedChange[] {
   if (before.generation === now.generation) return [];
-  const told: Told[] = [...ofTemplate(before, now)];
+  const told: DetectedChange[] = [...ofTemplate(before, now)];
   if (before.replicas !== now.replicas)
     told.push({ what: "scaled", field: "replicas", from: String(before.replicas), to: String(now.replicas) });
   if (before.isPaused !== now.isPaused) told.push({ what: now.isPaused ? "paused" : "resumed" });
   return told.length === 0 ? [{ what: "changed" }] : told;
 }
 
-function ofTemplate(before: Workload, now: Workload): readonly Told[] {
+function ofTemplate(before: Workload, now: Workload): readonly DetectedChange[] {
   if (before.template === now.template) return [];
   if (before.images.join() !== now.images.join()) return [{ what: "image", ...imagesOf(before, now) }];
   return [{ what: before.restartedAt === now.restartedAt ? "template" : "restarted" }];
@@ -58,7 +58,7 @@ function imagesOf({ images: before }: Workload, { images: now }: Workload): { re
 
 const brief = (image: string): string => shortImage(image).replace(/(@sha256:[0-9a-f]{8})[0-9a-f]+$/, "$1");
 
-export const workloadsOf = (kind: string): Followed<Workload> => ({
+export const workloadsOf = (kind: string): ChangeDetector<Workload> => ({
   kind,
   keep,
   changed,

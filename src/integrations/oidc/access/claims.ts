@@ -6,20 +6,20 @@ import { at, type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { Bearer } from "../../../core/ports/agents.ts";
 
 /** A token that was not accepted. `why` is the bot's own text, and holds nothing from the token. */
-export interface NotTaken {
+export interface TokenNotAccepted {
   readonly kind: "invalid" | "unknown";
   readonly why: string;
 }
 
 /** Claims that the provider has confirmed. */
-export interface Vouched {
+export interface VerifiedClaims {
   readonly kind: "vouched";
   readonly claims: JsonObject;
 }
 
-export const invalid = (says: string): NotTaken => ({ kind: "invalid", why: `The access token ${says}.` });
+export const invalid = (says: string): TokenNotAccepted => ({ kind: "invalid", why: `The access token ${says}.` });
 
-export interface Expected extends Pick<AgentOAuth, "scopes" | "subjectClaim"> {
+export interface ExpectedClaims extends Pick<AgentOAuth, "scopes" | "subjectClaim"> {
   readonly issuer: string;
   readonly audience: string;
   /** The issuer that people's links name. */
@@ -29,7 +29,7 @@ export interface Expected extends Pick<AgentOAuth, "scopes" | "subjectClaim"> {
 /** A token may come from a clock that is ahead; one that has expired gets no grace, since clients refresh. */
 const aheadMs = 30_000;
 
-export function bearerIn(claims: JsonObject, expected: Expected, now: number): Bearer | NotTaken {
+export function bearerIn(claims: JsonObject, expected: ExpectedClaims, now: number): Bearer | TokenNotAccepted {
   const { iss, aud, exp, nbf } = claims;
   if (iss !== expected.issuer) return otherIssuer(expected.issuer);
   const granted = scopesIn(claims);
@@ -51,7 +51,7 @@ export function bearerIn(claims: JsonObject, expected: Expected, now: number): B
   return { subject: { issuer: expected.linkIssuer, subject }, client, scopes, expiresAt: exp * 1000 };
 }
 
-export const otherIssuer = (issuer: string): NotTaken => invalid(`is from another issuer than ${issuer}`);
+export const otherIssuer = (issuer: string): TokenNotAccepted => invalid(`is from another issuer than ${issuer}`);
 
 /** RFC 9068; Okta; Entra ID 2.0, Keycloak and Auth0; Entra ID 1.0. */
 const clientClaims = ["client_id", "cid", "azp", "appid"];

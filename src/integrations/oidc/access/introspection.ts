@@ -4,18 +4,18 @@ import { ResponseBodyError, tokenIntrospection } from "openid-client";
 import type { JsonObject } from "../../../core/json/json.ts";
 import { CallError } from "../call.ts";
 import { configurationOf } from "../request.ts";
-import { invalid, type NotTaken, type Vouched } from "./claims.ts";
-import { type Reach, unanswered } from "./reach.ts";
+import { invalid, type TokenNotAccepted, type VerifiedClaims } from "./claims.ts";
+import { type ProviderClient, unanswered } from "./provider-client.ts";
 
 /** How long a revoked token may still be accepted. */
-const keptMs = 30_000;
-const mostKept = 1_000;
+const cacheTtlMs = 30_000;
+const maxCached = 1_000;
 /** Anybody can make up tokens, and each is a call with the bot's own client, which providers limit. */
-const mostPerSecond = 20;
+const maxPerSecond = 20;
 
-type Answer = Promise<Vouched | NotTaken>;
+type Answer = Promise<VerifiedClaims | TokenNotAccepted>;
 
-export function openIntrospection(reach: Reach): (token: string) => Answer {
+export function openIntrospection(reach: ProviderClient): (token: string) => Answer {
   const { clock } = reach;
   /** By digest, oldest first: no token stays in memory. */
   const kept = new Map<string, { readonly answer: Answer; readonly at: number }>();
@@ -24,15 +24,15 @@ export function openIntrospection(reach: Reach): (token: string) => Answer {
     const now = clock.now();
     const key = createHash("sha256").update(token).digest("base64");
     const known = kept.get(key);
-    if (known !== undefined && now >= known.at && now - known.at < keptMs) return known.answer;
+    if (known !== undefined && now >= known.at && now - known.at < cacheTtlMs) return known.answer;
     const second = Math.floor(now / 1000);
     calls = { second, count: calls.second === second ? calls.count + 1 : 1 };
-    if (calls.count > mostPerSecond)
-      return unanswered(reach, `is asked about ${mostPerSecond} tokens a second at most`);
+    if (calls.count > maxPerSecond)
+      return unanswered(reach, `is asked about ${maxPerSecond} tokens a second at most`);
     const asked = { answer: introspect(reach, token), at: now };
     kept.delete(key);
     kept.set(key, asked);
-    if (kept.size > mostKept) kept.delete(kept.keys().next().value ?? key);
+    if (kept.size > maxCached) kept.delete(kept.keys().next().value ?? key);
     const answer = await asked.answer;
     if (answer.kind === "unknown" && kept.get(key) === asked) kept.delete(key);
     return answer;
@@ -40,7 +40,7 @@ export function openIntrospection(reach: Reach): (token: string) => Answer {
 }
 
 /** Never rejects. */
-export async function introspect(reach: Reach, token: string): Answer {
+export async function introspect(reach: ProviderClient, token: string): Answer {
   const { settings, clock } = reach;
   const endpoints = await reach.discover().catch((error: unknown) => unanswered(reach, error));
   if ("kind" in endpoints) return endpoints;
@@ -50,7 +50,7 @@ export async function introspect(reach: Reach, token: string): Answer {
     const said = await tokenIntrospection(configuration, token, { token_type_hint: "access_token" });
     if (!said.active) return inactive;
     // Section 2.2 makes both optional. The issuer defaults to this provider, and the expiry to the cache's lifetime.
-    const implied = { iss: settings.issuer, exp: Math.ceil((clock.now() + keptMs) / 1000) };
+    const implied = { iss: settings.issuer, exp: Math.ceil((clock.now() + cacheTtlMs) / 1000) };
     return { kind: "vouched", claims: { ...implied, ...(said as JsonObject) } };
   } catch (error) {
     if (error instanceof ResponseBodyError && error.error === "unsupported_token_type") return inactive;

@@ -4,10 +4,10 @@ import { compactVerify, createLocalJWKSet, decodeJwt, errors, type JSONWebKeySet
 import type { JsonObject } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
 import { CallError } from "../call.ts";
-import { keysKeptMs } from "../keys.ts";
+import { keyCacheTtlMs } from "../keys.ts";
 import { signingAlgorithms } from "../settings.ts";
-import { invalid, type NotTaken, otherIssuer, type Vouched } from "./claims.ts";
-import { type Reach, unanswered } from "./reach.ts";
+import { invalid, type TokenNotAccepted, otherIssuer, type VerifiedClaims } from "./claims.ts";
+import { type ProviderClient, unanswered } from "./provider-client.ts";
 
 /** Anybody can send a token with a new key id, so keys are fetched at most once in this time, even after a failure. */
 const askAgainMs = 10_000;
@@ -15,7 +15,7 @@ const askAgainMs = 10_000;
 type KeySet = ReturnType<typeof createLocalJWKSet>;
 
 /** Rejects with what `unanswered` reads. */
-export async function publishedKeys({ discover, fetch }: Reach): Promise<KeySet> {
+export async function publishedKeys({ discover, fetch }: ProviderClient): Promise<KeySet> {
   const headers = { accept: "application/json" };
   const answer = await fetch((await discover()).keys, { method: "GET", headers, body: undefined, redirect: "manual" });
   if (answer.status !== 200) throw new CallError(`answered with HTTP ${answer.status} when asked for its keys`);
@@ -27,20 +27,20 @@ export async function publishedKeys({ discover, fetch }: Reach): Promise<KeySet>
   }
 }
 
-export function openSigned(reach: Reach): (token: string) => Promise<Vouched | NotTaken> {
-  const { clock, settings } = reach;
+export function openSigned(idp: ProviderClient): (token: string) => Promise<VerifiedClaims | TokenNotAccepted> {
+  const { clock, settings } = idp;
   let kept: { readonly keys: KeySet; readonly at: number } | null = null;
-  let asked: { readonly keys: Promise<KeySet | NotTaken>; readonly at: number } | null = null;
+  let asked: { readonly keys: Promise<KeySet | TokenNotAccepted>; readonly at: number } | null = null;
   const isWithin = (at: number, ms: number): boolean => clock.now() >= at && clock.now() - at < ms;
-  const ask = async (): Promise<KeySet | NotTaken> => {
+  const ask = async (): Promise<KeySet | TokenNotAccepted> => {
     try {
-      kept = { keys: await publishedKeys(reach), at: clock.now() };
+      kept = { keys: await publishedKeys(idp), at: clock.now() };
       return kept.keys;
     } catch (error) {
-      return unanswered(reach, error);
+      return unanswered(idp, error);
     }
   };
-  const newest = (): Promise<KeySet | NotTaken> => {
+  const newest = (): Promise<KeySet | TokenNotAccepted> => {
     if (asked === null || !isWithin(asked.at, askAgainMs)) asked = { keys: ask(), at: clock.now() };
     return asked.keys;
   };
@@ -48,7 +48,7 @@ export function openSigned(reach: Reach): (token: string) => Promise<Vouched | N
     const claims = claimsIn(token);
     if (claims === null) return invalid("is not a JWT. For opaque tokens the bot's admin sets agents.oauth.introspect");
     if (claims.iss !== settings.issuer) return otherIssuer(settings.issuer);
-    const known = kept !== null && isWithin(kept.at, keysKeptMs) ? await signatureOf(token, kept.keys) : "no-key";
+    const known = kept !== null && isWithin(kept.at, keyCacheTtlMs) ? await signatureOf(token, kept.keys) : "no-key";
     if (known !== "no-key") return verdictOf(known, claims);
     const keys = await newest();
     return typeof keys === "function" ? verdictOf(await signatureOf(token, keys), claims) : keys;
@@ -76,7 +76,7 @@ async function signatureOf(token: string, keys: KeySet): Promise<Signature> {
   }
 }
 
-function verdictOf(signature: Signature, claims: JsonObject): Vouched | NotTaken {
+function verdictOf(signature: Signature, claims: JsonObject): VerifiedClaims | TokenNotAccepted {
   if (signature === "good") return { kind: "vouched", claims };
   if (signature === "algorithm") return invalid(`is signed with none of ${signingAlgorithms.join(", ")}`);
   return invalid(signature === "bad" ? "has a wrong signature" : "is signed with none of the provider's keys");

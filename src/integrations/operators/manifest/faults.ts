@@ -7,7 +7,7 @@ import { redact } from "../../../core/secrets/secrets.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import type { Fault, Path } from "../schema/vet.ts";
 
-const mostTold = 10;
+const maxShownFaults = 10;
 
 export const loadValidation = () => import("../schema/validate.ts");
 
@@ -23,8 +23,8 @@ export function pathText(path: Path): string {
 export function refusalFor(faults: readonly Fault[], what: string, hint: string): Refusal | null {
   const lines = [...new Set(faults.map(({ path, says }) => `• ${pathText(path)} ${oneLine(says, 250)}.`))];
   if (lines.length === 0) return null;
-  const more = lines.length > mostTold ? [`• And ${lines.length - mostTold} more.`] : [];
-  return refuse("bad-argument", [what, ...lines.slice(0, mostTold), ...more].join("\n"), hint);
+  const more = lines.length > maxShownFaults ? [`• And ${lines.length - maxShownFaults} more.`] : [];
+  return refuse("bad-argument", [what, ...lines.slice(0, maxShownFaults), ...more].join("\n"), hint);
 }
 
 /** Matches the end of a name, so that `passwordRef` and `tokenEnv` count as references. A `pageToken` is no secret. */

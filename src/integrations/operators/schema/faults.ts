@@ -10,10 +10,10 @@ const types: Readonly<Record<string, string>> = {
 const comparisons: Readonly<Record<string, string>> = { "<=": "at most", ">=": "at least", "<": "below", ">": "above" };
 
 /** More than anybody fixes at once. */
-const mostErrors = 200;
+const maxErrors = 200;
 
 export function faultsIn(errors: readonly ErrorObject[], value: Json): readonly Fault[] {
-  const some = errors.slice(0, mostErrors).filter(({ keyword }) => keyword !== "if");
+  const some = errors.slice(0, maxErrors).filter(({ keyword }) => keyword !== "if");
   const choices = some.filter(({ keyword }) => keyword === "anyOf" || keyword === "oneOf");
   // What each alternative asks for would read as if all were needed.
   const within = (choice: ErrorObject) =>
@@ -37,10 +37,10 @@ function faultOf(error: ErrorObject, value: Json): Fault {
   const unknown = additionalProperty ?? unevaluatedProperty;
   if (missingProperty !== undefined) return { path: [...path, missingProperty], says: "is missing" };
   if (unknown !== undefined) return { path: [...path, unknown], says: "is not a known field" };
-  return { path, says: wordsOf(error) };
+  return { path, says: formatError(error) };
 }
 
-function wordsOf({ keyword, params, message = "is not allowed" }: ErrorObject): string {
+function formatError({ keyword, params, message = "is not allowed" }: ErrorObject): string {
   switch (keyword) {
     case "type":
       return `must be ${String(params.type)

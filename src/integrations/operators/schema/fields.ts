@@ -6,7 +6,7 @@ import type { FormField } from "../../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { nearest } from "../../../core/text/nearest.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { textField } from "../words.ts";
+import { textField } from "../params.ts";
 import { referredTo } from "./vet.ts";
 
 export interface Field {

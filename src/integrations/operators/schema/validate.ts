@@ -3,7 +3,7 @@
 
 import { runInNewContext } from "node:vm";
 import { Ajv2020 } from "ajv/dist/2020.js";
-import { mapInSlices, ownTurn } from "../../../core/async/turns.ts";
+import { mapInSlices, yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import type { Json, JsonObject } from "../../../core/json/json.ts";
 import { faultsIn } from "./faults.ts";
 import { compiled, PatternBudget } from "./patterns.ts";
@@ -48,7 +48,7 @@ export function schemaChecker(): (schema: JsonObject) => Promise<readonly Fault[
   const budget = new PatternBudget();
   return async (schema) => {
     await mapInSlices(patternsOf(schema), (pattern) => budget.check([pattern]));
-    await ownTurn();
+    await yieldToEventLoop();
     return schemaFaults(schema, budget);
   };
 }

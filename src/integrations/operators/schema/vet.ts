@@ -11,7 +11,7 @@ export interface Fault {
 }
 
 export const dialect = "https://json-schema.org/draft/2020-12/schema";
-const most = { bytes: 65_536, parts: 1_000, depth: 20 };
+const limits = { bytes: 65_536, parts: 1_000, depth: 20 };
 
 const holdsOne =
   "additionalProperties unevaluatedProperties propertyNames items unevaluatedItems contains not if then else contentSchema".split(
@@ -30,13 +30,13 @@ const known = new Set([...holdsOne, ...holdsSeveral, ...holdsNone]);
 export function vet(schema: JsonObject, budget: PatternBudget): readonly Fault[] {
   if (isTooLarge(schema)) return [{ path: [], says: "is larger than 64 kB" }];
   const parts = [...partsOf(schema, [])];
-  if (parts.length > most.parts) return [{ path: [], says: `has more than ${most.parts} subschemas` }];
+  if (parts.length > limits.parts) return [{ path: [], says: `has more than ${limits.parts} subschemas` }];
   return parts.flatMap(({ part, path }) =>
-    path.length > most.depth
+    path.length > limits.depth
       ? [{ path, says: "is nested too deeply" }]
       : Object.entries(part).flatMap(([key, value]) => {
           const says =
-            whyNot({ schema, part, isRoot: path.length === 0 }, key, value) ?? budget.check(patternsAt(key, value));
+            checkKeyword({ schema, part, isRoot: path.length === 0 }, key, value) ?? budget.check(patternsAt(key, value));
           return says === null ? [] : [{ path: [...path, key], says }];
         }),
   );
@@ -45,7 +45,7 @@ export function vet(schema: JsonObject, budget: PatternBudget): readonly Fault[]
 function* partsOf(part: Json, path: Path): Iterable<{ readonly part: JsonObject; readonly path: Path }> {
   if (!isJsonObject(part)) return;
   yield { part, path };
-  if (path.length > most.depth) return;
+  if (path.length > limits.depth) return;
   for (const [key, value] of Object.entries(part)) {
     if (holdsOne.includes(key)) yield* partsOf(value, [...path, key]);
     if (!holdsSeveral.includes(key) || typeof value !== "object" || value === null) continue;
@@ -60,7 +60,7 @@ interface Where {
   readonly isRoot: boolean;
 }
 
-function whyNot({ schema, part, isRoot }: Where, key: string, value: Json): string | null {
+function checkKeyword({ schema, part, isRoot }: Where, key: string, value: Json): string | null {
   // A mistyped keyword would check nothing, in silence.
   if (!known.has(key)) return key.startsWith("x-") ? null : "is not a supported keyword; begin your own with x-";
   if (key === "$schema" && value !== dialect && value !== `${dialect}#`) return `must be ${dialect}`;
@@ -84,7 +84,7 @@ export function patternsOf(schema: JsonObject): readonly string[] {
   return entries.flatMap(([key, value]) => patternsAt(key, value));
 }
 
-const isTooLarge = (schema: JsonObject): boolean => Buffer.byteLength(JSON.stringify(schema)) > most.bytes;
+const isTooLarge = (schema: JsonObject): boolean => Buffer.byteLength(JSON.stringify(schema)) > limits.bytes;
 
 export function referredTo(schema: JsonObject, ref: Json | undefined): Json | undefined {
   if (typeof ref !== "string" || !/^#(\/|$)/.test(ref)) return undefined;

@@ -1,8 +1,8 @@
 // The fake Prometheus's metrics of the sample shop, where a third of checkout's requests fail since its release.
-import type { Held, Labels } from "./promql.ts";
+import type { SampleSeries, Labels } from "./promql.ts";
 
 /** When checkout was broken; `untilMs` null: it still is. */
-export interface Trouble {
+export interface SampleOutage {
   readonly fromMs: number;
   readonly untilMs: number | null;
   readonly galleryPercent?: number;
@@ -32,17 +32,17 @@ const wave = (middle: number, index: number, height = 0.15) => {
 };
 
 /** The outage ramps up over three minutes. It ends at once, so that the person who rolled back sees the effect. */
-function troubleAt(second: number, { fromMs, untilMs }: Trouble): number {
+function outageAt(second: number, { fromMs, untilMs }: SampleOutage): number {
   if (untilMs !== null && second * 1_000 >= untilMs) return 0;
   return Math.min(1, Math.max(0, (second - fromMs / 1_000) / (3 * minute)));
 }
 
-const named = (name: string, labels: Labels, valueAt: Held["valueAt"]): Held => ({
+const named = (name: string, labels: Labels, valueAt: SampleSeries["valueAt"]): SampleSeries => ({
   labels: { __name__: name, ...labels },
   valueAt,
 });
 
-export function metricsOf(trouble: Trouble): readonly Held[] {
+export function metricsOf(trouble: SampleOutage): readonly SampleSeries[] {
   const shop = services.flatMap((service, index) => [
     named("up", { service: service.name, job: "shop" }, () => 1),
     named("process_resident_memory_bytes", { service: service.name, job: "shop" }, wave(service.memory, index)),
@@ -53,7 +53,7 @@ export function metricsOf(trouble: Trouble): readonly Held[] {
 }
 
 /** The gallery's new version copes with a tenth of the traffic, and fails with more. */
-function gallery(percent: number): readonly Held[] {
+function gallery(percent: number): readonly SampleSeries[] {
   if (percent === 0) return [];
   const labels = {
     reporter: "destination",
@@ -67,13 +67,13 @@ function gallery(percent: number): readonly Held[] {
   ];
 }
 
-function requests({ name, pods, perSecond }: Service, index: number, trouble: Trouble): readonly Held[] {
+function requests({ name, pods, perSecond }: Service, index: number, trouble: SampleOutage): readonly SampleSeries[] {
   const [pod = ""] = pods;
   const labels = { namespace: "shop", pod, service: name, job: "shop" };
   const all = wave(perSecond, index);
   const failed = (second: number): number => {
     const usual = 0.002 * (1 + 0.5 * Math.sin(second / 240));
-    return usual + (name === "checkout" ? 0.31 * troubleAt(second, trouble) : 0);
+    return usual + (name === "checkout" ? 0.31 * outageAt(second, trouble) : 0);
   };
   const mean = wave(0.04 + 0.01 * index, index + 1);
   return [
@@ -92,8 +92,8 @@ function requests({ name, pods, perSecond }: Service, index: number, trouble: Tr
 function ofContainer(
   { name, memory }: Service,
   pod: string,
-  { index, trouble }: { readonly index: number; readonly trouble: Trouble },
-): readonly Held[] {
+  { index, trouble }: { readonly index: number; readonly trouble: SampleOutage },
+): readonly SampleSeries[] {
   const labels = { namespace: "shop", pod, container: name };
   const running = { ...labels, image: `registry.acme.example/shop/${name}` };
   const isCrashing = pod.startsWith("checkout-7c9d5f6b8b");
@@ -105,7 +105,7 @@ function ofContainer(
     named("kube_pod_container_resource_limits", { ...labels, resource: "memory" }, () => 256 * 2 ** 20),
     named("kube_pod_container_resource_limits", { ...labels, resource: "cpu" }, () => 0.5),
     named("kube_pod_container_status_restarts_total", labels, (second) =>
-      isCrashing ? Math.round(6 * troubleAt(second, trouble)) : 0,
+      isCrashing ? Math.round(6 * outageAt(second, trouble)) : 0,
     ),
   ];
 }

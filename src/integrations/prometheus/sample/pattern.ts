@@ -4,12 +4,12 @@ import { RE2JS } from "re2js";
 
 /** A query uses each of its few patterns for every series and step. */
 const compiled = new Map<string, RE2JS>();
-const keptMost = 100;
+const maxCached = 100;
 
 /** Its first group, or "" without one; null unless it matches the whole text. Throws for what is no pattern. */
 export function matchOf(pattern: string, text: string): string | null {
   const known = compiled.get(pattern) ?? RE2JS.compile(pattern);
-  if (compiled.size >= keptMost) compiled.clear();
+  if (compiled.size >= maxCached) compiled.clear();
   compiled.set(pattern, known);
   const matcher = known.matcher(text);
   if (!matcher.matches()) return null;

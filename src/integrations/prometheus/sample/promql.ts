@@ -5,7 +5,7 @@ import { matchOf } from "./pattern.ts";
 
 export type Labels = Readonly<Record<string, string>>;
 
-export interface Held {
+export interface SampleSeries {
   readonly labels: Labels;
   readonly valueAt: (second: number) => number;
 }
@@ -28,7 +28,7 @@ const aggregations: Readonly<Record<string, (values: readonly number[]) => numbe
   count: (values) => values.length,
 };
 
-export function evaluated(query: string, held: readonly Held[]): Evaluated {
+export function compilePromql(query: string, held: readonly SampleSeries[]): Evaluated {
   const tokens = [...query.matchAll(new RegExp(token.source, "g"))].map(([, text = ""]) => text);
   let at = 0;
   const next = (): string => tokens[at++] ?? "";

@@ -1,5 +1,5 @@
 // The scrape targets and rules of the fake Prometheus.
-import type { Trouble } from "./metrics.ts";
+import type { SampleOutage } from "./metrics.ts";
 
 const target = (job: string, instance: string, lastError = "") => ({
   labels: { job, instance },
@@ -19,7 +19,7 @@ export function targets(nowMs: number): unknown {
 
 const requests = (more = "") => `sum(rate(http_requests_total{namespace="shop",service="checkout"${more}}[5m]))`;
 
-export function rules({ untilMs }: Trouble): unknown {
+export function rules({ untilMs }: SampleOutage): unknown {
   const ok = { health: "ok", lastError: "", labels: {}, annotations: {} };
   const alert = (name: string, query: string, severity: string, state: string) => ({
     ...{ ...ok, type: "alerting", name, query, state, labels: { severity }, duration: 300 },

@@ -1,6 +1,6 @@
 // Decides whether a message that Slack did not take is retried or dropped.
 import type { OutboxRow } from "../../../core/records/outbox.ts";
-import type { Reached } from "../connect.ts";
+import type { SlackSession } from "../connect.ts";
 import { type Failure, failureOf, isOutage } from "../failure.ts";
 
 export type Next =
@@ -38,7 +38,7 @@ const maxRefusals = 9;
 
 /** `refusals`: how often Slack has refused this message, outages apart. Only an outage is waited out for as long as it takes. */
 export async function afterFailure(
-  reached: Reached,
+  reached: SlackSession,
   row: OutboxRow,
   { failure, refusals }: { readonly failure: Failure; readonly refusals: number },
 ): Promise<Next> {
@@ -51,7 +51,7 @@ export async function afterFailure(
   return code === "not_in_channel" ? joinThenLater(reached, row) : { kind: "later", inMs: backoff(refusals - 1) };
 }
 
-async function joinThenLater(reached: Reached, row: OutboxRow): Promise<Next> {
+async function joinThenLater(reached: SlackSession, row: OutboxRow): Promise<Next> {
   try {
     await reached.clients.lookup.call("conversations.join", { channel: row.to.channelId });
     return { kind: "later", inMs: 0 };

@@ -3,7 +3,7 @@ import type { Message, Part } from "../../../core/messages/message.ts";
 import type { OutboxRow } from "../../../core/records/outbox.ts";
 
 /** One message to send: a row, and the other rows that are merged into it. */
-export interface Sending {
+export interface OutgoingMessage {
   readonly row: OutboxRow;
   readonly message: Message;
   /** Older versions of the same updatable (`living`) message, or the other audit lines. They count as sent with it. */
@@ -11,32 +11,32 @@ export interface Sending {
 }
 
 /** The most audit lines in one message, and roughly the most characters. */
-const gatherMost = 30;
+const maxGathered = 30;
 const gatherChars = 6_000;
 
 /** An audit line waits this long for related ones, which saves messages and database writes. */
 const gatherMs = 500;
 
 /** The earliest time at which it may be sent. */
-export function gatheredAt({ row, alsoSent }: Sending): number {
-  return row.lane === "audit" && alsoSent.length + 1 < gatherMost ? row.createdAt + gatherMs : row.createdAt;
+export function sendableAt({ row, alsoSent }: OutgoingMessage): number {
+  return row.lane === "audit" && alsoSent.length + 1 < maxGathered ? row.createdAt + gatherMs : row.createdAt;
 }
 
 /**
  * The key of the row's queue. Each queue is sent in order, one message at a time. Queues run in parallel, so a slow
  * message delays only its own.
  */
-export function lineOf({ living, key, to }: Pick<OutboxRow, "living" | "key" | "to">): string {
+export function queueKeyOf({ living, key, to }: Pick<OutboxRow, "living" | "key" | "to">): string {
   if (living) return `message ${key}`;
   if (to.thread === null) return `channel ${to.channelId}`;
   return `thread ${to.channelId} ${"ts" in to.thread ? to.thread.ts : to.thread.key}`;
 }
 
 /** Pure. Takes the due rows, oldest first, and returns at most one message for each queue. */
-export function nextSendings(rows: readonly OutboxRow[]): readonly Sending[] {
+export function nextMessages(rows: readonly OutboxRow[]): readonly OutgoingMessage[] {
   const lines = Map.groupBy(
     [...rows].sort((one, other) => one.id - other.id),
-    lineOf,
+    queueKeyOf,
   );
   return [...lines.values()].flatMap((line) => {
     const first = line[0];
@@ -44,27 +44,27 @@ export function nextSendings(rows: readonly OutboxRow[]): readonly Sending[] {
   });
 }
 
-function sendingOf(first: OutboxRow, list: readonly OutboxRow[]): Sending {
+function sendingOf(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage {
   if (first.living) return newestOf(list);
   if (first.lane === "audit") return gathered(first, list);
   return { row: first, message: first.message, alsoSent: [] };
 }
 
-function newestOf(same: readonly OutboxRow[]): Sending {
+function newestOf(same: readonly OutboxRow[]): OutgoingMessage {
   const [newest, ...older] = same.toReversed();
   if (newest === undefined) throw new Error("a line without rows");
   return { row: newest, message: newest.message, alsoSent: older.map(({ id }) => id) };
 }
 
 /** Merges consecutive audit lines for the same destination, up to the first other message. */
-function gathered(first: OutboxRow, list: readonly OutboxRow[]): Sending {
+function gathered(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage {
   const lines: OutboxRow[] = [];
   let chars = 0;
   for (const row of list) {
     const samePlace = JSON.stringify(row.to) === JSON.stringify(first.to);
     if (row.lane !== "audit" || !samePlace || row.message.attachments.length > 0) break;
     chars += JSON.stringify(row.message.parts).length;
-    if (lines.length > 0 && (chars > gatherChars || lines.length >= gatherMost)) break;
+    if (lines.length > 0 && (chars > gatherChars || lines.length >= maxGathered)) break;
     lines.push(row);
   }
   if (lines.length < 2) return { row: first, message: first.message, alsoSent: [] };

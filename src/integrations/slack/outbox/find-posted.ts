@@ -1,28 +1,28 @@
 // Searches a conversation's history, newest page first, for a message that an earlier attempt may have posted.
 import { textAt } from "../../../core/json/json.ts";
 import type { Api } from "../clients.ts";
-import type { Home } from "../home.ts";
+import type { SlackWorkspace } from "../workspace.ts";
 import { findMarked, type Mark, type Marked } from "./metadata.ts";
 
-export interface Spot {
+export interface PostLocation {
   readonly channelId: string;
   readonly threadTs: string | null;
 }
 
 /** Clocks of ours and Slack's may differ by this much. */
 const skewSeconds = 120;
-const pagesMost = 10;
+const maxPages = 10;
 
 /** `since` is before the first try, in ms. Throws Slack's errors. */
 export async function findPosted(
-  { api, home }: { readonly api: Api; readonly home: Home },
-  { channelId, threadTs }: Spot,
+  { api, home }: { readonly api: Api; readonly home: SlackWorkspace },
+  { channelId, threadTs }: PostLocation,
   sought: { readonly since: number; readonly mark: Mark },
 ): Promise<Marked | null> {
   const oldest = String(Math.max(0, Math.floor(sought.since / 1000) - skewSeconds));
   const common = { channel: channelId, oldest, limit: 100, include_all_metadata: true };
   let cursor = "";
-  for (let page = 0; page < pagesMost; page += 1) {
+  for (let page = 0; page < maxPages; page += 1) {
     const next = cursor === "" ? {} : { cursor };
     const found =
       threadTs === null

@@ -23,7 +23,7 @@ const rates: Readonly<Record<"post" | "update" | "file", Rate>> = {
   file: { perSecond: 0.8, burst: 8 },
 };
 
-const mostKeys = 2_000;
+const maxKeys = 2_000;
 
 export function makePace(): Pace {
   const buckets = new Map<string, { readonly left: number; readonly at: number }>();
@@ -41,7 +41,7 @@ export function makePace(): Pace {
         return Math.ceil(((1 - left) / rate.perSecond) * 1000);
       }
       // A full bucket is what a forgotten one would be: dropping the longest untouched ones loses little.
-      if (buckets.size >= mostKeys) buckets.delete(buckets.keys().next().value ?? key);
+      if (buckets.size >= maxKeys) buckets.delete(buckets.keys().next().value ?? key);
       buckets.set(key, { left: left - 1, at: now });
       return 0;
     },
@@ -50,7 +50,7 @@ export function makePace(): Pace {
       if (bucket !== undefined) buckets.set(key, { ...bucket, left: bucket.left + 1 });
     },
     hold: (key, until) => {
-      if (held.size >= mostKeys) held.clear();
+      if (held.size >= maxKeys) held.clear();
       held.set(key, Math.max(until, held.get(key) ?? 0));
     },
   };

@@ -1,8 +1,8 @@
 // Runs the outbox loop: polls for due rows on a timer or a nudge, and hands them to the sender.
-import type { Reached } from "../connect.ts";
+import type { SlackSession } from "../connect.ts";
 import { within } from "../within.ts";
 import { makePace, type Pace } from "./pace.ts";
-import { makeSender, type OutboxStore, type SendingOffice } from "./sender.ts";
+import { makeSender, type OutboxStore, type SenderLease } from "./sender.ts";
 
 export interface Outbox {
   /** Polls at once instead of at the next interval. Call it after a transaction that added rows. */
@@ -13,7 +13,7 @@ export interface Outbox {
   stop(): Promise<void>;
 }
 
-const beatMs = 250;
+const pollMs = 250;
 /** The longest delay of a message while people are waiting for answers to their forms. */
 const yieldsMs = 250;
 
@@ -21,26 +21,26 @@ const yieldsMs = 250;
 const isNudge = "nudged";
 
 export function startOutbox(
-  reached: Reached,
+  slackSession: SlackSession,
   store: OutboxStore,
-  office: SendingOffice,
+  lease: SenderLease,
   pace: Pace = makePace(),
 ): Outbox {
-  const { clock, log, peopleFirst } = reached;
+  const { clock, log, peopleFirst } = slackSession;
   const stopping = new AbortController();
-  const sender = makeSender(reached, store, office, pace);
+  const sender = makeSender(slackSession, store, lease, pace);
   const underWay = new Set<Promise<void>>();
   let nudged = new AbortController();
 
   // On a store error, the rows stay in the outbox.
-  const troubled = (error: unknown): void =>
+  const onStoreError = (error: unknown): void =>
     log.error("the outbox could not be read or marked", { error: error instanceof Error ? error : null });
 
-  function follow(sending: Promise<boolean>): void {
+  function track(sending: Promise<boolean>): void {
     const followed = sending
       .then((sent) => {
         if (sent) nudged.abort(isNudge);
-      }, troubled)
+      }, onStoreError)
       .finally(() => underWay.delete(followed));
     underWay.add(followed);
   }
@@ -51,11 +51,11 @@ export function startOutbox(
       // Rows that are added during the read cause another poll right after it.
       nudged = new AbortController();
       try {
-        if (office.heldSince() !== null) for (const sending of await sender.begin()) follow(sending);
+        if (lease.heldSince() !== null) for (const sending of await sender.begin()) track(sending);
       } catch (error) {
-        troubled(error);
+        onStoreError(error);
       }
-      await clock.wait(beatMs, AbortSignal.any([stopping.signal, nudged.signal]));
+      await clock.wait(pollMs, AbortSignal.any([stopping.signal, nudged.signal]));
     }
     await Promise.all(underWay);
   }

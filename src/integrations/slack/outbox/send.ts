@@ -4,20 +4,20 @@ import { textAt } from "../../../core/json/json.ts";
 import type { Message } from "../../../core/messages/message.ts";
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, SentMessage } from "../../../core/records/outbox.ts";
-import type { Reached } from "../connect.ts";
+import type { SlackSession } from "../connect.ts";
 import { failureOf } from "../failure.ts";
-import { passMessage } from "../gate.ts";
-import { messageAs, startOfCommands } from "../own-command.ts";
+import { sanitizeMessage } from "../sanitize.ts";
+import { messageAs, commandPrefix } from "../command-prefix.ts";
 import { sayArguments } from "../post.ts";
 import { checkBlocks } from "../render/check.ts";
-import { type Fitted, fit, messageRoom, privateRoom } from "../render/fit.ts";
-import type { Sending } from "./batch.ts";
-import { findPosted, type Spot } from "./find-posted.ts";
+import { type Fitted, fit, messageBudget, privateBudget } from "../render/fit.ts";
+import type { OutgoingMessage } from "./batch.ts";
+import { findPosted, type PostLocation } from "./find-posted.ts";
 import { metadataOf } from "./metadata.ts";
 import { shareMissing } from "./share-files.ts";
 
 export interface SendContext extends Pick<OutboxListener, "fileRefused"> {
-  readonly reached: Reached;
+  readonly reached: SlackSession;
   /** Looks up the Slack location of the message with this key. */
   readonly sent: OutboxReads["sent"];
 }
@@ -30,20 +30,20 @@ export type ThreadState =
 /** Throws Slack's errors; doing it again with `mayHaveArrived` finds what the first try posted. */
 export async function send(
   context: SendContext,
-  sending: Sending,
+  sending: OutgoingMessage,
   how: { readonly threadTs: string | null; readonly mayHaveArrived: boolean; readonly goesUntil: number },
 ): Promise<SentMessage> {
   const { row } = sending;
   const channelId = await channelOf(context, row.to.channelId);
-  const start = startOfCommands(context.reached.settings.command, how.threadTs);
-  const fitted = fitted4(messageAs(sending.message, start), row.to.ephemeralTo === undefined);
+  const start = commandPrefix(context.reached.settings.command, how.threadTs);
+  const fitted = fitForSending(messageAs(sending.message, start), row.to.ephemeralTo === undefined);
   if (row.to.ephemeralTo !== undefined) return sendEphemeral(context, sending, fitted, how.threadTs);
   const before = row.living ? await context.sent(row.key) : null;
   const spot = { channelId, threadTs: how.threadTs };
   const ts =
     (before === null ? null : await update(context, sending, fitted, before)) ??
-    (how.mayHaveArrived ? await takeUp(context, sending, fitted, { ...spot, otherThan: before?.ts ?? null }) : null) ??
-    inTime(context, how.goesUntil) ??
+    (how.mayHaveArrived ? await adoptEarlierPost(context, sending, fitted, { ...spot, otherThan: before?.ts ?? null }) : null) ??
+    checkDeadline(context, how.goesUntil) ??
     (await post(context, sending, fitted, spot));
   // On a phone nobody opens a thread for the plot.
   const isPlot = !row.living && fitted.attachments.length === 1 && fitted.attachments[0]?.picture !== undefined;
@@ -55,7 +55,7 @@ export async function send(
 /**
  * Throws after the deadline: the next process to claim the row checks what has arrived, and nothing may arrive later.
  */
-function inTime({ reached }: SendContext, goesUntil: number): null {
+function checkDeadline({ reached }: SendContext, goesUntil: number): null {
   if (reached.clock.now() < goesUntil) return null;
   throw new Error("sending took too long");
 }
@@ -65,9 +65,9 @@ async function channelOf({ reached }: SendContext, channelId: string): Promise<s
   return /^[UW]/.test(channelId) ? reached.directChannel(channelId) : channelId;
 }
 
-function fitted4(message: Message, toAll: boolean): Fitted {
+function fitForSending(message: Message, toAll: boolean): Fitted {
   try {
-    const fitted = fit(passMessage(message), toAll ? messageRoom : privateRoom);
+    const fitted = fit(sanitizeMessage(message), toAll ? messageBudget : privateBudget);
     const wrong = checkBlocks(fitted.blocks, "message");
     if (wrong.length > 0) throw new Error(wrong.join("; "));
     return fitted;
@@ -83,9 +83,9 @@ export class MessageOverLimit extends Error {
 
 async function post(
   context: SendContext,
-  sending: Sending,
+  sending: OutgoingMessage,
   fitted: Fitted,
-  { channelId, threadTs }: Spot,
+  { channelId, threadTs }: PostLocation,
 ): Promise<string> {
   const { clients, ownPosts } = context.reached;
   const sent = await clients.outbox.call("chat.postMessage", {
@@ -104,7 +104,7 @@ const gone = new Set(["message_not_found", "cant_update_message", "edit_window_c
 
 async function update(
   context: SendContext,
-  sending: Sending,
+  sending: OutgoingMessage,
   fitted: Fitted,
   before: Pick<SentMessage, "channelId" | "ts">,
 ): Promise<string | null> {
@@ -130,7 +130,7 @@ async function update(
 
 async function sendEphemeral(
   context: SendContext,
-  sending: Sending,
+  sending: OutgoingMessage,
   fitted: Fitted,
   threadTs: string | null,
 ): Promise<SentMessage> {
@@ -151,11 +151,11 @@ async function sendEphemeral(
 }
 
 /** Returns the ts of what an earlier attempt posted, or null. An older version of an updatable message is updated. */
-async function takeUp(
+async function adoptEarlierPost(
   context: SendContext,
-  sending: Sending,
+  sending: OutgoingMessage,
   fitted: Fitted,
-  spot: Spot & { readonly otherThan: string | null },
+  spot: PostLocation & { readonly otherThan: string | null },
 ): Promise<string | null> {
   const { row } = sending;
   const { clients, home } = context.reached;

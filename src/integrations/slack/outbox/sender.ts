@@ -2,15 +2,15 @@
 
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
-import type { Reached } from "../connect.ts";
+import type { SlackSession } from "../connect.ts";
 import { type Failure, failureOf, failureText, isOutage } from "../failure.ts";
 import { within } from "../within.ts";
 import { afterFailure, backoff } from "./after-failure.ts";
-import type { Sending } from "./batch.ts";
-import { type Known, knownBy } from "./known.ts";
+import type { OutgoingMessage } from "./batch.ts";
+import { type SentCache, makeSentCache } from "./sent-cache.ts";
 import { makePace, type Pace, type PaceKey } from "./pace.ts";
 import { MessageOverLimit, send } from "./send.ts";
-import { Traffic } from "./traffic.ts";
+import { InFlight } from "./in-flight.ts";
 
 /** As many as are gathered into one message, and some more. */
 const rowsOfChannel = 40;
@@ -27,13 +27,13 @@ const claimMs = 25_000;
  */
 const settleMs = 120_000;
 /** A failure that concerns one message holds up its channel for at most this long. */
-const longestHoldMs = 2_000;
+const maxHoldMs = 2_000;
 
 /** A reply waits this long for a first message of which nothing is known. */
-const threadPatienceMs = 3_600_000;
+const threadWaitMs = 3_600_000;
 
 /** The lease that makes this process the one that sends. */
-export interface SendingOffice {
+export interface SenderLease {
   /** Since when the lease has been held without a gap; null while another process may be sending. */
   heldSince(): number | null;
 }
@@ -48,20 +48,20 @@ export interface Sender {
 }
 
 export function makeSender(
-  reached: Reached,
+  slackSession: SlackSession,
   store: OutboxStore,
-  office: SendingOffice,
+  lease: SenderLease,
   pace: Pace = makePace(),
 ): Sender {
-  const { clock } = reached;
+  const { clock } = slackSession;
   const uncertain = new Set<string>();
   const refusals = new Map<string, number>();
-  const known = knownBy((key) => store.sent(key));
-  const context = { reached, sent: known.sent, fileRefused: store.fileRefused };
+  const known = makeSentCache((key) => store.sent(key));
+  const context = { reached: slackSession, sent: known.sent, fileRefused: store.fileRefused };
   let knownSince: number | null = null;
-  const traffic = new Traffic();
+  const traffic = new InFlight();
 
-  async function one(sending: Sending): Promise<boolean> {
+  async function one(sending: OutgoingMessage): Promise<boolean> {
     const { row } = sending;
     const threadTs = await threadOf({ known, store }, row, clock.now());
     if (threadTs === undefined) {
@@ -75,7 +75,7 @@ export function makeSender(
       return false;
     }
     // The previous lease holder may have posted rows from before this lease, whatever their attempt count says.
-    const since = office.heldSince();
+    const since = lease.heldSince();
     const claim = since === null ? "refused" : await store.claim([row.id, ...sending.alsoSent], clock.now() + claimMs);
     if (since === null || claim === "refused") {
       pace.giveBack(key);
@@ -101,22 +101,22 @@ export function makeSender(
     }
   }
 
-  async function failed(sending: Sending, error: unknown, key: PaceKey): Promise<void> {
+  async function failed(sending: OutgoingMessage, error: unknown, key: PaceKey): Promise<void> {
     const { row } = sending;
     if (error instanceof MessageOverLimit) return drop(sending, `over Slack's limits: ${error.message}`);
     const failure = failureOf(error);
     const count = (refusals.get(nameOf(row)) ?? 0) + (isOutage(failure) ? 0 : 1);
     if (count > 0) refusals.set(nameOf(row), count);
-    const next = await afterFailure(reached, row, { failure, refusals: count });
+    const next = await afterFailure(slackSession, row, { failure, refusals: count });
     if (next.kind === "drop") return drop(sending, next.reason);
     const now = clock.now();
     const isUnknown = failure.kind === "unknown";
     if (isUnknown) uncertain.add(nameOf(row));
     // What comes after it in the channel waits too: order is kept, unless it is this message alone that does not go.
-    const until = now + (isAboutAll(failure) ? next.inMs : Math.min(next.inMs, longestHoldMs));
+    const until = now + (isAboutAll(failure) ? next.inMs : Math.min(next.inMs, maxHoldMs));
     pace.hold(key, until);
     traffic.rest(row.to.channelId, until);
-    reached.log.warn("message not sent yet: retrying", {
+    slackSession.log.warn("message not sent yet: retrying", {
       row: row.id,
       channel: row.to.channelId,
       why: failureText(failure),
@@ -125,10 +125,10 @@ export function makeSender(
     await store.markLater(row, { dueAt: now + next.inMs, ...doubt });
   }
 
-  async function drop({ row, alsoSent }: Sending, reason: string): Promise<void> {
+  async function drop({ row, alsoSent }: OutgoingMessage, reason: string): Promise<void> {
     if ((await store.undelivered(row, reason)) === "retry")
       return store.markLater(row, { dueAt: clock.now() + backoff(row.attempts) });
-    reached.log.error("message dropped", { row: row.id, channel: row.to.channelId, why: reason });
+    slackSession.log.error("message dropped", { row: row.id, channel: row.to.channelId, why: reason });
     forget(row);
     for (const id of [row.id, ...alsoSent]) await store.markDropped(id, reason);
   }
@@ -139,8 +139,8 @@ export function makeSender(
   }
 
   async function begin(): Promise<readonly Promise<boolean>[]> {
-    if (office.heldSince() !== knownSince) known.forget();
-    knownSince = office.heldSince();
+    if (lease.heldSince() !== knownSince) known.forget();
+    knownSince = lease.heldSince();
     const now = clock.now();
     const rows = await store.due(now, rowsOfChannel, traffic.resting(now));
     return traffic.free(rows, now, (key) => known.has(key)).map((sending) => traffic.follow(sending.row, one(sending)));
@@ -164,7 +164,7 @@ function isAboutAll(failure: Failure): boolean {
 
 /** The thread's ts; undefined while its first message may still come; null outside threads, and where that message never will. */
 async function threadOf(
-  { known, store }: { readonly known: Known; readonly store: OutboxReads },
+  { known, store }: { readonly known: SentCache; readonly store: OutboxReads },
   row: OutboxRow,
   now: number,
 ): Promise<string | null | undefined> {
@@ -174,12 +174,12 @@ async function threadOf(
   const sent = await known.sent(thread.key);
   if (sent !== null) return sent.ts;
   const first = await store.unsent(thread.key);
-  if (first === "waiting" || (first === null && now - row.createdAt <= threadPatienceMs)) return undefined;
+  if (first === "waiting" || (first === null && now - row.createdAt <= threadWaitMs)) return undefined;
   // It may have been sent between the two reads.
   return (await known.sent(thread.key))?.ts ?? null;
 }
 
-async function paceKey(known: Known, row: OutboxRow): Promise<PaceKey> {
+async function paceKey(known: SentCache, row: OutboxRow): Promise<PaceKey> {
   if (row.living && row.to.ephemeralTo === undefined && (await known.sent(row.key)) !== null) return "update";
   return `post:${row.to.channelId}`;
 }

@@ -2,15 +2,15 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Attachment } from "../../../core/messages/message.ts";
 import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
-import type { Reached } from "../connect.ts";
+import type { SlackSession } from "../connect.ts";
 import { failureOf, failureText, isOutage } from "../failure.ts";
 import { shareFile, uploadOf } from "../files.ts";
 import { fileAsText } from "../render/file-as-text.ts";
 import { within } from "../within.ts";
-import type { Spot } from "./find-posted.ts";
+import type { PostLocation } from "./find-posted.ts";
 
 /** `after`: the message that the files belong to. */
-type FilesAt = Spot & { readonly after?: string };
+type FilesAt = PostLocation & { readonly after?: string };
 
 /** Slack has just taken the message. If uploads alone fail this often, something blocks them, such as a proxy. */
 const maxAttempts = 7;
@@ -19,7 +19,7 @@ const lastAttemptMs = 10_000;
 
 /** Names hold a digest or a version, so a repeated try shares nothing twice. Throws during an outage. */
 export async function shareMissing(
-  { reached, fileRefused }: { readonly reached: Reached } & Pick<OutboxListener, "fileRefused">,
+  { reached, fileRefused }: { readonly reached: SlackSession } & Pick<OutboxListener, "fileRefused">,
   row: OutboxRow,
   { files, place }: { readonly files: readonly Attachment[]; readonly place: FilesAt },
 ): Promise<void> {
@@ -46,7 +46,7 @@ export async function shareMissing(
   }
 }
 
-async function filesIn({ clients: { lookup } }: Reached, place: FilesAt): Promise<ReadonlySet<string>> {
+async function filesIn({ clients: { lookup } }: SlackSession, place: FilesAt): Promise<ReadonlySet<string>> {
   if (place.threadTs === null && place.after === undefined) return new Set();
   const replies =
     place.threadTs === null

@@ -10,11 +10,11 @@ import { formMemo } from "../render/memo.ts";
 import { refusalMessage } from "../render/refusal.ts";
 import { answerView, formView } from "../render/views.ts";
 import type { Trigger } from "./incoming.ts";
-import { forAsker, sayToAll, sayToAsker } from "./say.ts";
-import type { Talk } from "./talk.ts";
+import { renderForRequester, sayToAll, sayToRequester } from "./say.ts";
+import type { SlackContext } from "./context.ts";
 
 /** Never throws. A failure is logged, and the reply goes as a direct message where that is possible. */
-export async function answer(talk: Talk, reply: Reply, origin: Origin, trigger: Trigger): Promise<void> {
+export async function answer(talk: SlackContext, reply: Reply, origin: Origin, trigger: Trigger): Promise<void> {
   try {
     switch (reply.kind) {
       case "nothing":
@@ -22,9 +22,9 @@ export async function answer(talk: Talk, reply: Reply, origin: Origin, trigger: 
       case "message":
         return await (reply.audience === "channel"
           ? sayToAll(talk, reply.message, { origin, trigger })
-          : sayToAsker(talk, reply.message, { origin, trigger }));
+          : sayToRequester(talk, reply.message, { origin, trigger }));
       case "refusal":
-        return await sayToAsker(talk, refusalMessage(reply.refusal), { origin, trigger });
+        return await sayToRequester(talk, refusalMessage(reply.refusal), { origin, trigger });
       case "form":
         return await openForm(talk, reply.form, origin, trigger);
       default:
@@ -48,7 +48,7 @@ export function ackBody(reply: Reply): { readonly body: Record<string, unknown>;
   if (reply.kind !== "message" && reply.kind !== "refusal") return null;
   const message = reply.kind === "message" ? reply.message : refusalMessage(reply.refusal);
   const toAll = reply.kind === "message" && reply.audience === "channel";
-  const rest = forAsker(message);
+  const rest = renderForRequester(message);
   // The files of an acknowledgement go to the asker alone.
   if (toAll && rest.attachments.length > 0) return null;
   // response_type always: its default differs between acknowledgements, response_url and messages.
@@ -56,7 +56,7 @@ export function ackBody(reply: Reply): { readonly body: Record<string, unknown>;
 }
 
 async function openForm(
-  talk: Talk,
+  talk: SlackContext,
   form: Extract<Reply, { kind: "form" }>["form"],
   origin: Origin,
   trigger: Trigger,
@@ -78,11 +78,11 @@ async function openForm(
     ],
     attachments: [],
   };
-  await sayToAsker(talk, message, { origin, trigger });
+  await sayToRequester(talk, message, { origin, trigger });
 }
 
 /** True when Slack opened it. A trigger that is too old or was used is a false, and logged. */
-export async function openView(talk: Talk, view: ModalView, trigger: Trigger): Promise<boolean> {
+export async function openView(talk: SlackContext, view: ModalView, trigger: Trigger): Promise<boolean> {
   const wrong = checkView(view);
   if (wrong.length > 0) throw new Error(`modal over Slack's limits: ${wrong.join("; ")}`);
   try {
@@ -95,7 +95,7 @@ export async function openView(talk: Talk, view: ModalView, trigger: Trigger): P
 }
 
 /** A refusal after a click: as a modal where that is still possible, else as an ephemeral message. */
-export async function showRefusal(talk: Talk, refusal: Refusal, origin: Origin, trigger: Trigger): Promise<void> {
+export async function showRefusal(talk: SlackContext, refusal: Refusal, origin: Origin, trigger: Trigger): Promise<void> {
   const opened =
     trigger.triggerId !== "" && (await openView(talk, answerView("Not done", refusalMessage(refusal)), trigger));
   if (!opened) await answer(talk, { kind: "refusal", refusal }, origin, trigger);

@@ -7,9 +7,9 @@ import { previousPage, voteView } from "../render/vote-view.ts";
 import { within } from "../within.ts";
 import { answer, openView, showRefusal } from "./answer.ts";
 import { handleHome } from "./home-tab.ts";
-import { askInTime } from "./in-time.ts";
+import { askWithTimeout } from "./reply-timeout.ts";
 import type { Incoming } from "./incoming.ts";
-import type { Talk } from "./talk.ts";
+import type { SlackContext } from "./context.ts";
 import { turnBack } from "./turn-page.ts";
 
 type ButtonPress = Extract<Incoming, { kind: "button" }>;
@@ -17,15 +17,15 @@ type ButtonPress = Extract<Incoming, { kind: "button" }>;
 /** Slack lets a form be opened for three seconds after the click; some of it was already spent on the way. */
 const openMs = 2_500;
 
-export async function handleButton(talk: Talk, press: ButtonPress): Promise<void> {
+export async function handleButton(talk: SlackContext, press: ButtonPress): Promise<void> {
   if (press.action === "open-approve") return openVote(talk, press, "approve");
   if (press.action === "open-deny") return openVote(talk, press, "deny");
   if (press.action === previousPage) return turnBack(talk, press);
   const onHome = press.card.ts === "";
   const origin: Origin = onHome
     ? { ...press.origin, channelId: await directChannelOf(talk, press.origin.account.userId) }
-    : await placeOf(talk, press);
-  const reply = await askInTime(talk, { origin, trigger: press.trigger }, () =>
+    : await replyOrigin(talk, press);
+  const reply = await askWithTimeout(talk, { origin, trigger: press.trigger }, () =>
     talk.surface.press(origin, press.action, press.value, press.card),
   );
   if (!onHome) return answer(talk, reply, origin, press.trigger);
@@ -34,12 +34,12 @@ export async function handleButton(talk: Talk, press: ButtonPress): Promise<void
 }
 
 /** A card with replies names itself as its thread. In an incident's channel its answers still belong in the channel. */
-async function placeOf(talk: Talk, { origin, card }: ButtonPress): Promise<Origin> {
-  const isInRoom = origin.threadTs === card.ts && (await talk.surface.rooms?.isRoom(origin.channelId)) === true;
-  return isInRoom ? { ...origin, threadTs: null } : origin;
+async function replyOrigin(talk: SlackContext, { origin, card }: ButtonPress): Promise<Origin> {
+  const isIncidentChannel = origin.threadTs === card.ts && (await talk.surface.rooms?.isIncidentChannel(origin.channelId)) === true;
+  return isIncidentChannel ? { ...origin, threadTs: null } : origin;
 }
 
-async function openVote(talk: Talk, press: ButtonPress, choice: "approve" | "deny"): Promise<void> {
+async function openVote(talk: SlackContext, press: ButtonPress, choice: "approve" | "deny"): Promise<void> {
   const { origin, card, trigger } = press;
   const form = await within(
     talk.clock,
@@ -69,7 +69,7 @@ const tooLate = refuse(
 );
 
 /** On the Home tab there is no conversation to answer in: a modal shows the answer. */
-async function answerOnHome(talk: Talk, reply: Reply, origin: Origin, press: ButtonPress): Promise<void> {
+async function answerOnHome(talk: SlackContext, reply: Reply, origin: Origin, press: ButtonPress): Promise<void> {
   if (reply.kind === "refusal") return showRefusal(talk, reply.refusal, origin, press.trigger);
   if (reply.kind === "message" && press.trigger.triggerId !== "") {
     if (await openView(talk, answerView("Answer", reply.message), press.trigger)) return;

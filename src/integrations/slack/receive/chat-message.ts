@@ -1,7 +1,7 @@
 // Converts a Slack message from a person, an app or a webhook to plain text with secrets redacted.
 
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
-import type { ChatMessage } from "../../../core/ports/rooms.ts";
+import type { ChatMessage } from "../../../core/ports/incident-channels.ts";
 import { credentialKinds } from "../../../core/secrets/credentials.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { unescapeText } from "./decode-message.ts";

@@ -2,16 +2,16 @@
 import type { CommandInput } from "../../../core/ports/surface.ts";
 import { within } from "../within.ts";
 import { ackBody, answer } from "./answer.ts";
-import { sendFiles } from "./follow-files.ts";
-import { askInTime, tooMuch } from "./in-time.ts";
+import { sendFiles } from "./send-files.ts";
+import { askWithTimeout, overloadRefusal } from "./reply-timeout.ts";
 import type { Incoming } from "./incoming.ts";
-import type { Ack, Desk } from "./talk.ts";
+import type { Ack, InboundService } from "./context.ts";
 
 /** Slack waits three seconds for an acknowledgement. This limit keeps every acknowledgement within one. */
 const readyWithinMs = 700;
 
 export async function handleCommand(
-  desk: Desk,
+  desk: InboundService,
   incoming: Extract<Incoming, { kind: "command" }>,
   ack: Ack,
 ): Promise<void> {
@@ -35,10 +35,10 @@ export async function handleCommand(
   }
   await ack();
   const started = works.start("command", async () => {
-    const reply = early ?? (await askInTime(talk, incoming, () => ready ?? talk.surface.command(input)));
+    const reply = early ?? (await askWithTimeout(talk, incoming, () => ready ?? talk.surface.command(input)));
     await answer(talk, reply, origin, trigger);
   });
-  if (!started) await answer(talk, { kind: "refusal", refusal: tooMuch }, origin, trigger);
+  if (!started) await answer(talk, { kind: "refusal", refusal: overloadRefusal }, origin, trigger);
 }
 
 /** Returns the value if it arrives in this turn of the event loop, or null. Most do, and so need no timer. */

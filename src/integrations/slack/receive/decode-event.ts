@@ -3,13 +3,13 @@
 import type { Json } from "../../../core/json/json.ts";
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
-import type { Home } from "../home.ts";
+import type { SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
 import { decodeFile, fencedOf, splitFence, threadOf } from "./decode-message.ts";
 import type { Incoming } from "./incoming.ts";
 import { leafLetters } from "./letters.ts";
 
-export function decodeEvent(body: Json, home: Home): Incoming {
+export function decodeEvent(body: Json, home: SlackWorkspace): Incoming {
   const event = at(body, "event") ?? null;
   const type = textAt(event, "type");
   if (!isOurs(body, home)) return ignored("event of another workspace");
@@ -27,7 +27,7 @@ export function decodeEvent(body: Json, home: Home): Incoming {
 /**
  * In a channel shared within an organisation, `team_id` may be another workspace's, so `authorizations` is checked too.
  */
-export function isOurs(body: Json, home: Home): boolean {
+export function isOurs(body: Json, home: SlackWorkspace): boolean {
   if (textAt(body, "team_id") === home.teamId) return true;
   const heardBy = listAt(body, "authorizations").map((one) => textAt(one, "team_id"));
   return home.enterpriseId !== null && heardBy.includes(home.teamId);
@@ -37,7 +37,7 @@ export function isOurs(body: Json, home: Home): boolean {
 const prose = /^(?:note|follow-?up|incident(?!\s+report\s+save))\s/i;
 
 /** Only what a member of this workspace typed just now: no bots, no edits, no joins, no other subtype. */
-function decodeMessage(event: Json, home: Home): Incoming {
+function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
   const subtype = textAt(event, "subtype");
   const userId = textAt(event, "user");
   const channelId = textAt(event, "channel");
@@ -76,7 +76,7 @@ function decodeMessage(event: Json, home: Home): Incoming {
   };
 }
 
-export interface Said {
+export interface MessageContext {
   readonly threadTs: string | null;
   readonly isDirect: boolean;
   readonly botUserId: string;
@@ -88,7 +88,7 @@ export interface Said {
  */
 export function commandIn(
   text: string,
-  said: Said,
+  said: MessageContext,
 ): { readonly text: string; readonly surface: "mention" | "thread" } | null {
   const trimmed = text.trim();
   if (trimmed.startsWith("!") && said.threadTs !== null) return { text: trimmed.slice(1).trim(), surface: "thread" };
@@ -102,7 +102,7 @@ export function commandIn(
 }
 
 /** `!status` outside of a thread is a command only in an incident's channel. */
-export const needsRoom = ({ surface, threadTs }: Origin): boolean => surface === "thread" && threadTs === null;
+export const needsIncidentChannel = ({ surface, threadTs }: Origin): boolean => surface === "thread" && threadTs === null;
 
 function decodeHome(body: Json, event: Json): Incoming {
   if (textAt(event, "tab") !== "" && textAt(event, "tab") !== "home") return ignored("other tab");
@@ -112,7 +112,7 @@ function decodeHome(body: Json, event: Json): Incoming {
 }
 
 /** The bot's own updates also come back as `message_changed`. The editor or the new text tells them apart. */
-function decodeAltered(event: Json, home: Home, subtype: string): Incoming {
+function decodeAltered(event: Json, home: SlackWorkspace, subtype: string): Incoming {
   const before = at(event, "previous_message") ?? null;
   const after = at(event, "message") ?? null;
   const ours = textAt(before, "user") === home.botUserId || textAt(before, "bot_id") === home.botId;

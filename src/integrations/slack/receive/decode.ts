@@ -3,7 +3,7 @@
 import type { Json } from "../../../core/json/json.ts";
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { SlackAccount } from "../../../core/person.ts";
-import type { Home } from "../home.ts";
+import type { SlackWorkspace } from "../workspace.ts";
 import { actionOf } from "../render/controls.ts";
 import { chatMessage } from "./chat-message.ts";
 import { decodeEvent } from "./decode-event.ts";
@@ -17,7 +17,7 @@ export const shortcuts = {
   markMessage: "mark_message",
 } as const;
 
-export function decode(body: Json, home: Home): Incoming {
+export function decode(body: Json, home: SlackWorkspace): Incoming {
   const type = textAt(body, "type");
   if (textAt(body, "command") !== "") return decodeCommand(body, home);
   if (type === "event_callback") return decodeEdited(body, home) ?? decodeEvent(body, home);
@@ -55,7 +55,7 @@ const editableMs = 24 * 3_600_000;
  * original key, which prevents a second execution. Returns null for anything else, including link unfurls, which also
  * arrive as edits.
  */
-function decodeEdited(body: Json, home: Home): Incoming | null {
+function decodeEdited(body: Json, home: SlackWorkspace): Incoming | null {
   const event = at(body, "event") ?? null;
   const isChange = textAt(event, "subtype") === "message_changed";
   const message = (isChange ? at(event, "message") : event) ?? null;
@@ -77,7 +77,7 @@ export function deliveryOf(key: string): { readonly deliveryKey: string; readonl
   return { deliveryKey, isEdited: edit !== undefined };
 }
 
-function decodeCommand(body: Json, home: Home): Incoming {
+function decodeCommand(body: Json, home: SlackWorkspace): Incoming {
   const userId = textAt(body, "user_id");
   const channelId = textAt(body, "channel_id");
   const triggerId = textAt(body, "trigger_id");
@@ -96,7 +96,7 @@ function decodeCommand(body: Json, home: Home): Incoming {
   return { kind: "command", origin, command: textAt(body, "command"), text: textAt(body, "text"), trigger };
 }
 
-function decodeButton(body: Json, home: Home, trigger: Trigger): Incoming {
+function decodeButton(body: Json, home: SlackWorkspace, trigger: Trigger): Incoming {
   const userId = textAt(body, "user", "id");
   const pressed = at(body, "actions", 0);
   const action = actionOf(textAt(pressed, "action_id"));
@@ -144,7 +144,7 @@ function decodeSubmission(body: Json, userId: string, trigger: Trigger): Incomin
   };
 }
 
-function decodeMessageShortcut(body: Json, home: Home, trigger: Trigger): Incoming {
+function decodeMessageShortcut(body: Json, home: SlackWorkspace, trigger: Trigger): Incoming {
   const callbackId = textAt(body, "callback_id");
   const source = at(body, "message") ?? null;
   const channelId = textAt(body, "channel", "id");
@@ -172,7 +172,7 @@ function decodeMessageShortcut(body: Json, home: Home, trigger: Trigger): Incomi
   };
 }
 
-function decodeGlobalShortcut(body: Json, home: Home, trigger: Trigger): Incoming {
+function decodeGlobalShortcut(body: Json, home: SlackWorkspace, trigger: Trigger): Incoming {
   if (textAt(body, "callback_id") !== shortcuts.newRequest) return ignored("unknown shortcut");
   const userId = textAt(body, "user", "id");
   const deliveryKey = `shortcut:${userId}:${textAt(body, "action_ts") || trigger.triggerId}`;
@@ -193,7 +193,7 @@ function triggerOf(body: Json): Trigger {
   };
 }
 
-export function accountOf(userId: string, home: Home): SlackAccount {
+export function accountOf(userId: string, home: SlackWorkspace): SlackAccount {
   return { enterpriseId: home.enterpriseId, teamId: home.teamId, userId };
 }
 
@@ -209,7 +209,7 @@ interface Place {
  * decides whether they are a member here.
  * Source: docs.slack.dev/reference/interaction-payloads/block_actions-payload
  */
-function isForeign(homeOfPerson: string, { teamId, organisation }: Place, home: Home): boolean {
+function isForeign(homeOfPerson: string, { teamId, organisation }: Place, home: SlackWorkspace): boolean {
   if (homeOfPerson === home.teamId) return false;
   // The workspace may have joined the organisation since the start.
   const isOnGrid = home.enterpriseId !== null || (organisation !== "" && teamId === home.teamId);

@@ -1,7 +1,7 @@
 // Converts a submitted Slack form into the equivalent command.
 import type { FormMemo } from "../render/memo.ts";
 import { blockIds } from "../render/views.ts";
-import { asLine, quoted, whyNotExact } from "./form-value.ts";
+import { asLine, quoted, checkExactValue } from "./form-value.ts";
 import type { FileRef, Values } from "./incoming.ts";
 
 export type FormInput =
@@ -24,7 +24,7 @@ export function formInput(memo: FormMemo, values: Values): FormInput {
     }
     if (kind !== "manifest" && kind !== "same-manifest") {
       if (typed.trim() === "") continue;
-      const wrong = name.endsWith("=") ? whyNotExact(typed) : null;
+      const wrong = name.endsWith("=") ? checkExactValue(typed) : null;
       if (wrong !== null) return { kind: "errors", errors: { [name]: wrong } };
       words.push(name.endsWith("=") ? name + quoted(typed) : `--${name} ${quoted(asLine(typed))}`);
       continue;

@@ -1,4 +1,4 @@
-// Quotes a form's value as a command argument. It mirrors the parser in src/dispatch/parse/words.ts.
+// Quotes a form's value as a command argument. It mirrors the parser in src/dispatch/parse/tokens.ts.
 import { escapedText } from "../../../core/verbs/command-text.ts";
 
 /** Curly quotes count: a command's are made straight before its words are split. */
@@ -29,7 +29,7 @@ const changed: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Checks a value that another system gets, such as SQL. Returns why the parser would alter it, or null. */
-export function whyNotExact(text: string): string | null {
+export function checkExactValue(text: string): string | null {
   const found = changed.find(([pattern]) => pattern.test(text));
   if (found !== undefined) return found[1];
   return quoteFor(text) === undefined

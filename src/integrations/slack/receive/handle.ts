@@ -7,20 +7,20 @@ import { ackBody, answer } from "./answer.ts";
 import { handleButton } from "./button.ts";
 import { handleCommand } from "./command.ts";
 import { decode } from "./decode.ts";
-import { needsRoom } from "./decode-event.ts";
-import { decodeHeard } from "./decode-heard.ts";
+import { needsIncidentChannel } from "./decode-event.ts";
+import { decodeTimelineEvent } from "./decode-timeline-event.ts";
 import { handleHome } from "./home-tab.ts";
-import { tooMuch } from "./in-time.ts";
+import { overloadRefusal } from "./reply-timeout.ts";
 import type { Incoming, Trigger } from "./incoming.ts";
 import { handleAboutMessage, handleApplyMessage, handleMessage } from "./message.ts";
 import { openNewRequest } from "./new-request.ts";
 import { handleSubmission } from "./submission.ts";
-import type { Ack, Desk } from "./talk.ts";
+import type { Ack, InboundService } from "./context.ts";
 
 /** Handles one payload. It is always acknowledged, even if its type is unknown. */
-export async function handle(desk: Desk, body: Json, ack: Ack): Promise<void> {
+export async function handle(desk: InboundService, body: Json, ack: Ack): Promise<void> {
   const { talk } = desk;
-  hear(desk, body);
+  forwardTimelineEvent(desk, body);
   const incoming = decode(body, talk.home);
   if (incoming.kind === "ignored") {
     talk.log.debug("nothing to do for a payload", { because: incoming.because });
@@ -38,22 +38,22 @@ export async function handle(desk: Desk, body: Json, ack: Ack): Promise<void> {
       await ack();
       if (
         incoming.kind === "message" &&
-        needsRoom(incoming.origin) &&
-        !(await talk.surface.rooms?.isRoom(incoming.origin.channelId))
+        needsIncidentChannel(incoming.origin) &&
+        !(await talk.surface.rooms?.isIncidentChannel(incoming.origin.channelId))
       )
         return;
-      if (!desk.works.start(incoming.kind, () => later(desk, incoming))) {
+      if (!desk.works.start(incoming.kind, () => handleAfterAck(desk, incoming))) {
         talk.log.warn("too many requests at once: a payload was refused", { kind: incoming.kind });
-        if ("origin" in incoming) await answer(talk, { kind: "refusal", refusal: tooMuch }, ...whereTo(incoming));
+        if ("origin" in incoming) await answer(talk, { kind: "refusal", refusal: overloadRefusal }, ...whereTo(incoming));
       }
   }
 }
 
 /** Duplicate events are passed on too: the listener detects them, also across restarts. */
-function hear({ talk, works }: Desk, body: Json): void {
+function forwardTimelineEvent({ talk, works }: InboundService, body: Json): void {
   const { rooms } = talk.surface;
   if (rooms === undefined) return;
-  const event = decodeHeard(body, talk.home);
+  const event = decodeTimelineEvent(body, talk.home);
   if (event !== null && !works.start("event", () => rooms.heard(event)))
     talk.log.warn("too many requests at once: a payload was refused", { kind: event.kind });
 }
@@ -65,7 +65,7 @@ function whereTo(incoming: Extract<Later, { origin: Origin }>): readonly [Origin
   return [incoming.origin, "trigger" in incoming ? incoming.trigger : { triggerId: "", responseUrl: "" }];
 }
 
-async function later(desk: Desk, incoming: Later): Promise<void> {
+async function handleAfterAck(desk: InboundService, incoming: Later): Promise<void> {
   const { talk } = desk;
   switch (incoming.kind) {
     case "message":
@@ -98,7 +98,7 @@ function keyOf(incoming: Exclude<Incoming, { kind: "ignored" | "foreign" }>): st
   return "origin" in incoming ? incoming.origin.deliveryKey : incoming.deliveryKey;
 }
 
-async function refuseForeign(desk: Desk, incoming: Extract<Incoming, { kind: "foreign" }>, ack: Ack): Promise<void> {
+async function refuseForeign(desk: InboundService, incoming: Extract<Incoming, { kind: "foreign" }>, ack: Ack): Promise<void> {
   await ack();
   desk.talk.log.warn("refused a user of another workspace", { user: incoming.userId });
   if (incoming.trigger.responseUrl === "") return;

@@ -1,19 +1,19 @@
 // Publishes a person's App Home tab whenever they open it or press something on it.
 import { isRefusal } from "../../../core/refusal.ts";
 import { failureOf, failureText } from "../failure.ts";
-import { insist } from "../insist.ts";
-import { patienceOf } from "../post.ts";
+import { retrySlackCall } from "../retry.ts";
+import { retryOptionsOf } from "../post.ts";
 import { checkView } from "../render/check.ts";
 import { refusalMessage } from "../render/refusal.ts";
 import { homeView } from "../render/views.ts";
 import { within } from "../within.ts";
 import { accountOf } from "./decode.ts";
-import type { Talk } from "./talk.ts";
+import type { SlackContext } from "./context.ts";
 
 /** After this the view is out of date, and the person opens the tab again. */
 const publishMs = 30_000;
 
-export async function handleHome(talk: Talk, userId: string): Promise<void> {
+export async function handleHome(talk: SlackContext, userId: string): Promise<void> {
   const shown = await within(talk.clock, 10_000, talk.surface.home(accountOf(userId, talk.home)), () => null);
   if (shown === null) return talk.log.warn("the home tab was not ready in time", { user: userId });
   const view = homeView(isRefusal(shown) ? refusalMessage(shown) : shown);
@@ -21,7 +21,7 @@ export async function handleHome(talk: Talk, userId: string): Promise<void> {
   if (wrong.length > 0) throw new Error(`home tab over Slack's limits: ${wrong.join("; ")}`);
   try {
     // Publishing the same view twice is harmless.
-    await insist(patienceOf(talk, publishMs, "views.publish"), () =>
+    await retrySlackCall(retryOptionsOf(talk, publishMs, "views.publish"), () =>
       talk.clients.lookup.call("views.publish", { user_id: userId, view }),
     );
   } catch (error) {

@@ -1,5 +1,5 @@
 // The types of decoded Slack payloads. Anything else is `ignored`, with a reason.
-import type { ChatMessage } from "../../../core/ports/rooms.ts";
+import type { ChatMessage } from "../../../core/ports/incident-channels.ts";
 import type { CardOrigin, Origin } from "../../../core/ports/surface.ts";
 
 export interface FileRef {

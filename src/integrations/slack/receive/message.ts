@@ -5,22 +5,22 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { authorsOf, readFile } from "../files.ts";
 import { answer } from "./answer.ts";
 import { deliveryOf } from "./decode.ts";
-import { askInTime, inTime } from "./in-time.ts";
+import { askWithTimeout, withReplyTimeout } from "./reply-timeout.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
-import type { Talk } from "./talk.ts";
+import type { SlackContext } from "./context.ts";
 
 type Message = Extract<Incoming, { kind: "message" }>;
 
 const noTrigger = { triggerId: "", responseUrl: "" } as const;
 
-export async function handleMessage(talk: Talk, incoming: Message): Promise<void> {
+export async function handleMessage(talk: SlackContext, incoming: Message): Promise<void> {
   const { origin, files, message } = incoming;
   const { deliveryKey, isEdited } = deliveryOf(origin.deliveryKey);
   const { text, fenced } = commandOf(incoming);
   const document = await documentOf(talk, { text: fenced, files, authorUserId: origin.account.userId });
   if (isRefusal(document)) return answer(talk, { kind: "refusal", refusal: document }, origin, noTrigger);
   const ask = () => talk.surface.command({ origin: { ...origin, deliveryKey }, text, document, message });
-  const reply = await askInTime(talk, { origin, trigger: noTrigger }, ask);
+  const reply = await askWithTimeout(talk, { origin, trigger: noTrigger }, ask);
   // The command ran under the original message's key, so what it did before the edit is not repeated.
   const isTaken = isEdited && reply.kind === "nothing";
   await answer(talk, isTaken ? { kind: "refusal", refusal: takenBefore(reply.waiting) } : reply, origin, noTrigger);
@@ -47,7 +47,7 @@ function commandOf({ text, fenced }: Pick<Message, "text" | "fenced">): Pick<Mes
 
 /** "Apply this manifest": whoever wrote the message, and whoever wrote the file in it, are authors of it. */
 export async function handleApplyMessage(
-  talk: Talk,
+  talk: SlackContext,
   incoming: Extract<Incoming, { kind: "apply-message" }>,
 ): Promise<void> {
   const { origin, source, trigger } = incoming;
@@ -55,17 +55,17 @@ export async function handleApplyMessage(
   const document = found ?? nothingThere;
   if (isRefusal(document)) return answer(talk, { kind: "refusal", refusal: document }, origin, trigger);
   const input: CommandInput = { origin, text: "apply", document };
-  await answer(talk, await inTime(talk, talk.surface.command(input)), origin, trigger);
+  await answer(talk, await withReplyTimeout(talk, talk.surface.command(input)), origin, trigger);
 }
 
 export async function handleAboutMessage(
-  talk: Talk,
+  talk: SlackContext,
   incoming: Extract<Incoming, { kind: "about-message" }>,
 ): Promise<void> {
   const { origin, text, message, trigger } = incoming;
   await answer(
     talk,
-    await inTime(talk, talk.surface.command({ origin, text, document: null, message })),
+    await withReplyTimeout(talk, talk.surface.command({ origin, text, document: null, message })),
     origin,
     trigger,
   );
@@ -79,7 +79,7 @@ const nothingThere = refuse(
 
 /** The one manifest of a message: a file goes before text; several files are not guessed about. */
 async function documentOf(
-  talk: Talk,
+  talk: SlackContext,
   source: { readonly text: string | null; readonly files: readonly FileRef[]; readonly authorUserId: string },
 ): Promise<Document | null | Refusal> {
   const { text, files, authorUserId } = source;

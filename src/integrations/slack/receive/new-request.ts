@@ -2,8 +2,8 @@
 import { newRequestView } from "../render/views.ts";
 import { openView } from "./answer.ts";
 import type { Incoming } from "./incoming.ts";
-import type { Talk } from "./talk.ts";
+import type { SlackContext } from "./context.ts";
 
-export async function openNewRequest(talk: Talk, incoming: Extract<Incoming, { kind: "new-request" }>): Promise<void> {
+export async function openNewRequest(talk: SlackContext, incoming: Extract<Incoming, { kind: "new-request" }>): Promise<void> {
   await openView(talk, newRequestView(talk.command), incoming.trigger);
 }

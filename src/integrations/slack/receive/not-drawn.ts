@@ -1,20 +1,20 @@
 // Posts a notice that a plot could not be drawn, where the answer said that it would appear.
 import { type Attachment, message } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
-import type { FilePlace } from "../files.ts";
-import { passMessage } from "../gate.ts";
-import { directlyMs, postOnce } from "../post.ts";
-import { fit, messageRoom } from "../render/fit.ts";
-import type { Talk } from "./talk.ts";
+import type { FileDestination } from "../files.ts";
+import { sanitizeMessage } from "../sanitize.ts";
+import { directMessageRetryMs, postOnce } from "../post.ts";
+import { fit, messageBudget } from "../render/fit.ts";
+import type { SlackContext } from "./context.ts";
 
 export async function sayNotDrawn(
-  talk: Talk,
+  talk: SlackContext,
   { name, title }: Attachment,
-  place: FilePlace & Pick<Origin, "deliveryKey">,
+  place: FileDestination & Pick<Origin, "deliveryKey">,
 ): Promise<void> {
   const says = `The plot “${title}” could not be drawn.`;
   const next = "Send the command again. If it fails again, the bot's admin finds the reason in its log.";
   const said = message(says, [{ kind: "text", icon: "warn", text: [`${says} ${next}`] }]);
   const key = `answer:${place.deliveryKey}:${name}:not-drawn`;
-  await postOnce(talk, fit(passMessage(said), messageRoom), { ...place, key, forMs: directlyMs });
+  await postOnce(talk, fit(sanitizeMessage(said), messageBudget), { ...place, key, forMs: directMessageRetryMs });
 }

@@ -2,15 +2,15 @@
 import { code, type Message, type Span, type Text } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { failureOf, failureText } from "../failure.ts";
-import { passMessage } from "../gate.ts";
-import { insist } from "../insist.ts";
-import { directChannelOf, directlyMs, patienceOf, postOnce, sayArguments } from "../post.ts";
+import { sanitizeMessage } from "../sanitize.ts";
+import { retrySlackCall } from "../retry.ts";
+import { directChannelOf, directMessageRetryMs, retryOptionsOf, postOnce, sayArguments } from "../post.ts";
 import { checkBlocks } from "../render/check.ts";
-import { type Fitted, fit, messageRoom, privateRoom } from "../render/fit.ts";
+import { type Fitted, fit, messageBudget, privateBudget } from "../render/fit.ts";
 import { within } from "../within.ts";
-import { sendFiles, shareFiles } from "./follow-files.ts";
+import { sendFiles, shareFiles } from "./send-files.ts";
 import type { Trigger } from "./incoming.ts";
-import type { Talk } from "./talk.ts";
+import type { SlackContext } from "./context.ts";
 
 /** How long an ephemeral answer is retried before it goes as a direct message. */
 const hereMs = 10_000;
@@ -23,10 +23,10 @@ const fittedFor = new WeakMap<Message, Fitted>();
 /**
  * Sanitizes, fits and checks a private message. Safe to cache: messages are immutable, and all three steps are pure.
  */
-export function forAsker(message: Message): Fitted {
+export function renderForRequester(message: Message): Fitted {
   const kept = fittedFor.get(message);
   if (kept !== undefined) return kept;
-  const fitted = checked(fit(passMessage(message), privateRoom));
+  const fitted = checked(fit(sanitizeMessage(message), privateBudget));
   fittedFor.set(message, fitted);
   return fitted;
 }
@@ -40,36 +40,36 @@ export interface Question {
 type Said = Fitted | "not" | "unknown";
 
 /** Throws the last failure if every route failed. */
-export async function sayToAsker(talk: Talk, said: Message, question: Question): Promise<void> {
+export async function sayToRequester(talk: SlackContext, said: Message, question: Question): Promise<void> {
   const { origin } = question;
-  const message = hasPlot(said) ? withNote(said, ["The plot follows in ", await directly(talk, origin), "."]) : said;
+  const message = hasPlot(said) ? withNote(said, ["The plot follows in ", await directMessagesLink(talk, origin), "."]) : said;
   const byUrl = await sayByUrl(talk, message, question);
   if (typeof byUrl !== "string") return sendFiles(talk, byUrl, origin);
-  const here = await sayHere(talk, message, { ...question, mayBeSeen: byUrl === "unknown" });
+  const here = await sayEphemeral(talk, message, { ...question, mayBeSeen: byUrl === "unknown" });
   if (typeof here !== "string") return sendFiles(talk, here, origin);
   const mayBeSeen = byUrl === "unknown" || here === "unknown";
   await sendFiles(talk, await sayDirectly(talk, mayBeSeen ? saidAgain(message) : message, origin), origin);
 }
 
 /** Sends a short-lived notice with one attempt, since it must not arrive later or elsewhere. Never throws. */
-export async function sayInPassing(talk: Talk, message: Message, question: Question): Promise<void> {
+export async function sendTransientNotice(talk: SlackContext, message: Message, question: Question): Promise<void> {
   const { origin } = question;
   try {
     if ((await sayByUrl(talk, message, question)) !== "not" || origin.channelId === "") return;
-    await postEphemeral(talk, forAsker(message), origin);
+    await postEphemeral(talk, renderForRequester(message), origin);
   } catch (error) {
     talk.log.warn("could not say that an answer takes longer", { why: failureText(failureOf(error)) });
   }
 }
 
-function postEphemeral(talk: Talk, fitted: Fitted, origin: Origin): Promise<unknown> {
+function postEphemeral(talk: SlackContext, fitted: Fitted, origin: Origin): Promise<unknown> {
   const to = { channel: origin.channelId, user: origin.account.userId, ...threadOf(origin) };
   return talk.clients.outbox.call("chat.postEphemeral", { ...to, ...sayArguments(fitted) });
 }
 
-async function sayByUrl(talk: Talk, message: Message, { origin, trigger }: Question): Promise<Said> {
+async function sayByUrl(talk: SlackContext, message: Message, { origin, trigger }: Question): Promise<Said> {
   if (trigger.responseUrl === "") return "not";
-  const fitted = forAsker(message);
+  const fitted = renderForRequester(message);
   const { text, blocks } = fitted;
   const body = { response_type: "ephemeral", replace_original: false, text, blocks, ...threadOf(origin) };
   const responded = await talk.respond(trigger.responseUrl, body);
@@ -78,17 +78,17 @@ async function sayByUrl(talk: Talk, message: Message, { origin, trigger }: Quest
 }
 
 /** Sends an ephemeral message. Its delivery can't be checked, so a repeat says that it may be a duplicate. */
-async function sayHere(
-  talk: Talk,
+async function sayEphemeral(
+  talk: SlackContext,
   message: Message,
   { origin, mayBeSeen }: Question & { readonly mayBeSeen: boolean },
 ): Promise<Said> {
   if (origin.channelId === "") return "not";
   let isUnclear = false;
   try {
-    return await insist(patienceOf(talk, hereMs, "chat.postEphemeral"), async (mayHaveArrived) => {
+    return await retrySlackCall(retryOptionsOf(talk, hereMs, "chat.postEphemeral"), async (mayHaveArrived) => {
       isUnclear = mayHaveArrived;
-      const fitted = forAsker(mayBeSeen || mayHaveArrived ? saidAgain(message) : message);
+      const fitted = renderForRequester(mayBeSeen || mayHaveArrived ? saidAgain(message) : message);
       await postEphemeral(talk, fitted, origin);
       return fitted;
     });
@@ -99,19 +99,19 @@ async function sayHere(
   }
 }
 
-async function sayDirectly(talk: Talk, message: Message, { account, deliveryKey }: Origin): Promise<Fitted> {
+async function sayDirectly(talk: SlackContext, message: Message, { account, deliveryKey }: Origin): Promise<Fitted> {
   const channelId = await directChannelOf(talk, account.userId);
-  const fitted = forAsker(message);
-  await postOnce(talk, fitted, { channelId, threadTs: null, key: `answer:${deliveryKey}`, forMs: directlyMs });
+  const fitted = renderForRequester(message);
+  await postOnce(talk, fitted, { channelId, threadTs: null, key: `answer:${deliveryKey}`, forMs: directMessageRetryMs });
   return fitted;
 }
 
-export async function sayToAll(talk: Talk, message: Message, question: Question): Promise<void> {
+export async function sayToAll(talk: SlackContext, message: Message, question: Question): Promise<void> {
   const { channelId, threadTs, deliveryKey } = question.origin;
   // In an incident's channel everybody should see the plot without opening a thread.
-  const isInRoom = threadTs === null && hasPlot(message) && (await talk.surface.rooms?.isRoom(channelId)) === true;
+  const isInRoom = threadTs === null && hasPlot(message) && (await talk.surface.rooms?.isIncidentChannel(channelId)) === true;
   const toAll = hasPlot(message) && !isInRoom ? withNote(message, ["The plot follows in this thread."]) : message;
-  const fitted = checked(fit(passMessage(toAll), messageRoom));
+  const fitted = checked(fit(sanitizeMessage(toAll), messageBudget));
   let ts: string;
   try {
     ts = await postOnce(talk, fitted, { channelId, threadTs, key: `answer:${deliveryKey}`, forMs: forAllMs });
@@ -124,7 +124,7 @@ export async function sayToAll(talk: Talk, message: Message, question: Question)
             "Slack did not confirm that this was posted for everybody: check the conversation before you share it again.",
           ]
         : ["Only you see this. Slack did not post it for everybody: ", code(failureText(failure)), "."];
-    return sayToAsker(talk, withNote(message, why), question);
+    return sayToRequester(talk, withNote(message, why), question);
   }
   await shareFiles(talk, fitted, { channelId, threadTs: isInRoom ? null : (threadTs ?? ts), deliveryKey });
 }
@@ -132,7 +132,7 @@ export async function sayToAll(talk: Talk, message: Message, question: Question)
 const hasPlot = ({ attachments }: Message): boolean => attachments.some(({ picture }) => picture !== undefined);
 
 /** Links to the direct messages if their channel is known in time. The text must not wait for it. */
-async function directly(talk: Talk, { account }: Origin): Promise<Span> {
+async function directMessagesLink(talk: SlackContext, { account }: Origin): Promise<Span> {
   const text = "your direct messages";
   const asked = talk.directChannel(account.userId).catch(() => "");
   const channelId = await within(talk.clock, linkMs, asked, () => "");

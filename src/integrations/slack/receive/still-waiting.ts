@@ -8,7 +8,7 @@ import { within } from "../within.ts";
 /** With its way to Slack, the line is there within a second of the command. */
 const quietMs = 700;
 /** The minimum wait before a source is called slow, even if it was asked late. */
-const leastMs = 200;
+const minMs = 200;
 /** The answer waits this long for the line, so that it appears below it. */
 const orderMs = 300;
 
@@ -27,7 +27,7 @@ export async function namingSlowSources<T>(
   const onWait: OnWait = (source) => {
     const wait = new AbortController();
     open.set(wait, source);
-    void clock.wait(Math.max(leastMs, dueAt - clock.now()), wait.signal).then(() => {
+    void clock.wait(Math.max(minMs, dueAt - clock.now()), wait.signal).then(() => {
       if (open.has(wait) && !isOver) said ??= say(lineOf(new Set(open.values())));
     });
     return () => {

@@ -4,7 +4,7 @@ import { message } from "../../../core/messages/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { authorsOf, readFile } from "../files.ts";
-import { pass } from "../gate.ts";
+import { sanitizeText } from "../sanitize.ts";
 import { shorten } from "../render/controls.ts";
 import { formMemo, readFormMemo, readVoteMemo } from "../render/memo.ts";
 import { answerView, blockIds, callbacks, formView, refusalView } from "../render/views.ts";
@@ -12,9 +12,9 @@ import { within } from "../within.ts";
 import { answer } from "./answer.ts";
 import { accountOf } from "./decode.ts";
 import { type FormInput, formInput } from "./form-input.ts";
-import { inTime, tooMuch } from "./in-time.ts";
+import { withReplyTimeout, overloadRefusal } from "./reply-timeout.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
-import type { Ack, Desk, Talk } from "./talk.ts";
+import type { Ack, InboundService, SlackContext } from "./context.ts";
 import { turnForward } from "./turn-page.ts";
 import { ackMs, inProgressView, show } from "./update-view.ts";
 
@@ -31,7 +31,7 @@ interface Outcome {
 }
 
 /** Resolves with the acknowledgement. The submission is one task, so one that is refused for overload has not begun. */
-export async function handleSubmission({ talk, works }: Desk, incoming: Submission, ack: Ack): Promise<void> {
+export async function handleSubmission({ talk, works }: InboundService, incoming: Submission, ack: Ack): Promise<void> {
   const acknowledged = Promise.withResolvers<void>();
   const started = works.start("submission", () =>
     submit(talk, incoming, async (response) => {
@@ -39,11 +39,11 @@ export async function handleSubmission({ talk, works }: Desk, incoming: Submissi
       acknowledged.resolve();
     }).finally(acknowledged.resolve),
   );
-  if (!started) return ack({ response_action: "update", view: refusalView(tooMuch) });
+  if (!started) return ack({ response_action: "update", view: refusalView(overloadRefusal) });
   return acknowledged.promise;
 }
 
-async function submit(talk: Talk, incoming: Submission, ack: Ack): Promise<void> {
+async function submit(talk: SlackContext, incoming: Submission, ack: Ack): Promise<void> {
   if (incoming.callbackId === callbacks.votePage) return turnForward(talk, incoming, ack);
   const begun = begin(talk, incoming);
   if (begun === null) return ack();
@@ -60,7 +60,7 @@ async function submit(talk: Talk, incoming: Submission, ack: Ack): Promise<void>
     return;
   }
   await ack({ response_action: "update", view: inProgressView() });
-  const late = await inTime(talk, reply);
+  const late = await withReplyTimeout(talk, reply);
   const view = viewFor(late, titleOf(incoming), next);
   const isShown = await show(talk, incoming.viewId, view ?? answerView("Taken", taken));
   // What the form can't show is said as other answers are, also where it was closed meanwhile.
@@ -90,7 +90,7 @@ function ackFor(reply: Reply, fieldOf: Outcome["fieldOf"], title: string): Recor
 }
 
 function begin(
-  talk: Talk,
+  talk: SlackContext,
   incoming: Submission,
 ): Outcome | { readonly errors: Readonly<Record<string, string>> } | null {
   switch (incoming.callbackId) {
@@ -105,7 +105,7 @@ function begin(
   }
 }
 
-function beginVote(talk: Talk, incoming: Submission): Outcome {
+function beginVote(talk: SlackContext, incoming: Submission): Outcome {
   const memo = readVoteMemo(incoming.metadata);
   const origin = originOf(talk, incoming, memo);
   const fieldOf = (refusal: Refusal) =>
@@ -121,7 +121,7 @@ function beginVote(talk: Talk, incoming: Submission): Outcome {
 const forged = refuse("forged-vote", "This form was not created by the bot.", "Use the buttons on the request's card.");
 
 function beginForm(
-  talk: Talk,
+  talk: SlackContext,
   incoming: Submission,
 ): Outcome | { readonly errors: Readonly<Record<string, string>> } | null {
   const memo = readFormMemo(incoming.metadata);
@@ -150,7 +150,7 @@ function nextForm(form: Form, { origin, manifest }: Outcome): ModalView {
 }
 
 async function documentOf(
-  talk: Talk,
+  talk: SlackContext,
   input: Exclude<FormInput, { kind: "errors" }>,
   userId: string,
 ): Promise<Document | null | Refusal> {
@@ -160,7 +160,7 @@ async function documentOf(
 }
 
 function beginNewRequest(
-  talk: Talk,
+  talk: SlackContext,
   incoming: Submission,
 ): Outcome | { readonly errors: Readonly<Record<string, string>> } {
   const typed = (incoming.values.get(blockIds.command)?.text ?? "").trim();
@@ -172,7 +172,7 @@ function beginNewRequest(
 }
 
 function originOf(
-  talk: Talk,
+  talk: SlackContext,
   incoming: Submission,
   place: { readonly channelId: string; readonly threadTs: string | null } | null,
 ): Origin {
@@ -185,6 +185,6 @@ function originOf(
   };
 }
 
-const errorText = (refusal: Refusal): string => shorten(pass(`${refusal.message} ${refusal.hint}`.trim()), 1_000);
+const errorText = (refusal: Refusal): string => shorten(sanitizeText(`${refusal.message} ${refusal.hint}`.trim()), 1_000);
 
 const taken = message("Taken", [{ kind: "text", icon: "ok", text: ["Done. The answer is in the channel."] }]);

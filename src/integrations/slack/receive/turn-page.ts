@@ -8,11 +8,11 @@ import { voteView } from "../render/vote-view.ts";
 import { within } from "../within.ts";
 import { accountOf } from "./decode.ts";
 import type { Incoming } from "./incoming.ts";
-import type { Ack, Talk } from "./talk.ts";
+import type { Ack, SlackContext } from "./context.ts";
 import { ackMs, inProgressView, show } from "./update-view.ts";
 
 export async function turnForward(
-  talk: Talk,
+  talk: SlackContext,
   { userId, metadata, deliveryKey, viewId }: Extract<Incoming, { kind: "submission" }>,
   ack: Ack,
 ): Promise<void> {
@@ -22,7 +22,7 @@ export async function turnForward(
   if (early === null) await show(talk, viewId, await view);
 }
 
-export async function turnBack(talk: Talk, { origin, view }: Extract<Incoming, { kind: "button" }>): Promise<void> {
+export async function turnBack(talk: SlackContext, { origin, view }: Extract<Incoming, { kind: "button" }>): Promise<void> {
   if (view === undefined) return;
   const turn = { userId: origin.account.userId, metadata: view.metadata, deliveryKey: origin.deliveryKey };
   await show(talk, view.id, await pageView(talk, turn, -1));
@@ -34,7 +34,7 @@ interface Turn {
   readonly deliveryKey: string;
 }
 
-async function pageView(talk: Talk, { userId, metadata, deliveryKey }: Turn, by: 1 | -1): Promise<ModalView> {
+async function pageView(talk: SlackContext, { userId, metadata, deliveryKey }: Turn, by: 1 | -1): Promise<ModalView> {
   const memo = readVoteMemo(metadata);
   if (memo?.cardTs === undefined)
     return refusalView(refuse("forged-vote", "This form has no pages.", "Use the buttons on the request's card."));

@@ -2,10 +2,10 @@
 import type { ModalView } from "@slack/types";
 import { message } from "../../../core/messages/message.ts";
 import { failureOf, failureText } from "../failure.ts";
-import { insist } from "../insist.ts";
-import { patienceOf } from "../post.ts";
+import { retrySlackCall } from "../retry.ts";
+import { retryOptionsOf } from "../post.ts";
 import { answerView } from "../render/views.ts";
-import type { Talk } from "./talk.ts";
+import type { SlackContext } from "./context.ts";
 
 /** Well within Slack's three seconds, so that the person quickly sees that a slow submission was received. */
 export const ackMs = 700;
@@ -19,9 +19,9 @@ export function inProgressView(): ModalView {
 const showMs = 10_000;
 
 /** Returns true if Slack accepted the view. Sending the same view twice is harmless. */
-export async function show(talk: Talk, viewId: string, view: ModalView): Promise<boolean> {
+export async function show(talk: SlackContext, viewId: string, view: ModalView): Promise<boolean> {
   try {
-    await insist(patienceOf(talk, showMs, "views.update"), () =>
+    await retrySlackCall(retryOptionsOf(talk, showMs, "views.update"), () =>
       talk.clients.urgent.call("views.update", { view_id: viewId, view }),
     );
     return true;

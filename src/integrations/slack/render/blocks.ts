@@ -4,13 +4,13 @@ import type { Part, Piece } from "../../../core/messages/message.ts";
 import { buttonBlocks, menuBlocks } from "./controls.ts";
 import { icons } from "./icons.ts";
 import { limits } from "./limits.ts";
-import { mostRows, withRows } from "./list.ts";
+import { maxListRows, withRows } from "./list.ts";
 import { progressBar } from "./progress.ts";
 import { fitsTableBlock, tableBlock, tableText } from "./table.ts";
 import { contextElements, richText } from "./text.ts";
 import { visibleLine } from "./visible.ts";
 
-export type Place = "message" | "modal" | "home";
+export type BlockContainer = "message" | "modal" | "home";
 
 /** A part is either text that flows into the rich text around it, or blocks of its own. */
 type Rendered =
@@ -18,7 +18,7 @@ type Rendered =
   | { readonly kind: "blocks"; readonly blocks: readonly KnownBlock[] };
 
 /** Pure. Keeps the limits within one part; `fit` handles the size of the whole message. */
-export function renderParts(parts: readonly Part[], place: Place): KnownBlock[] {
+export function renderParts(parts: readonly Part[], place: BlockContainer): KnownBlock[] {
   const blocks: KnownBlock[] = [];
   let flow: RichTextBlockElement[] = [];
   let tables = place === "message" ? 1 : 0;
@@ -26,7 +26,7 @@ export function renderParts(parts: readonly Part[], place: Place): KnownBlock[] 
     if (flow.length > 0) blocks.push({ type: "rich_text", elements: flow } satisfies RichTextBlock);
     flow = [];
   };
-  for (const [index, part] of withRows(parts, mostRows).entries()) {
+  for (const [index, part] of withRows(parts, maxListRows).entries()) {
     // Slack takes one table block a message (only_one_table_allowed).
     const asBlock = part.kind === "table" && tables > 0 && fitsTableBlock(part);
     if (asBlock) tables -= 1;

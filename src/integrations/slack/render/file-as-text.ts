@@ -1,9 +1,9 @@
 // Splits the text of a file into messages, for when Slack rejects the file.
 import { type Attachment, type Message, message } from "../../../core/messages/message.ts";
-import { fit, messageRoom } from "./fit.ts";
+import { fit, messageBudget } from "./fit.ts";
 
 /** Slack takes one message a second and channel; more than this many nobody reads there. */
-const partsMost = 20;
+const maxParts = 20;
 const partChars = 8_000;
 
 /** The first message says what happened; `why` is Slack's code. */
@@ -26,7 +26,7 @@ export function fileAsText(file: Attachment, why: string): readonly Message[] {
 export function inParts(text: string): { readonly parts: readonly string[]; readonly rest: number } {
   const parts: string[] = [];
   let from = 0;
-  while (from < text.length && parts.length < partsMost) {
+  while (from < text.length && parts.length < maxParts) {
     const end = endOfPart(text, from);
     parts.push(text.slice(from, end).replace(/\n$/, ""));
     from = end;
@@ -47,5 +47,5 @@ function endOfPart(text: string, from: number): number {
 }
 
 function fitsWhole(text: string): boolean {
-  return fit(message("part", [{ kind: "code", text }]), messageRoom).attachments.length === 0;
+  return fit(message("part", [{ kind: "code", text }]), messageBudget).attachments.length === 0;
 }

@@ -4,7 +4,7 @@ import type { Attachment } from "../../../core/messages/message.ts";
 import { renderParts } from "./blocks.ts";
 import { limits } from "./limits.ts";
 import { sizeOf } from "./size.ts";
-import { viewRoom } from "./views.ts";
+import { viewBudget } from "./views.ts";
 
 type Page = readonly KnownBlock[];
 
@@ -15,7 +15,7 @@ export function filePages(first: Page, files: readonly Attachment[]): readonly P
     ...chunksOf(text).flatMap((chunk) => renderParts([{ kind: "code", text: chunk }], "modal")),
   ]);
   const all = [...first, ...blocks];
-  return all.length <= viewRoom.blocks && sizeOf(all) <= viewRoom.bytes ? [all] : [first, ...inPages(blocks)];
+  return all.length <= viewBudget.blocks && sizeOf(all) <= viewBudget.bytes ? [all] : [first, ...inPages(blocks)];
 }
 
 function inPages(blocks: Page): readonly Page[] {
@@ -24,7 +24,7 @@ function inPages(blocks: Page): readonly Page[] {
   for (const block of blocks) {
     const size = sizeOf([block]);
     const last = pages.at(-1);
-    const fits = last !== undefined && last.length < viewRoom.blocks && bytes + size <= viewRoom.bytes;
+    const fits = last !== undefined && last.length < viewBudget.blocks && bytes + size <= viewBudget.bytes;
     if (fits) last.push(block);
     else pages.push([block]);
     bytes = fits ? bytes + size : size;

@@ -1,10 +1,10 @@
 // Fits a message into Slack's limits by moving large parts into files. Risk facts and buttons always stay.
 import type { KnownBlock } from "@slack/types";
 import type { Attachment, Message, Part } from "../../../core/messages/message.ts";
-import { type Place, renderParts } from "./blocks.ts";
+import { type BlockContainer, renderParts } from "./blocks.ts";
 import { fallbackText } from "./fallback.ts";
 import { limits } from "./limits.ts";
-import { countRows, mostRows, withRows } from "./list.ts";
+import { countRows, maxListRows, withRows } from "./list.ts";
 import { canMove, type MovedTo, moved, partText } from "./move.ts";
 import { sizeOf } from "./size.ts";
 
@@ -17,15 +17,15 @@ export interface Fitted {
   readonly whole: boolean;
 }
 
-export interface Room {
-  readonly place: Place;
+export interface RenderBudget {
+  readonly place: BlockContainer;
   /** Where readers find the files. */
   readonly files: MovedTo;
   readonly blocks: number;
   readonly bytes: number;
 }
 
-export const messageRoom: Room = {
+export const messageBudget: RenderBudget = {
   place: "message",
   files: "thread",
   blocks: limits.blocksPerMessage,
@@ -33,27 +33,27 @@ export const messageRoom: Room = {
 };
 
 /** An answer that only the asker sees cannot hold files: they are sent to the asker directly. */
-export const privateRoom: Room = { ...messageRoom, files: "direct" };
+export const privateBudget: RenderBudget = { ...messageBudget, files: "direct" };
 
 /** Pure: the same message always gives the same blocks and the same files. */
-export function fit(message: Message, room: Room): Fitted {
-  for (let rows = Math.min(countRows(message.parts), mostRows); rows > 0; rows -= 1) {
-    const blocks = renderParts(withRows(message.parts, rows), room.place);
-    if (fitsIn(blocks, room))
+export function fit(message: Message, budget: RenderBudget): Fitted {
+  for (let rows = Math.min(countRows(message.parts), maxListRows); rows > 0; rows -= 1) {
+    const blocks = renderParts(withRows(message.parts, rows), budget.place);
+    if (fitsIn(blocks, budget))
       return { text: fallbackText(message.summary), blocks, attachments: message.attachments, whole: true };
   }
-  return fitParts({ ...message, parts: withRows(message.parts, 1) }, room);
+  return fitParts({ ...message, parts: withRows(message.parts, 1) }, budget);
 }
 
-function fitParts(message: Message, room: Room): Fitted {
+function fitParts(message: Message, budget: RenderBudget): Fitted {
   const shown = message.parts.map((part) => ({ part, step: 0 }));
   for (;;) {
-    const laid = shown.map(({ part, step }, index) => moved(part, index, { step, files: room.files }));
+    const laid = shown.map(({ part, step }, index) => moved(part, index, { step, files: budget.files }));
     const blocks = renderParts(
       laid.flatMap(({ parts }) => parts),
-      room.place,
+      budget.place,
     );
-    if (fitsIn(blocks, room)) {
+    if (fitsIn(blocks, budget)) {
       const files = laid.flatMap(({ file }) => (file === null ? [] : [file]));
       return {
         text: fallbackText(message.summary),
@@ -63,13 +63,13 @@ function fitParts(message: Message, room: Room): Fitted {
       };
     }
     const largest = largestMovable(shown, laid);
-    if (largest === null) return lastResort(message, room);
+    if (largest === null) return lastResort(message, budget);
     largest.step += 1;
   }
 }
 
-function fitsIn(blocks: readonly KnownBlock[], room: Room): boolean {
-  return blocks.length <= room.blocks && sizeOf(blocks) <= room.bytes;
+function fitsIn(blocks: readonly KnownBlock[], budget: RenderBudget): boolean {
+  return blocks.length <= budget.blocks && sizeOf(blocks) <= budget.bytes;
 }
 
 interface Shown {
@@ -93,7 +93,7 @@ function largestMovable(shown: readonly Shown[], laid: readonly { readonly parts
 }
 
 /** For more risk facts and fields than Slack can show: keeps the first, puts all in a file, and disables approving. */
-function lastResort(message: Message, room: Room): Fitted {
+function lastResort(message: Message, budget: RenderBudget): Fitted {
   const file: Attachment = {
     name: "whole-message.txt",
     title: "The whole message",
@@ -111,14 +111,14 @@ function lastResort(message: Message, room: Room): Fitted {
     .filter((part) => part.kind !== "line" && !canMove(part));
   for (let count = must.length; count >= 0; count -= 1) {
     const buttons = must.slice(count).filter((part) => part.kind === "buttons");
-    const blocks = renderParts([...must.slice(0, count), notice, ...buttons.slice(0, 3)], room.place);
-    if (fitsIn(blocks, room)) {
+    const blocks = renderParts([...must.slice(0, count), notice, ...buttons.slice(0, 3)], budget.place);
+    if (fitsIn(blocks, budget)) {
       const attachments = [...message.attachments, file];
       return { text: fallbackText(message.summary), blocks, attachments, whole: false };
     }
   }
   const attachments = [...message.attachments, file];
-  return { text: fallbackText(message.summary), blocks: renderParts([notice], room.place), attachments, whole: false };
+  return { text: fallbackText(message.summary), blocks: renderParts([notice], budget.place), attachments, whole: false };
 }
 
 function withoutApproval(part: Part): Part {

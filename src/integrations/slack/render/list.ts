@@ -4,15 +4,15 @@ import type { List, Part, Piece } from "../../../core/messages/message.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 
 /** More than this nobody reads on a phone. */
-export const mostRows = 20;
+export const maxListRows = 20;
 
 export function countRows(parts: readonly Part[]): number {
   return parts.reduce((sum, part) => sum + (part.kind === "list" ? part.rows.length : 0), 0);
 }
 
 /** The first so many rows of all lists together: what stands first in a message matters most. */
-export function withRows(parts: readonly Part[], most: number): readonly Piece[] {
-  let left = most;
+export function withRows(parts: readonly Part[], maxRows: number): readonly Piece[] {
+  let left = maxRows;
   return parts.flatMap((part): readonly Piece[] => {
     if (part.kind !== "list") return [part];
     const shown = part.rows.slice(0, left);

@@ -3,9 +3,9 @@ import type { ContextBlock, HomeView, InputBlock, KnownBlock, ModalView } from "
 import type { Message } from "../../../core/messages/message.ts";
 import type { Form, FormField } from "../../../core/ports/surface.ts";
 import type { Refusal } from "../../../core/refusal.ts";
-import { passMessage } from "../gate.ts";
+import { sanitizeMessage } from "../sanitize.ts";
 import { shorten } from "./controls.ts";
-import { fit, type Room } from "./fit.ts";
+import { fit, type RenderBudget } from "./fit.ts";
 import { limits } from "./limits.ts";
 import type { FormMemo } from "./memo.ts";
 import { writeMemo } from "./memo.ts";
@@ -27,7 +27,7 @@ export const blockIds = {
 } as const;
 
 /** The space for a body above the fields. Slack's own limit for a view is far above what people read. */
-export const viewRoom: Room = { place: "modal", files: "request", blocks: limits.blocksPerView - 30, bytes: 60_000 };
+export const viewBudget: RenderBudget = { place: "modal", files: "request", blocks: limits.blocksPerView - 30, bytes: 60_000 };
 
 /** Longer text is hard to edit in a field of one line. */
 const oneLineChars = 80;
@@ -37,7 +37,7 @@ export const plain = (text: string, max: number) => ({
   text: shorten(visibleLine(text), max) || " ",
   emoji: false,
 });
-const body = (message: Message): KnownBlock[] => [...fit(passMessage(message), viewRoom).blocks];
+const body = (message: Message): KnownBlock[] => [...fit(sanitizeMessage(message), viewBudget).blocks];
 
 /** A verb's form. A manifest may be typed or added as a file, since Slack's text fields end at 3,000 characters. */
 export function formView(form: Form, memo: FormMemo): ModalView {
@@ -178,6 +178,6 @@ export function refusalView(refusal: Refusal): ModalView {
 export function homeView(message: Message): HomeView {
   return {
     type: "home",
-    blocks: [...fit(passMessage(message), { ...viewRoom, place: "home", blocks: limits.blocksPerView }).blocks],
+    blocks: [...fit(sanitizeMessage(message), { ...viewBudget, place: "home", blocks: limits.blocksPerView }).blocks],
   };
 }

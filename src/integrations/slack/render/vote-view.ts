@@ -2,20 +2,20 @@
 // Where Slack refuses files it holds the whole diff, and only its last page takes the vote.
 import type { InputBlock, KnownBlock, ModalView } from "@slack/types";
 import type { VoteForm } from "../../../core/ports/surface.ts";
-import { pass, passMessage } from "../gate.ts";
+import { sanitizeText, sanitizeMessage } from "../sanitize.ts";
 import { actionId } from "./controls.ts";
 import { filePages } from "./file-pages.ts";
 import { fit } from "./fit.ts";
 import { limits } from "./limits.ts";
 import { type VoteMemo, writeMemo } from "./memo.ts";
-import { blockIds, callbacks, plain, viewRoom } from "./views.ts";
+import { blockIds, callbacks, plain, viewBudget } from "./views.ts";
 
 export const previousPage = "previous-page";
 
 /** Shows the stored request. Submitting the last page is the vote; submitting another one turns the page. */
 export function voteView(form: VoteForm, memo: VoteMemo): ModalView {
   const verb = form.choice === "approve" ? "Approve" : "Deny";
-  const shown = fit(passMessage(form.body), form.showsFiles === true ? { ...viewRoom, files: "form" } : viewRoom);
+  const shown = fit(sanitizeMessage(form.body), form.showsFiles === true ? { ...viewBudget, files: "form" } : viewBudget);
   const view = {
     type: "modal",
     callback_id: callbacks.vote,
@@ -58,7 +58,7 @@ function reasonBlock(form: VoteForm): InputBlock {
     block_id: blockIds.reason,
     optional: form.reason === "optional",
     label: plain("Reason", limits.inputLabel),
-    ...(form.reasonHint === "" ? {} : { hint: plain(pass(form.reasonHint), limits.inputLabel) }),
+    ...(form.reasonHint === "" ? {} : { hint: plain(sanitizeText(form.reasonHint), limits.inputLabel) }),
     element: { type: "plain_text_input", action_id: "text", multiline: true, max_length: limits.inputChars },
   };
 }

@@ -1,8 +1,8 @@
 // Azure Resource Manager client for one data factory: builds its paths and lists its pipeline and activity runs.
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
-import type { JsonAsk } from "../../../integrations/https/json.ts";
+import type { JsonRequest } from "../../../integrations/https/json.ts";
 import type { Call } from "../../operator.ts";
-import { allOf } from "../common/pages.ts";
+import { readAllPages } from "../common/pages.ts";
 import type { Ask, Reply } from "../common/platform.ts";
 
 export const title = "Azure Data Factory";
@@ -17,9 +17,9 @@ export interface Azure {
 
 export interface Factory {
   /** `path` is below the factory. */
-  ask(ask: JsonAsk): Promise<Reply>;
+  ask(ask: JsonRequest): Promise<Reply>;
   /** Lists everything that changed since the call's first attempt. */
-  list(what: string, path: string, filter: JsonObject): ReturnType<typeof allOf>;
+  list(what: string, path: string, filter: JsonObject): ReturnType<typeof readAllPages>;
   pageOf(runId: string): string;
 }
 
@@ -32,7 +32,7 @@ export const runPath = (runId: string) => `/pipelineruns/${encodeURIComponent(ru
 export function factoryOf(azure: Azure, place: JsonObject, { signal, startedAt }: Call): Factory {
   const [group, name] = ["resourceGroupName", "factoryName"].map((key) => encodeURIComponent(textAt(place, key)));
   const id = `/subscriptions/${azure.subscription}/resourceGroups/${group}/providers/Microsoft.DataFactory/factories/${name}`;
-  const ask = (asked: JsonAsk) =>
+  const ask = (asked: JsonRequest) =>
     azure.ask({ ...asked, signal, path: id + asked.path, query: { "api-version": "2018-06-01", ...asked.query } });
   return {
     ask,
@@ -44,7 +44,7 @@ export function factoryOf(azure: Azure, place: JsonObject, { signal, startedAt }
       };
       const page = (token: string) =>
         ask({ method: "POST", isRead: true, path, body: token === "" ? body : { ...body, continuationToken: token } });
-      return allOf({ what, list: "value", next: "continuationToken", page });
+      return readAllPages({ what, list: "value", next: "continuationToken", page });
     },
     pageOf: (runId) => `${azure.studio}/monitoring${runPath(runId)}?factory=${id}`,
   };

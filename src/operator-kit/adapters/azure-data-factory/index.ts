@@ -3,9 +3,9 @@ import { textAt } from "../../../core/json/json.ts";
 import { clientCredentials } from "../common/client-credentials.ts";
 import { defineAdapter } from "../common/define.ts";
 import { askOf } from "../common/platform.ts";
-import { type Named, needed, networkOf, originOf } from "../common/variables.ts";
+import { type ReadVariable, requiredVariable, networkOf, originOf } from "../common/variables.ts";
 import { type Azure, factoryOf, guid, runPath, title } from "./factory.ts";
-import { look } from "./look.ts";
+import { readStatus } from "./status.ts";
 import { specSchema } from "./spec.ts";
 import { start } from "./start.ts";
 
@@ -27,7 +27,7 @@ export const azureDataFactory = defineAdapter({
     const azure = azureOf(named, now);
     return {
       start: (spec, call) => start(factoryOf(azure, spec, call), spec, call),
-      look: (handle, call) => look(factoryOf(azure, handle, call), handle),
+      look: (handle, call) => readStatus(factoryOf(azure, handle, call), handle),
       cancel: (handle, call) =>
         factoryOf(azure, handle, call).ask({
           method: "POST",
@@ -39,11 +39,11 @@ export const azureDataFactory = defineAdapter({
   },
 });
 
-function azureOf(named: Named, now: () => number): Azure {
-  const tenant = needed(named, "AZURE_TENANT_ID", "the id or domain of the tenant", /^[a-z0-9][a-z0-9.-]*$/i);
-  const id = needed(named, "AZURE_CLIENT_ID", "the application id of the service principal");
-  const secret = needed(named, "AZURE_CLIENT_SECRET", "the value of its client secret");
-  const subscription = needed(named, "AZURE_SUBSCRIPTION_ID", "the id of the subscription, a GUID", guid);
+function azureOf(named: ReadVariable, now: () => number): Azure {
+  const tenant = requiredVariable(named, "AZURE_TENANT_ID", "the id or domain of the tenant", /^[a-z0-9][a-z0-9.-]*$/i);
+  const id = requiredVariable(named, "AZURE_CLIENT_ID", "the application id of the service principal");
+  const secret = requiredVariable(named, "AZURE_CLIENT_SECRET", "the value of its client secret");
+  const subscription = requiredVariable(named, "AZURE_SUBSCRIPTION_ID", "the id of the subscription, a GUID", guid);
   const base = originOf(named, "AZURE_RESOURCE_MANAGER_URL", "https://management.azure.com");
   const url = `${originOf(named, "AZURE_AUTHORITY_HOST", "https://login.microsoftonline.com")}/${tenant}/oauth2/v2.0/token`;
   const network = networkOf(named);

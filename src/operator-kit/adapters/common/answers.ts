@@ -9,20 +9,20 @@ export interface Started {
 }
 
 /** Room for an error with its cause, and still a part of one Slack section. */
-const longest = 1_000;
+const maxTextLength = 1_000;
 
 export const started = (handle: Handle): Started => ({ kind: "started", handle });
-export const refused = (says: string): Refused => ({ kind: "refused", says: oneLine(says, longest) });
-export const unknown = (says: string): Unknown => ({ kind: "unknown", says: oneLine(says, longest) });
+export const refused = (says: string): Refused => ({ kind: "refused", says: oneLine(says, maxTextLength) });
+export const unknown = (says: string): Unknown => ({ kind: "unknown", says: oneLine(says, maxTextLength) });
 
 /** Facts that are empty, or neither text nor number, are left out. */
 export function observed(runtime: Runtime, says: string, facts: Readonly<Record<string, Json | undefined>>): Observed {
   const shown = Object.entries(facts).flatMap(([name, value]) =>
     typeof value === "number" || (typeof value === "string" && value !== "")
-      ? [[name, oneLine(String(value), longest)] as const]
+      ? [[name, oneLine(String(value), maxTextLength)] as const]
       : [],
   );
-  const words = oneLine(says, longest);
+  const words = oneLine(says, maxTextLength);
   return { kind: "observed", runtime, ...(words === "" ? {} : { says: words }), metadata: Object.fromEntries(shown) };
 }
 

@@ -3,7 +3,7 @@ import { at, textAt } from "../../../core/json/json.ts";
 import { call } from "../../../integrations/https/get.ts";
 import type { Refused } from "../../operator.ts";
 import { refused } from "./answers.ts";
-import { bodyOf, noAnswer, type SignIn, statusWords } from "./platform.ts";
+import { bodyOf, noAnswer, type SignIn, formatHttpStatus } from "./platform.ts";
 import type { Network } from "./variables.ts";
 
 export interface Client extends Network {
@@ -18,7 +18,7 @@ export interface Client extends Network {
 
 /** Calls at the same time share one token request. */
 export function clientCredentials(client: Client, now: () => number): SignIn {
-  let kept: { readonly token: string; readonly until: number } | null = null;
+  let cached: { readonly token: string; readonly until: number } | null = null;
   let pending: Promise<string | Refused> | null = null;
   async function renew(): Promise<string | Refused> {
     const askedAt = now();
@@ -26,20 +26,20 @@ export function clientCredentials(client: Client, now: () => number): SignIn {
     pending = null;
     if ("kind" in got) return got;
     // A tenth of the token's lifetime is left for calls in progress.
-    kept = { token: got.token, until: askedAt + got.lastsMs * 0.9 };
+    cached = { token: got.token, until: askedAt + got.lastsMs * 0.9 };
     return got.token;
   }
   return {
     secrets: secretsOf(client),
     async token(signal) {
-      if (kept !== null && now() < kept.until) return kept.token;
+      if (cached !== null && now() < cached.until) return cached.token;
       const late = refused(noAnswer(client.title, "it did not answer in time"));
       if (signal.aborted) return late;
       pending ??= renew();
       return until(signal, pending, late);
     },
     forget(token) {
-      if (kept?.token === token) kept = null;
+      if (cached?.token === token) cached = null;
     },
   };
 }
@@ -73,7 +73,7 @@ async function requestToken(client: Client): Promise<{ token: string; lastsMs: n
   const body = bodyOf(called.text, secretsOf(client));
   // Entra ID adds lines with trace ids.
   const [words = ""] = (textAt(body, "error_description") || textAt(body, "error")).split(/\.?(?:\r?\n|$)/, 1);
-  if (called.status !== 200) return refused(statusWords(title, called.status, words));
+  if (called.status !== 200) return refused(formatHttpStatus(title, called.status, words));
   const token = textAt(body, "access_token");
   if (!/^[!-~]+$/.test(token)) return refused(`${title} answered without an access token.`);
   return { token, lastsMs: (Number(at(body, "expires_in")) || 300) * 1_000 };

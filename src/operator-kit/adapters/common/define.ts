@@ -4,7 +4,7 @@ import type { Adapter } from "../../adapter.ts";
 import type { ApplyCall, Call, Handle, Observed, Operator, Refused, Unknown } from "../../operator.ts";
 import { refused, type Started, unknown } from "./answers.ts";
 import type { Reply } from "./platform.ts";
-import { type Named, networkVariables } from "./variables.ts";
+import { type ReadVariable, networkVariables } from "./variables.ts";
 
 /** A handle holds all that finds its run: the resource's spec may have changed since the start. */
 export interface Runs {
@@ -15,11 +15,11 @@ export interface Runs {
 }
 
 export interface Definition extends Omit<Adapter, "open"> {
-  runs(named: Named, now: () => number): Runs;
+  runs(named: ReadVariable, now: () => number): Runs;
 }
 
 export interface PlatformAdapter extends Adapter {
-  open(named: Named, now?: () => number): Operator;
+  open(named: ReadVariable, now?: () => number): Operator;
 }
 
 export function defineAdapter({ runs, ...described }: Definition): PlatformAdapter {

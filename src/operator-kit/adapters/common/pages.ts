@@ -17,13 +17,13 @@ export interface Paged {
 }
 
 /** Both platforms that page give 100 entries a page. */
-const mostPages = 50;
+const maxPages = 50;
 
-export async function allOf(paged: Paged): Promise<{ kind: "all"; items: readonly Json[] } | Unknown> {
+export async function readAllPages(paged: Paged): Promise<{ kind: "all"; items: readonly Json[] } | Unknown> {
   const items = [...listAt(paged.first, paged.list)];
   let token = textAt(paged.first, paged.next);
   for (let read = paged.first === undefined ? 0 : 1; read === 0 || token !== ""; read += 1) {
-    if (read === mostPages) return unknown(`Could not read ${paged.what}: there are more than ${mostPages} pages.`);
+    if (read === maxPages) return unknown(`Could not read ${paged.what}: there are more than ${maxPages} pages.`);
     const reply = await paged.page(token);
     if (reply.kind !== "answer") return unknown(`Could not read ${paged.what}. ${reply.says}`);
     if (Object.keys(reply.body).length === 0) return unknown(`Could not read ${paged.what}: the answer is empty.`);

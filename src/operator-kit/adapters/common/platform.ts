@@ -2,8 +2,8 @@
 
 import { isJsonObject, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
-import { JsonApi, type JsonAsk } from "../../../integrations/https/json.ts";
-import { ownWords } from "../../../integrations/https/own-words.ts";
+import { JsonApi, type JsonRequest } from "../../../integrations/https/json.ts";
+import { serverErrorMessage } from "../../../integrations/https/error-message.ts";
 import type { Refused, Unknown } from "../../operator.ts";
 import { refused, unknown } from "./answers.ts";
 import type { Network } from "./variables.ts";
@@ -19,7 +19,7 @@ export interface SignIn {
 export type Answer = { readonly kind: "answer"; readonly status: number; readonly body: JsonObject };
 /** `status` 0: no answer came. */
 export type Reply = Answer | ((Refused | Unknown) & { readonly status: number; readonly body: JsonObject });
-export type Ask = (ask: JsonAsk & { readonly signal: AbortSignal }) => Promise<Reply>;
+export type Ask = (ask: JsonRequest & { readonly signal: AbortSignal }) => Promise<Reply>;
 
 export interface Platform extends Network {
   readonly title: string;
@@ -44,7 +44,7 @@ export function askOf(platform: Platform): Ask {
   };
 }
 
-async function send(platform: Platform, token: string | Refused, ask: JsonAsk): Promise<Reply> {
+async function send(platform: Platform, token: string | Refused, ask: JsonRequest): Promise<Reply> {
   if (typeof token !== "string") return { ...token, status: 0, body: {} };
   const { title, signIn } = platform;
   // Snowflake requires both.
@@ -54,7 +54,7 @@ async function send(platform: Platform, token: string | Refused, ask: JsonAsk): 
   const got = { status: answer.status ?? 0, body: bodyOf(answer.text ?? "", [token, ...signIn.secrets]) };
   if (answer.kind === "answer" && got.status < 300) return { kind: "answer", ...got };
   const no = answer.kind === "unknown" ? unknown : refused;
-  if (got.status !== 0) return { ...no(statusWords(title, got.status, wordsIn(got.body))), ...got };
+  if (got.status !== 0) return { ...no(formatHttpStatus(title, got.status, errorTextIn(got.body))), ...got };
   return { ...no(answer.kind === "refused" ? noAnswer(title, answer.why) : `${textAt(answer, "says")}.`), ...got };
 }
 
@@ -62,7 +62,7 @@ export function noAnswer(title: string, why: string): string {
   return `${title} can't be asked: ${why.replace("allowPrivateNetwork", "PLATFORM_ALLOW_PRIVATE_NETWORK=true")}.`;
 }
 
-export function statusWords(title: string, status: number, words: string): string {
+export function formatHttpStatus(title: string, status: number, words: string): string {
   const meanings: Readonly<Record<number, string>> = {
     401: "rejected the operator's credential (401)",
     403: "denied the operator access (403)",
@@ -72,9 +72,9 @@ export function statusWords(title: string, status: number, words: string): strin
 }
 
 /** Hightouch names the wrong field under `details`. */
-function wordsIn(body: JsonObject): string {
-  const details = body.details === undefined ? "" : ownWords(null, JSON.stringify(body.details));
-  return [ownWords(body, ""), details].filter((words) => words.length > 2).join(" ");
+function errorTextIn(body: JsonObject): string {
+  const details = body.details === undefined ? "" : serverErrorMessage(null, JSON.stringify(body.details));
+  return [serverErrorMessage(body, ""), details].filter((words) => words.length > 2).join(" ");
 }
 
 /** Empty unless it is a JSON object. Secrets are removed after parsing, since a server may write `+` as `\u002B`. */

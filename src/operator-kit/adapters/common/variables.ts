@@ -2,7 +2,7 @@
 // No error repeats a value: it may be a secret in the wrong variable.
 import { readLimited } from "../../../core/files/read-limited.ts";
 
-export type Named = (variable: string) => string | undefined;
+export type ReadVariable = (variable: string) => string | undefined;
 
 export interface Network {
   readonly privateAddresses: boolean;
@@ -15,20 +15,20 @@ export const networkVariables = {
 };
 
 /** "" if it is not set. A value that was read from a file often ends in a newline. */
-export function optional(named: Named, variable: string): string {
+export function optionalVariable(named: ReadVariable, variable: string): string {
   return named(variable)?.trim() ?? "";
 }
 
-export function needed(named: Named, variable: string, holds: string, form = /^[!-~]+$/): string {
-  const value = optional(named, variable);
+export function requiredVariable(named: ReadVariable, variable: string, holds: string, form = /^[!-~]+$/): string {
+  const value = optionalVariable(named, variable);
   if (value === "") throw new Error(`${variable} is not set. It must hold ${holds}.`);
   if (!form.test(value)) throw new Error(`${variable} has the wrong format. It must hold ${holds}.`);
   return value;
 }
 
 /** The origin, with no slash at its end. A bare host name means https. */
-export function originOf(named: Named, variable: string, fallback = ""): string {
-  const value = optional(named, variable) || fallback;
+export function originOf(named: ReadVariable, variable: string, fallback = ""): string {
+  const value = optionalVariable(named, variable) || fallback;
   const holds = "It must hold an https address with no path and no password.";
   if (value === "") throw new Error(`${variable} is not set. ${holds}`);
   const url = URL.parse(value.includes("://") ? value : `https://${value}`);
@@ -38,17 +38,17 @@ export function originOf(named: Named, variable: string, fallback = ""): string 
 }
 
 /** Whether `first` is the one that is set. With both, nobody could tell whose rights a run has. */
-export function isFirstOf(named: Named, first: string, second: string): boolean {
-  const [hasFirst, hasSecond] = [first, second].map((variable) => optional(named, variable) !== "");
+export function isFirstOf(named: ReadVariable, first: string, second: string): boolean {
+  const [hasFirst, hasSecond] = [first, second].map((variable) => optionalVariable(named, variable) !== "");
   if (hasFirst && hasSecond) throw new Error(`${first} and ${second} are both set. Keep one of them.`);
   if (!hasFirst && !hasSecond) throw new Error(`Neither ${first} nor ${second} is set. Set one of them.`);
   return hasFirst === true;
 }
 
-export function networkOf(named: Named): Network {
-  const allows = optional(named, "PLATFORM_ALLOW_PRIVATE_NETWORK").toLowerCase();
+export function networkOf(named: ReadVariable): Network {
+  const allows = optionalVariable(named, "PLATFORM_ALLOW_PRIVATE_NETWORK").toLowerCase();
   if (!["", "true", "false"].includes(allows)) throw new Error("PLATFORM_ALLOW_PRIVATE_NETWORK must be true or false.");
-  const file = optional(named, "PLATFORM_CA_FILE");
+  const file = optionalVariable(named, "PLATFORM_CA_FILE");
   return { privateAddresses: allows === "true", ...(file === "" ? {} : { ca: certificatesIn(file) }) };
 }
 

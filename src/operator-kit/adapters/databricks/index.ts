@@ -5,8 +5,8 @@ import { noRunId, started } from "../common/answers.ts";
 import { clientCredentials } from "../common/client-credentials.ts";
 import { defineAdapter, specSchemaOf } from "../common/define.ts";
 import { type Ask, askOf, fixedToken, type SignIn } from "../common/platform.ts";
-import { isFirstOf, type Named, needed, networkOf, originOf } from "../common/variables.ts";
-import { look, title } from "./look.ts";
+import { isFirstOf, type ReadVariable, requiredVariable, networkOf, originOf } from "../common/variables.ts";
+import { readStatus, title } from "./status.ts";
 
 export const databricks = defineAdapter({
   name: "databricks",
@@ -38,18 +38,18 @@ export const databricks = defineAdapter({
     const ask = askOf({ ...networkOf(named), title, base: `${host}/api/2.2/jobs`, signIn: signInOf(named, host, now) });
     return {
       start: (spec, call) => start(ask, spec, call),
-      look: (handle, { signal }) => look({ ask, host, signal }, handle),
+      look: (handle, { signal }) => readStatus({ ask, host, signal }, handle),
       cancel: (handle, { signal }) =>
         ask({ method: "POST", path: "/runs/cancel", body: { run_id: numberAt(handle, 0, "runId") }, signal }),
     };
   },
 });
 
-function signInOf(named: Named, host: string, now: () => number): SignIn {
+function signInOf(named: ReadVariable, host: string, now: () => number): SignIn {
   if (isFirstOf(named, "DATABRICKS_TOKEN", "DATABRICKS_CLIENT_SECRET"))
-    return fixedToken(needed(named, "DATABRICKS_TOKEN", "a personal access token"));
-  const id = needed(named, "DATABRICKS_CLIENT_ID", "the client id of the service principal");
-  const secret = needed(named, "DATABRICKS_CLIENT_SECRET", "its OAuth secret");
+    return fixedToken(requiredVariable(named, "DATABRICKS_TOKEN", "a personal access token"));
+  const id = requiredVariable(named, "DATABRICKS_CLIENT_ID", "the client id of the service principal");
+  const secret = requiredVariable(named, "DATABRICKS_CLIENT_SECRET", "its OAuth secret");
   const url = `${host}/oidc/v1/token`;
   return clientCredentials({ ...networkOf(named), title, url, id, secret, scope: "all-apis", sentIn: "header" }, now);
 }

@@ -24,7 +24,7 @@ const results = new Map([
   ),
 ]);
 
-export interface Standing {
+export interface RunStatus {
   /** The state as Databricks names it. */
   readonly state: string;
   /** Undefined for a state that is not documented. */
@@ -32,7 +32,7 @@ export interface Standing {
   readonly message: string;
 }
 
-export function standingOf(run: Json): Standing {
+export function runStatusOf(run: Json): RunStatus {
   const life = textAt(run, "state", "life_cycle_state") || textAt(run, "status", "state");
   const message =
     textAt(run, "state", "state_message") ||

@@ -3,8 +3,8 @@ import { textAt } from "../../../core/json/json.ts";
 import { refused } from "../common/answers.ts";
 import { defineAdapter, specSchemaOf } from "../common/define.ts";
 import { askOf, fixedToken } from "../common/platform.ts";
-import { needed, networkOf, originOf } from "../common/variables.ts";
-import { look, title } from "./look.ts";
+import { requiredVariable, networkOf, originOf } from "../common/variables.ts";
+import { readStatus, title } from "./status.ts";
 import { start } from "./start.ts";
 
 const properties = {
@@ -47,12 +47,12 @@ export const hightouch = defineAdapter({
     HIGHTOUCH_URL: "Optional. Default: https://api.hightouch.com",
   },
   runs(named) {
-    const signIn = fixedToken(needed(named, "HIGHTOUCH_API_KEY", "an API key of the workspace"));
+    const signIn = fixedToken(requiredVariable(named, "HIGHTOUCH_API_KEY", "an API key of the workspace"));
     const base = `${originOf(named, "HIGHTOUCH_URL", "https://api.hightouch.com")}/api/v1`;
     const ask = askOf({ ...networkOf(named), title, base, signIn });
     return {
       start: (spec, call) => start(ask, spec, call),
-      look: (handle, call) => look(ask, handle, call),
+      look: (handle, call) => readStatus(ask, handle, call),
       cancel: async (handle) =>
         refused(
           `Hightouch's API can't cancel a run. Cancel run ${textAt(handle, "runId")} of sync ${textAt(handle, "syncId")} in the Hightouch app, or wait for its end.`,

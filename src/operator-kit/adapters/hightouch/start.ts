@@ -4,7 +4,7 @@ import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { ApplyCall, Refused, Unknown } from "../../operator.ts";
 import { noRunId, notFoundAgain, refused, type Started, started } from "../common/answers.ts";
 import type { Ask } from "../common/platform.ts";
-import { idOf, title } from "./look.ts";
+import { idOf, title } from "./status.ts";
 
 /** Hightouch's clock and the operator's may differ. */
 const skewMs = 60_000;

@@ -2,9 +2,9 @@
 import { textAt } from "../../../core/json/json.ts";
 import { defineAdapter, specSchemaOf } from "../common/define.ts";
 import { askOf, fixedToken } from "../common/platform.ts";
-import { isFirstOf, type Named, needed, networkOf, originOf } from "../common/variables.ts";
+import { isFirstOf, type ReadVariable, requiredVariable, networkOf, originOf } from "../common/variables.ts";
 import { keyPair } from "./key-pair.ts";
-import { look } from "./look.ts";
+import { readStatus } from "./status.ts";
 import { start } from "./start.ts";
 import { statementPath, title } from "./statements.ts";
 
@@ -63,16 +63,16 @@ export const snowflake = defineAdapter({
     const ask = askOf({ ...networkOf(named), title, ...accountOf(named, now) });
     return {
       start: (spec, call) => start({ ask, signal: call.signal }, spec, call),
-      look: (handle, { signal }) => look({ ask, signal }, handle),
+      look: (handle, { signal }) => readStatus({ ask, signal }, handle),
       cancel: (handle, { signal }) =>
         ask({ method: "POST", path: `${statementPath(textAt(handle, "queryId"))}/cancel`, body: {}, signal }),
     };
   },
 });
 
-function accountOf(named: Named, now: () => number) {
+function accountOf(named: ReadVariable, now: () => number) {
   const holds = "the account identifier, such as myorg-myaccount, not its address";
-  const account = needed(named, "SNOWFLAKE_ACCOUNT", holds, /^(?!.*snowflakecomputing)[a-z0-9][\w.-]*$/i);
+  const account = requiredVariable(named, "SNOWFLAKE_ACCOUNT", holds, /^(?!.*snowflakecomputing)[a-z0-9][\w.-]*$/i);
   const origin = originOf(named, "SNOWFLAKE_URL", `${account.replaceAll("_", "-")}.snowflakecomputing.com`);
   const hasKey = isFirstOf(named, "SNOWFLAKE_PRIVATE_KEY", "SNOWFLAKE_TOKEN");
   return {
@@ -80,6 +80,6 @@ function accountOf(named: Named, now: () => number) {
     headers: { "x-snowflake-authorization-token-type": hasKey ? "KEYPAIR_JWT" : "PROGRAMMATIC_ACCESS_TOKEN" },
     signIn: hasKey
       ? keyPair(named, account, now)
-      : fixedToken(needed(named, "SNOWFLAKE_TOKEN", "a programmatic access token")),
+      : fixedToken(requiredVariable(named, "SNOWFLAKE_TOKEN", "a programmatic access token")),
   };
 }

@@ -2,31 +2,31 @@
 // Source: "Authenticating to the server" of the SQL API.
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto";
 import type { SignIn } from "../common/platform.ts";
-import { type Named, needed, optional } from "../common/variables.ts";
+import { type ReadVariable, requiredVariable, optionalVariable } from "../common/variables.ts";
 
 /** Snowflake accepts an hour at most. */
 const lastsSeconds = 30 * 60;
-const keptMs = 20 * 60_000;
+const tokenCacheMs = 20 * 60_000;
 
-export function keyPair(named: Named, account: string, now: () => number): SignIn {
-  const user = needed(named, "SNOWFLAKE_USER", "the login name of the key's user", /^.+$/);
+export function keyPair(named: ReadVariable, account: string, now: () => number): SignIn {
+  const user = requiredVariable(named, "SNOWFLAKE_USER", "the login name of the key's user", /^.+$/);
   const key = keyOf(named);
   // A locator loses its region and cloud.
   const [locator = ""] = account.split(account.includes(".global") ? "-" : ".");
   const sub = `${locator}.${user}`.toUpperCase();
   const der = createPublicKey(key).export({ type: "spki", format: "der" });
   const iss = `${sub}.SHA256:${createHash("sha256").update(der).digest("base64")}`;
-  let kept = { token: "", until: Number.NEGATIVE_INFINITY };
+  let cached = { token: "", until: Number.NEGATIVE_INFINITY };
   return {
     secrets: [],
     async token() {
       const iat = Math.floor(now() / 1_000);
-      if (now() >= kept.until)
-        kept = { token: jwtOf({ iss, sub, iat, exp: iat + lastsSeconds }, key), until: now() + keptMs };
-      return kept.token;
+      if (now() >= cached.until)
+        cached = { token: jwtOf({ iss, sub, iat, exp: iat + lastsSeconds }, key), until: now() + tokenCacheMs };
+      return cached.token;
     },
     forget() {
-      kept = { token: "", until: Number.NEGATIVE_INFINITY };
+      cached = { token: "", until: Number.NEGATIVE_INFINITY };
     },
   };
 }
@@ -38,9 +38,9 @@ function jwtOf(claims: object, key: KeyObject): string {
   return `${signed}.${sign("sha256", Buffer.from(signed), key).toString("base64url")}`;
 }
 
-function keyOf(named: Named): KeyObject {
+function keyOf(named: ReadVariable): KeyObject {
   // An env file often holds the key on one line.
-  const pem = optional(named, "SNOWFLAKE_PRIVATE_KEY").replaceAll("\\n", "\n");
+  const pem = optionalVariable(named, "SNOWFLAKE_PRIVATE_KEY").replaceAll("\\n", "\n");
   const passphrase = (named("SNOWFLAKE_PRIVATE_KEY_PASSPHRASE") ?? "").replace(/\r?\n$/, "");
   const wrong = pem.includes("ENCRYPTED")
     ? "SNOWFLAKE_PRIVATE_KEY is encrypted. SNOWFLAKE_PRIVATE_KEY_PASSPHRASE must hold the passphrase of this RSA key."

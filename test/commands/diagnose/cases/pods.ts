@@ -1,6 +1,6 @@
 // Diagnosis cases for scheduled pods that hang, stay unready or were terminated.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
-import { ago, crashing, deployment, event, factsOf, type PodWords, pod, replicaSet, waiting } from "../objects.ts";
+import { ago, crashing, deployment, event, factsOf, type PodOptions, pod, replicaSet, waiting } from "../objects.ts";
 import { type Case, without } from "./case.ts";
 
 const around = [deployment(1, 0), replicaSet(1, 9_000)];
@@ -17,7 +17,7 @@ const hanging = (cause: string, reason: string, said: string): Case => ({
   near: hangs(reason, said, 1),
 });
 
-const unready = (said: string, words: PodWords = {}) => {
+const unready = (said: string, words: PodOptions = {}) => {
   const running = pod("checkout-1-a", { minutes: 30, status: { ready: false }, ...words });
   return factsOf([...around, running, event(running, "Unhealthy", said)]);
 };

@@ -1,13 +1,13 @@
 // Diagnosis cases for unschedulable pods.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
-import { deployment, event, factsOf, node, object, type PodWords, replicaSet, unscheduled } from "../objects.ts";
+import { deployment, event, factsOf, node, object, type PodOptions, replicaSet, unscheduled } from "../objects.ts";
 import type { Case } from "./case.ts";
 
 const around = [deployment(1, 0), replicaSet(1, 9_000)];
 const preemption =
   "no new claims to deallocate, preemption: 0/3 nodes are available: 3 No preemption victims found for incoming pod.";
 
-const waits = (said: string, words: PodWords = {}, nodes = [node("node-1"), node("node-2"), node("node-3")]) =>
+const waits = (said: string, words: PodOptions = {}, nodes = [node("node-1"), node("node-2"), node("node-3")]) =>
   factsOf([...around, ...nodes, unscheduled(`0/3 nodes are available: ${said}. ${preemption}`, words)]);
 
 /** Every pod waits for a moment, and an autoscaler's node for a minute. */

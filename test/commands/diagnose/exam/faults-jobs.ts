@@ -3,7 +3,7 @@ import { deployment } from "./apps.ts";
 import { days, type ExamCase, hours } from "./exam.ts";
 import { ended, up } from "./pods.ts";
 import { cronJob, job } from "./sets.ts";
-import { event } from "./things.ts";
+import { event } from "./objects.ts";
 
 /** The new release waits in its init container, without an error, for a migration that gave up. */
 function migrationFailed(): ExamCase {

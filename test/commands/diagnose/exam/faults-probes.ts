@@ -2,7 +2,7 @@
 import { deployment } from "./apps.ts";
 import { days, type ExamCase } from "./exam.ts";
 import { unready, up } from "./pods.ts";
-import { eventsOf, isUnready, service } from "./things.ts";
+import { eventsOf, isUnready, service } from "./objects.ts";
 
 function readinessAsksWrongPort(): ExamCase {
   const http = { httpGet: { path: "/ready", port: 8081 }, periodSeconds: 10, timeoutSeconds: 1 };

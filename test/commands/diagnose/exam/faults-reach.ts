@@ -1,10 +1,10 @@
 // Exam faults between users and healthy pods: Services, certificates and autoscaling.
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { type App, deployment } from "./apps.ts";
-import { endedCertificate } from "./certificate.ts";
+import { expiredCertificate } from "./certificate.ts";
 import { ago, days, type ExamCase, editedBy } from "./exam.ts";
 import { up } from "./pods.ts";
-import { event, eventsOf, service, thing } from "./things.ts";
+import { event, eventsOf, service, thing } from "./objects.ts";
 
 const healthy = (place: string, image: string, more: Partial<App> = {}): JsonObject[] =>
   deployment({
@@ -70,7 +70,7 @@ function certificateEnded(): ExamCase {
       ...service({ place: "web/store", age: days(400), among: app }),
       ingress("web/store", "store", { name: "http" }, "store-tls"),
       thing("v1", "Secret", "web/store-tls", days(400), {
-        ...{ type: "kubernetes.io/tls", data: { "tls.crt": endedCertificate, "tls.key": "bm8ga2V5" } },
+        ...{ type: "kubernetes.io/tls", data: { "tls.crt": expiredCertificate, "tls.key": "bm8ga2V5" } },
       }),
       event(pod, { from: "kubelet", reason: "Unhealthy", message, first: 40, last: 38, count: 3 }),
     ],

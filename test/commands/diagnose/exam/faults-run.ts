@@ -2,7 +2,7 @@
 import { deployment, labelOf } from "./apps.ts";
 import { days, type ExamCase, editedBy } from "./exam.ts";
 import { crashing, unready, up } from "./pods.ts";
-import { event, eventsOf, isUnready, service, thing } from "./things.ts";
+import { event, eventsOf, isUnready, service, thing } from "./objects.ts";
 
 const backOff = (container: string, first: number) => ({
   ...{ from: "kubelet", reason: "BackOff", first, last: 0.4, count: 40 },

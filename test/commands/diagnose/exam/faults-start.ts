@@ -3,7 +3,7 @@ import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { deployment } from "./apps.ts";
 import { days, type ExamCase, editedBy } from "./exam.ts";
 import { stuck, up } from "./pods.ts";
-import { eventsOf, isUnready, thing } from "./things.ts";
+import { eventsOf, isUnready, thing } from "./objects.ts";
 
 const kubelet = { from: "kubelet", first: 18, last: 0.5, count: 80 };
 

@@ -2,10 +2,10 @@
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { deployment } from "./apps.ts";
 import { days, type ExamCase, uidOf } from "./exam.ts";
-import { noPreemption, pending, unscheduled } from "./faults-place.ts";
+import { noPreemption, pending, unscheduled } from "./faults-scheduling.ts";
 import { stuck, unschedulable, up } from "./pods.ts";
 import { setOf } from "./sets.ts";
-import { event, eventsOf, thing } from "./things.ts";
+import { event, eventsOf, thing } from "./objects.ts";
 
 const claim = (
   place: string,

@@ -1,9 +1,9 @@
 // Exam cases of healthy releases and their helpers that look stuck or failed.
 import { deployment } from "./apps.ts";
 import { ago, days, type ExamCase, editedBy, hours } from "./exam.ts";
-import { healthy, healthyPods, well } from "./oddities-pods.ts";
+import { healthy, healthyPods, healthyCase } from "./oddities-pods.ts";
 import { ended, leaving, type PodState, stuck, up } from "./pods.ts";
-import { event, eventsOf, isUnready } from "./things.ts";
+import { event, eventsOf, isUnready } from "./objects.ts";
 
 /** Web sockets may take an hour to end; the preStop hook waits for them. */
 function longGoodbye(): ExamCase {
@@ -16,7 +16,7 @@ function longGoodbye(): ExamCase {
     ],
     pods: [...healthyPods(15), ...[1, 2, 3].map(() => ({ state: old, age: days(12), releasesAgo: 1 }))],
   });
-  return well("old pods that take their hour of grace to end, after a complete rollout", "chat/sockets", app);
+  return healthyCase("old pods that take their hour of grace to end, after a complete rollout", "chat/sockets", app);
 }
 
 /** Somebody shipped a tag that was not there, and rolled back. */
@@ -36,7 +36,7 @@ function rolledBack(): ExamCase {
     apiVersion: "v1",
     metadata: { name: "orders-gone-x4k2p", namespace: "shop", uid: "0d1c" },
   };
-  return well("events about the pod of a release that was rolled back 20 minutes ago", "shop/orders", [
+  return healthyCase("events about the pod of a release that was rolled back 20 minutes ago", "shop/orders", [
     ...app,
     event(gone, {
       from: "kubelet",
@@ -90,7 +90,7 @@ function sidecarAmongInits(): ExamCase {
     releases: [{ image: "acme/profile:v4.4.0", age: hours(30), spec: { initContainers: [setup, sidecar] } }],
     pods: [{ state }, { state, node: "node-2" }, { state, node: "node-3" }],
   });
-  return well("an init container that needed two tries, and a sidecar that never ends", "shop/profile", app);
+  return healthyCase("an init container that needed two tries, and a sidecar that never ends", "shop/profile", app);
 }
 
 /** Debugging by hand left a pod behind; it ended with exit code 130 when its shell was closed. */
@@ -111,7 +111,7 @@ function debugPod(): ExamCase {
     labels: { run: "debug-maria" },
   };
   const app = healthy("tools/registry-ui");
-  return well("a namespace with somebody's closed debugging shell, exit code 130, of three days ago", "tools", [
+  return healthyCase("a namespace with somebody's closed debugging shell, exit code 130, of three days ago", "tools", [
     ...app,
     { ...pod, metadata },
   ]);
@@ -132,7 +132,7 @@ function bigImage(): ExamCase {
     message: 'Pulling image "acme/ranker:v4.4.0"',
     first: 1.1,
   } as const;
-  return well("one pod more since a minute ago, which still pulls its large image", "ml/ranker", [
+  return healthyCase("one pod more since a minute ago, which still pulls its large image", "ml/ranker", [
     ...app,
     ...eventsOf(app, isUnready, pulling),
   ]);

@@ -1,10 +1,10 @@
 // Exam cases of workloads and Jobs that look stopped but are as intended.
 import { deployment } from "./apps.ts";
 import { ago, days, type ExamCase, hours } from "./exam.ts";
-import { healthy, healthyPods, well } from "./oddities-pods.ts";
+import { healthy, healthyPods, healthyCase } from "./oddities-pods.ts";
 import { ended, up } from "./pods.ts";
 import { cronJob, job, setOf } from "./sets.ts";
-import { event, service, thing } from "./things.ts";
+import { event, service, thing } from "./objects.ts";
 
 function finishedJob(): ExamCase {
   const run = job({
@@ -14,7 +14,7 @@ function finishedJob(): ExamCase {
     pods: [ended(hours(19))],
     end: { type: "Complete", minutes: hours(19) },
   });
-  return well("the pod of a finished job: 0 of 1 ready, and done", "reports/yearly", run);
+  return healthyCase("the pod of a finished job: 0 of 1 ready, and done", "reports/yearly", run);
 }
 
 function secondTryWorked(): ExamCase {
@@ -25,7 +25,7 @@ function secondTryWorked(): ExamCase {
     pods: [ended(45, 1), ended(30)],
     end: { type: "Complete", minutes: 30 },
   });
-  return well("a job whose first pod failed and whose second did the work", "reports", [
+  return healthyCase("a job whose first pod failed and whose second did the work", "reports", [
     ...run,
     ...healthy("reports/api"),
   ]);
@@ -33,7 +33,7 @@ function secondTryWorked(): ExamCase {
 
 function pausedAndComplete(): ExamCase {
   const app = healthy("shop/reviews", { spec: { paused: true } });
-  return well("a paused Deployment whose last rollout is complete", "shop/reviews", app);
+  return healthyCase("a paused Deployment whose last rollout is complete", "shop/reviews", app);
 }
 
 /** Scaled down for the season, on purpose; the Service stays for its address. */
@@ -44,7 +44,7 @@ function scaledToZero(): ExamCase {
     releases: [{ image: "acme/giftcards:v1.0.0", age: days(200) }],
     pods: [],
   });
-  return well("a workload scaled to zero, and its Service without endpoints", "shop/giftcards", [
+  return healthyCase("a workload scaled to zero, and its Service without endpoints", "shop/giftcards", [
     ...app,
     ...service({ place: "shop/giftcards", age: days(200), among: app }),
   ]);
@@ -59,7 +59,7 @@ function suspendedCronJob(): ExamCase {
     lastSucceeded: days(40),
     spec: { suspend: true },
   });
-  return well("a suspended CronJob that has not run for forty days", "reports/digest", [cron]);
+  return healthyCase("a suspended CronJob that has not run for forty days", "reports/digest", [cron]);
 }
 
 /** Two of three nodes: the third has no graphics card, so the set does not want it. */
@@ -69,7 +69,7 @@ function daemonOnSomeNodes(): ExamCase {
     ...{ place: "gpu/driver", replicas: 2, releases: [{ image: "acme/gpu-driver:v570", age: days(80), spec }] },
     pods: [{ state: up(days(80)) }, { state: up(days(80)), node: "node-2" }],
   });
-  return well("a DaemonSet with two pods on three nodes", "gpu/driver", set);
+  return healthyCase("a DaemonSet with two pods on three nodes", "gpu/driver", set);
 }
 
 /** `ScalingLimited` is True at every quiet night. */
@@ -116,7 +116,7 @@ function autoscalerAtMinimum(): ExamCase {
   });
   const app = healthy("shop/frontend");
   const early = "failed to get cpu utilization: did not receive metrics for targeted pods (pods might be unready)";
-  return well("an autoscaler limited by its minimum, with one failed reading of an hour ago", "shop/frontend", [
+  return healthyCase("an autoscaler limited by its minimum, with one failed reading of an hour ago", "shop/frontend", [
     ...[...app, scaler],
     event(scaler, {
       from: "horizontal-pod-autoscaler",
@@ -136,7 +136,7 @@ function optionalSecret(): ExamCase {
     releases: [{ image: "acme/mail:v4.4.0", age: days(12), container }],
     pods: healthyPods(days(12)),
   });
-  return well("a Secret that is not there and is optional", "shop/mail", app);
+  return healthyCase("a Secret that is not there and is optional", "shop/mail", app);
 }
 
 export const workOddities = (): readonly ExamCase[] => [

@@ -8,7 +8,7 @@ export interface Twin {
   pick<const A, const B>(fault: A, near: B): A | B;
 }
 
-export interface Hands extends Twin {
+export interface StagingTools extends Twin {
   /** In its namespace; the line is split at spaces. */
   kubectl(line: string): Promise<string>;
   /** `kubectl wait --for=`. */
@@ -25,7 +25,7 @@ export interface Fault {
   /** The first is what is asked about. */
   objects(twin: Twin): readonly JsonObject[];
   /** What happens once they are there. */
-  steps?(hands: Hands): Promise<unknown>;
+  steps?(hands: StagingTools): Promise<unknown>;
   /** What harms the whole cluster. It is put up, and then the fault, when all others have been judged. */
   readonly last?: readonly JsonObject[];
   /** The whole cluster is asked about, and what is found on the first object counts. */

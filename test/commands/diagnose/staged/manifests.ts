@@ -2,7 +2,7 @@
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { fateKey } from "../../../cluster/fate-stages.ts";
 import type { podFates } from "../../../cluster/fates.ts";
-import type { Hands } from "./fault.ts";
+import type { StagingTools } from "./fault.ts";
 
 export const kindOf =
   (apiVersion: string, kind: string) =>
@@ -76,6 +76,6 @@ export const budget = (spec: JsonObject): JsonObject =>
   kindOf("policy/v1", "PodDisruptionBudget")("app", { spec: { selector: ours, ...spec } });
 export const requesting = (requests: JsonObject): JsonObject => ({ resources: { requests, limits: requests } });
 
-export const whenReady = ({ wait }: Hands, name = "app") =>
+export const whenReady = ({ wait }: StagingTools, name = "app") =>
   wait(`deployment/${name}`, "jsonpath={.status.readyReplicas}");
-export const scaleUp = ({ kubectl }: Hands, name = "app") => kubectl(`scale deployment/${name} --replicas=1`);
+export const scaleUp = ({ kubectl }: StagingTools, name = "app") => kubectl(`scale deployment/${name} --replicas=1`);

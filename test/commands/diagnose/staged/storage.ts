@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import type { JsonObject } from "../../../../src/core/json/json.ts";
-import type { Fault, Hands } from "./fault.ts";
+import type { Fault, StagingTools } from "./fault.ts";
 import { deployment, hostname, kindOf, node, type Pods, scaleUp } from "./manifests.ts";
 
 const driver = "disk.example.com";
@@ -34,11 +34,11 @@ const onlyOn = (name: string) => ({
 
 /** Without pods at first: the scheduler may keep to what it said of an unbound claim for five minutes. */
 const user = (pods: Pods = {}): JsonObject => deployment({ spec: using("data"), ...pods }, { replicas: 0 });
-const whenBound = ({ wait }: Hands) => wait("pvc --all", "jsonpath={.status.phase}=Bound");
-const bindAndStart = (hands: Hands, name?: string) => whenBound(hands).then(() => scaleUp(hands, name));
+const whenBound = ({ wait }: StagingTools) => wait("pvc --all", "jsonpath={.status.phase}=Bound");
+const bindAndStart = (hands: StagingTools, name?: string) => whenBound(hands).then(() => scaleUp(hands, name));
 
 /** Answers the controller as the driver would. The name: k8s.io/kubernetes pkg/volume/csi, getAttachmentName. */
-async function attach({ name, kubectl, wait }: Hands, status: JsonObject): Promise<void> {
+async function attach({ name, kubectl, wait }: StagingTools, status: JsonObject): Promise<void> {
   const attachment = `volumeattachment/csi-${createHash("sha256").update(`${name}${driver}${name}`).digest("hex")}`;
   await wait(attachment, "create");
   await kubectl(`patch ${attachment} --subresource=status --patch=${JSON.stringify({ status })}`);

@@ -6,20 +6,20 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
 import { serveWeb } from "../../../../src/app/server/serve.ts";
-import type { Answering } from "../../../../src/core/http/route.ts";
+import type { HttpHandler } from "../../../../src/core/http/route.ts";
 import { at, type Json, type JsonObject, numberAt } from "../../../../src/core/json/json.ts";
-import type { Ending } from "../../../support/town.ts";
+import type { Teardown } from "../../../support/test-env.ts";
 
 export const cli = join(import.meta.dirname, "..", "..", "..", "..", "src", "cli.ts");
 
-async function listening(t: Ending, answer: Answering): Promise<string> {
+async function listening(t: Teardown, answer: HttpHandler): Promise<string> {
   const server = await serveWeb({ host: "127.0.0.1", port: 0, answer });
   t.after(() => server.close());
   return `http://127.0.0.1:${server.port}/mcp`;
 }
 
 /** All else passes as it is, `Host` and `Origin` too. */
-export function tokenBridge(t: Ending, mcpUrl: string, token: string): Promise<string> {
+export function tokenBridge(t: Teardown, mcpUrl: string, token: string): Promise<string> {
   return listening(t, (request, response) => {
     const headers = { ...request.headers, authorization: `Bearer ${token}` };
     const sent = forward(mcpUrl, { method: request.method, headers }, (answer) => {
@@ -35,7 +35,7 @@ export function tokenBridge(t: Ending, mcpUrl: string, token: string): Promise<s
 const statuses: Readonly<Record<number, number>> = { [-32601]: 404, [-32602]: 400, [-32021]: 400, [-32022]: 400 };
 
 /** A body becomes a line, and the lines up to its answer become the response. Headers go nowhere. One request at a time. */
-export function stdioBridge(t: Ending, env: NodeJS.ProcessEnv): Promise<string> {
+export function stdioBridge(t: Teardown, env: NodeJS.ProcessEnv): Promise<string> {
   const child = spawn(process.execPath, [cli, "mcp"], { env, stdio: ["pipe", "pipe", "inherit"] });
   const ended = once(child, "exit");
   t.after(async () => {

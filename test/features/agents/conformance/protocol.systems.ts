@@ -5,16 +5,16 @@ import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, test } from "node:test";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../../src/core/json/json.ts";
-import { sharedAgentTown } from "../../../support/agents.ts";
+import { sharedAgentTestEnv } from "../../../support/agents.ts";
 import { callTool, textOf } from "../../../support/mcp.ts";
-import { approve } from "../../../support/talk.ts";
-import { ana, ben, finn, writesOf } from "../../../support/town.ts";
+import { approve } from "../../../support/chat.ts";
+import { ana, ben, finn, writesOf } from "../../../support/test-env.ts";
 import { cli, stdioBridge, tokenBridge } from "./bridges.ts";
 import { installSuites } from "./install.ts";
 import { notApplicable, notOnStdio } from "./not-applicable.ts";
 
 const suites = await installSuites();
-const town = await sharedAgentTown();
+const town = await sharedAgentTestEnv();
 const token = town.tokenFor(ana);
 const relayEnv = { COUNTERSIGN_URL: town.baseUrl, COUNTERSIGN_TOKEN: token };
 

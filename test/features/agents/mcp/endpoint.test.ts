@@ -4,11 +4,11 @@ import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { test } from "node:test";
 import { at, textAt } from "../../../../src/core/json/json.ts";
-import type { AgentDesk } from "../../../../src/core/ports/agents.ts";
-import { mostOpenRequests } from "../../../../src/features/agents/mcp/endpoint.ts";
+import type { AgentService } from "../../../../src/core/ports/agents.ts";
+import { maxOpenRequests } from "../../../../src/features/agents/mcp/endpoint.ts";
 import { foreignRefusal } from "../../../../src/features/agents/mcp/gate.ts";
 import { callTool, post, rpc, withTasks } from "../../../support/mcp.ts";
-import { bench, plan } from "./bench.ts";
+import { startMcpHarness, plan } from "./harness.ts";
 
 /** The answer to a request whose body never ends. */
 async function unfinished(url: string, headers: Record<string, string>, begun = "{"): Promise<number | undefined> {
@@ -23,7 +23,7 @@ async function unfinished(url: string, headers: Record<string, string>, begun = 
 function waiting(count: number) {
   const signals: AbortSignal[] = [];
   const all = Promise.withResolvers<readonly AbortSignal[]>();
-  const wait: AgentDesk["plan"] = async (_call, _id, given) => {
+  const wait: AgentService["plan"] = async (_call, _id, given) => {
     if (given === undefined) return plan;
     if (signals.push(given.signal) === count) all.resolve(signals);
     await once(given.signal, "abort");
@@ -35,12 +35,12 @@ function waiting(count: number) {
 const long = { plan_id: plan.id, wait_seconds: 30 };
 
 test("Guarantee (agents): the token is checked before the body is read", async (t) => {
-  const { ana } = await bench(t);
+  const { ana } = await startMcpHarness(t);
   assert.equal(await unfinished(ana.url, {}), 401);
 });
 
 test("a body above the limit is refused, whether its length is declared or not", async (t) => {
-  const { ana } = await bench(t);
+  const { ana } = await startMcpHarness(t);
   const authorization = "Bearer ana.one";
   assert.equal(await unfinished(ana.url, { authorization, "content-length": "100001" }), 413);
   assert.equal(await unfinished(ana.url, { authorization }, " ".repeat(100_001)), 413);
@@ -49,14 +49,14 @@ test("a body above the limit is refused, whether its length is declared or not",
 });
 
 test("what is not JSON in UTF-8 is refused, not repaired", async (t) => {
-  const { ana } = await bench(t);
+  const { ana } = await startMcpHarness(t);
   const latin1 = Buffer.from('{"jsonrpc":"2.0","id":1,"method":"ping","params":{"a":"é"}}', "latin1");
   for (const body of ["", "{", latin1]) assert.equal(at((await post(ana, body)).json, "error", "code"), -32_700);
   for (const body of ["null", "7", "[]", "{}"]) assert.equal((await post(ana, body)).status, 400, body);
 });
 
 test("a call with too many values, or nested too deeply, is refused with the limit", async (t) => {
-  const { ana } = await bench(t, {}, { maxBodyBytes: 1_000_000 });
+  const { ana } = await startMcpHarness(t, {}, { maxBodyBytes: 1_000_000 });
   const refusalOf = async (body: string) => textAt((await post(ana, body)).json, "error", "message");
   assert.match(await refusalOf(`[${"0,".repeat(200_000)}0]`), /^The request has more than 200,000 JSON values\./);
   assert.match(await refusalOf('{"a":'.repeat(201)), /^The request is nested deeper than 200 levels\./);
@@ -68,7 +68,7 @@ test("Guarantee (input): large calls of all agents share one budget of bytes unt
     begun.resolve();
     return done.promise;
   };
-  const { ana } = await bench(t, { propose }, { maxBodyBytes: 9_000_000 });
+  const { ana } = await startMcpHarness(t, { propose }, { maxBodyBytes: 9_000_000 });
   const padding = "x".repeat(5_000_000);
   const first = callTool(ana, "propose_change", { command: "apply", reason: "why", manifest: padding });
   await begun.promise;
@@ -82,14 +82,14 @@ test("Guarantee (input): large calls of all agents share one budget of bytes unt
 });
 
 test("without agents in force it is 404 with the reason", async (t) => {
-  const { ana } = await bench(t, {}, { baseUrl: () => null });
+  const { ana } = await startMcpHarness(t, {}, { baseUrl: () => null });
   const { status, json } = await rpc(ana, "tools/list");
   assert.equal(status, 404);
   assert.match(textAt(json, "error", "message"), /no section “agents”/);
 });
 
 test("a missing scope is the challenge, in a batch too, and the desk is not asked", async (t) => {
-  const { ana, asked } = await bench(t);
+  const { ana, asked } = await startMcpHarness(t);
   const reader = { ...ana, token: "ana.one.read", capabilities: withTasks };
   const proposal = { name: "propose_change", arguments: { command: "restart x", reason: "why" } };
   const batch = [{ method: "ping" }, { method: "tools/call", params: proposal }];
@@ -126,12 +126,12 @@ test("a page that rebinds its name is turned away; proxies and programs are not"
     const refused = foreignRefusal(new Map(Object.entries(headers)), "https://ops.example.com");
     assert.equal(refused?.status ?? null, status, JSON.stringify(headers));
   }
-  const { ana } = await bench(t);
+  const { ana } = await startMcpHarness(t);
   assert.equal((await rpc({ ...ana, headers: { origin: "http://evil.example" } }, "tools/list")).status, 403);
 });
 
 test("no stream stays open, and a batch is short", async (t) => {
-  const { ana } = await bench(t);
+  const { ana } = await startMcpHarness(t);
   const get = await fetch(ana.url, { headers: { authorization: "Bearer ana.one", accept: "text/event-stream" } });
   assert.deepEqual([get.status, get.headers.get("allow")], [405, "POST"]);
   const notifications = { toolsListChanged: true, resourceSubscriptions: ["a"] };
@@ -146,7 +146,7 @@ test("no stream stays open, and a batch is short", async (t) => {
 
 test("a client that hangs up ends its wait, in both eras", async (t) => {
   const { desk, all } = waiting(2);
-  const { ana } = await bench(t, desk);
+  const { ana } = await startMcpHarness(t, desk);
   const client = new AbortController();
   const speakers = [ana, { ...ana, era: "2025" as const }];
   const calls = speakers.map((one) => assert.rejects(callTool({ ...one, signal: client.signal }, "get_plan", long)));
@@ -156,9 +156,9 @@ test("a client that hangs up ends its wait, in both eras", async (t) => {
 });
 
 test("one person has few calls open, and the bot's stop answers them all", async (t) => {
-  const { desk, all } = waiting(mostOpenRequests);
-  const { ana, endpoint } = await bench(t, desk);
-  const calls = Array.from({ length: mostOpenRequests }, (_, index) =>
+  const { desk, all } = waiting(maxOpenRequests);
+  const { ana, endpoint } = await startMcpHarness(t, desk);
+  const calls = Array.from({ length: maxOpenRequests }, (_, index) =>
     callTool({ ...ana, token: `ana.${index}`, ...(index % 2 === 0 && { era: "2025" }) }, "get_plan", long),
   );
   await all;
@@ -170,7 +170,7 @@ test("one person has few calls open, and the bot's stop answers them all", async
 });
 
 test("the client's name comes from the request, the relay's header, or the session id of 2025", async (t) => {
-  const { ana, asked } = await bench(t);
+  const { ana, asked } = await startMcpHarness(t);
   const old = { ...ana, era: "2025" as const };
   const hello = {
     protocolVersion: "2025-06-18",

@@ -5,13 +5,13 @@ import { at, textAt } from "../../../../src/core/json/json.ts";
 import type { PlanView } from "../../../../src/core/ports/agents.ts";
 import { type Refusal, refuse } from "../../../../src/core/refusal.ts";
 import { callTool, resultOf, rpc, withTasks } from "../../../support/mcp.ts";
-import { bench, plan } from "./bench.ts";
+import { startMcpHarness, plan } from "./harness.ts";
 
 const proposal = { command: "rollback checkout", reason: "it crashes" };
 const taskId = plan.id;
 
 test("only a request that declares the extension gets a task", async (t) => {
-  const { ana } = await bench(t);
+  const { ana } = await startMcpHarness(t);
   const task = await callTool({ ...ana, capabilities: withTasks }, "propose_change", proposal);
   assert.deepEqual(
     ["resultType", "taskId", "status"].map((key) => at(task, key)),
@@ -39,7 +39,7 @@ test("only a request that declares the extension gets a task", async (t) => {
 
 test("a task is its plan: only done is a result without an error", async (t) => {
   let now = plan;
-  const { ana } = await bench(t, { plan: async () => now });
+  const { ana } = await startMcpHarness(t, { plan: async () => now });
   const cases = [
     ...(["pending", "approved", "verifying"] as const).map((state) => [state, "working", undefined] as const),
     ...(["denied", "expired", "failed", "unconfirmed", "unknown"] as const).map(
@@ -57,7 +57,7 @@ test("a task is its plan: only done is a result without an error", async (t) => 
 
 test("a cancellation that comes too late is acknowledged; one that is refused while it could work is an error", async (t) => {
   let now: PlanView | Refusal = { ...plan, state: "executing" };
-  const { ana } = await bench(t, { plan: async () => now, withdraw: async () => refuse("busy", "Too many.", "Wait.") });
+  const { ana } = await startMcpHarness(t, { plan: async () => now, withdraw: async () => refuse("busy", "Too many.", "Wait.") });
   const code = async (method: string) =>
     at((await rpc({ ...ana, capabilities: withTasks }, method, { taskId, inputResponses: {} })).json, "error", "code");
   assert.equal(await code("tasks/cancel"), undefined);

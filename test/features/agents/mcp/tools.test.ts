@@ -11,10 +11,10 @@ import { escapedText } from "../../../../src/core/verbs/command-text.ts";
 import { parse } from "../../../../src/dispatch/parse/parse.ts";
 import { readCommand } from "../../../../src/features/agents/mcp/read-command.ts";
 import { callTool, refusalOf, resultOf, rpc, textOf } from "../../../support/mcp.ts";
-import { bench, plan } from "./bench.ts";
+import { startMcpHarness, plan } from "./harness.ts";
 
 test("Guarantee (agents): there are fourteen tools, and none approves or executes", async (t) => {
-  const { ana, asked } = await bench(t);
+  const { ana, asked } = await startMcpHarness(t);
   for (const speaker of [ana, { ...ana, era: "2025" as const }]) {
     const tools = at(await resultOf(speaker, "tools/list"), "tools") as unknown as readonly Tool[];
     const names = (those: readonly Tool[]) => those.map(({ name }) => name);
@@ -31,7 +31,7 @@ test("Guarantee (agents): there are fourteen tools, and none approves or execute
 });
 
 test("arguments become the command that a person would type", async (t) => {
-  const { ana, asked } = await bench(t);
+  const { ana, asked } = await startMcpHarness(t);
   const cases: readonly (readonly [string, JsonObject, string])[] = [
     ["status", {}, "status"],
     ["status", { target: "checkout", namespace: "shop" }, "status checkout --namespace=shop"],
@@ -54,7 +54,7 @@ test("arguments become the command that a person would type", async (t) => {
 });
 
 test("wrong arguments are refused by name, count as a call, and reach no verb", async (t) => {
-  const { ana, asked } = await bench(t);
+  const { ana, asked } = await startMcpHarness(t);
   const cases: readonly (readonly [string, JsonObject, string, RegExp])[] = [
     ["logs", { target: "cart", follow: true }, "unknown-flag", /logs has no argument “follow”/],
     ["logs", {}, "bad-argument", /target: .*expected string/],
@@ -101,7 +101,7 @@ test("Guarantee (agents): a tool's argument never becomes another flag, a reason
 });
 
 test("a proposal, a wait and a withdrawal reach the desk as they were said", async (t) => {
-  const { ana, asked } = await bench(t);
+  const { ana, asked } = await startMcpHarness(t);
   await callTool(ana, "propose_change", { command: "apply", manifest: "a: b", reason: "why", idempotency_key: "k" });
   await callTool(ana, "withdraw_plan", { plan_id: plan.id, reason: "wrong one" });
   await callTool(ana, "get_plan", { plan_id: plan.id, wait_seconds: 30 });
@@ -113,7 +113,7 @@ test("a proposal, a wait and a withdrawal reach the desk as they were said", asy
 });
 
 test("a fault is the refusal internal, without its words", async (t) => {
-  const { ana } = await bench(t, { read: () => Promise.reject(new Error("password=hunter2")) });
+  const { ana } = await startMcpHarness(t, { read: () => Promise.reject(new Error("password=hunter2")) });
   const result = await callTool(ana, "status");
   assert.equal(refusalOf(result), "internal");
   assert.doesNotMatch(textOf(result), /hunter2/);

@@ -4,7 +4,7 @@ import type { FollowUp } from "../../../../core/records/follow-up.ts";
 import type { IncidentsConfig } from "../../../../core/records/incident.ts";
 import { type Refusal, refuse } from "../../../../core/refusal.ts";
 import { momentText, reachedAt } from "../../../../core/time/zone.ts";
-import type { Occasion } from "../step.ts";
+import type { IncidentActionContext } from "../step.ts";
 
 const dayMs = 86_400_000;
 const weekdays = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"];
@@ -15,7 +15,7 @@ export const dueText = (ms: number, { timeZone }: IncidentsConfig): string => mo
 const dayOf = (ms: number, config: IncidentsConfig): number => Date.parse(dueText(ms, config));
 
 /** The last minute of the day that was typed. `3d` and `2w` count from `from`. */
-export function readDue(typed: string, { now, config }: Omit<Occasion, "by">, from = now): number | Refusal {
+export function readDue(typed: string, { now, config }: Omit<IncidentActionContext, "by">, from = now): number | Refusal {
   const today = dayOf(now, config);
   const day = dayNamed(typed.toLowerCase(), today, dayOf(from, config));
   if (day >= today && day <= today + 366 * dayMs) return reachedAt(day + dayMs - 60_000, config.timeZone);

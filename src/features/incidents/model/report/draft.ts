@@ -1,12 +1,12 @@
 // Drafts an incident's report from its timeline, requests and plots. The same facts give the same text.
 import type { TimelineEntry } from "../../../../core/records/incident.ts";
-import { entryText, zonedText } from "../words.ts";
+import { entryText, zonedText } from "../message-parts.ts";
 import { diagnosisOf, entriesOf, lineMaker, type ReportFacts, sourcesOf } from "./facts.ts";
 import { markdownOf, type ReportLine } from "./markdown.ts";
 import { impactLines, summaryLines } from "./overview.ts";
 import { plotName, plotText } from "./plots.ts";
 
-const timelineMost = 150;
+const maxTimelineEntries = 150;
 
 export function draftReport(facts: ReportFacts): string {
   const { incident, deeds, plots, zone } = facts;
@@ -71,8 +71,8 @@ function timelineLines(facts: ReportFacts): readonly ReportLine[] {
   const { incident, zone } = facts;
   const line = lineMaker(facts);
   const all = facts.entries.filter(({ kind, isDeleted }) => kind !== "join" && isDeleted !== true);
-  const kept = new Set(all.toSorted((a, b) => noiseOf(a) - noiseOf(b)).slice(0, timelineMost));
-  const more = `These are the ${timelineMost} main entries. The command “incident timeline ${incident.id}” shows the others.`;
+  const kept = new Set(all.toSorted((a, b) => noiseOf(a) - noiseOf(b)).slice(0, maxTimelineEntries));
+  const more = `These are the ${maxTimelineEntries} main entries. The command “incident timeline ${incident.id}” shows the others.`;
   return [
     ...all
       .filter((entry) => kept.has(entry))

@@ -3,7 +3,7 @@ import type { Incident, TimelineEntry, TimelineKind } from "../../../../core/rec
 import type { Plot } from "../../../../core/records/incident-report.ts";
 import type { ReportLine, Source, Sources } from "./markdown.ts";
 
-export interface Deed {
+export interface ReportedRequest {
   readonly request: string;
   readonly url: string | null;
   readonly at: number;
@@ -16,7 +16,7 @@ export interface ReportFacts {
   readonly merged: readonly Incident[];
   /** The entries of the incident and of those merged into it, oldest first. Each has at least its declaration. */
   readonly entries: readonly TimelineEntry[];
-  readonly deeds: readonly Deed[];
+  readonly deeds: readonly ReportedRequest[];
   readonly plots: readonly Plot[];
   readonly zone: string;
   readonly linkTo: (message: NonNullable<TimelineEntry["message"]>) => string | null;

@@ -1,7 +1,7 @@
 // Drafts the first sections of an incident report: the summary, and the impact with its durations.
 import type { TimelineEntry } from "../../../../core/records/incident.ts";
 import { incidentRoles, serviceText } from "../../../../core/records/incident.ts";
-import { lengthText, zonedText } from "../words.ts";
+import { lengthText, zonedText } from "../message-parts.ts";
 import { diagnosisOf, entriesOf, lineMaker, type ReportFacts } from "./facts.ts";
 import type { ReportLine } from "./markdown.ts";
 

@@ -3,7 +3,7 @@
 import type { Picture } from "../../../../core/messages/picture.ts";
 import type { Incident } from "../../../../core/records/incident.ts";
 import { valueText } from "../../../../core/text/value-text.ts";
-import { zonedText } from "../words.ts";
+import { zonedText } from "../message-parts.ts";
 
 /** The time shown before and after the incident, to show what is normal. */
 export const marginMs = 15 * 60_000;

@@ -2,7 +2,7 @@
 // Source: schemas.getdbt.com.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../../core/json/json.ts";
 import { age } from "../../../../kubernetes/age.ts";
-import { type Checked, momentAt, type Report, rowsIn } from "./report.ts";
+import { type CheckResult, momentAt, type Report, rowsIn } from "./report.ts";
 
 /** Empty for any other object. */
 export function dbt(document: JsonObject): readonly Report[] {
@@ -27,7 +27,7 @@ const details: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Its `message` is left out: a database's error quotes rows. */
-function checkOf(result: Json): readonly Checked[] {
+function checkOf(result: Json): readonly CheckResult[] {
   const status = textAt(result, "status");
   if (built.includes(status)) return [];
   const name = nameOf(textAt(result, "unique_id"));

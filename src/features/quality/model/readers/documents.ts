@@ -1,6 +1,6 @@
 // Extracts JSON objects, as Python writes them, from a log. It takes time linear in the log's length.
 
-import { timeSlices } from "../../../../core/async/turns.ts";
+import { timeSlices } from "../../../../core/async/event-loop.ts";
 import { isJsonObject, type JsonObject } from "../../../../core/json/json.ts";
 import { jsonLimits } from "../../../../core/json/read-json.ts";
 import { readLargeJson } from "../../../../core/json/read-large-json.ts";

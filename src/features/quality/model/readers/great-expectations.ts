@@ -1,7 +1,7 @@
 // Parses Great Expectations results into check results.
 // It reads a validation's `to_json_dict()`, and the `describe_dict()` of a validation or a checkpoint.
 import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../../core/json/json.ts";
-import { type Checked, momentAt, type Report, rowsIn } from "./report.ts";
+import { type CheckResult, momentAt, type Report, rowsIn } from "./report.ts";
 
 /** Empty for any other object. */
 export function greatExpectations(document: JsonObject): readonly Report[] {
@@ -20,23 +20,23 @@ function validationOf(validation: Json): Report {
     format: "great-expectations",
     checks,
     at: momentAt(validation, "meta", "run_id", "run_time"),
-    trouble: troubleOf(validation, checks),
+    trouble: problemOf(validation, checks),
   };
 }
 
-function troubleOf(validation: Json, checks: readonly Checked[]): string | null {
+function problemOf(validation: Json, checks: readonly CheckResult[]): string | null {
   if (checks.length !== numberAt(validation, -1, "statistics", "evaluated_expectations"))
     return "The result lists only some of its expectations.";
   // The tool calls an empty suite a success.
   return checks.length === 0 ? "A suite has no expectations." : contradiction(validation, checks);
 }
 
-function contradiction(result: Json, checks: readonly Checked[]): string | null {
+function contradiction(result: Json, checks: readonly CheckResult[]): string | null {
   const isExplained = at(result, "success") === true || checks.some(({ outcome }) => outcome !== "passed");
   return isExplained ? null : "The result is no success, but names no expectation that failed.";
 }
 
-function checkOf(result: Json): Checked {
+function checkOf(result: Json): CheckResult {
   const config = at(result, "expectation_config") ?? result;
   const type = textAt(config, "type") || textAt(config, "expectation_type") || "an expectation";
   const column = textAt(config, "kwargs", "column");

@@ -1,20 +1,20 @@
 // Parses a validation Job's log into a result. Anything but a complete result of this run counts as a problem.
 
-import { mapInSlices } from "../../../../core/async/turns.ts";
+import { mapInSlices } from "../../../../core/async/event-loop.ts";
 import { at, type JsonObject } from "../../../../core/json/json.ts";
 import type { Tally, Validation } from "../../../../core/records/quality.ts";
 import { redact } from "../../../../core/secrets/secrets.ts";
 import { dbt } from "./dbt.ts";
 import { documentsIn } from "./documents.ts";
 import { greatExpectations } from "./great-expectations.ts";
-import { type Checked, type Format, formats } from "./report.ts";
+import { type CheckResult, type Format, formats } from "./report.ts";
 
 export type Result = Pick<Validation, "tally" | "trouble">;
 
 /** The clocks of nodes differ. */
 export const slackMs = 5 * 60_000;
-const mostFindings = 5;
-const longestName = 100;
+const maxFindings = 5;
+const maxNameLength = 100;
 
 /**
  * Keys from the start, middle and end of results. Found outside a complete object, they show that a result was cut off.
@@ -52,12 +52,12 @@ const isPiece = (document: JsonObject): boolean =>
   ["expectation_config", "expectation_type", "unique_id"].some((key) => at(document, key) !== undefined) &&
   ["success", "status"].some((key) => at(document, key) !== undefined);
 
-function tallyOf(checks: readonly Checked[]): Tally {
+function tallyOf(checks: readonly CheckResult[]): Tally {
   const { passed = [], warned = [], failed = [] } = Object.groupBy(checks, ({ outcome }) => outcome);
-  const findings = [...failed, ...warned].slice(0, mostFindings).map(({ name, outcome, detail }) => {
+  const findings = [...failed, ...warned].slice(0, maxFindings).map(({ name, outcome, detail }) => {
     const details = [outcome === "warned" ? "warning" : "", detail].filter((one) => one !== "").join(", ");
     const shown = redact(name.slice(0, 1_000)).replace(/[\s`\p{C}]+/gu, " ");
-    return `${shown.slice(0, longestName)}${shown.length > longestName ? "…" : ""}${details && ` (${details})`}`;
+    return `${shown.slice(0, maxNameLength)}${shown.length > maxNameLength ? "…" : ""}${details && ` (${details})`}`;
   });
   return { passed: passed.length, warned: warned.length, failed: failed.length, findings };
 }

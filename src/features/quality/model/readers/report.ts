@@ -10,7 +10,7 @@ export const formats = {
 
 export type Format = keyof typeof formats;
 
-export interface Checked {
+export interface CheckResult {
   /** From the check's definition, never from what it found. */
   readonly name: string;
   readonly outcome: "passed" | "warned" | "failed";
@@ -20,7 +20,7 @@ export interface Checked {
 
 export interface Report {
   readonly format: Format;
-  readonly checks: readonly Checked[];
+  readonly checks: readonly CheckResult[];
   /** When the tool made it, in ms; null where it does not say. */
   readonly at: number | null;
   /** A sentence on why the checks are incomplete or unreliable, or null. */

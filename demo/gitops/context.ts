@@ -1,0 +1,82 @@
+// Shared context of the fake Argo CD and Flux: an API server, in-memory repositories and server-side apply.
+
+import { asClusterName } from "../../src/core/ids.ts";
+import { at, type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
+import { Api, defaultTiming } from "../../src/integrations/kubernetes/api.ts";
+import { connect } from "../../src/integrations/kubernetes/connect.ts";
+import { ClusterHttp } from "../../src/integrations/kubernetes/request.ts";
+import { fieldDifferences } from "../../src/kubernetes/diff.ts";
+
+export interface Commit {
+  readonly revision: string;
+  readonly deployment: JsonObject;
+}
+
+/** By path, oldest commit first. */
+export type Repository = Readonly<Record<string, readonly Commit[]>>;
+
+export const timestamp = (): string => `${new Date().toISOString().slice(0, 19)}Z`;
+
+const deploymentPath = (one: JsonObject): string =>
+  `/apis/apps/v1/namespaces/${textAt(one, "metadata", "namespace")}/deployments/${textAt(one, "metadata", "name")}`;
+
+export type GitOpsContext = Awaited<ReturnType<typeof openGitOpsContext>>;
+
+export async function openGitOpsContext(kubeconfig: string, repository: Repository) {
+  const connection = await connect({ kind: "kubeconfig", file: kubeconfig, context: null }, undefined);
+  const api = new Api(asClusterName("stand-in"), new ClusterHttp(connection, systemClock, "stand-in"), defaultTiming);
+  const get = async (path: string): Promise<JsonObject> => {
+    const body = await api.get(path);
+    if (isRefusal(body)) throw new Error(body.message);
+    return mapAt(body);
+  };
+  /** The server's complaint, or null. After a conflict the next round looks again. */
+  const send = async (path: string, body: JsonObject, query: Record<string, string>): Promise<string | null> => {
+    const contentType = query.force === undefined ? "application/merge-patch+json" : "application/apply-patch+yaml";
+    const answer = await api.send({
+      method: "PATCH",
+      path,
+      query: { ...query, fieldValidation: "Strict" },
+      contentType,
+      body: JSON.stringify(body),
+      deadlineMs: 30_000,
+    });
+    if (isRefusal(answer) || answer.kind !== "answer") return "no answer";
+    return answer.status < 300 || answer.status === 409 ? null : textAt(answer.body, "message");
+  };
+  return {
+    repository,
+    get,
+    async update(path: string, seen: JsonObject, patch: JsonObject): Promise<void> {
+      const complaint = await send(
+        path,
+        { ...patch, metadata: { resourceVersion: textAt(seen, "metadata", "resourceVersion") } },
+        {},
+      );
+      if (complaint !== null) throw new Error(complaint);
+    },
+    apply: (wanted: JsonObject, fieldManager: string) =>
+      send(deploymentPath(wanted), wanted, { fieldManager, force: "true" }),
+    /** Fields that the repository leaves out are no drift. */
+    async compare(wanted: JsonObject) {
+      const live = await get(deploymentPath(wanted));
+      const counts = ["replicas", "updatedReplicas", "availableReplicas"].map((key) => at(live, "status", key));
+      return {
+        isSame: fieldDifferences(wanted, live).every(({ before }) => before === undefined),
+        isHealthy:
+          at(live, "status", "observedGeneration") === at(live, "metadata", "generation") &&
+          counts.every((count) => count === numberAt(live, -1, "spec", "replicas")),
+      };
+    },
+    close: () => connection.close(),
+  };
+}
+
+export function marked(object: JsonObject, key: "labels" | "annotations", marks: JsonObject): JsonObject {
+  return {
+    ...object,
+    metadata: { ...mapAt(object, "metadata"), [key]: { ...mapAt(object, "metadata", key), ...marks } },
+  };
+}

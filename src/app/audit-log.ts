@@ -1,0 +1,127 @@
+// Opens the store and its audit log, verifies the log against the checkpoint store, and starts signing checkpoints.
+import { randomBytes } from "node:crypto";
+import { join } from "node:path";
+import { fileAcceptance } from "../audit/acceptance.ts";
+import { hashRecord } from "../audit/chain.ts";
+import { Checkpointer } from "../audit/checkpointer.ts";
+import type { Signer } from "../audit/note.ts";
+import { openSigner, setPublicHalfAside } from "../audit/signer.ts";
+import { directoryCheckpointStore, type CheckpointStore } from "../audit/checkpoint-store.ts";
+import {
+  acceptedKeys,
+  firstKeys,
+  type KeyName,
+  keyNames,
+  mustHaveKeys,
+  useUpAcceptance,
+} from "../core/files/lost-keys.ts";
+import { textAt } from "../core/json/json.ts";
+import { code, message } from "../core/messages/message.ts";
+import type { Store } from "../core/ports/store.ts";
+import { appendAudit } from "../dispatch/append-audit.ts";
+import { plainEvent } from "../dispatch/audit-events.ts";
+import { hasRequests } from "../store/offline.ts";
+import { loadOrCreateKey } from "../store/keys.ts";
+import { openStore } from "../store/open.ts";
+import type { AuditLoss } from "../store/store-on.ts";
+import type { AppContext } from "./base.ts";
+import { headOfRightStore } from "./store-check.ts";
+
+export interface OpenedAuditLog {
+  readonly store: Store;
+  readonly signer: Signer;
+  readonly witness: CheckpointStore;
+  /** The time of the newest audit record from before this start; 0 if there was none. */
+  readonly newestAt: number;
+}
+
+/** Throws if the history is in another store, or if a key that this store was written with is lost. */
+export async function openAuditLog({ config, clock, log, bell, closing, database }: AppContext): Promise<OpenedAuditLog> {
+  const directory = config.dataDirectory;
+  const folder = join(directory, "keys");
+  if ((await headOfRightStore({ config, database, log })) !== null) {
+    const isAsked = await (database === null ? hasRequests(directory) : database.hasRequests());
+    mustHaveKeys({ directory, isShared: database !== null }, isAsked ? keyNames : firstKeys);
+  }
+  const wentBack = (loss: AuditLoss): void => bell.ring({ audit: 0, loss });
+  const how = { directory, clock, random: randomBytes, seal: hashRecord, committed: bell.ring, wentBack };
+  const store = await (database === null ? openStore({ ...how, log }) : database.open(how));
+  closing.add(() => store.close());
+  const newestAt = (await store.audit.head())?.at ?? 0;
+  const accepted = acceptedKeys(directory);
+  if (accepted.includes("audit.pem")) setPublicHalfAside(folder, clock.now());
+  const signedBy = await store.settings.get("signing-key-id");
+  const signer = openSigner({ folder, random: randomBytes, signedBy: typeof signedBy === "string" ? signedBy : null });
+  // Created before anything is recorded, so that a store with records always has all its keys.
+  loadOrCreateKey(directory, "secret-tags.key", randomBytes);
+  if (accepted.length > 0) await recordNewKeys(store, directory, accepted);
+  return { store, signer, witness: directoryCheckpointStore(config.audit.checkpoints), newestAt };
+}
+
+/** Writes the admin's acceptance of new keys to the audit log. The acceptance works once. */
+async function recordNewKeys(store: Store, directory: string, names: readonly KeyName[]): Promise<void> {
+  const says = `Somebody on the bot's machine accepted new keys: ${names.join(", ")}.`;
+  const event = plainEvent("setting.changed", { actor: null, details: { setting: "keys", says } });
+  await store.transact((tx) => tx.audit.append(event));
+  useUpAcceptance(directory);
+}
+
+/** Resolves when the whole log was verified against the checkpoint store's last checkpoint. */
+export async function startCheckpoints(
+  base: AppContext,
+  { store, signer, witness }: OpenedAuditLog,
+  channel: string,
+): Promise<Checkpointer> {
+  const { config, clock, log, bell, closing } = base;
+  const acceptance = fileAcceptance({ file: join(config.dataDirectory, "accept-log"), witness, clock });
+  const tell = (note: string, size: number): Promise<void> => postCheckpoint(store, channel, { note, size });
+  const checkpointer = new Checkpointer({ store, signer, witness, acceptance, clock, log, tell });
+  bell.listen(({ audit, loss }) => {
+    if (loss !== undefined) checkpointer.doubt(loss);
+    if (audit > 0) checkpointer.appended(audit);
+  });
+  await checkpointer.start();
+  closing.add(() => checkpointer.close());
+  return checkpointer;
+}
+
+async function postCheckpoint(
+  store: Store,
+  channelId: string,
+  of: { readonly note: string; readonly size: number },
+): Promise<void> {
+  const signed = message(`Signed checkpoint of ${of.size} audit log entries`, [
+    { kind: "text", icon: "lock", text: ["Signed checkpoint of ", code(String(of.size)), " audit log entries"] },
+    { kind: "code", text: of.note },
+  ]);
+  const put = {
+    key: `checkpoint:${of.size}`,
+    living: false,
+    to: { channelId, thread: null },
+    message: signed,
+    request: null,
+    lane: "audit",
+  } as const;
+  await store.transact((tx) => tx.outbox.put(put));
+}
+
+/** Records the bot's start with the accepted policy's digest, or the file's at the very first start. */
+export async function recordStart({ config, version }: AppContext, store: Store, channel: string): Promise<void> {
+  const clusters = config.clusters.map((one) => one.name);
+  await store.transact(async (tx) => {
+    const policy = textAt((await tx.settings.get("policy")) ?? undefined, "digest") || config.policy.digest;
+    await appendAudit(tx, plainEvent("bot.started", { actor: null, details: { version, policy, clusters } }), channel);
+  });
+}
+
+/** Best effort: a store that is gone must not keep the bot from ending. */
+export async function recordStop({ log }: AppContext, store: Store, channel: string): Promise<void> {
+  const event = plainEvent("bot.stopped", { actor: null, details: {} });
+  await store
+    .transact((tx) => appendAudit(tx, event, channel))
+    .catch((error: unknown) => {
+      log.warn("could not write the bot's stop to the audit log", {
+        error: error instanceof Error ? error : undefined,
+      });
+    });
+}

@@ -1,0 +1,58 @@
+// Turns health check results into component states and notifications: one when an outage begins, one when it ends.
+import { type ComponentHealth, componentName } from "../../core/ports/health.ts";
+
+/** The result of one health check of one component. */
+export type CheckResult = Omit<ComponentHealth, "since">;
+
+export interface ComponentState extends ComponentHealth {
+  /** The start of the outage that admins were notified of; null if no recovery notification is due. */
+  readonly notifiedDownSince: number | null;
+  /** How many checks in a row found this state. */
+  readonly looks: number;
+}
+
+export type HealthEvent =
+  | { readonly kind: "away"; readonly part: ComponentHealth; readonly says: string; readonly since: number }
+  | { readonly kind: "back"; readonly part: ComponentHealth; readonly since: number; readonly until: number };
+
+export interface HealthUpdate {
+  readonly known: ReadonlyMap<string, ComponentState>;
+  readonly news: readonly HealthEvent[];
+}
+
+/** Shorter outages are not reported, such as a watch that reopens or a socket that Slack replaces. */
+export const notifyAfterMs = 30_000;
+/** Time alone is not enough: after a clock change or a suspend, a fresh state can look old. */
+export const notifyAfterChecks = 4;
+
+/**
+ * Pure. A component that goes down, recovers and goes down again within `notifyAfterMs` counts as one outage.
+ * A component that was not checked this time keeps its state.
+ */
+export function updateHealth(before: ReadonlyMap<string, ComponentState>, looks: readonly CheckResult[], now: number): HealthUpdate {
+  const known = new Map(before);
+  const news: HealthEvent[] = [];
+  for (const look of looks) {
+    const key = componentName(look);
+    const next = nextState(before.get(key), look, now);
+    const told = eventOf(next, now);
+    known.set(key, told === null ? next : { ...next, notifiedDownSince: told.kind === "away" ? told.since : null });
+    if (told !== null) news.push(told);
+  }
+  return { known, news };
+}
+
+function nextState(before: ComponentState | undefined, look: CheckResult, now: number): ComponentState {
+  const isSame = before !== undefined && (before.says === null) === (look.says === null);
+  // If the clock was put back, the start of the state must not lie in the future.
+  const since = isSame ? Math.min(before.since, now) : now;
+  const looks = isSame ? before.looks + 1 : 1;
+  return { ...look, since, looks, notifiedDownSince: before?.notifiedDownSince ?? null };
+}
+
+function eventOf(part: ComponentState, now: number): HealthEvent | null {
+  if (now - part.since < notifyAfterMs || part.looks < notifyAfterChecks) return null;
+  const { says, since, notifiedDownSince } = part;
+  if (says !== null) return notifiedDownSince === null ? { kind: "away", part, says, since } : null;
+  return notifiedDownSince === null ? null : { kind: "back", part, since: notifiedDownSince, until: since };
+}

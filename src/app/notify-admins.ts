@@ -1,0 +1,66 @@
+// Notifies the admins of component outages through the outbox, or directly if the store is down.
+
+import { componentName } from "../core/ports/health.ts";
+import type { Store, Tx } from "../core/ports/store.ts";
+import { StoreUnavailable } from "../core/ports/store.ts";
+import { isRefusal } from "../core/refusal.ts";
+import { retrySlackCall } from "../integrations/slack/retry.ts";
+import { postDirectly } from "../integrations/slack/outbox/direct.ts";
+import type { AppContext } from "./base.ts";
+import type { HealthEvent } from "./health/transitions.ts";
+import { healthMessage } from "./health/render.ts";
+import type { Workspace } from "./slack.ts";
+
+type Notify = (news: readonly HealthEvent[]) => Promise<void>;
+
+/** Several replicas see the same outage. Only the first to report it within this time posts a message. */
+const dedupeMs = 120_000;
+
+/** Throws when the configured channel is not there. */
+export async function adminNotifier(
+  base: Pick<AppContext, "config" | "clock" | "bell">,
+  { store, workspace }: { readonly store: Store; readonly workspace: Workspace },
+): Promise<Notify> {
+  const channelId = await channelOf(base, workspace);
+  return async (news) => {
+    try {
+      await store.transact((tx) => put(tx, news, { channelId, now: base.clock.now() }));
+      base.bell.ring({ audit: 0 });
+    } catch (error) {
+      if (!(error instanceof StoreUnavailable)) throw error;
+      await postDirectly(workspace.reached, channelId, healthMessage(news));
+    }
+  };
+}
+
+async function channelOf(
+  { config, clock }: Pick<AppContext, "config" | "clock">,
+  { people, channels }: Workspace,
+): Promise<string> {
+  const { notifyChannel } = config.operations;
+  if (notifyChannel === null) return channels.audit;
+  const id = await retrySlackCall({ clock, forMs: Number.POSITIVE_INFINITY }, () => people.channelId(notifyChannel));
+  if (isRefusal(id)) throw new Error(`${id.message} ${id.hint}`);
+  return id;
+}
+
+async function put(
+  tx: Tx,
+  news: readonly HealthEvent[],
+  { channelId, now }: { readonly channelId: string; readonly now: number },
+): Promise<void> {
+  const unsaid: HealthEvent[] = [];
+  for (const one of news) {
+    const key = `health:${one.kind}:${componentName(one.part)}`;
+    if (await tx.seen.mark(key, now + dedupeMs)) unsaid.push(one);
+  }
+  if (unsaid.length === 0) return;
+  await tx.outbox.put({
+    key: `health:${now}:${unsaid.map((one) => componentName(one.part)).join(",")}`,
+    living: false,
+    to: { channelId, thread: null },
+    message: healthMessage(unsaid),
+    request: null,
+    lane: "story",
+  });
+}

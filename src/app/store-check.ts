@@ -1,0 +1,67 @@
+// Checks that the configured store (SQLite or PostgreSQL) is the one that holds the bot's history.
+// The bot never starts empty while its history is elsewhere or still to be migrated.
+import type { Config } from "../core/config/config.ts";
+import type { Log } from "../core/ports/log.ts";
+import { hasStore, storedHead } from "../store/offline.ts";
+import { markMoved, movedFile, movedTo } from "../store/moved.ts";
+import type { ConnectedDatabase } from "../store/postgres/open.ts";
+import type { AuditHead } from "../store/backend.ts";
+
+export interface Stores {
+  readonly config: Pick<Config, "dataDirectory" | "database">;
+  /** null: the store is a file in the data directory. */
+  readonly database: Pick<ConnectedDatabase, "where" | "head" | "holds"> | null;
+  readonly log: Log;
+}
+
+interface Looked extends Pick<Stores, "config"> {
+  readonly database: Pick<ConnectedDatabase, "where" | "head"> | null;
+}
+
+/** The head of the audit log to continue; null for a new log. Throws if the history is in the other store. */
+export async function headOfRightStore(stores: Stores): Promise<AuditHead | null> {
+  const { config, database, log } = stores;
+  const { dataDirectory: directory } = config;
+  const why = await checkRightStore(stores);
+  if (why !== null) throw new Error(why);
+  if (database === null) return storedHead(directory);
+  const there = await database.head();
+  if (there === null || movedTo(directory) !== null) return there;
+  const here = storedHead(directory);
+  // A move that was cut off at its very end, or a history that began in the database.
+  if (here === null || (await database.holds(here))) markMoved(directory, database.where);
+  else log.warn("the data directory holds a store.db that is not used", { directory, records: here.size });
+  return there;
+}
+
+/** Says where the history is and what to do; null if this is the right store. */
+export async function checkRightStore({ config, database }: Looked): Promise<string | null> {
+  const { dataDirectory: directory } = config;
+  const moved = movedTo(directory);
+  if (database === null) return moved === null ? null : movedText(config, moved);
+  if ((await database.head()) !== null) return null;
+  if (moved !== null) return emptyText(directory, moved, database.where);
+  const here = storedHead(directory);
+  return here === null ? null : toBeMovedText(directory, here, database.where);
+}
+
+export function movedText({ dataDirectory, database }: Stores["config"], where: string): string {
+  return `The store of ${dataDirectory} is in ${where}: set ${database.urlEnv} to the address of that database, then restart. ${wayBack(dataDirectory)}`;
+}
+
+function wayBack(directory: string): string {
+  if (hasStore(directory)) return "To use the store.db that is there instead, remove store.moved.";
+  const before = movedFile(directory);
+  if (before === null) return startEmptyHint;
+  return `To go back to the state before the migration, rename ${before} there to store.db and remove store.moved.`;
+}
+
+function toBeMovedText(directory: string, { size }: AuditHead, where: string): string {
+  return `${directory} holds ${size} audit log entries, and the database ${where} is empty. To copy them there: countersign migrate-to-postgres. ${startEmptyHint}`;
+}
+
+function emptyText(directory: string, moved: string, where: string): string {
+  return `The store of ${directory} is in ${moved}, but the database ${where} is empty: set the address of the right one. ${startEmptyHint}`;
+}
+
+const startEmptyHint = "To start with an empty store, set dataDirectory and audit.checkpoints to two empty directories.";

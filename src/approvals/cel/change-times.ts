@@ -1,0 +1,66 @@
+// Finds the times at which a CEL expression that reads `now` may change its result.
+import type { Condition } from "../../core/policy/match.ts";
+import { datesOf, momentOf, type Span } from "../freezes/local-time.ts";
+import { nowValue } from "./environment.ts";
+import { type Expr, type Expression, type Outcome, subexpressionsOf, readExpression } from "./expression.ts";
+
+/** Maximum evaluations in one search. One takes about a tenth of a millisecond. */
+const maxEvaluations = 4_000;
+
+type Field = "date" | "weekday" | "hour" | "minute";
+
+/** Returns false only if it is certainly false at that time. Only the time is known, so true means maybe. */
+export function mayHold({ expression, zone }: Condition, at: number): boolean {
+  const read = readExpression(expression);
+  return read.kind === "bad" || read.expression.evaluate({ now: nowValue(at, zone) }) !== false;
+}
+
+/**
+ * Evaluates each day without its hours first, and skips the hours if the result is the same all day. Hours and minutes
+ * work the same way.
+ */
+export function changeTimesOf({ expression: text, zone }: Condition, span: Span): readonly number[] {
+  const read = readExpression(text);
+  if (read.kind === "bad") return [];
+  const fields = fieldsOfNow(read.expression.root);
+  if (fields.size === 0) return [];
+  const search: Search = { expression: read.expression, zone, left: maxEvaluations };
+  const isByHour = fields.has("hour") || fields.has("minute");
+  return datesOf(zone, span).flatMap((date) => {
+    const midnight = momentOf(date, 0, zone);
+    if (!isByHour || isSettled(search, midnight, ["hour", "minute"])) return [midnight];
+    return Array.from({ length: 24 }, (_, hour) => hour * 60).flatMap((from) => {
+      const hour = momentOf(date, from, zone);
+      if (!fields.has("minute") || isSettled(search, hour, ["minute"])) return [hour];
+      return Array.from({ length: 60 }, (_, minute) => hour + minute * 60_000);
+    });
+  });
+}
+
+interface Search {
+  readonly expression: Expression;
+  readonly zone: string;
+  left: number;
+}
+
+/** Whether the result is known without these fields. Returns true once the evaluation budget is spent. */
+function isSettled(search: Search, at: number, without: readonly Field[]): boolean {
+  if (search.left === 0) return true;
+  search.left -= 1;
+  const known = Object.entries(nowValue(at, search.zone)).filter(([name]) => !without.some((one) => one === name));
+  const outcome: Outcome = search.expression.evaluate({ now: Object.fromEntries(known) });
+  return typeof outcome === "boolean";
+}
+
+function fieldsOfNow(expr: Expr): ReadonlySet<string> {
+  const { exprKind } = expr;
+  const operand = exprKind.case === "selectExpr" ? exprKind.value.operand : undefined;
+  if (exprKind.case === "selectExpr" && operand !== undefined && isNow(operand)) return new Set([exprKind.value.field]);
+  // Handed on as a whole: any of them may be asked for.
+  if (isNow(expr)) return new Set(["date", "hour", "minute"]);
+  return new Set(subexpressionsOf(expr).flatMap((part) => [...fieldsOfNow(part)]));
+}
+
+function isNow({ exprKind }: Expr): boolean {
+  return exprKind.case === "identExpr" && exprKind.value.name === "now";
+}

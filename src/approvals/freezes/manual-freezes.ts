@@ -1,0 +1,36 @@
+// Adds the freezes that people set to the policy, so the same code decides them and the configured ones.
+
+import type { Match } from "../../core/policy/match.ts";
+import type { Freeze, Policy, Question } from "../../core/policy/policy.ts";
+import type { StoredFreeze } from "../../core/records/freezes.ts";
+import { formatWindowScope } from "../../core/records/freezes.ts";
+import { expandQuestion } from "../policy/implied.ts";
+import { freezes } from "../policy/policy.ts";
+
+export function asFreeze({ name, scope, from, until, reason, by, window }: StoredFreeze): Freeze {
+  const match: Match = {
+    ...{ verbKinds: [], groups: [], names: [], labels: {}, risks: [], args: {} },
+    ...scope,
+  };
+  const end = `${new Date(until).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+  return {
+    name,
+    match,
+    window: { kind: "between", from, until },
+    ...(window && { except: window.scope }),
+    reason: `${window === undefined ? "" : `upgrade window for ${formatWindowScope(window.scope)}: `}${reason} (frozen by ${by.name}, until ${end})`,
+  };
+}
+
+/** Keeps the policy's digest: a temporary freeze is not a policy change. */
+export function withFreezes(policy: Policy, set: readonly StoredFreeze[]): Policy {
+  return set.length === 0 ? policy : { ...policy, freezes: [...policy.freezes, ...set.map(asFreeze)] };
+}
+
+/** The first freeze that blocks this question now. A dry run is treated as a real change. */
+export function frozenBy(policy: Policy, question: Question): Freeze | null {
+  // Scheduled steps are checked against the freezes in force when they run.
+  const steps = question.steps?.filter(({ at }) => at === undefined) ?? [];
+  const all = expandQuestion(policy, { ...question, steps, dryRun: false });
+  return policy.freezes.find((freeze) => all.some((one) => freezes(freeze, one))) ?? null;
+}

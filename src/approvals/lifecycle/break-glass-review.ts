@@ -1,0 +1,64 @@
+// Checks who may review a use of break-glass, and records verdicts until the review is complete.
+
+import { isHuman, refOf } from "../../core/person.ts";
+import type { GivenVerdict } from "../../core/ports/break-glass.ts";
+import type { Review } from "../../core/records/break-glass.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+
+/** Pure. The review ends when it has enough verdicts. One “not-ok” makes the whole review not ok. */
+export function addVerdict(review: Review, given: GivenVerdict, now: number): Review | Refusal {
+  const refusal = checkReviewer(review, given);
+  if (refusal !== null) return refusal;
+  const verdicts = [...review.verdicts, { by: refOf(given.by), ok: given.ok, reason: given.reason.trim(), at: now }];
+  const isDone = verdicts.length >= review.rule.count;
+  const state = !isDone ? "open" : verdicts.every(({ ok }) => ok) ? "ok" : "not-ok";
+  return { ...review, verdicts, state, revision: review.revision + 1 };
+}
+
+function checkReviewer(review: Review, { by, reason }: GivenVerdict): Refusal | null {
+  if (review.state !== "open")
+    return refuse("no-review", `The break-glass on ${review.request} is already reviewed.`, "See all: `/ops reviews`");
+  const cannot = `You can't review the break-glass on ${review.request}`;
+  if ([review.by.human, ...review.concerned].some((human) => isHuman(by, human)))
+    return refuse(
+      "own-request",
+      `${cannot}: ${isHuman(by, review.by.human) ? "you used it" : "you requested or wrote that change"}.`,
+      `Somebody else from ${formatReviewers(review)} must review it.`,
+    );
+  const { group, escalateTo } = review.rule;
+  if (!by.groups.some((one) => one === group || one === escalateTo))
+    return refuse(
+      "not-eligible",
+      `${cannot}: only ${formatReviewers(review)} can.`,
+      `Ask somebody from ${formatReviewers(review)}.`,
+    );
+  if (review.verdicts.some((verdict) => isHuman(by, verdict.by.human)))
+    return refuse("already-voted", `You have already reviewed ${review.request}.`, "See what is open: `/ops reviews`");
+  if (reason.trim() !== "") return null;
+  return refuse(
+    "reason-required",
+    "A review needs a reason.",
+    `Say why: \`/ops review ${review.request} ok because …\` (or “not-ok”)`,
+  );
+}
+
+export function formatReviewers({ rule }: Pick<Review, "rule">): string {
+  return rule.escalateTo === null || rule.escalateTo === rule.group
+    ? rule.group
+    : `${rule.group} or ${rule.escalateTo}`;
+}
+
+/** Refuses a further use while the person has an overdue review, or too many open ones; else null. */
+export function checkUnreviewedUses(open: readonly Review[], openUses: number, now: number): Refusal | null {
+  const overdue = open.find((review) => now >= review.dueAt);
+  const first = overdue ?? (open.length >= openUses ? open[0] : undefined);
+  if (first === undefined) return null;
+  const missing = first.rule.count - first.verdicts.length;
+  const late = overdue === undefined ? "" : ", and it is overdue";
+  return refuse(
+    "review-missing",
+    `You can't use break-glass: your last use, on ${first.request}, still needs ${missing} ${missing === 1 ? "review" : "reviews"} from ${formatReviewers(first)}${late}.`,
+    `Ask them to type \`/ops review ${first.request} ok because …\``,
+    [{ label: `Show ${first.request}`, command: `request ${first.request}` }],
+  );
+}

@@ -1,0 +1,42 @@
+// Schedules the escalation levels of a request: people on call, then all approvers, then the escalation groups.
+import type { Request } from "../../core/records/request.ts";
+import { nextOpening } from "../quorum/hours.ts";
+import type { Effect } from "./events.ts";
+import { type EscalationLevel, escalationLevels } from "./events.ts";
+
+/** While somebody is looking, the next level is postponed once by this time. */
+export const postponeMs = 10 * 60_000;
+
+/**
+ * When each level is due. Times count from the posting, or from when approver hours next begin, so nobody is notified
+ * while they can't approve. The default is at once, then after one third and two thirds of the remaining time.
+ */
+export function escalationTimes(request: Pick<Request, "requirement" | "expiresAt">, postedAt: number): readonly number[] {
+  const { hours = [], rings: given } = request.requirement ?? {};
+  const from = nextOpening(hours, postedAt) ?? postedAt;
+  const third = Math.floor((request.expiresAt - from) / 3);
+  const [remind, escalate] = given ?? [third, 2 * third];
+  return [from, from + remind, from + escalate];
+}
+
+/** The jobs for the request's current version. Each checks the stored request for people left to notify. */
+export function escalationJobs(request: Request, postedAt: number): readonly Effect[] {
+  const times = escalationTimes(request, postedAt);
+  return escalationLevels.map((ring, index) => escalationJob(request, String(ring), times[index] ?? postedAt));
+}
+
+/** Notifies the next stage's approvers as soon as a stage is met, and again if it is met after a withdrawn vote. */
+export function nextStageJob(request: Request, now: number): Effect {
+  return escalationJob(request, `turn-${now}`, now);
+}
+
+export function escalationJob(request: Request, which: string, dueAt: number): Effect {
+  return { kind: "schedule", job: "remind", id: `remind:${request.id}:${request.version}:${which}`, dueAt };
+}
+
+/** Parses a job id into version and level (`turn` for a newly opened stage); null for any other id. */
+export function parseEscalationJob(id: string): { readonly version: number; readonly ring: EscalationLevel | "turn" } | null {
+  const [, , version = "", which = ""] = id.split(":");
+  const ring = which.startsWith("turn-") ? "turn" : (escalationLevels.find((one) => String(one) === which.split("-")[0]) ?? null);
+  return ring === null || !/^\d{1,9}$/.test(version) ? null : { version: Number(version), ring };
+}

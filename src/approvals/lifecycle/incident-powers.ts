@@ -1,0 +1,58 @@
+// Restores the usual approvals when an incident stops relaxing a request. Its existing votes still count.
+
+import type { Decision } from "../../core/policy/policy.ts";
+import type { IncidentPowers } from "../../core/records/incident-powers.ts";
+import type { Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { covers } from "../policy/steps.ts";
+import { meetingEach } from "../policy/strictest.ts";
+import { audit } from "./audit-events.ts";
+import type { Effect, LifecycleContext, Stepped } from "./events.ts";
+import { expireJob } from "./jobs.ts";
+import { nextStageJob } from "./escalation.ts";
+import { tallyVotes } from "./votes.ts";
+import { requestDetailsHint } from "./messages.ts";
+
+/** A request under way must satisfy the policy that it was asked under and the one in force now. */
+export function underBothPolicies(request: Request, decision: Decision): Request {
+  if (decision.kind !== "approvals") return request;
+  const requirement =
+    request.requirement === null ? decision.requirement : meetingEach(request.requirement, decision.requirement);
+  const powers = powersAfter(request, decision);
+  return {
+    ...request,
+    requirement,
+    rules: [...new Set([...request.rules, ...decision.rules])],
+    ...(powers && { powers }),
+  };
+}
+
+/** What the card must say now; null where that is the same. After a downgrade another incident rule may take over. */
+export function powersAfter({ powers, requirement }: Request, decision: Decision): IncidentPowers | null {
+  if (powers?.isUsed !== true || decision.kind !== "approvals") return null;
+  const now = decision.powers;
+  if (now?.isUsed === true) return now.says === powers.says && covers(requirement, decision.requirement) ? null : now;
+  return {
+    incident: powers.incident,
+    isUsed: false,
+    says: now?.says ?? `No rule for ${powers.incident} applies any more.`,
+  };
+}
+
+export function decidedAgain(request: Request, decision: Decision, context: LifecycleContext): Stepped | Refusal {
+  const powers = powersAfter(request, decision);
+  if (powers === null || (request.state !== "pending" && request.state !== "approved"))
+    return refuse("already-so", `${request.id} needs the same approvals as before.`, requestDetailsHint(request));
+  const stepped = tallyVotes(underBothPolicies(request, decision), [], context);
+  const next = stepped.request;
+  if (next.state !== "pending" || (decision.kind === "approvals" && covers(request.requirement, decision.requirement)))
+    return stepped;
+  const says = `${powers.says} ${request.id} now needs ${next.says}.`;
+  const effects: readonly Effect[] = [
+    audit("execution.refused", next, { outcome: "refused", details: { refusal: "not-eligible", says } }),
+    { kind: "tell", whom: [request.requester], says },
+    expireJob(next, next.expiresAt),
+    nextStageJob(next, context.now),
+  ];
+  return { request: next, effects: [...effects, ...stepped.effects] };
+}

@@ -1,0 +1,114 @@
+// The state machine of a request: one pure step per event, with all side effects returned as data.
+
+import { isOver, type Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { notifyLevel } from "./notify-approvers.ts";
+import { breakGlass } from "./break-glass.ts";
+import { calledOff, cancel, groupsLost, posted, replanned, reposted, supersede, tick } from "./progress.ts";
+import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import {
+  abandoned,
+  alreadyDone,
+  claim,
+  ended,
+  handedOver,
+  heartbeat,
+  orphaned,
+  recovered,
+  stepRecorded,
+  waits,
+  writtenAll,
+} from "./execution.ts";
+import { digestJob } from "./jobs.ts";
+import { startLooking, stopLooking, expireLooking, pruneLooking } from "./looking.ts";
+import { decidedAgain } from "./incident-powers.ts";
+import { checkReadable } from "./unreadable.ts";
+import { vote, withdraw } from "./votes.ts";
+import { requestDetailsHint, formatRequestEnd } from "./messages.ts";
+
+/**
+ * Pure: the same request, event and context give the same step. A refusal changes nothing; events that arrive twice are
+ * refused the second time. Nothing leaves an end state.
+ */
+export function step(request: Request, event: LifecycleEvent, context: LifecycleContext): Stepped | Refusal {
+  if (isOver(request))
+    return refuse("request-over", `${request.id} has already ended: ${formatRequestEnd(request)}.`, requestDetailsHint(request));
+  const stepped = checkReadable(request, event) ?? stepOpen(request, event, context);
+  if (isRefusal(stepped)) return stepped;
+  const whole = pruneLooking(request, stepped);
+  const next = { ...whole.request, revision: request.revision + 1 };
+  const { effects } = whole;
+  return { request: next, effects: [...effects, ...digests(request, next, { effects, now: context.now })] };
+}
+
+/** Updates the direct messages of the people who were asked to approve. */
+function digests(
+  before: Request,
+  next: Request,
+  { effects, now }: { effects: readonly Effect[]; now: number },
+): readonly Effect[] {
+  const asked = [before, next].some((request) => (request.asked?.userIds.length ?? 0) > 0);
+  const isShown = effects.some((effect) => effect.kind === "card" || effect.kind === "ask");
+  return asked && isShown ? [digestJob(next, now)] : [];
+}
+
+function stepOpen(request: Request, event: LifecycleEvent, context: LifecycleContext): Stepped | Refusal {
+  switch (event.kind) {
+    case "posted":
+      return posted(request, event, context);
+    case "reposted":
+      return reposted(request, event);
+    case "vote":
+      return vote(request, event, context);
+    case "withdraw":
+      return withdraw(request, event, context);
+    case "decided-again":
+      return decidedAgain(request, event.decision, context);
+    case "tick":
+      return tick(request, context);
+    case "groups-lost":
+      return groupsLost(request, event, context);
+    case "ring":
+      return notifyLevel(request, event, context);
+    case "look":
+      return startLooking(request, event, context);
+    case "look-away":
+      return stopLooking(request, event);
+    case "look-over":
+      return expireLooking(request, context);
+    case "replanned":
+      return replanned(request, event, context);
+    case "break-glass":
+      return breakGlass(request, event, context);
+    case "claim":
+      return claim(request, event, context);
+    case "waits":
+      return waits(request, event);
+    case "abandoned":
+      return abandoned(request, event, context);
+    case "already-done":
+      return alreadyDone(request, event, context);
+    case "heartbeat":
+      return heartbeat(request, event, context);
+    case "step-recorded":
+      return stepRecorded(request, event, context);
+    case "written-all":
+      return writtenAll(request, event, context);
+    case "ended":
+      return ended(request, event, context);
+    case "cancel":
+      return cancel(request, event, context);
+    case "called-off":
+      return calledOff(request, event, context);
+    case "supersede":
+      return supersede(request, event, context);
+    case "orphaned":
+      return orphaned(request, event, context);
+    case "handed-over":
+      return handedOver(request, event, context);
+    case "recovered":
+      return recovered(request, event, context);
+    default:
+      return event satisfies never;
+  }
+}

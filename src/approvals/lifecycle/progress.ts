@@ -1,0 +1,264 @@
+// Lifecycle steps of a request other than votes and execution: posted, replanned, expired, cancelled.
+
+import { isHuman } from "../../core/person.ts";
+import { formatAgentSuffix } from "../../core/records/agent.ts";
+import { type Request, activeVotes, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { meetingEach } from "../policy/strictest.ts";
+import { formatRemainingNeed } from "../quorum/format-need.ts";
+import { mayStop } from "../quorum/counting-votes.ts";
+import { audit } from "./audit-events.ts";
+import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import { expireJob, recoverJob } from "./jobs.ts";
+import { expiresAt } from "./planned-start.ts";
+import { escalationJobs } from "./escalation.ts";
+import { tallyVotes } from "./votes.ts";
+import { requestDetailsHint } from "./messages.ts";
+
+type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
+
+/** From here on votes count. */
+export function posted(request: Request, { cardTs }: Of<"posted">, context: LifecycleContext): Stepped | Refusal {
+  if (request.postedAt !== null) return refuse("already-so", `${request.id} is already posted.`, requestDetailsHint(request));
+  const next: Request = { ...request, postedAt: context.now, card: { ...request.card, ts: cardTs } };
+  const effect = audit("request.posted", next, { details: { ts: cardTs } });
+  if (request.state !== "planned") return { request: next, effects: [effect] };
+  const stepped = tallyVotes({ ...next, state: "pending" }, [effect], context);
+  if (stepped.request.state !== "pending") return stepped;
+  return { ...stepped, effects: [...stepped.effects, ...escalationJobs(stepped.request, context.now)] };
+}
+
+/** Votes stay valid: another message shows the same version in full. */
+export function reposted(request: Request, { cardTs }: Of<"reposted">): Stepped | Refusal {
+  if (request.postedAt === null)
+    return refuse("request-not-posted", `The card of ${request.id} is not posted yet.`, requestDetailsHint(request));
+  if (request.card.ts === cardTs)
+    return refuse("already-so", `${request.id} is already posted there.`, requestDetailsHint(request));
+  const next: Request = { ...request, card: { ...request.card, ts: cardTs } };
+  return { request: next, effects: [audit("request.posted", next, { details: { ts: cardTs, reposted: true } })] };
+}
+
+/** A changed plan voids every vote, needs at least the same approvals, and takes votes only once it is posted. */
+export function replanned(request: Request, event: Of<"replanned">, { now }: LifecycleContext): Stepped | Refusal {
+  if (request.execution !== null)
+    return refuse("execution-started", `${request.id} is already running, so its plan is fixed.`, requestDetailsHint(request));
+  if (event.plan.digest === request.plan.digest)
+    return refuse("already-so", `${request.id} would still do the same, so its votes count.`, requestDetailsHint(request));
+  const [old, asked] = [request.requirement, event.requirement];
+  const requirement = old === null ? asked : asked === null ? old : meetingEach(old, asked);
+  if (requirement === null) return changedUnseen(request, event, now);
+  const voided = activeVotes(request);
+  const { asked: _, ...kept } = request;
+  const { narrowed } = event;
+  const next: Request = {
+    ...voidBreakGlassUse(kept, now),
+    ...{ plan: event.plan, requirement, nonce: event.nonce, policyDigest: event.policyDigest },
+    ...(narrowed === undefined ? {} : { invocation: narrowed.invocation }),
+    ...(event.plan.access === undefined ? {} : { beneficiary: event.plan.access.beneficiary }),
+    rules: [...new Set([...request.rules, ...event.rules])],
+    version: request.version + 1,
+    state: "planned",
+    votes: voidVotes(request, voided, now),
+    postedAt: null,
+    expiresAt: expiresAt({ plan: event.plan, requirement }, now),
+    quorumAt: null,
+    startBy: null,
+    says: formatRemainingNeed(requirement.need, []),
+  };
+  const effects: Effect[] = [
+    audit("request.replanned", next, {
+      ...(narrowed === undefined ? {} : { by: narrowed.by }),
+      details: { before: request.plan.digest, lines: event.changed },
+    }),
+    ...voidedEffects(next, voided, "the plan changed"),
+    { kind: "tell", whom: voided.map((vote) => vote.voter), says: formatPlanChanged(request, event.changed) },
+    ...(narrowed === undefined ? [] : [notifyNarrowed(request, event.plan.title, narrowed.by.name)]),
+    expireJob(next, next.expiresAt),
+    { kind: "free-locks" },
+    { kind: "card" },
+  ];
+  return { request: next, effects };
+}
+
+export const changedBeforeStart = "the objects changed before it started; ask again";
+
+/** A request without approvals has nobody to review the change, so the requester must ask again. */
+function changedUnseen(request: Request, event: Of<"replanned">, now: number): Stepped {
+  const says = changedBeforeStart;
+  const next: Request = { ...request, state: "cancelled", endedAt: now, startBy: null, says };
+  const details = { before: request.plan.digest, after: event.plan.digest, lines: event.changed };
+  const effects: Effect[] = [
+    audit("request.replanned", next, { details }),
+    audit("request.cancelled", next, { details: { reason: says } }),
+    { kind: "tell", whom: [request.requester], says: `${request.id}: ${says}` },
+    { kind: "free-locks" },
+    { kind: "card" },
+  ];
+  return { request: next, effects };
+}
+
+/** Idempotent: a tick before anything is due is refused as `already-so`. */
+export function tick(request: Request, { now }: LifecycleContext): Stepped | Refusal {
+  const { state, execution } = request;
+  if ((state === "planned" || state === "pending") && now >= request.expiresAt)
+    return expired(request, now, "it was not approved in time");
+  if (state === "approved" && request.startBy !== null && now >= request.startBy) return startedTooLate(request, now);
+  if (execution !== null && now >= execution.leaseUntil)
+    return { request, effects: [recoverJob(request, execution.fence, now)] };
+  return refuse("already-so", `Nothing is due for ${request.id}.`, requestDetailsHint(request));
+}
+
+/** Approvals are short-lived. If the request does not start in time, it needs them again, until it expires. */
+function startedTooLate(request: Request, now: number): Stepped {
+  const { requirement } = request;
+  if (requirement === null || now >= request.expiresAt) return expired(request, now, "it did not start in time");
+  const voided = activeVotes(request);
+  const says = formatRemainingNeed(requirement.need, []);
+  const votes = voidVotes(request, voided, now);
+  const open = voidBreakGlassUse(request, now);
+  const next: Request = { ...open, state: "pending", votes, quorumAt: null, startBy: null, says };
+  const why = "it did not start in time";
+  const tell: Effect = {
+    kind: "tell",
+    whom: voided.map((vote) => vote.voter),
+    says: `${request.id} did not start in time; it needs your approval again.`,
+  };
+  return {
+    request: next,
+    effects: [
+      ...voidedEffects(next, voided, why),
+      tell,
+      expireJob(next, next.expiresAt),
+      { kind: "free-locks" },
+      { kind: "card" },
+    ],
+  };
+}
+
+export function groupsLost(request: Request, { says }: Of<"groups-lost">, { now }: LifecycleContext): Stepped | Refusal {
+  if (request.state === "planned" || request.state === "pending") return expired(request, now, says);
+  return refuse("already-so", `${request.id} is not waiting for approvals.`, requestDetailsHint(request));
+}
+
+function expired(request: Request, now: number, why: string): Stepped {
+  const next: Request = { ...request, state: "expired", endedAt: now, startBy: null, says: why };
+  return {
+    request: next,
+    effects: [
+      audit("request.expired", next, { details: { waited: request.says, why } }),
+      { kind: "free-locks" },
+      { kind: "card" },
+    ],
+  };
+}
+
+/** Before the start, cancels the request. While its result is being watched, ends the watch. */
+export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: LifecycleContext): Stepped | Refusal {
+  const { requirement } = request;
+  const isApprover = requirement !== null && mayStop(requirement, by.groups);
+  if (!isHuman(by, request.requester.human) && !isApprover)
+    return refuse(
+      "not-yours",
+      `You can't cancel ${request.id}: only ${request.requester.name} (who requested it) or its approvers can.`,
+      `Ask ${request.requester.name} to type \`/ops cancel ${request.id}\``,
+    );
+  if (request.state === "executing")
+    return refuse(
+      "execution-started",
+      `${request.id} can't be cancelled any more: its changes are being written.`,
+      "When it is done, press “Plan the undo” on its card.",
+    );
+  // Its run would treat that as a failure, and undo while a Job is still running.
+  if (request.under?.run !== undefined && request.state === "verifying")
+    return refuse(
+      "execution-started",
+      `${request.id} is a step of run ${request.under.run}.`,
+      `To stop that: \`/ops stop run ${request.under.run}\``,
+    );
+  const details = { reason };
+  if (request.state === "verifying") {
+    const next: Request = { ...request, state: "superseded", endedAt: now, says: `watching ended by ${by.name}` };
+    return {
+      request: next,
+      effects: [
+        audit("execution.ended", next, { by, details: { ...details, state: "superseded" } }),
+        { kind: "free-locks" },
+        { kind: "card" },
+      ],
+    };
+  }
+  const { proposed } = request;
+  const next: Request = {
+    ...request,
+    ...(proposed !== undefined && by.agent === undefined && { proposed: { ...proposed, isTurnedDown: true } }),
+    state: "cancelled",
+    endedAt: now,
+    startBy: null,
+    says: `cancelled by ${by.name}${formatAgentSuffix(by)}${reason === null ? "" : `: ${reason}`}`,
+  };
+  return {
+    request: next,
+    effects: [audit("request.cancelled", next, { by, details }), { kind: "free-locks" }, { kind: "card" }],
+  };
+}
+
+/** Cancels a step on behalf of its runbook run. A write in progress finishes first. */
+export function calledOff(request: Request, { says }: Of<"called-off">, { now }: LifecycleContext): Stepped | Refusal {
+  if (request.state === "executing")
+    return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
+  const state = request.state === "verifying" ? "unconfirmed" : "cancelled";
+  const next: Request = { ...request, state, endedAt: now, startBy: null, says };
+  const event =
+    state === "cancelled"
+      ? audit("request.cancelled", next, { details: { reason: says } })
+      : audit("execution.ended", next, { outcome: "failed", details: { state, says } });
+  return { request: next, effects: [event, { kind: "free-locks" }, { kind: "card" }] };
+}
+
+const interrupting = new Set(["rollback", "helm rollback", "pause", "abort", "undo", "cancel"]);
+
+export function supersede(request: Request, event: Of<"supersede">, { now }: LifecycleContext): Stepped | Refusal {
+  if (request.state !== "verifying" || !interrupting.has(event.verb))
+    return refuse(
+      "target-locked",
+      `${request.id} is still changing the same object: ${request.plan.title}.`,
+      `Wait until it is done, or stop it: \`/ops cancel ${request.id}\``,
+    );
+  const next: Request = {
+    ...request,
+    state: "superseded",
+    endedAt: now,
+    says: `superseded by ${event.request} (${event.verb})`,
+  };
+  const details = { state: "superseded", by: event.request, verb: event.verb };
+  return {
+    request: next,
+    effects: [audit("execution.ended", next, { details }), { kind: "free-locks" }, { kind: "card" }],
+  };
+}
+
+export function voidVotes(request: Request, voided: readonly Vote[], now: number): readonly Vote[] {
+  return request.votes.map((vote) => (voided.includes(vote) ? { ...vote, voidedAt: now } : vote));
+}
+
+export function voidedEffects(request: Request, voided: readonly Vote[], why: string): readonly Effect[] {
+  if (voided.length === 0) return [];
+  return [audit("vote.voided", request, { details: { votes: voided.map((vote) => vote.voter.userId), why } })];
+}
+
+/** Notifies the requester and the beneficiary, in addition to the voters. */
+function notifyNarrowed(request: Request, title: string, by: string): Effect {
+  const { requester, beneficiary } = request;
+  const isOther = beneficiary !== undefined && beneficiary.human !== requester.human;
+  const whom = isOther ? [requester, beneficiary] : [requester];
+  return {
+    kind: "tell",
+    whom,
+    says: `${by} shortened ${request.id}: ${title}. It needs its approvals again.`,
+  };
+}
+
+function formatPlanChanged(request: Request, changed: readonly string[]): string {
+  const lines = changed.length === 0 ? "" : `:\n${changed.join("\n")}`;
+  return `The plan of ${request.id} changed, so your vote no longer counts. Please vote again on its new card${lines}`;
+}

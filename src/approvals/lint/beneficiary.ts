@@ -1,0 +1,22 @@
+// Warns of a deny rule whose CEL expression tests the requester but not the person who gains access.
+import type { PolicyProblem } from "../../core/config/config.ts";
+import type { Match } from "../../core/policy/match.ts";
+import { readExpression } from "../cel/expression.ts";
+import { matchesAnyWildcard } from "../policy/glob.ts";
+
+/** Verbs that can give access to somebody other than the requester. */
+const giving = ["grant", "extend"] as const;
+
+/** `path` is the expression's. A rule's `groups` also covers the beneficiary; `who` is only the requester. */
+export function beneficiaryProblems({ if: asked, verbs }: Match, path: PolicyProblem["path"]): readonly PolicyProblem[] {
+  const read = asked === undefined ? null : readExpression(asked.expression);
+  if (asked === undefined || read?.kind !== "expression") return [];
+  const { names } = read.expression;
+  const gives = verbs.length === 0 || giving.some((verb) => matchesAnyWildcard(verbs, verb));
+  if (!names.has("who") || names.has("beneficiary") || !gives) return [];
+  // A beneficiary is never an agent, so a test of the agent has no counterpart.
+  if (!/\bwho\b(?!\.(agent|client)\b)/.test(asked.expression)) return [];
+  const says =
+    "This denies what people ask for, and not access that others ask for on their behalf: say the same of “beneficiary” if they are to have none";
+  return [{ path, says, came: asked.expression, isWarning: true }];
+}

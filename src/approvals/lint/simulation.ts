@@ -1,0 +1,59 @@
+// Checks that a policy test case or `policy why` names only things that exist.
+// An unknown name would otherwise get a normal, but meaningless, answer.
+import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
+import type { SimulatedPerson, SimulatedRequest } from "../../core/policy/policy-case.ts";
+import type { Domain } from "../cel/types.ts";
+import { argNameProblems, valueProblem } from "./args.ts";
+import { spelledKind, unknownKind } from "./kinds.ts";
+import { domainNames, knownValues } from "./known-values.ts";
+
+type Path = readonly (string | number)[];
+
+/** Paths are those of a case's `given`. */
+export function simulationProblems(given: SimulatedRequest, facts: PolicyFacts): readonly PolicyProblem[] {
+  const { verb, args, who, beneficiary = {}, waiting, risks, places } = given;
+  const named = {
+    verbs: waiting === undefined ? [verb] : [verb, waiting],
+    args: Object.fromEntries(Object.entries(args).map(([name, value]) => [name, [value]])),
+  };
+  return [
+    ...waitingProblems(waiting, facts),
+    ...personProblems(who, ["who"], facts),
+    ...personProblems(beneficiary, ["beneficiary"], facts),
+    ...unknownAmong("risk", risks, facts, ["risks"]),
+    ...argNameProblems(named, ["args"], facts),
+    ...Object.entries(args).flatMap(([name, value]) => {
+      const problem = valueProblem(name, value, facts);
+      return problem === null ? [] : [{ path: ["args", name], came: value, ...problem }];
+    }),
+    ...places.flatMap(({ kind }, index) => (kind === "" ? [] : unknownKind(spelledKind(kind), ["places", index]))),
+  ];
+}
+
+/** Only a change waits for approvals. */
+function waitingProblems(waiting: string | undefined, facts: PolicyFacts): readonly PolicyProblem[] {
+  const known = facts.changing ?? facts.verbs;
+  if (waiting === undefined || known.includes(waiting)) return [];
+  return [{ path: ["waiting"], says: `There is no verb “${waiting}” that waits for approvals`, came: waiting, known }];
+}
+
+function personProblems({ groups = [], onCall = [] }: SimulatedPerson, path: Path, facts: PolicyFacts) {
+  return [
+    ...unknownAmong("group", groups, facts, [...path, "groups"]),
+    ...unknownAmong("schedule", onCall, facts, [...path, "onCall"]),
+  ];
+}
+
+function unknownAmong(
+  domain: Domain,
+  words: readonly string[],
+  facts: PolicyFacts,
+  path: Path,
+): readonly PolicyProblem[] {
+  const known = knownValues(domain, facts);
+  return words.flatMap((word, index) =>
+    known === null || known.includes(word)
+      ? []
+      : [{ path: [...path, index], says: `There is no ${domainNames[domain]} “${word}”`, came: word, known }],
+  );
+}

@@ -1,0 +1,81 @@
+// Finds policy rules that provably never apply.
+import type { PolicyProblem } from "../../core/config/config.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Rule } from "../../core/policy/policy.ts";
+import { wildcardCovers } from "../policy/glob.ts";
+
+/**
+ * A rule never applies if a deny rule matches wherever it does, or if another rule always replaces it. Only certain
+ * cases are reported, so an empty result is no guarantee.
+ */
+export function unreachableRuleProblems(rules: readonly Rule[]): readonly PolicyProblem[] {
+  const replaced = new Set(rules.map(({ replaces }) => replaces));
+  const candidates = rules.filter(({ name }) => !replaced.has(name));
+  return rules.flatMap((rule, index) => {
+    const winner = candidates.find((other) => other !== rule && beats(other, rule));
+    if (winner === undefined) return [];
+    const how = winner.replaces === rule.name ? "replaces it" : "denies";
+    const says = `Rule “${rule.name}” never counts: wherever it matches, “${winner.name}” ${how}`;
+    return [{ path: ["policy", "rules", index], says }];
+  });
+}
+
+/** This runs for each pair of rules, so the cheap test comes first. */
+const beats = (other: Rule, rule: Rule): boolean => overrules(other, rule) && matchesWherever(other.match, rule.match);
+
+/** Whether `other` wins where both match. */
+function overrules(other: Rule, rule: Rule): boolean {
+  // It replaces only in the incident's channel.
+  if (other.match.incident !== undefined && other.effect.kind !== "deny") return false;
+  // A rule without a system does not replace a rule with one.
+  if (other.replaces === rule.name) return rule.match.system === undefined || other.match.system !== undefined;
+  return other.effect.kind === "deny" && rule.effect.kind !== "deny" && rule.replaces !== other.name;
+}
+
+/** Conditions that are compared only for equality. */
+const further = [
+  "system",
+  "subjects",
+  "assurance",
+  "onCall",
+  "agent",
+  "beneficiary",
+  "withoutLabels",
+  "hours",
+  "outside",
+  "calendars",
+  "outsideCalendars",
+  "if",
+  "incident",
+  "ci",
+  "quality",
+] as const;
+
+/** Whether `outer` surely matches everything that `inner` matches. */
+function matchesWherever(outer: Match, inner: Match): boolean {
+  const lists = [
+    "verbs",
+    "verbKinds",
+    "groups",
+    "clusters",
+    "environments",
+    "namespaces",
+    "kinds",
+    "names",
+    "risks",
+  ] as const;
+  if (!lists.every((key) => listCovers(outer[key], inner[key]))) return false;
+  if (!further.every((key) => outer[key] === undefined || JSON.stringify(outer[key]) === JSON.stringify(inner[key])))
+    return false;
+  const labels = Object.entries(outer.labels);
+  if (!labels.every(([label, value]) => Object.hasOwn(inner.labels, label) && wildcardCovers(value, inner.labels[label] ?? "")))
+    return false;
+  return Object.entries(outer.args).every(
+    ([name, values]) => Object.hasOwn(inner.args, name) && listCovers(values, inner.args[name] ?? []),
+  );
+}
+
+function listCovers(outer: readonly string[], inner: readonly string[]): boolean {
+  if (outer.length === 0) return true;
+  return inner.length > 0 && inner.every((pattern) => outer.some((candidate) => wildcardCovers(candidate, pattern)));
+}

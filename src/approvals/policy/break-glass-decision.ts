@@ -1,0 +1,84 @@
+// Checks whether a person may use break-glass on a request, as far as the request is described.
+// Answers `breakglass` itself, `can-i`, `why` and policy test cases.
+
+import type { Match } from "../../core/policy/match.ts";
+import type { Because, Decision, Question } from "../../core/policy/policy.ts";
+import type { BreakGlass } from "../../core/records/break-glass.ts";
+import { drillVerb } from "../../core/records/drill.ts";
+import { formatFreezeScope } from "../../core/records/freezes.ts";
+import { statementVerb } from "../../core/records/statement.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { readDuration } from "../../core/verbs/params.ts";
+import { checkBreakGlassUser, noBreakGlassForDrills, noBreakGlassForStatements, noBreakGlassForPolicy, breakGlassNotSetUp, checkBreakGlassScope, checkBreakGlassDuration } from "./break-glass.ts";
+
+const name = "breakglass";
+
+/** `decision` is the rules' decision on the verb alone. The `breakglass` section may still refuse what they allow. */
+export function withBreakGlass(rule: BreakGlass | undefined, question: Question, decision: Decision): Decision {
+  if (decision.kind === "deny") return decision;
+  const refusal = refused(rule, question);
+  const { because, policy } = decision;
+  if (refusal === null && rule !== undefined) return { ...decision, because: [...because, sectionNode(rule)] };
+  const { code, message, hint } = refusal ?? breakGlassNotSetUp();
+  return {
+    kind: "deny",
+    code: code === "groups-too-old" ? code : "breakglass-forbidden",
+    ...{ rule: name, reason: `${message} ${hint}` },
+    because: [...because, { rule: name, says: `refused: ${message}`, holds: true, of: [] }],
+    policy,
+  };
+}
+
+function refused(rule: BreakGlass | undefined, question: Question): Refusal | null {
+  if (rule === undefined) return breakGlassNotSetUp();
+  const { who, waiting, args } = question;
+  const unsure = who.unknownGroups;
+  const forbidden = checkBreakGlassUser(rule, { ...who, ...(unsure === undefined ? {} : { lapsedGroups: unsure }) });
+  if (forbidden !== null) return forbidden;
+  if (waiting === "policy apply") return noBreakGlassForPolicy();
+  if (waiting === drillVerb) return noBreakGlassForDrills();
+  if (waiting === statementVerb) return noBreakGlassForStatements();
+  const length = waiting === "grant" || waiting === "extend" ? lengthOf(args.for) : null;
+  return (
+    (length === null ? null : checkBreakGlassDuration(rule, `It gives access for ${args.for ?? "a time"}`, length)) ??
+    checkBreakGlassScope({ ...rule, match: asked(rule.match, question) }, waitingOf(question), "this")
+  );
+}
+
+/** Asks about the waiting request as the bot does: with its verb, as a change. */
+function waitingOf({ waiting, ...question }: Question): Question {
+  return waiting === undefined ? question : { ...question, verb: waiting, verbKind: "change" };
+}
+
+function lengthOf(text: string | undefined): number {
+  const read = text === undefined ? 0 : readDuration(text);
+  return isRefusal(read) ? 0 : read;
+}
+
+/**
+ * Drops conditions on what the question omits: the waiting verb, its risks, beneficiary and places. A real use checks
+ * all of them.
+ */
+function asked(match: Match, { waiting, places, risks, beneficiary }: Question): Match {
+  const { if: condition, labels, withoutLabels, system, beneficiary: gains, ...rest } = match;
+  const isWhole = waiting !== undefined && places.length > 0;
+  return {
+    ...rest,
+    ...(waiting === undefined ? { verbs: [], verbKinds: [], args: {} } : {}),
+    ...(risks.length === 0 ? { risks: [], newRisks: [] } : {}),
+    ...(beneficiary === undefined || gains === undefined ? {} : { beneficiary: gains }),
+    ...(places.length > 0
+      ? {
+          labels,
+          ...(withoutLabels === undefined ? {} : { withoutLabels }),
+          ...(system === undefined ? {} : { system }),
+        }
+      : { clusters: [], environments: [], namespaces: [], kinds: [], names: [], labels: {} }),
+    ...(isWhole && condition !== undefined ? { if: condition } : {}),
+  };
+}
+
+function sectionNode({ match, exceptRisks }: BreakGlass): Because {
+  const except = exceptRisks.length === 0 ? "" : `, except with the risks ${exceptRisks.join(", ")}`;
+  return { rule: name, says: `allows it, for ${formatFreezeScope(match)}${except}`, holds: true, of: [] };
+}

@@ -1,0 +1,10 @@
+// Normalizes equivalent argument values: `2h` and `120m`, `--as TOKEN`, a person with and without @.
+const unitMs = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
+
+/** Only for comparing. Apply it to both the rule's value and the typed one. */
+export function normalizeArgument(argument: string, text: string): string {
+  if (argument === "as") return text.toLowerCase();
+  if (argument === "person" || argument === "to") return text.replace(/^@(?=[UW][A-Z0-9]+$)/, "");
+  const [, count, unit] = argument === "for" ? (/^(\d{1,6})([smhd])$/.exec(text) ?? []) : [];
+  return count === undefined ? text : `${Number(count) * unitMs[unit as keyof typeof unitMs]}ms`;
+}

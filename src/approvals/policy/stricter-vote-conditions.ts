@@ -1,0 +1,67 @@
+// Merges two sets of vote conditions (assurance, fresh sign-in, hours) into one that satisfies both.
+import type { Assurance } from "../../core/person.ts";
+import type { ApproverHours, VoteConditions, StepUp } from "../../core/policy/policy.ts";
+import { isAtLeast, minAssurance } from "../quorum/assurance.ts";
+import { hasSameConditions } from "../quorum/vote-conditions.ts";
+
+export function stricterVoteConditions(a: VoteConditions, b: VoteConditions): VoteConditions {
+  const assurance = higher(a.assurance, b.assurance);
+  const stepUp = stricterStepUp(a.stepUp, b.stepUp);
+  const hours = union(a.hours ?? [], b.hours ?? []);
+  return {
+    ...(assurance === undefined ? {} : { assurance }),
+    ...(stepUp === undefined ? {} : { stepUp }),
+    ...(hours.length === 0 ? {} : { hours }),
+  };
+}
+
+/** Whether a vote that meets the conditions `one` always meets `other` too. */
+export function impliesConditions(one: VoteConditions, other: VoteConditions): boolean {
+  const both = stricterVoteConditions(one, other);
+  return minAssurance(both) === minAssurance(one) && hasSameConditions(withoutAssurance(both), withoutAssurance(one));
+}
+
+function withoutAssurance({ assurance: _, ...others }: VoteConditions): VoteConditions {
+  return others;
+}
+
+/** The part that only concerns a rule's own votes. */
+export function stepUpConditionsOf({ assurance, stepUp }: VoteConditions): VoteConditions {
+  return {
+    ...(assurance === "linked-step-up" ? { assurance } : {}),
+    ...(stepUp === undefined ? {} : { stepUp }),
+  };
+}
+
+/** The part that concerns every vote of the request: the assurance and the hours. */
+export function sharedConditionsOf({ assurance, hours }: VoteConditions): VoteConditions {
+  return {
+    ...(assurance === undefined ? {} : { assurance: assurance === "linked-step-up" ? "linked" : assurance }),
+    ...(hours === undefined ? {} : { hours }),
+  };
+}
+
+function higher(a: Assurance | undefined, b: Assurance | undefined): Assurance | undefined {
+  if (a === undefined || b === undefined) return a ?? b;
+  return isAtLeast(a, b) ? a : b;
+}
+
+/** Disjoint `acr` lists can't be met. They are marked impossible, since an empty list would require nothing. */
+function stricterStepUp(a: StepUp | undefined, b: StepUp | undefined): StepUp | undefined {
+  if (a === undefined || b === undefined) return a ?? b;
+  const shared = a.acr.filter((acr) => b.acr.includes(acr));
+  const acr = a.acr.length === 0 ? b.acr : b.acr.length === 0 ? a.acr : shared;
+  const isNever =
+    a.impossible === true || b.impossible === true || (a.acr.length > 0 && b.acr.length > 0 && shared.length === 0);
+  return {
+    maxAgeMs: Math.min(a.maxAgeMs, b.maxAgeMs),
+    acr,
+    amr: union(a.amr, b.amr),
+    ...(isNever ? { impossible: true } : {}),
+  };
+}
+
+/** Drops duplicates. */
+export function union<T extends string | ApproverHours>(a: readonly T[], b: readonly T[]): readonly T[] {
+  return [...new Map([...a, ...b].map((one) => [JSON.stringify(one), one])).values()];
+}

@@ -1,0 +1,71 @@
+// Formats the approvals that a request still needs, in the order of its stages.
+import type { Need } from "../../core/policy/policy.ts";
+import { type Missing, openPart, solve, stagesMet, type Voter } from "./quorum.ts";
+
+/** "1 approval from payments-leads and 2 approvals from platform or security"; of stages "…, then 1 approval from security". */
+export function formatRemainingNeed(need: Need, voters: readonly Voter[]): string {
+  const { missing } = solve(openPart(need, voters), voters);
+  const now = formatNested(need, missing) ?? formatMissingApprovals(missing);
+  return [now, ...formatLaterStages(need, voters)].join(", then ");
+}
+
+/** Where one approval counts for two rules, "1 from a and 2 from a or b" would read like three. */
+function formatNested(need: Need, missing: readonly Missing[]): string | null {
+  if (need.kind !== "each" || need.of.some((part) => part.kind !== "votes" || (part.distinctGroups ?? 1) > 1))
+    return null;
+  const [few, many, third] = missing.toSorted((a, b) => a.count - b.count);
+  if (few === undefined || many === undefined || third !== undefined) return null;
+  const isWithin = many.groups.length === 0 || few.groups.every((group) => many.groups.includes(group));
+  return isWithin ? `${formatMissingApprovals([many])}, at least ${few.count} of them from ${formatGroups(few.groups)}` : null;
+}
+
+export function formatMissingApprovals(missing: readonly Missing[]): string {
+  if (missing.length === 0) return "nothing more";
+  return missing.map(({ count, groups }) => `${approvals(count)} ${formatGroups(groups)}`).join(" and ");
+}
+
+function approvals(count: number): string {
+  return count === 1 ? "1 approval from" : `${count} approvals from`;
+}
+
+/** As in the cases of a policy, before any vote: "2 of platform", "(1 of a and 1 of b) or 1 of security", "1 of a, then 1 of b". */
+export function formatNeed(need: Need): string {
+  return formatNeedWith(need, (count) => `${count} of`);
+}
+
+/** The same for people: "2 approvals from platform". */
+export function formatInitialNeed(need: Need): string {
+  return formatNeedWith(need, approvals);
+}
+
+function formatNeedWith(need: Need, counted: (count: number) => string): string {
+  if (need.kind === "votes") {
+    const from = `${counted(need.count)} ${formatGroups(need.groups)}`;
+    const { distinctGroups = 1 } = need;
+    return distinctGroups > 1 ? `${from}, from at least ${distinctGroups} of these groups` : from;
+  }
+  const parts = need.of.map((part) => (part.kind === "votes" ? formatNeedWith(part, counted) : `(${formatNeedWith(part, counted)})`));
+  const words = parts.join({ all: " and ", any: " or ", stages: ", then ", each: " and " }[need.kind]);
+  return need.kind === "each" && parts.length > 1 ? `${words} (one person may count for several)` : words;
+}
+
+function formatGroups(groups: Missing["groups"]): string {
+  return groups.length === 0 ? "anybody" : groups.join(" or ");
+}
+
+/** Later stages inside a choice are not shown, because nobody knows which alternative will be met. */
+function formatLaterStages(need: Need, voters: readonly Voter[]): readonly string[] {
+  if (need.kind === "votes" || need.kind === "any") return [];
+  if (need.kind !== "stages") return need.of.flatMap((part) => formatLaterStages(part, voters));
+  const open = stagesMet(need.of, voters) + 1;
+  return need.of.flatMap((stage, index) => {
+    if (index < open) return [];
+    const more = countMissing(need.of.slice(0, index + 1), voters) - countMissing(need.of.slice(0, index), voters);
+    if (more <= 0) return [];
+    return [stage.kind === "votes" ? `${approvals(more)} ${formatGroups(stage.groups)}` : `(${formatInitialNeed(stage)})`];
+  });
+}
+
+function countMissing(of: readonly Need[], voters: readonly Voter[]): number {
+  return solve({ kind: "all", of }, voters).missing.reduce((sum, slot) => sum + slot.count, 0);
+}

@@ -1,0 +1,44 @@
+// Enumerates whom each voter may vote for: themselves, or a person who delegated a group to them.
+import type { GroupName, HumanId } from "../../core/ids.ts";
+
+export interface AssignableVoter {
+  readonly human: HumanId;
+  readonly groups: readonly GroupName[];
+  readonly lent?: readonly { readonly by: HumanId; readonly groups: readonly GroupName[] }[];
+}
+
+interface VotingRight {
+  readonly human: HumanId;
+  readonly groups: readonly GroupName[];
+}
+
+/** Maximum assignments to try. A need that only a further assignment would meet counts as not met. */
+const maxAssignments = 4_096;
+
+/**
+ * Yields every assignment. One human's right fills one slot, whoever uses it. So a person and all their delegates count
+ * once together, and each voter counts once.
+ */
+export function* voteAssignments(voters: readonly AssignableVoter[]): Generator<readonly VotingRight[]> {
+  const choices = voters.map(votingRightsOf);
+  const ways = choices.reduce((count, places) => Math.min(maxAssignments, count * places.length), 1);
+  for (let way = 0; way < ways; way += 1) {
+    let rest = way;
+    yield choices.map((places) => {
+      const place = places[rest % places.length];
+      rest = Math.floor(rest / places.length);
+      if (place === undefined) throw new Error("everybody has a place of their own");
+      return place;
+    });
+  }
+}
+
+/** The voter's own right comes first: most voters have no other. */
+function votingRightsOf({ human, groups, lent = [] }: AssignableVoter): readonly VotingRight[] {
+  const lenders = [...new Set(lent.map(({ by }) => by))];
+  const others = lenders.map((by) => ({
+    human: by,
+    groups: lent.filter((one) => one.by === by).flatMap((one) => one.groups),
+  }));
+  return [{ human, groups }, ...others];
+}

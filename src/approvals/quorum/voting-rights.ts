@@ -1,0 +1,86 @@
+// Computes the groups that a person's vote on a request counts for: their own, and those delegated to them.
+
+import type { GroupName, HumanId } from "../../core/ids.ts";
+import type { Loan } from "../../core/person.ts";
+import type { Requirement } from "../../core/policy/policy.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { Eligibility } from "../lifecycle/events.ts";
+import { type AssuranceDemands, meetsAssurance, verifiedGroups } from "./assurance.ts";
+import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
+import { isOwn } from "./own-request.ts";
+import type { Voter } from "./quorum.ts";
+
+export interface Rights {
+  /** The person's own groups that count for an approval. */
+  readonly groups: readonly GroupName[];
+  /** Delegated groups that count for an approval, with their delegator. */
+  readonly lent: readonly { readonly by: HumanId; readonly groups: readonly GroupName[] }[];
+  /** All groups, including unverified and expired ones. These count for denying. */
+  readonly all: readonly GroupName[];
+}
+
+type Holding = Pick<Eligibility, "groups" | "weakGroups" | "lapsedGroups" | "lent" | "alsoKnownAs">;
+type Own = Pick<Request, "requirement" | "requester" | "authors" | "beneficiary">;
+
+/**
+ * Nobody's right is used on their own request, not even by a delegate. An unverified group stays unverified when
+ * delegated.
+ */
+export function rightsOn(request: Own, human: HumanId, standing: Holding): Rights {
+  const demands = request.requirement ?? {};
+  const self = canonicalHumanId(human, standing.alsoKnownAs);
+  const loans = (standing.lent ?? []).filter(
+    (loan) => idOf(loan) !== self && !isOwn(request, loan.by.human, loan.alsoKnownAs),
+  );
+  const lent = loans.map((loan) => ({ by: idOf(loan), groups: countsFor(demands, loan) }));
+  return {
+    groups: verifiedGroups(demands, standing),
+    lent: lent.filter(({ groups }) => groups.length > 0),
+    all: [...new Set([standing, ...loans].flatMap(({ groups, lapsedGroups = [] }) => [...groups, ...lapsedGroups]))],
+  };
+}
+
+/** The slots that a person's approval can fill in these vote modes, in the form that the quorum solver takes. */
+export function slotsOn(request: Own, { human, standing, ways }: Casts): Pick<Voter, "groups" | "lent"> {
+  const rights = ways.map(({ asked, as }) => {
+    const { groups, lent } = rightsOn({ ...request, requirement: asked }, human, standing);
+    return { groups: as(groups), lent: lent.map((one) => ({ by: one.by, groups: as(one.groups) })) };
+  });
+  const lent = rights.flatMap((one) => one.lent);
+  return { groups: rights.flatMap((one) => one.groups), ...(lent.length === 0 ? {} : { lent }) };
+}
+
+interface Casts {
+  readonly human: HumanId;
+  readonly standing: Holding;
+  readonly ways: readonly VoteMode[];
+}
+
+/** The slots that the approval could fill, assuming that a fresh sign-in follows. */
+export function bestSlotsOn(
+  request: Own & { readonly requirement: Requirement },
+  human: HumanId,
+  standing: Holding & Pick<Eligibility, "assurance">,
+): Pick<Voter, "groups" | "lent"> {
+  const ways = voteModesOf(request.requirement).filter(({ asked }) => meetsAssurance(asked, standing.assurance));
+  return slotsOn(request, { human, standing, ways });
+}
+
+/** All groups that count for an approval, own or delegated. */
+export function approvingGroups({ groups, lent }: Rights): readonly GroupName[] {
+  return [...new Set([...groups, ...lent.flatMap((one) => one.groups)])];
+}
+
+/** Where sign-in is required, the delegator must be verified as well as a direct voter. */
+function countsFor(demands: AssuranceDemands, { groups, weakGroups, assurance }: Loan): readonly GroupName[] {
+  return meetsAssurance(demands, assurance) ? verifiedGroups(demands, { groups, weakGroups }) : [];
+}
+
+/** Maps all ids of one human to the same id, so that nobody fills two slots under two ids. */
+export function canonicalHumanId(human: HumanId, alsoKnownAs: readonly HumanId[] = []): HumanId {
+  return [human, ...alsoKnownAs].reduce((first, id) => (id < first ? id : first));
+}
+
+function idOf({ by, alsoKnownAs }: Loan): HumanId {
+  return canonicalHumanId(by.human, alsoKnownAs);
+}

@@ -1,0 +1,42 @@
+// Marks the risks that a pod already had before a change.
+// A new label on an old privileged DaemonSet, for example, adds no risk.
+import type { Json } from "../../core/json/json.ts";
+import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
+import { sameJson } from "./fact.ts";
+import { accountReasons, hostNamespaces, taggedImages } from "./pod-reasons.ts";
+import { containersOf, type PodSpec } from "./pod-specs.ts";
+import { baselineViolations, hostPaths } from "./pss-baseline.ts";
+import { restrictedViolations } from "./pss-restricted.ts";
+
+/** For each of these risks, all reasons that make it true. Other risks are about the change, not about the pod. */
+const reasons: Readonly<Partial<Record<RiskKind, (pod: PodSpec) => readonly string[]>>> = {
+  "pod-privileged": baselineViolations,
+  "pod-baseline": (pod) => [...baselineViolations(pod), ...restrictedViolations(pod)],
+  "host-path": ({ spec }) => hostPaths(spec),
+  "host-namespace": hostNamespaces,
+  "service-account-power": accountReasons,
+  "mutable-tag": (pod) => taggedImages(pod).map(({ of, isLatest }) => `${of} ${isLatest ? "latest" : "tag"}`),
+};
+
+/** These give control of the node or cluster to the pod's code, so different code is a new risk. */
+const powers: ReadonlySet<RiskKind> = new Set([
+  "pod-privileged",
+  "host-path",
+  "host-namespace",
+  "service-account-power",
+]);
+
+/** A risk stays new if any of its reasons is new, or if there was no earlier pod. */
+export function markPreexisting(fact: RiskFact, pod: PodSpec, was: PodSpec | undefined): RiskFact {
+  const of = reasons[fact.kind];
+  if (was === undefined || of === undefined) return fact;
+  if (powers.has(fact.kind) && !sameJson(whatRuns(pod), whatRuns(was))) return fact;
+  const before = new Set(of(was));
+  return of(pod).every((reason) => before.has(reason)) ? { ...fact, isKnown: true } : fact;
+}
+
+function whatRuns(pod: PodSpec): Json {
+  return containersOf(pod).map(({ name, container: { image, command, args, env, envFrom, volumeMounts } }) =>
+    [name, image, command, args, env, envFrom, volumeMounts].map((value) => value ?? null),
+  );
+}

@@ -1,0 +1,39 @@
+// Builds the incident facts for a simulation, from a policy test case or a command-line flag.
+
+import type { Question } from "../../core/policy/policy.ts";
+import type { SimulatedIncident } from "../../core/policy/policy-case.ts";
+import type { Severity } from "../../core/records/incident.ts";
+import type { IncidentFacts, SeveritySetter } from "../../core/records/incident-powers.ts";
+import { noIncidents } from "../../core/records/incident-powers.ts";
+import type { KnownPeople } from "./simulated-person.ts";
+import { simulatedRequester } from "./simulated-person.ts";
+
+export interface SimulationContext extends Pick<Question, "verb" | "who" | "beneficiary" | "places"> {
+  readonly people: KnownPeople;
+  readonly trusted: Readonly<Record<string, Severity>>;
+}
+
+export function simulatedIncidents(given: SimulatedIncident | undefined, around: SimulationContext): IncidentFacts {
+  if (given === undefined) return noIncidents;
+  const { severity, on = around.places[0], drill: isDrill = false } = given;
+  const scope = on === undefined ? null : { cluster: on.cluster, namespace: on.namespace };
+  const incident = { id: "inc-1", severity, scope, isPrivate: false };
+  const open = isDrill ? [] : [incident];
+  if (given.elsewhere === true) return { open };
+  return { open, here: { ...incident, state: "open", isDrill, verb: around.verb, setBy: setterOf(given, around) } };
+}
+
+function setterOf(
+  { severity, setBy, alert }: SimulatedIncident,
+  { people, trusted, who, beneficiary }: SimulationContext,
+): SeveritySetter {
+  if (setBy === undefined)
+    return alert === undefined
+      ? { kind: "proposed" }
+      : { kind: "alert", name: alert, isTrusted: trusted[alert] === severity };
+  const { userId: name = "somebody else", subject } = setBy;
+  const isInvolved = [who, beneficiary].some(
+    (one) => one?.userId === name || (subject !== undefined && one?.subject === subject),
+  );
+  return isInvolved ? { kind: "involved", name } : { kind: "person", name, who: simulatedRequester(people, setBy) };
+}

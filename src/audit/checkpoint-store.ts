@@ -1,0 +1,85 @@
+// The external checkpoint store: a directory outside the data directory that keeps every audit log checkpoint.
+import { mkdir, readdir, readFile, rename } from "node:fs/promises";
+import { join } from "node:path";
+import { writeFileAtomic } from "./write-atomic.ts";
+
+export interface CheckpointStore {
+  /** The stored checkpoint of the largest size, as a signed note; null if there is none. */
+  latest(): Promise<string | null>;
+  /** Durable when it resolves. The same checkpoint twice is kept once. */
+  keep(note: string, size: number): Promise<void>;
+  /** Every stored checkpoint, smallest first. */
+  all(): AsyncIterable<string>;
+  /** Sets all checkpoints aside, after a person decided to go on without them. Returns their new location. */
+  abandon(at: number): Promise<string>;
+}
+
+/** So many records per folder, so that no folder grows without end. */
+const perFolder = 100_000;
+const folderName = /^[0-9]{12}$/;
+const fileName = /^([0-9]{12})\.checkpoint$/;
+
+export function directoryCheckpointStore(directory: string): CheckpointStore {
+  const folders = async () => (await readdir(directory).catch(none)).filter((name) => folderName.test(name)).sort();
+  const files = async (folder: string) =>
+    (await readdir(join(directory, folder))).filter((name) => fileName.test(name)).sort();
+  return {
+    latest: () =>
+      named(`the checkpoint directory ${directory} can't be read`, async () => {
+        for (const folder of (await folders()).reverse()) {
+          const newest = (await files(folder)).at(-1);
+          if (newest !== undefined) return await readFile(join(directory, folder, newest), "utf8");
+        }
+        return null;
+      }),
+    keep: (note, size) =>
+      named(`the checkpoint directory ${directory} can't be written`, async () => {
+        const folder = join(directory, digits(Math.floor(size / perFolder)));
+        await mkdir(folder, { recursive: true, mode: 0o755 });
+        await writeFileAtomic(folder, { name: `${digits(size)}.checkpoint`, text: note, mode: 0o644 });
+      }),
+    async *all() {
+      for (const folder of await folders()) {
+        for (const file of await files(folder)) yield readFile(join(directory, folder, file), "utf8");
+      }
+    },
+    async abandon(at) {
+      const aside = join(directory, `abandoned-${new Date(at).toISOString().replaceAll(":", "-")}`);
+      await mkdir(aside, { recursive: true });
+      for (const folder of await folders()) await rename(join(directory, folder), join(aside, folder));
+      return aside;
+    },
+  };
+}
+
+/** Adds the path and a readable reason, which system errors often lack. */
+async function named<T>(what: string, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    const { code = "", message = String(error) } = error as Partial<NodeJS.ErrnoException>;
+    const reason = reasons[code];
+    throw new Error(`${what}: ${reason === undefined ? message : `${reason} (${code})`}`, { cause: error });
+  }
+}
+
+const reasons: Readonly<Record<string, string>> = {
+  ENOSPC: "its volume is full",
+  EDQUOT: "its quota is full",
+  EROFS: "it is read-only",
+  EACCES: "the bot's user has no write permission",
+  EPERM: "the bot's user has no write permission",
+  EIO: "disk error",
+  ENOTDIR: "it is not a directory",
+  ESTALE: "its network share is gone",
+};
+
+/** A directory that is not there holds nothing yet; whatever else is wrong with it is a fault. */
+function none(error: unknown): string[] {
+  if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+  throw error;
+}
+
+function digits(count: number): string {
+  return String(count).padStart(12, "0");
+}

@@ -1,0 +1,66 @@
+// Checks whether the audit log continues the last checkpoint in the checkpoint store, and classifies a mismatch.
+import type { Json } from "../core/json/json.ts";
+import { Altered } from "./block-tree.ts";
+import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
+import type { LogTree } from "./log-tree.ts";
+import { openNote, type Signer } from "./note.ts";
+
+export interface LogMismatch {
+  readonly why: string;
+  /**
+   * `altered`: records were changed, and nobody can accept that. `another`: the checkpoints belong to a different log,
+   * so accepting this one would give up the real one. `forked`: a person may accept the log as it is.
+   */
+  readonly kind: "altered" | "another" | "forked";
+  /** The log once held more records: a backup was restored, or a standby took over. */
+  readonly isBehind?: true;
+}
+
+export interface ContinuityInput {
+  readonly tree: LogTree["tree"];
+  readonly signer: Signer;
+  /** `NAME+ID` of the key that signed the log so far; null where nothing was signed. */
+  readonly keyId: Json | null;
+  /** The checkpoint store's last checkpoint. */
+  readonly note: string | null;
+}
+
+/** The checkpoint that the log continues; null where nothing was signed yet. */
+export async function findCheckpoint({ tree, signer, keyId, note }: ContinuityInput): Promise<Checkpoint | null | LogMismatch> {
+  const mine = `${signer.name}+${signer.id}`;
+  if (keyId !== null && keyId !== mine)
+    return { kind: "forked", why: `the audit log was signed with key ${String(keyId)}, but the bot's key is ${mine}` };
+  if (note === null)
+    return keyId === null
+      ? null
+      : {
+          kind: "forked",
+          why: "checkpoints were signed, but the external checkpoint store (audit.checkpoints) is empty",
+        };
+  const opened = openCheckpoint(note, signer);
+  if (opened.kind === "bad") {
+    const isOthers = keyId === null || openNote(note, signer).kind === "unsigned";
+    const why = `the last checkpoint in the external checkpoint store is invalid: ${opened.why}`;
+    return { kind: isOthers ? "another" : "forked", why };
+  }
+  const why = await whyForked(tree, opened.checkpoint);
+  if (why === null) return opened.checkpoint;
+  if (why instanceof Altered) return { kind: "altered", why: why.message };
+  return { kind: keyId === null || tree.size === 0 ? "another" : "forked", why, isBehind: true };
+}
+
+export function isLogMismatch(found: Checkpoint | null | LogMismatch): found is LogMismatch {
+  return found !== null && "why" in found;
+}
+
+async function whyForked(tree: LogTree["tree"], outside: Checkpoint): Promise<string | Altered | null> {
+  if (outside.size > tree.size)
+    return `the audit log is shorter than its last signed checkpoint (${outside.size} entries)`;
+  try {
+    if ((await tree.rootAt(outside.size)).equals(outside.root)) return null;
+    return `the first ${outside.size} entries of the audit log differ from those in its last signed checkpoint`;
+  } catch (error) {
+    if (error instanceof Altered) return error;
+    throw error;
+  }
+}

@@ -1,0 +1,82 @@
+// Audit events of access reviews.
+import {
+  byBot,
+  byPersonAlone,
+  count,
+  type EventKind,
+  oneOf,
+  sampleTime,
+  text,
+  textOrNull,
+  texts,
+} from "./event-kind.ts";
+
+const campaign = text("The access review's id.");
+const says = text("How it stands, in a sentence.");
+const ofItem = {
+  campaign,
+  item: text("The item's id."),
+  what: text("Who holds which access."),
+  state: oneOf(["unanswered", "kept", "revocation not confirmed", "revoked", "not revoked"], "How the item stands."),
+  choice: oneOf(["keep", "revoke"], "The answer."),
+  reviewer: textOrNull("Who answered, as a user id; null where the deadline decided."),
+  reason: text("Why, in the reviewer's words."),
+  revocation: text("The request that deletes the binding."),
+  says,
+};
+const terms = {
+  campaign: "ar-4a7c21",
+  reviewers: "security",
+  until: sampleTime,
+  unanswered: "keep",
+  says: "Access review ar-4a7c21 of dev is open: 3 unanswered.",
+};
+const item = { campaign: "ar-4a7c21", item: "ar-4a7c21-3", what: "dev:shop/rolebinding/ci gives edit to User ci" };
+
+export const accessReviewEvents = {
+  "campaign.started": {
+    details: {
+      campaign,
+      reviewers: text("The group that reviews."),
+      until: count("The deadline, in ms since 1970."),
+      unanswered: oneOf(["keep", "revoke"], "What happens without an answer."),
+      gaps: texts("What could not be read, and so is not reviewed."),
+      says,
+    },
+    required: ["campaign", "reviewers", "until", "unanswered"],
+    success: byPersonAlone({ code: "campaign.started", details: { ...terms, gaps: [] } }),
+    failure: byPersonAlone({
+      code: "campaign.started",
+      outcome: "failed",
+      details: { ...terms, gaps: ["The cluster dev did not answer."] },
+    }),
+  },
+  "campaign.decided": {
+    details: ofItem,
+    required: ["campaign", "item", "what", "choice"],
+    success: byPersonAlone({
+      code: "campaign.decided",
+      details: { ...item, state: "kept", choice: "keep", reviewer: "U061F7AUR" },
+    }),
+    failure: "request.refused",
+  },
+  "campaign.item": {
+    details: ofItem,
+    required: ["campaign", "item", "what", "state"],
+    success: byBot({ code: "campaign.item", details: { ...item, state: "revoked", revocation: "r-4k7m2qx" } }),
+    failure: byBot({
+      code: "campaign.item",
+      outcome: "failed",
+      details: { ...item, state: "not revoked", says: "r-4k7m2qx ended as denied." },
+    }),
+  },
+  "campaign.ended": {
+    details: { campaign, says },
+    required: ["campaign", "says"],
+    success: byBot({
+      code: "campaign.ended",
+      details: { campaign: "ar-4a7c21", says: "Access review ar-4a7c21 of dev is over: 3 kept." },
+    }),
+    failure: "request.refused",
+  },
+} as const satisfies Record<string, EventKind>;

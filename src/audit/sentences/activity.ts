@@ -1,0 +1,114 @@
+// Summarizes an action in the audit log in one sentence: a request with its votes and end, or a single record.
+
+import type { RequestId } from "../../core/ids.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { Text } from "../../core/messages/message.ts";
+import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
+import type { RequestState } from "../../core/records/request.ts";
+import { statePhrases, stateOf } from "./of-executions.ts";
+import { listed, lowerFirst, type Names, quoted, recordedMessage, say } from "./phrases.ts";
+import { clauseOf } from "./sentence.ts";
+
+/** Records that are not actions by themselves: intermediate steps and the bot's routine work. */
+const steps: ReadonlySet<AuditCode> = new Set<AuditCode>([
+  ...(["bot.started", "bot.stopped", "read.batch", "request.dry-run", "request.posted", "approvers.asked"] as const),
+  ...(["look.started", "look.ended", "vote.refused", "execution.claimed", "execution.verified"] as const),
+  ...(["write.intended", "write.done", "write.failed", "identity.begun", "identity.proven"] as const),
+  ...([
+    "grant.handed-over",
+    "grant.ending",
+    "report.posted",
+    "run.step",
+    "setting.changed",
+    "breakglass.refused",
+  ] as const),
+]);
+
+/** The steps that do count as actions if they belong to no request. */
+const alone: ReadonlySet<AuditCode> = new Set<AuditCode>(["setting.changed", "breakglass.refused"]);
+
+export const isActivity = (record: AuditRecord): boolean =>
+  !steps.has(record.code) || (record.request === null && alone.has(record.code));
+
+export interface AuditActivity {
+  /** The time of its first record. */
+  readonly at: number;
+  readonly request: RequestId | null;
+  readonly records: readonly AuditRecord[];
+}
+
+/** A request's state according to its records; null if they are not about a request. */
+export function stateFromRecords(records: readonly AuditRecord[]): RequestState | null {
+  let state: RequestState | null = null;
+  for (const record of records) state = after(record) ?? state;
+  return state;
+}
+
+function after(record: AuditRecord): RequestState | null {
+  if (record.outcome === "refused" && record.code !== "request.denied") return null;
+  switch (record.code) {
+    case "request.created":
+    case "request.replanned":
+      return "pending";
+    case "request.approved":
+      return "approved";
+    case "request.denied":
+      return "denied";
+    case "request.expired":
+      return "expired";
+    case "request.cancelled":
+      return "cancelled";
+    case "execution.claimed":
+      return "executing";
+    case "execution.ended":
+    case "execution.recovered":
+      return stateOf(record);
+    default:
+      return null;
+  }
+}
+
+/** One sentence without its full stop. */
+export function activityClause({ request, records }: AuditActivity, names: Names): Text {
+  const [first] = records;
+  if (first === undefined) return [];
+  if (request === null || first.code !== "request.created") return clauseOf(first, names);
+  const { details } = first;
+  const asked = say`${names.actor(first)} asked to ${lowerFirst(textAt(details, "title"))}${quoted(details.reason)}`;
+  const middle = [...glass(records, names), ...approved(records, names)];
+  return say`${listedWith([asked, ...middle, ...ending(records, names)])}`;
+}
+
+/** "…, ben approved, and it was done". */
+function listedWith(clauses: readonly Text[]): Text {
+  return clauses.flatMap((clause, index) =>
+    index === 0 ? clause : say`, ${index === clauses.length - 1 ? "and " : ""}${clause}`,
+  );
+}
+
+function approved(records: readonly AuditRecord[], names: Names): readonly Text[] {
+  const standing = new Map<string, AuditRecord>();
+  for (const record of records) {
+    const voter = record.actor?.userId ?? "";
+    if (record.code === "vote.cast" && record.details.choice === "approve") standing.set(voter, record);
+    if (record.code === "vote.withdrawn" && record.outcome === "ok") standing.delete(voter);
+    if (record.code === "request.replanned" && record.outcome === "ok") standing.clear();
+  }
+  return standing.size === 0 ? [] : [say`${listed([...standing.values()].map((vote) => names.actor(vote)))} approved`];
+}
+
+function glass(records: readonly AuditRecord[], names: Names): readonly Text[] {
+  const used = records.find((record) => record.code === "breakglass.used" && record.outcome === "ok");
+  return used === undefined ? [] : [clauseOf(used, names)];
+}
+
+function ending(records: readonly AuditRecord[], names: Names): readonly Text[] {
+  const state = stateFromRecords(records);
+  const last = records.findLast((record) => after(record) === state);
+  if (state === null || last === undefined) return [];
+  const gone = records.findLast((record) => record.code === "grant.ended" && record.outcome === "ok");
+  const later = gone === undefined ? [] : [["the access is over"]];
+  if (last.code === "request.denied" || last.code === "request.cancelled") return [clauseOf(last, names)];
+  const says = state === "failed" || state === "unconfirmed" || state === "unknown" ? recordedMessage(last.details) : "";
+  return [[`it ${statePhrases[state]}${says === "" ? "" : `: ${says}`}`], ...later];
+}

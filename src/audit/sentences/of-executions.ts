@@ -1,0 +1,114 @@
+// Sentences for the audit events of executions, their writes, break-glass and its reviews.
+
+import { textAt } from "../../core/json/json.ts";
+import { code, type Text } from "../../core/messages/message.ts";
+import { notReadBack } from "../../core/ports/effects.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
+import type { RequestState } from "../../core/records/request.ts";
+import { quoted, recordedMessage, say } from "./phrases.ts";
+import type { SentenceTemplate } from "./template.ts";
+
+/** The verb for a write, by its recorded message. */
+const writeVerbs: ReadonlyMap<string, string> = new Map([
+  ["Deleted", "deleted"],
+  ["started", "started"],
+]);
+
+export const statePhrases: Readonly<Record<RequestState, string>> = {
+  planned: "is waiting for approvals",
+  pending: "is waiting for approvals",
+  approved: "is approved but has not started",
+  executing: "is running",
+  verifying: "was applied, and its result is being checked",
+  done: "was done",
+  failed: "failed",
+  unconfirmed: "was applied, but its result could not be confirmed",
+  unknown: "was interrupted, and a person must look",
+  superseded: "was replaced by another change before its result was checked",
+  denied: "was denied",
+  expired: "expired",
+  cancelled: "was cancelled",
+};
+
+export const stateOf = (record: AuditRecord): RequestState | null => {
+  const state = textAt(record.details, "state");
+  return Object.hasOwn(statePhrases, state) ? (state as RequestState) : null;
+};
+
+function ended(record: AuditRecord): Text {
+  const state = stateOf(record);
+  const says = recordedMessage(record.details);
+  if (record.details.alreadyDoneBy !== undefined) return [`it was ${says}`];
+  const words = `it ${state === null ? "ended" : statePhrases[state]}`;
+  return [state === "done" || says === "" ? words : `${words}: ${says}`];
+}
+
+const object = (record: AuditRecord) => code(textAt(record.details, "object"));
+const reviewed = ({ details }: AuditRecord) =>
+  (details.choice ?? details.state) === "ok" ? "was right" : "was not right";
+
+export const executionSentences = {
+  "execution.claimed": { did: () => ["it starts"], not: "it could not start" },
+  "execution.refused": { did: () => ["it was stopped before it ran"], not: "it was stopped before it ran" },
+  "write.intended": {
+    did: (record) =>
+      say`the bot is about to ${record.details.method === "DELETE" ? "delete" : "change"} ${object(record)}`,
+    not: (record) => say`the bot did not change ${object(record)}: ${recordedMessage(record.details)}`,
+  },
+  "write.done": {
+    did: (record) => say`the bot ${writeVerbs.get(recordedMessage(record.details)) ?? "changed"} ${object(record)}`,
+    not: "a change went wrong",
+  },
+  "write.failed": {
+    did: (record) => say`the change of ${object(record)} went wrong`,
+    not: (record) =>
+      record.details.known === "not-written"
+        ? say`${object(record)} was not changed: ${recordedMessage(record.details)}`
+        : say`it is not known whether ${object(record)} changed: ${recordedMessage(record.details)}`,
+  },
+  "execution.verified": {
+    did: ({ details }) => {
+      const said = recordedMessage(details);
+      if (textAt(details, "says").endsWith(notReadBack)) return [said];
+      return [said === "" ? "its result is as planned" : `its result was checked: ${said}`];
+    },
+    not: "its result is not as planned",
+  },
+  "execution.ended": { did: ended, not: ended },
+  "execution.recovered": {
+    did: ({ details }) => [`after an interruption the bot checked its state: ${textAt(details, "evidence")}`],
+    not: "it was interrupted",
+  },
+  "breakglass.used": {
+    did: (record, names) =>
+      say`${names.actor(record)} used break-glass to go without ${textAt(record.details, "skipped")}${quoted(record.details.reason)}`,
+    not: "break-glass was refused",
+  },
+  "breakglass.refused": {
+    did: (record, names) => say`${names.actor(record)} was refused break-glass`,
+    not: (record, names) => say`${names.actor(record)} was refused break-glass: ${recordedMessage(record.details)}`,
+  },
+  "statement.issued": {
+    did: ({ details }, names) => {
+      const signed = `the bot signed a statement for ${textAt(details, "caller")}: ${textAt(details, "decision")}`;
+      const isVoted = details.decision === "approved" || details.decision === "denied";
+      return isVoted ? say`${signed} by ${names.all(details.voters)}` : [signed];
+    },
+    not: "no statement was signed",
+  },
+  "review.given": {
+    did: (record, names) =>
+      say`${names.actor(record)} reviewed the break-glass: it ${reviewed(record)}${quoted(record.details.reason)}`,
+    not: (record, names) => say`${names.actor(record)}'s review was refused: ${recordedMessage(record.details)}`,
+  },
+  "review.done": {
+    did: (record, names) =>
+      say`the break-glass is reviewed by ${names.all(record.details.reviewers)}: it ${reviewed(record)}`,
+    not: "the break-glass is not reviewed",
+  },
+  "review.overdue": {
+    did: () => ["the review of the break-glass is overdue"],
+    not: ({ details }, names) =>
+      say`the break-glass of ${names.of(textAt(details, "usedBy"))} was not reviewed in time: ${recordedMessage(details)}`,
+  },
+} as const satisfies Record<string, SentenceTemplate>;

@@ -1,0 +1,105 @@
+// Sentences for the audit events of temporary access, delegations and sign-in.
+
+import { listAt, textAt } from "../../core/json/json.ts";
+import type { Text } from "../../core/messages/message.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
+import { moment, type Names, quoted, recordedMessage, say } from "./phrases.ts";
+import type { SentenceTemplate } from "./template.ts";
+
+const held = ({ details }: AuditRecord) => `${textAt(details, "role")} in ${textAt(details, "where")}`;
+const holder = ({ details }: AuditRecord, names: Names) => names.of(textAt(details, "holder"));
+const account = ({ details }: AuditRecord, names: Names) => names.of(textAt(details, "userId"));
+const groups = ({ details }: AuditRecord) =>
+  listAt(details, "groups")
+    .filter((group) => typeof group === "string")
+    .join(", ");
+
+/** Why access ends, by the detail `how`. */
+const endings: Readonly<Record<string, (record: AuditRecord, names: Names) => Text>> = {
+  expired: () => ["it expired"],
+  revoked: (record, names) => say`${names.actor(record)} revoked it`,
+  done: (record, names) => say`${names.actor(record)} gave it up`,
+  removed: () => ["it was removed in the cluster"],
+  "not-confirmed": () => ["the cluster did not confirm it"],
+  incident: () => ["its incident was resolved"],
+  "not-begun": () => ["it never began"],
+};
+
+function endingOf(record: AuditRecord, names: Names): Text {
+  const why = endings[textAt(record.details, "how")];
+  return say`${why?.(record, names) ?? "it ends"}${quoted(record.details.why)}`;
+}
+
+const purposes: Readonly<Record<string, string>> = {
+  link: "to link their account",
+  vote: "for one vote",
+  "hand-over": "for the credentials of a grant",
+};
+const purposeOf = ({ details }: AuditRecord) => purposes[textAt(details, "purpose")] ?? "for one action";
+
+export const peopleSentences = {
+  "grant.activated": {
+    did: (record, names) => say`${holder(record, names)} has ${held(record)} until ${moment(record.details, "until")}`,
+    not: (record, names) => say`${holder(record, names)} did not get ${held(record)}: ${recordedMessage(record.details)}`,
+  },
+  "grant.extended": {
+    did: (record, names) =>
+      say`${holder(record, names)} keeps ${held(record)} until ${moment(record.details, "until")}`,
+    not: (record, names) =>
+      say`${holder(record, names)} got no extension of ${held(record)}: ${recordedMessage(record.details)}`,
+  },
+  "grant.handed-over": {
+    did: (record, names) => say`${holder(record, names)} was handed the credentials for ${held(record)}`,
+    not: (record, names) =>
+      say`${holder(record, names)} got no credentials for ${held(record)}: ${recordedMessage(record.details)}`,
+  },
+  "grant.ending": {
+    did: (record, names) => say`${holder(record, names)} is to lose ${held(record)}: ${endingOf(record, names)}`,
+    not: (record, names) => say`${names.actor(record)} could not end ${held(record)}: ${recordedMessage(record.details)}`,
+  },
+  "grant.ended": {
+    did: (record, names) => say`${holder(record, names)} no longer has ${held(record)}`,
+    not: (record, names) =>
+      say`it is not known whether ${holder(record, names)} still has ${held(record)}: ${recordedMessage(record.details)}`,
+  },
+  "delegation.made": {
+    did: (record, names) =>
+      say`${names.of(textAt(record.details, "from"))} lent ${groups(record)} to ${names.of(textAt(record.details, "to"))} until ${moment(record.details, "until")}${quoted(record.details.reason)}`,
+    not: "groups were not lent",
+  },
+  "delegation.ended": {
+    did: (record, names) =>
+      say`${names.of(textAt(record.details, "from"))} ended the delegation of ${groups(record)} to ${names.of(textAt(record.details, "to"))}`,
+    not: "lent groups were not taken back",
+  },
+  "identity.begun": {
+    did: (record, names) => say`${account(record, names)} asked for a link to sign in with, ${purposeOf(record)}`,
+    not: "no sign-in link was made",
+  },
+  "identity.linked": {
+    did: (record, names) => say`${account(record, names)} signed in as ${textAt(record.details, "subject")}`,
+    not: "an account was not linked",
+  },
+  "identity.relinked": {
+    did: (record, names) =>
+      say`${textAt(record.details, "subject")} now signs in by ${account(record, names)} instead of ${names.all(record.details.ended)}`,
+    not: "an account was not linked again",
+  },
+  "identity.refreshed": {
+    did: (record, names) => say`${account(record, names)} signed in again`,
+    not: "a person could not sign in again",
+  },
+  "identity.unlinked": {
+    did: (record, names) =>
+      say`${account(record, names)} is no longer signed in as ${textAt(record.details, "subject")}${quoted(record.details.why)}`,
+    not: "an account stayed linked",
+  },
+  "identity.proven": {
+    did: (record, names) => say`${account(record, names)} signed in freshly, ${purposeOf(record)}`,
+    not: "a fresh sign-in did not count",
+  },
+  "identity.refused": {
+    did: (record, names) => say`a sign-in of ${account(record, names)} was refused`,
+    not: (record, names) => say`a sign-in of ${account(record, names)} was refused: ${recordedMessage(record.details)}`,
+  },
+} as const satisfies Record<string, SentenceTemplate>;

@@ -1,0 +1,103 @@
+// Sentences for the audit events of requests and votes.
+import { listAt, textAt } from "../../core/json/json.ts";
+import { code } from "../../core/messages/message.ts";
+import { lowerFirst, moment, quoted, recordedMessage, say } from "./phrases.ts";
+import type { FormatClause, SentenceTemplate } from "./template.ts";
+
+const voteWord = (choice: string) => (choice === "deny" ? "denial" : "approval");
+
+const denied: FormatClause = ({ details }, names) => {
+  const deniers = names.all(details.deniers);
+  return say`${deniers.length === 0 ? "it" : deniers} ${deniers.length === 0 ? "was denied" : "denied it"}${quoted(details.reason)}`;
+};
+
+export const requestSentences = {
+  "request.refused": {
+    did: (record, names) => say`${names.actor(record)} was refused ${code(textAt(record.details, "command"))}`,
+    not: (record, names) =>
+      say`${names.actor(record)} was refused ${code(textAt(record.details, "command"))}: ${recordedMessage(record.details)}`,
+  },
+  "request.dry-run": {
+    did: (record, names) => say`${names.actor(record)} looked at a plan only: ${textAt(record.details, "title")}`,
+    not: (record, names) =>
+      say`${names.actor(record)} got no plan of ${code(textAt(record.details, "command"))}: ${recordedMessage(record.details)}`,
+  },
+  "request.created": {
+    did: (record, names) => {
+      const { details } = record;
+      const needs = textAt(details, "needs");
+      const asked = say`${names.actor(record)} asked to ${lowerFirst(textAt(details, "title"))}${quoted(details.reason)}`;
+      return say`${asked}, which ${needs === "" ? "needs no approval" : `needs ${needs}`}`;
+    },
+    not: "it could not be requested",
+  },
+  "request.posted": {
+    did: ({ details }) => [details.reposted === true ? "its card was deleted and posted again" : "its card is posted"],
+    not: "its card could not be posted",
+  },
+  "request.replanned": {
+    did: () => ["the change is different, so it needs new approvals"],
+    not: "it could not be planned again",
+  },
+  "request.cancelled": {
+    did: (record, names) => say`${names.actor(record)} cancelled it${quoted(record.details.reason)}`,
+    not: (record, names) => say`${names.actor(record)} could not cancel it: ${recordedMessage(record.details)}`,
+  },
+  "request.expired": {
+    did: ({ details }) => {
+      const waited = textAt(details, "waited");
+      return [`it expired${waited === "" ? "" : ` while it waited for ${waited}`}`];
+    },
+    not: "it expired",
+  },
+  "request.approved": {
+    did: ({ details }, names) =>
+      listAt(details, "approvers").length === 0
+        ? [
+            details.approvedIn === undefined
+              ? "it needs no more approvals"
+              : `it is a step of ${textAt(details, "approvedIn")}, and was approved there`,
+          ]
+        : say`its approvals are complete, by ${names.all(details.approvers)}`,
+    not: "its approvals are not complete",
+  },
+  "request.denied": { did: denied, not: denied },
+  "vote.cast": {
+    did: (record, names) => {
+      const { details } = record;
+      const how = details.stepUp === undefined ? "" : ", after a fresh sign-in";
+      return say`${names.actor(record)} ${details.choice === "deny" ? "denied" : "approved"} it${quoted(details.reason)}${how}`;
+    },
+    not: "a vote was refused",
+  },
+  "vote.refused": {
+    did: (record, names) => say`a vote of ${names.actor(record)} was refused`,
+    not: (record, names) =>
+      say`${names.actor(record)}'s ${voteWord(textAt(record.details, "choice"))} was refused: ${recordedMessage(record.details)}`,
+  },
+  "vote.withdrawn": {
+    did: (record, names) => say`${names.actor(record)} withdrew the ${voteWord(textAt(record.details, "choice"))}`,
+    not: (record, names) => say`${names.actor(record)} could not withdraw a vote: ${recordedMessage(record.details)}`,
+  },
+  "vote.voided": {
+    did: ({ details }, names) =>
+      say`the vote of ${names.all(details.votes)} no longer counts: ${textAt(details, "why")}`,
+    not: ({ details }, names) =>
+      say`the vote of ${names.all(details.votes)} no longer counts (${textAt(details, "why")}): ${recordedMessage(details)}`,
+  },
+  "approvers.asked": {
+    did: ({ details }, names) =>
+      listAt(details, "asked").length === 0
+        ? ["the approvals channel was told that it waits"]
+        : say`${names.all(details.asked)} ${listAt(details, "asked").length === 1 ? "was" : "were"} asked to approve it`,
+    not: "not everybody who can approve could be asked",
+  },
+  "look.started": {
+    did: (record, names) => say`${names.actor(record)} is looking at it, until ${moment(record.details, "until")}`,
+    not: (record, names) => say`${names.actor(record)} could not say that they look at it: ${recordedMessage(record.details)}`,
+  },
+  "look.ended": {
+    did: ({ details }, names) => say`${names.of(textAt(details, "userId"))} stopped looking at it`,
+    not: "nobody stopped looking at it",
+  },
+} as const satisfies Record<string, SentenceTemplate>;

@@ -1,0 +1,40 @@
+// Sentences for the audit events of runbook runs and schedules.
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import { recordedMessage, say } from "./phrases.ts";
+import type { SentenceTemplate } from "./template.ts";
+
+const run = (details: JsonObject): string => `run ${textAt(details, "run")}`;
+const step = (details: JsonObject): string => `step “${textAt(details, "step")}” of ${run(details)}`;
+
+export const runSentences = {
+  "run.started": {
+    did: ({ details }) => [
+      `${run(details)} started as the account ${textAt(details, "account")}: ${textAt(details, "title")}`,
+    ],
+    not: "a run did not start",
+  },
+  "run.step": {
+    did: ({ details }) => [`${step(details)} is done: ${recordedMessage(details)}`],
+    not: ({ details }) => [`${step(details)} failed: ${recordedMessage(details)}`],
+  },
+  "run.confirmed": {
+    did: (record, names) => say`${names.actor(record)} confirmed ${step(record.details)}`,
+    not: "a step was not confirmed",
+  },
+  "run.stopped": {
+    did: (record, names) => say`${names.actor(record)} stopped ${run(record.details)}`,
+    not: "a run was not stopped",
+  },
+  "run.ended": {
+    did: ({ details }) => [`${run(details)} ended: ${recordedMessage(details)}`],
+    not: ({ details }) => [`${run(details)} did not succeed: ${recordedMessage(details)}`],
+  },
+  "schedule.skipped": {
+    did: ({ details }) => [`the schedule skipped a time: ${recordedMessage(details)}`],
+    not: "the schedule did not act",
+  },
+  "schedule.ended": {
+    did: ({ details }) => [`the schedule ended: ${recordedMessage(details)}`],
+    not: "the schedule did not end",
+  },
+} as const satisfies Record<string, SentenceTemplate>;

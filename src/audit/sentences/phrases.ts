@@ -1,0 +1,84 @@
+// Building blocks for sentences about audit records: names of people, times, lists and quotations.
+
+import { accountPrefix } from "../../core/account.ts";
+import { at, type Json, textAt } from "../../core/json/json.ts";
+import { bold, person, type Span, type Text, time } from "../../core/messages/message.ts";
+import type { PersonRef } from "../../core/person.ts";
+import { formatAgentSuffix } from "../../core/records/agent.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
+
+/** A sentence with spans and other texts in it. */
+export function say(strings: TemplateStringsArray, ...values: readonly (Span | Text)[]): Text {
+  return strings.flatMap((text, index) => {
+    const value = values[index];
+    const next: Text = value === undefined ? [] : isText(value) ? value : [value];
+    return text === "" ? next : [text, ...next];
+  });
+}
+
+const isText = (value: Span | Text): value is Text => Array.isArray(value);
+
+/** "ana", "ana and ben", "ana, ben and chloe". */
+export function listed(all: readonly (Span | Text)[]): Text {
+  return all.flatMap((one, index) => {
+    const before = index === 0 ? "" : index === all.length - 1 ? " and " : ", ";
+    return say`${before}${one}`;
+  });
+}
+
+/**
+ * Maps user ids to the names in the audit log, or else to Slack's display of the id. Names are not mentions, so an
+ * answer that many people read notifies nobody.
+ */
+export class Names {
+  readonly #byId = new Map<string, string>();
+
+  /** Records read later don't change a name that is known: the newest are read first. */
+  learn(records: readonly AuditRecord[]): void {
+    for (const { actor } of records)
+      if (actor !== null && !this.#byId.has(actor.userId)) this.#byId.set(actor.userId, actor.name);
+  }
+
+  know(people: readonly PersonRef[]): void {
+    for (const { userId, name } of people) this.#byId.set(userId, name);
+  }
+
+  of(userId: string): Span {
+    const name = this.#byId.get(userId);
+    if (name !== undefined) return bold(name);
+    if (userId.startsWith(accountPrefix)) return bold(userId);
+    return userId === "" ? "somebody" : person(userId);
+  }
+
+  actor(record: AuditRecord): Span {
+    const { actor } = record;
+    if (actor === null) return "the bot";
+    return actor.agent === undefined ? this.of(actor.userId) : bold(actor.name + formatAgentSuffix(actor));
+  }
+
+  /** Of a list of user ids among the details. */
+  all(ids: Json | undefined): Text {
+    const known = Array.isArray(ids) ? (ids as readonly Json[]).filter((id) => typeof id === "string") : [];
+    return listed(known.map((id) => this.of(id)));
+  }
+}
+
+/** Returns the text in quotation marks, after a space; "" if it is empty. */
+export function quoted(words: Json | undefined): string {
+  return typeof words === "string" && words.trim() !== "" ? ` (“${words.trim()}”)` : "";
+}
+
+/** The time that a detail names. */
+export function moment(details: Json, key: string): Span {
+  const found = at(details, key);
+  return typeof found === "number" ? time(found) : "an unknown time";
+}
+
+/** The bot's own sentence about what went wrong, without its full stop. */
+export function recordedMessage(details: Json): string {
+  return withoutStop(textAt(details, "says"));
+}
+
+export const withoutStop = (sentence: string): string => sentence.replace(/\.$/, "");
+export const lowerFirst = (text: string): string =>
+  /^[A-Z](?![A-Z])/.test(text) ? text.slice(0, 1).toLowerCase() + text.slice(1) : text;

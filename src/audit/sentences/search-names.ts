@@ -1,0 +1,85 @@
+// Extracts the names by which audit records can be searched: people, verbs, objects, results and more.
+
+import { type Json, listAt, textAt } from "../../core/json/json.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
+import { matchesWildcard } from "../../core/text/glob.ts";
+import { stateFromRecords } from "./activity.ts";
+
+/** As kubectl shortens them. */
+const shortKinds: Readonly<Record<string, string>> = {
+  ...{ cj: "cronjob", cm: "configmap", crd: "customresourcedefinition", deploy: "deployment", ds: "daemonset" },
+  ...{ ep: "endpoints", hpa: "horizontalpodautoscaler", ing: "ingress", netpol: "networkpolicy", no: "node" },
+  ...{ ns: "namespace", pdb: "poddisruptionbudget", po: "pod", pv: "persistentvolume", pvc: "persistentvolumeclaim" },
+  ...{ rs: "replicaset", sa: "serviceaccount", sts: "statefulset", svc: "service" },
+};
+
+/** The search keywords for each request state. */
+const results: Readonly<Record<string, readonly string[]>> = {
+  ...{ planned: ["waiting"], pending: ["waiting"], approved: ["approved"], executing: ["running"] },
+  ...{ verifying: ["running"], done: ["done"], failed: ["failed"], unconfirmed: ["unconfirmed"], unknown: ["unknown"] },
+  ...{ superseded: ["superseded"], denied: ["denied"], expired: ["expired"], cancelled: ["cancelled"] },
+};
+
+export const resultKeywords: readonly string[] = [...new Set(Object.values(results).flat()), "refused"].toSorted();
+
+/** Every name in small letters: of people, verbs, clusters, namespaces, objects, roles, settings, tickets and results. */
+export function namesIn(records: readonly AuditRecord[]): ReadonlySet<string> {
+  const found = new Set<string>();
+  const add = (name: string) => {
+    if (name !== "") found.add(name.toLowerCase());
+  };
+  for (const record of records) {
+    const { actor, details } = record;
+    if (actor !== null) for (const name of [actor.userId, actor.name, ...actor.name.split(" ")]) add(name);
+    for (const key of ["userId", "holder", "from", "to", "role", "setting", "item", "freeze", "campaign"])
+      add(textAt(details, key));
+    for (const key of ["objects", "risks", "groups"])
+      for (const one of listAt(details, key))
+        if (typeof one === "string") for (const name of placeNames(one)) add(name);
+    for (const name of placeNames(textAt(details, "object"))) add(name);
+    for (const place of listAt(details, "question", "places")) for (const name of askedAt(place)) add(name);
+    for (const name of textAt(details, "where").split(" on ")) for (const one of [name, `${name}/`]) add(one);
+    for (const name of commandNames(textAt(details, "command"))) add(name);
+    for (const ticket of textAt(details, "reason").match(/\b[A-Z][A-Z0-9]+-\d+\b/g) ?? []) add(ticket);
+    if (record.outcome === "refused" && record.request === null) add("refused");
+  }
+  for (const result of results[stateFromRecords(records) ?? ""] ?? []) add(result);
+  return found;
+}
+
+/** Whether a name among them is this word; a star stands for any text. */
+export function isAbout(names: ReadonlySet<string>, word: string): boolean {
+  const wanted = word.toLowerCase();
+  const spellings = [wanted, inFull(wanted)];
+  return spellings.some((one) => names.has(one) || (one.includes("*") && [...names].some((name) => matchesWildcard(one, name))));
+}
+
+/** `deploy/checkout` as `deployment/checkout`. */
+function inFull(word: string): string {
+  return word.replace(/(^|\/)([a-z]+)(?=\/[^/]+$)/, (_, before: string, kind: string) => {
+    return `${before}${Object.hasOwn(shortKinds, kind) ? shortKinds[kind] : kind}`;
+  });
+}
+
+function commandNames(command: string): readonly string[] {
+  const [verb = "", ...words] = command.split(" ");
+  const values = words.map((word) => word.replace(/^-*[A-Za-z-]+=/, "").replace(/^["“]|["”]$/g, ""));
+  return [verb, ...values.flatMap(placeNames)];
+}
+
+function askedAt(place: Json): readonly string[] {
+  const [cluster, namespace, name] = ["cluster", "namespace", "name"].map((key) => textAt(place, key));
+  return [cluster ?? "", namespace ?? "", `${namespace}/`, name ?? ""];
+}
+
+/** Of `production:shop/deployments.apps/checkout`: all of it, and every part that people type. */
+function placeNames(full: string): readonly string[] {
+  const colon = full.indexOf(":");
+  const cluster = colon > 0 ? full.slice(0, colon) : "";
+  const path = full.slice(colon + 1);
+  const parts = path.split("/").map((part, index, all) => (index === all.length - 2 ? part.replace(/\..*/, "") : part));
+  const names = [full, cluster, path, parts.join("/"), ...parts];
+  if (parts.length >= 2) names.push(parts.slice(-2).join("/"));
+  if (parts.length === 3) names.push(`${parts[0]}/`, `${parts[0]}/${parts[2]}`, `${cluster}:${parts[0]}/`);
+  return names;
+}

@@ -1,0 +1,193 @@
+// Searches the audit log by request, by event code, and by the names of people, verbs and objects.
+
+import { parseRequestId, type RequestId } from "../../core/ids.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { Text } from "../../core/messages/message.ts";
+import type { AuditAnswer, AuditQuestion, AuditRow } from "../../core/ports/requests.ts";
+import { type AuditCode, type AuditFilter, type AuditRecord, auditCodes } from "../../core/records/audit.ts";
+import { nearest } from "../../core/text/nearest.ts";
+import { isAbout, namesIn, resultKeywords } from "./search-names.ts";
+import { type AuditActivity, activityClause, isActivity } from "./activity.ts";
+import { lowerFirst, Names, say } from "./phrases.ts";
+import { clauseOf, sentence } from "./sentence.ts";
+
+export type ListRecords = (filter: AuditFilter) => Promise<readonly AuditRecord[]>;
+
+/** Records per page, newest first. */
+const page = 500;
+/** The maximum number of records scanned for one interactive search. */
+const maxScanned = 50_000;
+/** No request has more. */
+const wholeRequest = 100_000;
+
+const searchHint =
+  "Search by namespace, object, verb, person, result, request or event code; payments* also finds payments-api, and --since 30d looks at the last 30 days.";
+
+interface Wanted {
+  /** Any of them; of none, all. */
+  readonly requests: readonly RequestId[];
+  readonly codes: readonly AuditCode[];
+  readonly names: readonly string[];
+}
+
+export async function searchRecords(
+  list: ListRecords,
+  question: AuditQuestion,
+  max = maxScanned,
+): Promise<AuditAnswer> {
+  const wanted = wantedBy(question.words);
+  const [request, ...others] = wanted.requests;
+  const isStory = others.length === 0 && wanted.codes.length === 0 && wanted.names.length === 0;
+  return request !== undefined && isStory
+    ? story(list, request, question)
+    : new Search(list, wanted, question).run(max);
+}
+
+function wantedBy(words: string): Wanted {
+  const all = words.split(/\s+/).filter((word) => word !== "");
+  const codes = all.filter((word) => Object.hasOwn(auditCodes, word.toLowerCase()));
+  const requests = all.flatMap((word) => (/^r-/i.test(word) ? (parseRequestId(word) ?? []) : []));
+  const names = all.filter((word) => !codes.includes(word) && !(/^r-/i.test(word) && parseRequestId(word) !== null));
+  return {
+    requests: [...new Set(requests)],
+    codes: codes.map((word) => word.toLowerCase() as AuditCode),
+    names: names.map((name) => name.replace(/^@/, "")),
+  };
+}
+
+/** All that happened to one request, in its order. */
+async function story(list: ListRecords, request: RequestId, question: AuditQuestion): Promise<AuditAnswer> {
+  const all = await list({ request, limit: wholeRequest, ...span(question) });
+  const records = (await question.shown?.(all)) ?? all;
+  const names = new Names();
+  names.learn(records);
+  const told = records.filter((record, index) => !isSaidLater(record, records.slice(index + 1)));
+  const rows = told.map((record) => ({ at: record.at, request, text: sentence(clauseOf(record, names)) }));
+  return rows.length === 0
+    ? { kind: "nothing", says: `No entry is about ${request}.`, hint: searchHint }
+    : { kind: "story", rows, isMore: false, lookedBackTo: null };
+}
+
+/** Hides the claim, and a write's intent if a later record gives its outcome. */
+const isSaidLater = (record: AuditRecord, later: readonly AuditRecord[]): boolean =>
+  record.code === "execution.claimed" ||
+  (record.code === "write.intended" &&
+    record.outcome === "ok" &&
+    later.some(
+      ({ code: next, details }) => /^write\.(done|failed)$/.test(next) && details.object === record.details.object,
+    ));
+
+class Search {
+  readonly #list: ListRecords;
+  readonly #wanted: Wanted;
+  readonly #question: AuditQuestion;
+  readonly #names = new Names();
+  readonly #seen = new Set<RequestId>();
+  readonly #known = new Set<string>();
+  readonly #found: AuditActivity[] = [];
+
+  constructor(list: ListRecords, wanted: Wanted, question: AuditQuestion) {
+    this.#list = list;
+    this.#wanted = wanted;
+    this.#question = question;
+  }
+
+  async run(max: number): Promise<AuditAnswer> {
+    const { limit } = this.#question;
+    let beforeSeq: number | undefined;
+    let lookedBackTo: number | null = null;
+    for (let looked = 0; this.#found.length <= limit; looked += page) {
+      const records = await this.#page(beforeSeq);
+      await this.#take((await this.#question.shown?.(records)) ?? records);
+      const [oldest] = records;
+      if (oldest === undefined || records.length < page) break;
+      if (looked >= max) {
+        lookedBackTo = oldest.at;
+        break;
+      }
+      beforeSeq = oldest.seq;
+    }
+    if (this.#found.length === 0) return this.#nothing();
+    const shown = this.#found.slice(0, limit).toSorted((one, other) => other.at - one.at);
+    const isMore = this.#found.length > limit;
+    const without = isMore || lookedBackTo !== null ? [] : this.#without();
+    return {
+      ...{ kind: "found", rows: shown.map((deed) => this.#row(deed)), isMore, lookedBackTo },
+      ...(without.length === 0 ? {} : { without }),
+    };
+  }
+
+  /** The requested ids without records. Only for a search by request alone: other filters may hide one that exists. */
+  #without(): readonly RequestId[] {
+    const { requests, codes, names } = this.#wanted;
+    return codes.length > 0 || names.length > 0 ? [] : requests.filter((request) => !this.#seen.has(request));
+  }
+
+  #page(beforeSeq: number | undefined): Promise<readonly AuditRecord[]> {
+    const { codes, requests } = this.#wanted;
+    return this.#list({
+      limit: page,
+      ...span(this.#question),
+      ...(codes.length === 0 ? {} : { codes }),
+      ...(requests.length === 0 ? {} : { requests }),
+      ...(beforeSeq === undefined ? {} : { beforeSeq }),
+    });
+  }
+
+  /** Loads all records of a request, whichever of them matched. */
+  async #take(records: readonly AuditRecord[]): Promise<void> {
+    this.#names.learn(records.toReversed());
+    const ids = new Set(
+      records.flatMap(({ request }) => (request === null || this.#seen.has(request) ? [] : [request])),
+    );
+    const whole = ids.size === 0 ? [] : await this.#list({ requests: [...ids], limit: wholeRequest });
+    this.#names.learn(whole);
+    const byRequest = Map.groupBy(whole, ({ request }) => request);
+    for (const record of records.toReversed()) {
+      const { request } = record;
+      if (this.#wanted.codes.length > 0) this.#keep(record, [record, ...(byRequest.get(request) ?? []).slice(0, 1)]);
+      else if (request === null) {
+        if (isActivity(record)) this.#keep(record, [record]);
+      } else if (!this.#seen.has(request)) {
+        this.#seen.add(request);
+        const all = byRequest.get(request) ?? [record];
+        this.#keep(all[0] ?? record, all);
+      }
+    }
+  }
+
+  #keep(first: AuditRecord, records: readonly AuditRecord[]): void {
+    const names = namesIn(records);
+    for (const name of names) this.#known.add(name);
+    if (!this.#wanted.names.every((word) => isAbout(names, word))) return;
+    this.#found.push({ at: first.at, request: first.request, records });
+  }
+
+  #row({ at, request, records }: AuditActivity): AuditRow {
+    const [first, created] = records;
+    if (first === undefined) return { at, request, text: [] };
+    if (this.#wanted.codes.length === 0)
+      return { at, request, text: sentence(activityClause({ at, request, records }, this.#names)) };
+    const title = created === undefined || created.seq === first.seq ? "" : textAt(created.details, "title");
+    const about: Text = title === "" ? [] : [`: ${lowerFirst(title)}`];
+    return { at, request, text: sentence(say`${clauseOf(first, this.#names)}${about}`) };
+  }
+
+  #nothing(): AuditAnswer {
+    const { names, codes, requests } = this.#wanted;
+    const without = this.#without();
+    if (without.length > 0)
+      return { kind: "nothing", says: `No entry is about ${without.join(" or ")}.`, hint: searchHint };
+    const what = codes.length > 0 || requests.length > 0 ? "No such entry" : "No entry";
+    const isKnown = (word: string) => resultKeywords.includes(word.toLowerCase()) || isAbout(this.#known, word);
+    const unknown = names.filter((word) => !isKnown(word));
+    const near = unknown.flatMap((word) => nearest(word, [...this.#known, ...resultKeywords, "verify"], 2));
+    const [word] = unknown;
+    const says = word !== undefined ? `${what} is about “${word}”.` : "No entry matches.";
+    return { kind: "nothing", says, hint: near.length > 0 ? `Did you mean ${near.join(" or ")}?` : searchHint };
+  }
+}
+
+function span({ since, until }: Pick<AuditQuestion, "since" | "until">): Pick<AuditFilter, "since" | "until"> {
+  return { ...(since === undefined ? {} : { since }), ...(until === undefined ? {} : { until }) };
+}

@@ -1,0 +1,56 @@
+// Turns an audit record into one plain sentence.
+
+import type { Span, Text } from "../../core/messages/message.ts";
+import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
+import { visible } from "../../core/text/visible.ts";
+import { botSentences } from "./of-bot.ts";
+import { accessReviewSentences } from "./of-access-reviews.ts";
+import { canarySentences } from "./of-canaries.ts";
+import { executionSentences } from "./of-executions.ts";
+import { incidentSentences } from "./of-incidents.ts";
+import { peopleSentences } from "./of-people.ts";
+import { requestSentences } from "./of-requests.ts";
+import { runSentences } from "./of-runs.ts";
+import { terminationSentences } from "./of-terminations.ts";
+import { undoSentences } from "./of-undos.ts";
+import { type Names, recordedMessage, say } from "./phrases.ts";
+import type { SentenceTemplate } from "./template.ts";
+
+/** A code that is missing here does not compile. */
+const templates: Readonly<Record<AuditCode, SentenceTemplate>> = {
+  ...botSentences,
+  ...runSentences,
+  ...incidentSentences,
+  ...canarySentences,
+  ...undoSentences,
+  ...terminationSentences,
+  ...requestSentences,
+  ...executionSentences,
+  ...peopleSentences,
+  ...accessReviewSentences,
+};
+
+/** Without its full stop, so that it can stand within another. */
+export function clauseOf(record: AuditRecord, names: Names): Text {
+  // An exported log may come from a newer version.
+  if (!Object.hasOwn(templates, record.code)) return [record.code];
+  const { did, not } = templates[record.code];
+  if (record.outcome === "ok") return did(record, names);
+  if (typeof not !== "string") return not(record, names);
+  const says = recordedMessage(record.details);
+  return [says === "" ? not : `${not}: ${says}`];
+}
+
+/** Capitalizes and ends the clause. Control characters in other people's text can't hide or reorder anything. */
+export function sentence(clause: Text): Text {
+  const [first, ...rest] = clause.map(shown);
+  const begun = typeof first === "string" ? `${first.slice(0, 1).toUpperCase()}${first.slice(1)}` : first;
+  const last = clause.at(-1);
+  const isEnded = typeof last === "string" && /[.!?]$/.test(last);
+  return say`${begun ?? ""}${rest}${isEnded ? "" : "."}`;
+}
+
+function shown(span: Span): Span {
+  if (typeof span === "string") return visible(span);
+  return span.kind === "bold" || span.kind === "code" ? { ...span, text: visible(span.text) } : span;
+}

@@ -1,0 +1,40 @@
+// Formats the operations and values of changes for people.
+import { isEviction } from "../core/kube/kube.ts";
+import type { Part } from "../core/messages/message.ts";
+import type { ObjectChange } from "../core/records/object-change.ts";
+import { visible } from "../core/text/visible.ts";
+
+const signs = { create: "+ create", update: "~ change", delete: "- delete" } as const;
+
+/** Returns the prefix of an object's line, such as `+ create`. */
+export function operationLabelOf({ operation, call }: Pick<ObjectChange, "operation" | "call">): string {
+  return isEviction(call) ? "- evict" : signs[operation];
+}
+
+const maxValueLength = 160;
+
+export function valueText(value: unknown): string {
+  const text = wholeValue(value);
+  return text.length > maxValueLength
+    ? `${text.slice(0, maxValueLength)}… (${text.length} characters, whole in the attached diff)`
+    : text;
+}
+
+/** Truncates a value for a line that has no attached diff to refer to. */
+export function briefValue(value: unknown): string {
+  const text = wholeValue(value);
+  return text.length > 120 ? `${text.slice(0, 120)}…` : text;
+}
+
+function wholeValue(value: unknown): string {
+  if (value === undefined) return "(absent)";
+  return visible(typeof value === "string" && value !== "" ? value : JSON.stringify(value));
+}
+
+export function moreInDiff(hidden: number): Part {
+  return {
+    kind: "text",
+    icon: "warn",
+    text: [`${hidden} more lines are in the attached diff. Read it before you approve.`],
+  };
+}

@@ -1,0 +1,103 @@
+// Derives the basic verbs that a plan's calls imply, so that their policy rules apply too.
+// An eviction is `delete` and a new image is `set image`, whichever verb made the plan.
+import { at, type Json } from "../core/json/json.ts";
+import { exactName } from "../core/kube/kube.ts";
+import type { Implied, Place } from "../core/policy/policy.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
+import type { Invocation, Plan, TypedObject } from "../core/records/plan.ts";
+import type { VerbTraits } from "../core/verbs/verb-traits.ts";
+import { imagesIn } from "../kubernetes/images-in.ts";
+import { placeOf, placesOfChange } from "./object-places.ts";
+
+/** The verb that the policy is asked about, and the intent of the verb that made the plan. */
+export interface InvocationWithIntent extends Invocation {
+  readonly intent: VerbTraits["intent"];
+}
+
+/** Any other change of an object is what `apply` could do. */
+const narrowIntents: readonly InvocationWithIntent["intent"][] = [
+  "rollback",
+  "restart",
+  "scale",
+  "set image",
+  "pause",
+  "resume",
+  "delete",
+  "grant",
+];
+
+export const countsAsApply = (intent: InvocationWithIntent["intent"]): boolean => !narrowIntents.includes(intent);
+
+export function impliedByPlan(
+  { changes, typedObjects = [] }: Pick<Plan, "changes" | "typedObjects">,
+  asked: InvocationWithIntent,
+  environmentOf: (cluster: string) => string,
+): readonly Implied[] {
+  const objects = changes.flatMap((one) => (one.kind === "release" ? one.objects : one.kind === "object" ? [one] : []));
+  const ofCalls = objects.flatMap((change) => {
+    const others = commandsFor(change, asked.intent, typedObjects).filter(({ verb }) => verb !== asked.verb);
+    return others.map((one) => ({ ...one, places: placesOfChange(change, environmentOf(change.object.cluster)) }));
+  });
+  const typedPlaces = typedObjects.map(
+    ({ object, labels }): Place => ({
+      ...placeOf(object),
+      environment: environmentOf(object.cluster),
+      ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
+    }),
+  );
+  return withTypedPlaces(ofCalls, asked, typedPlaces);
+}
+
+/**
+ * Each verb is also asked about the objects that were typed and do not change, such as the CronJob of a new Job.
+ * An implied `delete` is not: the drain of a cordoned node deletes no node.
+ */
+export function withTypedPlaces(
+  implied: readonly Implied[],
+  { verb, args }: Invocation,
+  places: readonly Place[],
+): readonly Implied[] {
+  if (places.length === 0) return implied;
+  const others = implied.filter((one) => one.verb !== "delete");
+  const byVerb = new Map([{ verb, args }, ...others].map((one) => [one.verb, one.args]));
+  return [...implied, ...[...byVerb].map(([name, given]) => ({ verb: name, args: given, places }))];
+}
+
+function commandsFor(
+  change: PreviewedChange,
+  intent: InvocationWithIntent["intent"],
+  typedObjects: readonly TypedObject[],
+): readonly Invocation[] {
+  const { object, operation, before, after } = change;
+  const target = exactName(object);
+  if (operation === "delete") return [{ verb: "delete", args: { target } }];
+  const where = { cluster: object.cluster, ...(object.namespace === null ? {} : { namespace: object.namespace }) };
+  const isApply = operation === "create" ? intent !== "grant" : countsAsApply(intent);
+  const commands: Invocation[] = isApply ? [{ verb: "apply", args: where }] : [];
+  const changed = (...path: readonly string[]): Json | undefined => {
+    const value = at(after ?? undefined, ...path);
+    return before === null || value === at(before, ...path) ? undefined : (value ?? false);
+  };
+  const replicas = changed("spec", "replicas");
+  if (typeof replicas === "number") commands.push({ verb: "scale", args: { target, replicas: String(replicas) } });
+  const isPaused = changed("spec", "paused");
+  if (isPaused !== undefined) commands.push({ verb: isPaused === true ? "pause" : "resume", args: { target } });
+  const isCordoned = changed("spec", "unschedulable");
+  if (isCordoned !== undefined) commands.push({ verb: isCordoned === true ? "cordon" : "uncordon", args: { target } });
+  // A rollback brings back a pod template that ran before. A freeze of releases must not stop it.
+  if (intent === "rollback") return commands;
+  if (changed("spec", "template", "metadata", "annotations", restartedAt) || changed("spec", "restartAt"))
+    commands.push({ verb: "restart", args: { target } });
+  const images = newImages(change, typedObjects);
+  if (images.length > 0) commands.push({ verb: "set image", args: { target, images: images.join(" ") } });
+  return commands;
+}
+
+const restartedAt = "kubectl.kubernetes.io/restartedAt";
+
+/** A new object changes an image only where it is made from another one. */
+function newImages({ before, after }: PreviewedChange, typedObjects: readonly TypedObject[]): readonly string[] {
+  if (after === null || (before === null && typedObjects.length === 0)) return [];
+  const known = before === null ? typedObjects.flatMap(({ images }) => images) : imagesIn(before);
+  return imagesIn(after).filter((one) => !known.includes(one));
+}

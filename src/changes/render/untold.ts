@@ -1,5 +1,0 @@
-// Formats the warning that names who was not notified because Slack could not find them.
-
-export function untoldWords(untold: readonly string[]): string {
-  return `Not notified, because Slack does not find them: ${untold.join(", ")}. Tell them yourself. The bot's admin sees the cause with “countersign doctor”.`;
-}

@@ -1,0 +1,93 @@
+// Calls the bot over HTTP from a person's own machine, and reads its sign-in settings.
+
+import type { AgentScope } from "../../core/config/agent-oauth.ts";
+import { mcpPath, resourceMetadataPath, resourceOf } from "../../core/config/agent-oauth.ts";
+import { type Json, numberAt, textAt } from "../../core/json/json.ts";
+import { jsonLimits, tryJson } from "../../core/json/read-json.ts";
+import { addressProblem } from "../../integrations/oidc/address.ts";
+import { UsageError } from "../args.ts";
+
+/** An error that the person can fix: the message names the cause and the command to type. */
+export class ActionableError extends Error {
+  override readonly name = "Trouble";
+}
+
+/**
+ * Returns the bot's origin, from its address with or without `/mcp`. Throws a `UsageError` that repeats no password or
+ * query.
+ */
+export function originOf(typed: string): string {
+  const address = typed.includes("://") ? typed.trim() : `https://${typed.trim()}`;
+  const url = URL.parse(address);
+  const isBare = url?.search === "" && ["", mcpPath].includes(url.pathname.replace(/\/$/, ""));
+  const wrong = addressProblem(address, true) ?? (isBare ? null : `it has more than ${mcpPath} after the host`);
+  if (url !== null && wrong === null) return url.origin;
+  const named = url === null || url.host === "" ? "" : ` at ${url.host}`;
+  throw new UsageError(`The bot's address${named} can't be used: ${wrong}. Write it like https://ops.example.com`);
+}
+
+export interface BotResponse {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly text: string;
+}
+
+/** Follows no redirect, so a token goes only to its own address. Throws `ActionableError` when no answer comes. */
+export async function callBot(
+  url: string,
+  request: RequestInit & { readonly signal: AbortSignal },
+  read: (answer: Response) => Promise<string> = (answer) => answer.text(),
+): Promise<BotResponse> {
+  try {
+    const answer = await fetch(url, { ...request, redirect: "manual" });
+    return { status: answer.status, headers: answer.headers, text: await read(answer) };
+  } catch (error) {
+    const cause = error instanceof Error ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
+    const why = request.signal.aborted ? "timeout" : (cause?.code ?? "no connection");
+    const check = `curl ${new URL(resourceMetadataPath, url).href}`;
+    throw new ActionableError(
+      `The bot at ${new URL(url).origin} did not answer (${why}). To check the way to it, type: ${check}`,
+    );
+  }
+}
+
+export function jsonIn(text: string): Json | undefined {
+  return tryJson(text, jsonLimits.outsideSystem);
+}
+
+/** Removes control characters, so that a server's text cannot control the terminal. */
+export const printable = (text: string): string => text.replace(/[\p{Cc}\p{Cf}]+/gu, " ").slice(0, 500);
+
+export interface SignInSettings {
+  readonly issuer: string;
+  /** "" if the bot names no client. */
+  readonly clientId: string;
+  /** The local port for the redirect; 0 for any. */
+  readonly port: number;
+  readonly scopePrefix: string;
+  readonly scopes: Readonly<Record<AgentScope, string>>;
+}
+
+export async function fetchSignInSettings(origin: string): Promise<SignInSettings> {
+  const address = `${origin}${resourceMetadataPath}${mcpPath}`;
+  const { status, text } = await callBot(address, { signal: AbortSignal.timeout(15_000) });
+  const metadata = status === 200 ? jsonIn(text) : undefined;
+  const [resource, issuer] = [textAt(metadata, "resource"), printable(textAt(metadata, "authorization_servers", 0))];
+  if (resource === "" || issuer === "")
+    throw new ActionableError(
+      `${address} answered with HTTP ${status} and no sign-in settings. Check the address. If it is right, the bot's admin must add “agents” to its configuration and let this path through.`,
+    );
+  // RFC 9728, section 3.3: else this server would be handed a token that was made for another one.
+  if (resource !== resourceOf(origin)) {
+    const own = printable(URL.parse(resource)?.origin ?? "another address");
+    throw new ActionableError(
+      `The server at ${origin} says that it is ${own}. If that is your bot, type: countersign login ${own}`,
+    );
+  }
+  const said = (...path: readonly string[]): string => printable(textAt(metadata, "countersign_login", ...path));
+  return {
+    ...{ issuer, clientId: said("client_id"), scopePrefix: said("scope_prefix") },
+    port: numberAt(metadata, 0, "countersign_login", "port"),
+    scopes: { read: said("scopes", "read") || "read", propose: said("scopes", "propose") || "propose" },
+  };
+}

@@ -1,0 +1,44 @@
+// Takes a CLI command's own options out of the arguments, and leaves the rest for another parser.
+import { mergeOptionValues } from "../core/text/cli-options.ts";
+
+/** Wrong arguments; reported with exit status 2. */
+export class UsageError extends Error {
+  override readonly name = "WrongWords";
+}
+
+export interface Taken {
+  readonly value: string | undefined;
+  readonly rest: readonly string[];
+}
+
+/** `--name VALUE` or `--name=VALUE`, taken out. Throws a usage error when the value is missing, or there are two files. */
+export function takeOption(argv: readonly string[], ...names: readonly string[]): Taken {
+  const rest: string[] = [];
+  const values: string[] = [];
+  for (let at = 0; at < argv.length; at += 1) {
+    const word = argv[at] ?? "";
+    const assigned = names.find((name) => name.startsWith("--") && word.startsWith(`${name}=`));
+    if (assigned !== undefined) values.push(word.slice(assigned.length + 1));
+    else if (names.includes(word)) {
+      at += 1;
+      const value = argv[at];
+      if (value === undefined) throw new UsageError(`${word} needs a value.`);
+      values.push(value);
+    } else rest.push(word);
+  }
+  return { value: mergeOptionValues(names.at(-1) ?? "", values), rest };
+}
+
+/** `--name` alone, taken out. */
+export function takeSwitch(
+  argv: readonly string[],
+  name: string,
+): { readonly on: boolean; readonly rest: readonly string[] } {
+  return { on: argv.includes(name), rest: argv.filter((word) => word !== name) };
+}
+
+/** Quotes a shell argument so that it stays one token. The Slack grammar accepts both kinds of quotes. */
+export function quoted(word: string): string {
+  if (!/\s/.test(word)) return word;
+  return word.includes('"') ? `'${word}'` : `"${word}"`;
+}

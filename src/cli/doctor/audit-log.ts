@@ -1,0 +1,46 @@
+// Checks that the audit log is intact and continues its last checkpoint.
+import { join } from "node:path";
+import { checkpointsIn, linesIn, verifierFrom } from "../../audit/files.ts";
+import { verifyLog } from "../../audit/verify.ts";
+import { hasStore } from "../../store/offline.ts";
+import { hasLog } from "../../store/postgres/offline.ts";
+import { readStoredAuditLines, wrongStoreOf } from "../audit.ts";
+import type { NamedDatabase } from "../database.ts";
+import { type Check, fail, ok, warn } from "./finding.ts";
+
+const what = "audit log";
+
+export const checkAuditLog: Check = async ({ config, bot, database, env }) => {
+  const directory = config.dataDirectory;
+  const elsewhere = bot === null ? await wrongStoreOf(config, database) : null;
+  if (elsewhere !== null) return [fail(what, elsewhere, "The bot does not start until this is fixed.")];
+  if (bot === null && !(await hasAuditLog(directory, database)))
+    return [ok(what, "No audit log yet: the first start creates it.")];
+  if (bot !== null && bot.status.sealed !== null)
+    return [
+      fail(
+        what,
+        bot.status.sealed,
+        "Run countersign audit verify, then follow docs/security/audit-log.md, “Recovery”.",
+      ),
+    ];
+  const verifier = await verifierFrom(join(directory, "keys", "audit.vkey"));
+  if (verifier === null) return [fail(what, "keys/audit.vkey (the public key) is missing.", "See “keys” above.")];
+  const checkpoints = await checkpointsIn(config.audit.checkpoints).catch(() => []);
+  const lines = bot === null ? readStoredAuditLines(config, env) : linesIn(bot.auditLog());
+  const verdict = await verifyLog({ lines, checkpoints, verifier });
+  if (verdict.ok) return [ok(what, verdict.says)];
+  if (verdict.checkpoints === 0 && verdict.firstBad === null)
+    return [warn(what, verdict.says, "Start the bot: it signs a checkpoint every minute.")];
+  return [
+    fail(
+      what,
+      verdict.says,
+      "Change nothing, keep the log and the checkpoints, and follow docs/security/audit-log.md, “When it does not verify”.",
+    ),
+  ];
+};
+
+function hasAuditLog(directory: string, database: NamedDatabase | null): boolean | Promise<boolean> {
+  return database === null ? hasStore(directory) : hasLog(database);
+}

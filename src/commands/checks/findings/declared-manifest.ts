@@ -1,0 +1,111 @@
+// Finds an object's source manifest in its Helm release, its kubectl annotation or the bot's last `apply`.
+
+import { isJsonObject, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import { readJson } from "../../../core/json/read-json.ts";
+import { fullName, requestAnnotation } from "../../../core/kube/kube.ts";
+import { objectChanges } from "../../../core/records/plan.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { comparable } from "../../../kubernetes/drifted.ts";
+import { applyManager } from "../../../kubernetes/field-managers.ts";
+import type { ClusterCheckContext } from "../../../kubernetes/live/in-clusters.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
+import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
+import { titleOf } from "./fixes.ts";
+
+export interface DeclaredManifest {
+  readonly manifest: JsonObject;
+  /** Completes "differs from …". */
+  readonly source: string;
+  /** It came from a Secret: none of its values may be shown. */
+  readonly isSecret?: true;
+}
+
+/** A string says why the manifest can't be read. Null means that no manifest is known. */
+type Found = DeclaredManifest | string | null;
+type Release = ReadonlyMap<string, JsonObject> | string;
+
+/** How far a cluster's clock may be ahead of the bot's. */
+const skewMs = 60_000;
+
+const annotation = ({ object }: Live, name: string): string => textAt(object, "metadata", "annotations", name);
+
+/** Returns a function that finds an object's manifest. It reads each Helm release once, for the given kinds. */
+export function createManifestFinder(here: ClusterCheckContext, kinds: readonly string[]): (live: Live) => Promise<Found> {
+  const releases = new Map<string, Promise<Release>>();
+  return async (live) => {
+    const name = annotation(live, "meta.helm.sh/release-name");
+    if (name === "") return lastApplied(live) ?? appliedByBot(here, live);
+    const namespace = annotation(live, "meta.helm.sh/release-namespace") || (live.ref.namespace ?? "");
+    const source = `Helm release ${namespace}/${name}`;
+    const reading = releases.get(source) ?? readRelease(here, { namespace, name }, kinds);
+    releases.set(source, reading);
+    const release = await reading;
+    if (typeof release === "string") return `${source}: ${release}`;
+    const manifest = release.get(titleOf(live.ref));
+    return manifest === undefined ? null : { manifest, source, isSecret: true };
+  };
+}
+
+function lastApplied(live: Live): Found {
+  const text = annotation(live, lastAppliedAnnotation);
+  if (text === "") return null;
+  const read = readJson(text);
+  if (read.kind !== "json") return `${titleOf(live.ref)}: its last-applied annotation ${read.problem}.`;
+  const manifest = read.value;
+  // Operators copy their own resource's annotations to what they create.
+  return isJsonObject(manifest) && manifest.kind === live.ref.kind.kind
+    ? { manifest, source: "its last applied manifest" }
+    : null;
+}
+
+async function appliedByBot({ ports }: ClusterCheckContext, live: Live): Promise<Found> {
+  const applied = listAt(live.object, "metadata", "managedFields").find(
+    (one) => textAt(one, "manager") === applyManager && textAt(one, "operation") === "Apply",
+  );
+  if (annotation(live, requestAnnotation) === "") return null;
+  const object = fullName(live.ref);
+  const requests = await ports.requests.list({ object, states: ["done"], limit: 20 });
+  const request = requests.find(({ invocation, execution }) => invocation.verb === "apply" && execution !== null);
+  // Somebody applied another manifest since, and the server keeps no copy of it.
+  if (request === undefined || Date.parse(textAt(applied, "time")) > (request.endedAt ?? 0) + skewMs) return null;
+  const denied = ports.checks.denies("request", [], { id: request.id });
+  if (denied !== null) return `Manifests that the bot applied: ${denied}`;
+  // The typed manifest is erased when a request ends. The result that its approvers saw stays.
+  const change = objectChanges(request.plan.changes).find((one) => fullName(one.object) === object);
+  const after = (change?.shown ?? change)?.after;
+  return isJsonObject(after) ? { manifest: comparable(after), source: `what ${request.id} applied` } : null;
+}
+
+async function readRelease(
+  { cluster, ports }: ClusterCheckContext,
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+  kinds: readonly string[],
+): Promise<Release> {
+  if (![namespace, name].every((word) => /^[a-z0-9][a-z0-9.-]{0,62}$/.test(word))) return "Its name is not valid.";
+  const place = { cluster: cluster.info.name, namespace };
+  const unlisted = ports.checks.denies("get", [scopeIn(cluster, namespace)], { ...place, kind: "secrets" });
+  if (unlisted !== null) return unlisted;
+  const kind = await cluster.kindOfManifest("v1", "Secret");
+  if (isRefusal(kind)) return kind.message;
+  const deployed = await cluster.table({
+    kind,
+    namespace,
+    labelSelector: `owner=helm,status=deployed,name=${name}`,
+    limit: 100,
+  });
+  if (isRefusal(deployed)) return deployed.message;
+  const [newest] = deployed.rows.toSorted((a, b) => b.name.localeCompare(a.name, "en", { numeric: true }));
+  if (newest === undefined) return "No Secret holds a deployed revision.";
+  const secret = { ...place, kind, name: newest.name, uid: "" };
+  const denied = ports.checks.denies("describe", [{ kind: "object", object: secret }]);
+  if (denied !== null) return denied;
+  const text = await cluster.helmManifestIn(secret, kinds);
+  if (isRefusal(text)) return text.message;
+  const documents = text === null ? null : await ports.manifests.read(text);
+  // The parser's error message may quote the manifest.
+  if (documents === null || isRefusal(documents)) return "Its manifest can't be read.";
+  const keyOf = (one: JsonObject): string =>
+    `${textAt(one, "kind")} ${textAt(one, "metadata", "namespace") || namespace}/${textAt(one, "metadata", "name")}`;
+  return new Map(documents.map(({ content }) => [keyOf(content), content]));
+}

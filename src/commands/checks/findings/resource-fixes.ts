@@ -1,0 +1,98 @@
+// Suggests fixes for a full node, and for a workload whose requests or limits are missing or too low.
+
+import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import type { ManualFix, Problem } from "../../../core/verbs/check.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { quantity } from "../../../kubernetes/quantity.ts";
+import { byHand, describeFix, isSafeInCommand } from "./fixes.ts";
+
+export interface Owner {
+  readonly kind: string;
+  readonly name: string;
+}
+
+export interface ContainerUsage {
+  readonly container: string | null;
+  readonly cpuMillicores: number;
+  readonly memoryBytes: number;
+}
+
+type Fixes = Pick<Problem, "mend" | "byHand">;
+
+/** Returns the workload that controls a pod, or null for a standalone pod. */
+export function ownerOf({ object }: Live): Owner | null {
+  const owner = listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
+  const [kind, name] = [textAt(owner, "kind"), textAt(owner, "name")];
+  if (owner === undefined || kind === "Node") return null;
+  const hash = `-${textAt(object, "metadata", "labels", "pod-template-hash")}`;
+  return name.endsWith(hash) ? { kind: "Deployment", name: name.slice(0, -hash.length) } : { kind, name };
+}
+
+/** The scheduler respects requests but ignores limits, so a cordon helps only if limits are overcommitted. */
+export function fixForNode({ ref, object }: Live, isOvercommitted: boolean): Fixes {
+  if (isOvercommitted && at(object, "spec", "unschedulable") !== true)
+    return { mend: { label: "Cordon", command: `cordon ${typedName(ref)}` } };
+  return { mend: describeFix(ref), byHand: byHand("Add a node, or lower what its largest pods ask for", null) };
+}
+
+/** An idle container uses next to nothing, and needs more to start. */
+const minLimitBytes = 64 * 2 ** 20;
+
+const mebi = (bytes: number): string => `${Math.max(1, Math.ceil(bytes / 2 ** 20))}Mi`;
+const milli = (millicores: number): string => `${Math.max(10, Math.round(millicores))}m`;
+const amount = (container: Json | undefined, ...path: string[]): number | null =>
+  quantity(textAt(container, "resources", ...path));
+
+/** A remaining ReplicaSet owner has another controller, which would restore its template. */
+function setResources(pod: Live, container: string, flags: string): string | null {
+  const owner = ownerOf(pod);
+  if (owner === null || !["Deployment", "StatefulSet", "DaemonSet"].includes(owner.kind)) return null;
+  const what = `${owner.kind.toLowerCase()}/${owner.name} -n ${pod.ref.namespace}`;
+  return `kubectl set resources ${what} -c ${container} ${flags}`;
+}
+
+/**
+ * Suggests values from current usage. A guessed memory limit could kill the container, so without metrics the person
+ * fills them in.
+ */
+export function fixForMissingResources(pod: Live, used: readonly ContainerUsage[]): ManualFix {
+  const commands = listAt(pod.object, "spec", "containers").flatMap((container) => {
+    const name = textAt(container, "name");
+    const use = used.find((one) => one.container === name);
+    const lacks = (...path: string[]) =>
+      amount(container, ...path) === null && at(pod.object, "spec", "resources", ...path) === undefined;
+    const requests = [
+      ...(lacks("requests", "cpu") ? [`cpu=${use ? milli(use.cpuMillicores) : "CPU"}`] : []),
+      ...(lacks("requests", "memory") ? [`memory=${use ? mebi(use.memoryBytes) : "SIZE"}`] : []),
+    ];
+    const limit =
+      use && mebi(Math.max(2 * use.memoryBytes, minLimitBytes, amount(container, "requests", "memory") ?? 0));
+    const flags = [
+      ...(requests.length > 0 ? [`--requests ${requests.join()}`] : []),
+      ...(lacks("limits", "memory") ? [`--limits memory=${limit ?? "SIZE"}`] : []),
+    ];
+    return flags.length === 0 ? [] : [setResources(pod, name, flags.join(" "))];
+  });
+  if (commands.includes(null)) return byHand("Set them in the manifest that the pod comes from", null);
+  const paste = commands.join("\n");
+  return byHand(/=(?:CPU|SIZE)/.test(paste) ? "Set them, with your own values" : "Set them from its use now", paste);
+}
+
+/** More replicas share the CPU load of a Deployment. They rarely lower the memory of each. */
+export function fixForNearLimit(pod: Live, spec: Json | undefined, of: { resource: string; pods: number }): Fixes {
+  const { resource, pods } = of;
+  const raised = 1.5 * (amount(spec, "limits", resource) ?? 0);
+  const value = resource === "cpu" ? milli(raised * 1_000) : mebi(raised);
+  const paste = setResources(pod, textAt(spec, "name"), `--limits ${resource}=${value}`);
+  const owner = ownerOf(pod);
+  if (resource !== "cpu" || owner?.kind !== "Deployment" || !isSafeInCommand(owner.name))
+    return { mend: describeFix(pod.ref), byHand: byHand(`Raise the limit to ${value}`, paste) };
+  return {
+    mend: { label: `Scale to ${pods + 1}`, command: `scale ${deploymentAt(pod.ref, owner)} ${pods + 1}` },
+    byHand: byHand(`Add a replica, or raise the limit to ${value}`, paste),
+  };
+}
+
+const deploymentAt = ({ cluster, namespace }: ObjectRef, { name }: Owner): string =>
+  `${cluster}:${namespace}/deployment/${name}`;

@@ -1,0 +1,76 @@
+// Suggests fixes for a security weakness in a binding, a role or a pod template.
+// The risk facts say which part is weak.
+
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { typedName } from "../../../core/kube/kube.ts";
+import type { ManualFix, Problem } from "../../../core/verbs/check.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { byHand, describeFix, isSafeInCommand, patchCommand } from "./fixes.ts";
+
+/** Returns the kinds of weakness that an object would have. */
+export type Weaknesses = (object: JsonObject) => readonly string[];
+
+export function securityFix(live: Live, weaknesses: Weaknesses): Pick<Problem, "mend" | "byHand"> {
+  const { ref } = live;
+  if (!ref.kind.kind.endsWith("Binding"))
+    return {
+      mend: describeFix(ref),
+      byHand: (ref.kind.kind.endsWith("Role") ? ofRole : ofWorkload)(live, weaknesses),
+    };
+  const advice = byHand("If somebody needs it, bind a narrower role first", null);
+  const mend = isSafeInCommand(ref.name) ? { label: "Delete it", command: `delete ${typedName(ref)}` } : describeFix(ref);
+  return { mend, byHand: advice };
+}
+
+function ofRole({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
+  const bare = { apiVersion: textAt(object, "apiVersion"), kind: ref.kind.kind, metadata: { name: ref.name } };
+  const steps = listAt(object, "rules")
+    .map((value, index) => ({ value, path: `/rules/${index}` }))
+    .filter(({ value }) => weaknesses({ ...bare, rules: [value] }).length > 0)
+    .reverse()
+    // The test makes a second paste fail, where it would remove the next rule.
+    .flatMap(({ value, path }): Json[] => [
+      { op: "test", path, value },
+      { op: "remove", path },
+    ]);
+  // The rules of an aggregated role are written back by Kubernetes.
+  if (steps.length === 0 || object.aggregationRule !== undefined)
+    return byHand("Narrow its aggregation in its manifest", null);
+  return byHand("Remove the rules that allow it, if nothing needs them", patchCommand(ref, "json", steps));
+}
+
+const nested = (path: readonly string[], value: Json): JsonObject =>
+  mapAt(path.reduceRight((inner: Json, key) => ({ [key]: inner }), value));
+
+function ofWorkload({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
+  const path = [...(ref.kind.kind === "CronJob" ? ["spec", "jobTemplate"] : []), "spec", "template", "spec"];
+  const spec = mapAt(object, ...path);
+  const alone = (container: Json) => weaknesses({ ...object, ...nested(path, { containers: [container] }) });
+  const lists = ["initContainers", "containers"].map((key) => {
+    const patches = listAt(spec, key).flatMap((container) => containerPatch(mapAt(container), alone));
+    return [key, patches] as const;
+  });
+  const volumes = listAt(spec, "volumes")
+    .filter((volume) => at(volume, "hostPath") !== undefined)
+    .map((volume) => ({ name: textAt(volume, "name"), hostPath: null, emptyDir: {} }));
+  const patch = Object.fromEntries([
+    ...["hostNetwork", "hostPID", "hostIPC"].filter((key) => spec[key] === true).map((key) => [key, false]),
+    ...[...lists, ["volumes", volumes] as const].filter(([, patches]) => patches.length > 0),
+  ]);
+  if (Object.keys(patch).length > 0)
+    return byHand("If it can work without that access", patchCommand(ref, "strategic", nested(path, patch)));
+  const latest = listAt(spec, "containers").find((container) => alone(container).includes("mutable-tag"));
+  const image = `${textAt(latest, "name")}=${textAt(latest, "image").replace(/:latest$/, "")}`;
+  if (ref.kind.kind === "CronJob" || !/^[a-z0-9-]+=\w[\w./:-]{0,300}$/.test(image))
+    return byHand("Change that in its manifest", null);
+  return { says: "Name a version in place of TAG:", paste: `/ops set image ${typedName(ref)} ${image}:TAG` };
+}
+
+function containerPatch(container: JsonObject, alone: (container: Json) => readonly string[]): readonly Json[] {
+  const name = textAt(container, "name");
+  const weak = Object.entries(mapAt(container, "securityContext"))
+    .filter(([key, value]) => alone({ name, securityContext: { [key]: value } }).includes("pod-privileged"))
+    // Remove only added capabilities: dropped ones must stay dropped.
+    .map(([key]) => [key, key === "capabilities" ? { add: null } : null]);
+  return weak.length === 0 ? [] : [{ name, securityContext: Object.fromEntries(weak) }];
+}

@@ -1,0 +1,92 @@
+// Lists the bot's requests that wrote to a cluster, as far as the person may see them.
+
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { Caller, Cluster } from "../../../core/ports/clusters.ts";
+import type { ChangesQuery } from "../../../core/ports/recent-changes.ts";
+import type { Requests } from "../../../core/ports/requests.ts";
+import { changedObjects } from "../../../core/records/plan.ts";
+import type { Request, RequestState, StepRecord } from "../../../core/records/request.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+
+/** Only this many of the newest requests are searched. */
+const maxRequests = 200;
+
+export interface BotChanges {
+  readonly requests: readonly BotChange[];
+  /** Requests before this time (ms) were not searched; null if all were. */
+  readonly lookedBackTo: number | null;
+}
+
+export interface BotChange {
+  readonly request: Request;
+  /** When it began to write, in ms. */
+  readonly at: number;
+  /** The objects that it changes in the queried scope. */
+  readonly objects: readonly ObjectRef[];
+}
+
+const mayHaveWritten: readonly RequestState[] = [
+  "executing",
+  "verifying",
+  "done",
+  "failed",
+  "unconfirmed",
+  "unknown",
+  "superseded",
+];
+const wrote: ReadonlySet<StepRecord["state"]> = new Set(["written", "changed", "unknown", "found-done"]);
+
+export async function listBotChanges(
+  { requests, cluster }: { readonly requests: Pick<Requests, "list">; readonly cluster: Cluster },
+  query: ChangesQuery,
+  caller: Caller,
+): Promise<BotChanges> {
+  const listed = await requests.list({ states: mayHaveWritten, limit: maxRequests });
+  const oldest = listed.at(-1)?.createdAt ?? 0;
+  const known = new Map<string, Promise<boolean>>();
+  const found = listed.flatMap((request) => {
+    const at = request.execution?.startedAt ?? 0;
+    const hasWritten = request.execution?.steps.some(({ state }) => wrote.has(state)) === true;
+    const objects = objectsIn(request, cluster.info.name).filter((object) => isMeant(object, query));
+    return at < query.since || !hasWritten || objects.length === 0 ? [] : [{ request, at, objects }];
+  });
+  const shown = await Promise.all(
+    found.map(async (own) => {
+      const may = await Promise.all(own.objects.map((object) => maySee(cluster, caller, { ...own, object, known })));
+      return may.every(Boolean) ? [own] : [];
+    }),
+  );
+  return { requests: shown.flat(), lookedBackTo: listed.length === maxRequests && oldest > query.since ? oldest : null };
+}
+
+const objectsIn = (request: Request, cluster: string): readonly ObjectRef[] =>
+  changedObjects(request.plan.changes).filter((object) => object.cluster === cluster);
+
+const isMeant = ({ kind, namespace, name }: ObjectRef, query: ChangesQuery): boolean =>
+  (query.namespace === null || query.namespace === namespace) &&
+  (query.about === undefined ||
+    query.about.some((one) => one.kind === kind.kind && one.name === name && one.namespace === (namespace ?? "")));
+
+interface VisibilityQuery {
+  readonly request: Request;
+  readonly object: ObjectRef;
+  /** Caches the answer for each kind and namespace. */
+  readonly known: Map<string, Promise<boolean>>;
+}
+
+/**
+ * A person sees a change if they may list its kind there. A grant is visible to all who may list pods there, as in
+ * `grants`.
+ */
+function maySee(cluster: Cluster, caller: Caller, { request, object, known }: VisibilityQuery): Promise<boolean> {
+  const { namespace, kind } = object;
+  const { group, resource } = request.plan.access === undefined ? kind : { group: "", resource: "pods" };
+  const key = `${group}/${resource} ${namespace}`;
+  const asked =
+    known.get(key) ??
+    cluster
+      .canI(caller, { verb: "list", group, resource, namespace })
+      .then((answer) => !isRefusal(answer) && answer.allowed);
+  known.set(key, asked);
+  return asked;
+}

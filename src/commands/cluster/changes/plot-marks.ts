@@ -1,0 +1,87 @@
+// Adds markers for releases and executed requests to the plots in a verb's answer.
+
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { Attachment, Message } from "../../../core/messages/message.ts";
+import type { Picture } from "../../../core/messages/picture.ts";
+import type { Person } from "../../../core/person.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import type { Target } from "../../../core/verbs/params.ts";
+import { firstRevisionOf } from "../../../kubernetes/history.ts";
+import { readLive } from "../../../kubernetes/live/live.ts";
+import { listRevisions } from "../../../kubernetes/live/revisions.ts";
+import { listBotChanges } from "./bot-changes.ts";
+
+const needs = ["clusters", "requests", "policy", "clock"] as const;
+type Needed = Pick<Ports, (typeof needs)[number]>;
+type Moments = Picture["moments"];
+
+export type Marks = (ports: Needed, object: ObjectRef, person: Person) => Promise<Moments>;
+
+/** How long the answer waits for the markers. */
+const timeoutMs = 500;
+
+export const releaseMarks: Marks = async ({ clusters }, object) => {
+  if (!["Deployment", "StatefulSet", "DaemonSet"].includes(object.kind.kind)) return [];
+  const live = await readLive(clusters, object);
+  const revisions = isRefusal(live) ? live : await listRevisions(clusters, live);
+  if (isRefusal(revisions)) return [];
+  return revisions.map(({ createdAt, annotations }) => ({
+    atMs: createdAt,
+    says: `release ${firstRevisionOf(annotations)}`.trim(),
+  }));
+};
+
+export const requestMarks: Marks = async ({ clusters, requests }, object, person) => {
+  const cluster = clusters.get(object.cluster);
+  if (cluster === null) return [];
+  const { kind, namespace, name } = object;
+  const query = { since: 0, namespace, about: [{ kind: kind.kind, namespace: namespace ?? "", name }] };
+  const own = await listBotChanges({ requests, cluster }, query, { kind: "person", person, role: null });
+  return own.requests.map(({ at, request }) => ({ atMs: at, says: `${request.plan.verb} ${request.id}` }));
+};
+
+/** Wraps a read verb that has a `target` parameter. Markers are fetched only if its answer has a plot. */
+export function withMarks(verb: AnyAction, marks: readonly Marks[]): AnyAction {
+  return {
+    ...verb,
+    needs: [...new Set([...verb.needs, ...needs])],
+    async observe(ports: Needed, args: { readonly target?: Target }, asking) {
+      const facts = await verb.observe?.(ports, args, asking);
+      const said = isRefusal(facts) ? facts : verb.answer?.(facts, args, asking);
+      if (said === undefined || isRefusal(said) || args.target?.kind !== "object") return said;
+      if (said.attachments.every(({ picture }) => picture === undefined)) return said;
+      const moments = await momentsOf(ports, marks, { object: args.target.object, person: asking.person });
+      return { ...said, attachments: said.attachments.map((one) => marked(one, moments)) };
+    },
+    answer: (said: Message) => said,
+  };
+}
+
+/**
+ * Returns markers only if the person may run `changes` there. The plot is shown without them if the cluster or the
+ * store is unreachable.
+ */
+async function momentsOf(
+  ports: Needed,
+  marks: readonly Marks[],
+  { object, person }: { readonly object: ObjectRef; readonly person: Person },
+): Promise<Moments> {
+  const target = { kind: "object", object } as const;
+  const question = await ports.policy.suppose({ verb: "changes", target, args: {}, gains: null }, person);
+  const decision = isRefusal(question) ? question : await ports.policy.decide(question);
+  if (isRefusal(decision) || decision.kind === "deny") return [];
+  const over = new AbortController();
+  const late = ports.clock.wait(timeoutMs, over.signal).then(() => []);
+  const found = await Promise.all(marks.map((of) => Promise.race([of(ports, object, person).catch(() => []), late])));
+  over.abort();
+  return found.flat();
+}
+
+function marked(attachment: Attachment, moments: Moments): Attachment {
+  const { picture } = attachment;
+  if (picture === undefined) return attachment;
+  const within = moments.filter(({ atMs }) => atMs >= picture.fromMs && atMs <= picture.untilMs);
+  return { ...attachment, picture: { ...picture, moments: [...picture.moments, ...within] } };
+}

@@ -1,0 +1,56 @@
+// Resolves the target of `changes` to the cluster, namespace and objects to search.
+// A workload includes the ConfigMaps, Secrets and Helm release that it names.
+import { at, isJsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
+import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
+import type { ChangedObject } from "../../../core/ports/recent-changes.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { Target } from "../../../core/verbs/params.ts";
+import { clusterOf, gone } from "../../../kubernetes/live/live.ts";
+import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
+import { settingsUsedBy } from "../workloads/settings-used.ts";
+
+export interface ChangesScope {
+  readonly cluster: Cluster;
+  readonly namespace: string | null;
+  /** null means every object in the scope. */
+  readonly about: readonly ChangedObject[] | null;
+  readonly where: string;
+}
+
+export async function changesScopeOf(clusters: Clusters, target: Target): Promise<ChangesScope | Refusal> {
+  const cluster =
+    target.kind === "everything"
+      ? clusterFor(clusters, undefined)
+      : clusterOf(clusters, target.kind === "object" ? target.object.cluster : target.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const { name } = cluster.info;
+  if (target.kind === "namespace") {
+    const { namespace } = target;
+    return { cluster, namespace, about: null, where: `${name}:${namespace}` };
+  }
+  if (target.kind !== "object") return { cluster, namespace: null, about: null, where: name };
+  const about = await aboutObject(cluster, target.object);
+  if (isRefusal(about)) return about;
+  const { namespace } = target.object;
+  return { cluster, namespace, about, where: target.object.name };
+}
+
+async function aboutObject(cluster: Cluster, object: ObjectRef): Promise<readonly ChangedObject[] | Refusal> {
+  const live = await cluster.read(object);
+  if (isRefusal(live)) return live;
+  if (live === null) return gone(object);
+  const namespace = object.namespace ?? "";
+  const release = textAt(live, "metadata", "annotations", "meta.helm.sh/release-name");
+  return [
+    { kind: object.kind.kind, namespace, name: object.name },
+    ...settingsUsedBy({ metadata: { namespace }, spec: podSpecOf(live) }),
+    ...(release === "" ? [] : [{ kind: "HelmRelease", namespace, name: release }]),
+  ];
+}
+
+/** A pod's own, or that of the template that pods are made from. */
+function podSpecOf(live: KubeObject): KubeObject {
+  const template = at(live, "spec", "jobTemplate", "spec", "template") ?? at(live, "spec", "template");
+  return isJsonObject(template) ? mapAt(template, "spec") : mapAt(live, "spec");
+}

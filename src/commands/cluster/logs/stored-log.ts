@@ -1,0 +1,90 @@
+// Reads a pod's log from an external log system when the cluster does not have it.
+
+import { waitingFor } from "../../../core/async/waiting.ts";
+import { viewOf } from "../../../core/config/cluster-scope.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import { leftOut } from "../../../core/messages/without-rows.ts";
+import type { Person } from "../../../core/person.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { podsOf } from "../../../kubernetes/pod-names.ts";
+import { clustersOf, logServerFor, checkLogAccess } from "./log-server.ts";
+import { recentRange } from "./search-logs.ts";
+
+export interface StoredLog {
+  /** The pod that wrote last. */
+  readonly pod: string;
+  /** How many other pods have lines there. */
+  readonly others: number;
+  /** As its container wrote it, the newest line last. */
+  readonly text: string;
+  readonly more: boolean;
+  /** The display name of the log system. */
+  readonly server: string;
+  readonly warnings: readonly string[];
+}
+
+export interface StoredLogQuery {
+  readonly object: ObjectRef;
+  readonly since: number | undefined;
+  readonly most: number;
+  readonly person: Person;
+  readonly requestedAt: number;
+}
+
+const defaultSinceMs = 86_400_000;
+
+/** Returns null if no log system serves this cluster alone, the person may not read it, or it has no lines. */
+export async function readStoredLog(
+  { clusters, systems, policy }: Pick<Ports, "clusters" | "systems" | "policy">,
+  { object, since = defaultSinceMs, most, person, requestedAt }: StoredLogQuery,
+): Promise<StoredLog | null> {
+  const { cluster, namespace } = object;
+  const server = logServerFor(systems, { cluster });
+  if (namespace === null || isRefusal(server)) return null;
+  const view = viewOf(server.clusterScope, cluster);
+  if (clustersOf(view, clusters).some((one) => one !== cluster)) return null;
+  if (await isDeniedByPolicy(policy, server.system, { object, person })) return null;
+  if ((await checkLogAccess(clusters, view, { person, namespace })) !== null) return null;
+  const sought = {
+    text: "",
+    level: null,
+    namespace,
+    cluster: view.matcher,
+    pods: podsOf(object),
+    ...recentRange(since, requestedAt),
+  };
+  const found = await waitingFor(server.title, server.logs.lines(sought, most));
+  if (isRefusal(found)) return null;
+  const { found: lines, warnings } = found;
+  const [newest] = lines;
+  if (newest === undefined) return null;
+  const own = lines.filter(({ pod }) => pod === newest.pod);
+  return {
+    warnings,
+    ...{ pod: newest.pod, others: new Set(lines.map(({ pod }) => pod)).size - 1, server: server.title },
+    ...{
+      text: own
+        .toReversed()
+        .map(({ text }) => text)
+        .filter((text, at, all) => text !== leftOut || all[at - 1] !== leftOut)
+        .join("\n"),
+      more: lines.length >= most,
+    },
+  };
+}
+
+/** The policy allowed `logs` for the cluster only. A rule may still deny the log system by name. */
+async function isDeniedByPolicy(
+  policy: Ports["policy"],
+  keptIn: string,
+  { object, person }: Pick<StoredLogQuery, "object" | "person">,
+): Promise<boolean> {
+  const asked = await policy.suppose(
+    { verb: "logs", target: { kind: "object", object }, args: {}, gains: null },
+    person,
+  );
+  if (isRefusal(asked)) return true;
+  const decision = await policy.decide({ ...asked, places: asked.places.map((place) => ({ ...place, keptIn })) });
+  return isRefusal(decision) || (decision.kind === "deny" && decision.code !== "no-rule");
+}

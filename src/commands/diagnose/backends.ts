@@ -1,0 +1,76 @@
+// Finds the pods, endpoints and workloads behind a Service or an Ingress.
+
+import { memoizeWeak } from "../../core/async/memoize.ts";
+import { at, type Json, listAt } from "../../core/json/json.ts";
+import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
+import { isWanted } from "./pod-groups.ts";
+import { type Named, nameOf } from "./named.ts";
+import { momentAt } from "./times.ts";
+import { backendsOf, labelKeys, selects, soughtLabel, templateLabels, type World } from "./world.ts";
+
+export const inSameNamespace = (one: KubeObject, other: KubeObject): boolean =>
+  nameOf(one).namespace === nameOf(other).namespace;
+
+const podsByLabel = memoizeWeak((world: World): ReadonlyMap<string, readonly KubeObject[]> => {
+  const labelled = world
+    .all("Pod")
+    .filter(isWanted)
+    .flatMap((pod) => labelKeys(pod, labelsOf(pod)).map((label) => ({ label, pod })));
+  return new Map(
+    [...Map.groupBy(labelled, ({ label }) => label)].map(([label, all]) => [label, all.map(({ pod }) => pod)]),
+  );
+});
+
+/** A service's pods, as far as they were read. */
+export const podsBehind = (world: World, service: KubeObject): readonly KubeObject[] =>
+  (podsByLabel(world).get(soughtLabel(service)) ?? []).filter((pod) => selects(service, labelsOf(pod)));
+
+export const workloadsIn = (world: World, beside: KubeObject): readonly KubeObject[] =>
+  ["Deployment", "StatefulSet", "DaemonSet"].flatMap(world.all).filter((one) => inSameNamespace(one, beside));
+
+const slicesByService = memoizeWeak((world: World) =>
+  Map.groupBy(
+    world.all("EndpointSlice"),
+    (slice) => `${nameOf(slice).namespace}/${labelsOf(slice)["kubernetes.io/service-name"]}`,
+  ),
+);
+
+const slicesOf = (world: World, service: KubeObject): readonly KubeObject[] =>
+  slicesByService(world).get(`${nameOf(service).namespace}/${nameOf(service).name}`) ?? [];
+
+/** When the cluster last took an endpoint in or out, as the managed fields of its EndpointSlices tell. */
+export function endpointsChangedAt(world: World, service: KubeObject): number | null {
+  const writes = slicesOf(world, service).flatMap((slice) => listAt(slice, "metadata", "managedFields"));
+  const times = writes.flatMap((one) => momentAt(one, "time") ?? []);
+  return times.length === 0 ? null : Math.max(...times);
+}
+
+/** Returns the endpoints that the cluster lists for a service; null if its EndpointSlices were not read. */
+export function endpointsOf(world: World, service: KubeObject): readonly Json[] | null {
+  const slices = slicesOf(world, service);
+  return slices.length === 0 ? null : slices.flatMap((slice) => listAt(slice, "endpoints"));
+}
+
+export const hasReadyEndpoint = (world: World, service: KubeObject): boolean =>
+  endpointsOf(world, service)?.some((endpoint) => at(endpoint, "conditions", "ready") !== false) === true;
+
+/** Returns the ingress and the workloads behind these services, so that their diagnoses show the ingress's problems. */
+export function reachedBy(world: World, ingress: KubeObject, names = backendsOf(ingress)): readonly Named[] {
+  const { namespace } = nameOf(ingress);
+  const services = names
+    .map((name) => world.get({ kind: "Service", namespace, name }))
+    .filter((one) => one !== undefined);
+  const workloads = services.flatMap((service) => [
+    ...podsBehind(world, service).map((pod) => nameOf(world.workload(pod))),
+    ...workloadsIn(world, service)
+      .filter((one) => selects(service, templateLabels(one)))
+      .map(nameOf),
+  ]);
+  const unique = new Map(workloads.map((one) => [`${one.kind} ${one.name}`, one]));
+  return [nameOf(ingress), ...[...unique.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))];
+}
+
+export const portsIn = (pod: KubeObject): readonly Json[] =>
+  [...listAt(pod, "spec", "containers"), ...listAt(pod, "spec", "initContainers")].flatMap((one) =>
+    listAt(one, "ports"),
+  );

@@ -1,0 +1,36 @@
+// Builds the quota patches and security settings to paste when the API server refuses pods.
+import { textAt } from "../../../core/json/json.ts";
+import { amountsIn, sum } from "../amounts.ts";
+import type { Uncreated } from "../creation.ts";
+
+/** `limits.cpu 10 of 10 used`. */
+export function quotaText(used: string, limited: string): string {
+  const limits = amountsIn(limited);
+  return [...amountsIn(used)].map(([name, amount]) => `${name} ${amount} of ${limits.get(name)}`).join(", ");
+}
+
+/** The patch of the quota that lets the missing pods in. */
+export function quotaPatchCommand([, name = "", requested = "", used = ""]: RegExpExecArray, one: Uncreated): string {
+  const inUse = amountsIn(used);
+  const hard = [...amountsIn(requested)].map(([what, more]) => [
+    what,
+    sum(what, inUse.get(what) ?? "0", more, one.missing),
+  ]);
+  const patch = JSON.stringify({ spec: { hard: Object.fromEntries(hard) } });
+  const namespace = textAt(one.workload, "metadata", "namespace");
+  return `kubectl patch resourcequota ${name} --namespace ${namespace} --type merge --patch '${patch}'`;
+}
+
+const settings: readonly (readonly [RegExp, string])[] = [
+  [/allowPrivilegeEscalation/, "allowPrivilegeEscalation: false"],
+  [/capabilities/, 'capabilities: { drop: ["ALL"] }'],
+  [/runAsNonRoot/, "runAsNonRoot: true"],
+  [/seccompProfile/, "seccompProfile: { type: RuntimeDefault }"],
+  [/\bprivileged\b/, "privileged: false"],
+];
+
+/** Lists only the settings that the API server asks for; "" if no container setting fixes the refusal. */
+export function securityContext(said: string): string {
+  const wanted = settings.filter(([word]) => word.test(said)).map(([, line]) => `  ${line}`);
+  return wanted.length === 0 ? "" : ["securityContext:", ...wanted].join("\n");
+}

@@ -1,0 +1,63 @@
+// Gathers what may block pending pods, claims and CronJobs, and the leases of silent nodes.
+// It reads nothing if everything is healthy.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { isAwaited, waitingInit } from "../awaited.ts";
+import { conditionOf, isTrue } from "../conditions.ts";
+import { nameOf } from "../named.ts";
+import { momentAt } from "../times.ts";
+import type { Gathering } from "./gathering.ts";
+import { gatherPodFacts } from "./of-pods.ts";
+
+const maxItems = 5;
+/** A kubelet writes its node's status every 5 minutes at least. */
+const silentMs = 6 * 60_000;
+
+export async function gatherBlockers(gathering: Gathering, now: number): Promise<void> {
+  const waiting = gathering.all("Pod").filter((pod) => textAt(conditionOf(pod, "PodScheduled"), "status") === "False");
+  const namespaces = new Set(waiting.map((pod) => textAt(pod, "metadata", "namespace")));
+  const claims = gathering.all("PersistentVolumeClaim").filter((one) => textAt(one, "status", "phase") === "Pending");
+  const crons = gathering.all("CronJob").filter((one) => listAt(one, "status", "active").length > 0);
+  await Promise.all([
+    gatherAwaitedJobs(gathering, now),
+    waiting.length === 0 ? [] : gathering.list({ kind: "Node", namespace: null }),
+    ...[...namespaces]
+      .slice(0, maxItems)
+      .map((namespace) => gathering.list({ kind: "Event", namespace, fieldSelector: "reason=Preempted" })),
+    ...claims.slice(0, maxItems).map((claim) => storageClassOf(gathering, claim)),
+    // Normal events report what is waiting or was skipped on purpose.
+    ...[...claims.slice(0, maxItems), ...crons.slice(0, maxItems)].map((one) => eventsAbout(gathering, one)),
+  ]);
+  const silent = gathering.all("Node").filter((node) => {
+    const beat = momentAt(conditionOf(node, "Ready"), "lastHeartbeatTime");
+    return isTrue(node, "Ready") && beat !== null && now - beat > silentMs;
+  });
+  const leases = silent.slice(0, maxItems).map((node) => ({ ...nameOf(node), namespace: "kube-node-lease" }));
+  await Promise.all(leases.map((lease) => gathering.read({ ...lease, kind: "Lease" })));
+}
+
+/** Pods that wait in an init container may be waiting for a Job that failed. */
+async function gatherAwaitedJobs(gathering: Gathering, now: number): Promise<void> {
+  const pods = gathering.all("Pod").filter((pod) => waitingInit(pod) !== undefined);
+  const namespaces = [...new Set(pods.map((pod) => nameOf(pod).namespace))].slice(0, maxItems);
+  const jobs = (await Promise.all(namespaces.map((namespace) => gathering.list({ kind: "Job", namespace })))).flat();
+  const failed = jobs.filter((job) => isTrue(job, "Failed") && pods.some((pod) => isAwaited(job, pod)));
+  await Promise.all(
+    failed.slice(0, maxItems).map(async (job) => {
+      const { namespace, name } = nameOf(job);
+      const labelSelector = `batch.kubernetes.io/job-name=${name}`;
+      await gatherPodFacts(gathering, await gathering.list({ kind: "Pod", namespace, labelSelector }), now);
+    }),
+  );
+}
+
+async function storageClassOf(gathering: Gathering, claim: KubeObject): Promise<void> {
+  const named = { kind: "StorageClass", namespace: "", name: textAt(claim, "spec", "storageClassName") } as const;
+  if (named.name !== "" && !gathering.has(named)) await gathering.read(named);
+}
+
+async function eventsAbout(gathering: Gathering, object: KubeObject): Promise<void> {
+  const { kind, namespace, name } = nameOf(object);
+  const fieldSelector = `involvedObject.kind=${kind},involvedObject.name=${name}`;
+  await gathering.list({ kind: "Event", namespace, fieldSelector });
+}

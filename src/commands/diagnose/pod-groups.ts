@@ -1,0 +1,97 @@
+// Groups pods that show the same symptom, so that they make one finding on their workload.
+
+import { memoizeWeak } from "../../core/async/memoize.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { workloadState } from "../../kubernetes/health.ts";
+import { conditionOf } from "./conditions.ts";
+import type { Finding } from "./finding.ts";
+import { type Named, nameOf } from "./named.ts";
+import { isOverAndDone } from "./past-failures.ts";
+import { earliest, momentAt } from "./times.ts";
+import { firstSeen, type World } from "./world.ts";
+
+/** Pods of one workload whose symptoms have the same `key`. */
+export interface Group<S> {
+  readonly workload: KubeObject;
+  readonly pods: readonly KubeObject[];
+  /** The symptom of the first pod by name. */
+  readonly sign: S;
+  readonly since: number | null;
+}
+
+interface Symptom {
+  readonly key: string;
+  readonly since: number | null;
+}
+
+export function groupPodsBySymptom<S extends Symptom>(world: World, sign: (pod: KubeObject) => S | null): readonly Group<S>[] {
+  const groups = new Map<string, { workload: KubeObject; pods: KubeObject[]; signs: S[] }>();
+  for (const pod of podsThatCount(world)) {
+    const shown = sign(pod);
+    if (shown === null) continue;
+    const workload = world.workload(pod);
+    const key = `${textAt(workload, "metadata", "uid")} ${shown.key}`;
+    const group = groups.get(key) ?? { workload, pods: [], signs: [] };
+    group.pods.push(pod);
+    group.signs.push(shown);
+    groups.set(key, group);
+  }
+  return [...groups.values()].flatMap(({ workload, pods, signs }) => {
+    const [first] = signs;
+    return first === undefined
+      ? []
+      : [{ workload, pods, sign: first, since: earliest(signs.map(({ since }) => since)) }];
+  });
+}
+
+/** Returns the fields that every finding about a group of pods shares. */
+export const onWorkload = ({ workload, pods, since }: Group<Symptom>): Pick<Finding, "object" | "since" | "harmed"> => ({
+  object: nameOf(workload),
+  since,
+  harmed: pods.map(nameOf),
+});
+
+/** “2 of 4 pods” or “its pod”. */
+export function formatPodCount(world: World, { workload, pods }: Group<Symptom>): string {
+  const all = world.pods(workload).filter(isWanted).length;
+  if (all <= 1) return "its pod";
+  return pods.length >= all ? `all ${all} pods` : `${pods.length} of ${all} pods`;
+}
+
+/**
+ * True for a pod that is neither finished nor being deleted. A controller replaces a failed pod, so that counts only
+ * under a Job or without an owner.
+ */
+export const isWanted = (pod: KubeObject): boolean =>
+  textAt(pod, "metadata", "deletionTimestamp") === "" &&
+  textAt(pod, "status", "phase") !== "Succeeded" &&
+  (textAt(pod, "status", "phase") !== "Failed" ||
+    ["", "Job"].includes(textAt(pod, "metadata", "ownerReferences", 0, "kind")));
+
+const podsThatCount = memoizeWeak((world: World) => world.all("Pod").filter((pod) => !isOverAndDone(world, pod)));
+
+/** True if the workload has fewer ready pods than it wants. Always true for other kinds, such as a bare pod. */
+export function lacksReadyPods(workload: KubeObject): boolean {
+  if (!["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"].includes(textAt(workload, "kind"))) return true;
+  const { ready, desired } = workloadState(workload);
+  return ready < desired;
+}
+
+/**
+ * Returns when a pod's problem began: the earliest of its events with these reasons and the time it stopped being
+ * ready.
+ */
+export function problemSince(world: World, pod: KubeObject, reasons: readonly string[]): number | null {
+  const told = world.events(nameOf(pod)).filter((event) => reasons.includes(textAt(event, "reason")));
+  const ready = conditionOf(pod, "Ready");
+  return earliest([
+    ...told.map(firstSeen),
+    textAt(ready, "status") === "True" ? null : momentAt(ready, "lastTransitionTime"),
+  ]);
+}
+
+export const namedIn = (object: KubeObject, kind: string, name: string): Named => ({
+  ...{ kind, name },
+  namespace: textAt(object, "metadata", "namespace"),
+});

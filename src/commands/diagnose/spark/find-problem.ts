@@ -1,0 +1,154 @@
+// Finds the one reason why a Spark run fails or does not start, trying the most specific first.
+
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { shortImage } from "../../../kubernetes/images.ts";
+import {
+  errorOf,
+  executorsOf,
+  formatExit,
+  hasFailed,
+  runSpecOf,
+  stateOf,
+} from "../../../kubernetes/spark/application.ts";
+import { sizeOf } from "../../../kubernetes/spark/size.ts";
+import { brief } from "../brief.ts";
+import { containersOf } from "../containers.ts";
+import type { Next } from "../finding.ts";
+import { reasonIn } from "../log-reason.ts";
+import { nameOf } from "../named.ts";
+import { momentAt } from "../times.ts";
+import { resourceIn, unscheduledOf } from "../unscheduled.ts";
+import type { World } from "../world.ts";
+import { memoryProblem } from "./memory.ts";
+import { isUnsettled, type Run, runOf } from "./runs.ts";
+import { sparkStep, type SparkProblem } from "./problem.ts";
+
+/** spark-submit takes seconds, and a busy operator has a queue. */
+const submitsWithinMs = 5 * 60_000;
+
+export function findSparkProblem(world: World, app: KubeObject): SparkProblem | null {
+  if (!isUnsettled(app)) return null;
+  const run = runOf(world, app);
+  return image(run) ?? memoryProblem(run) ?? quota(run) ?? pending(world, run) ?? failed(run) ?? unseen(world, run);
+}
+
+const runningOf = (app: KubeObject): number => executorsOf(app).filter(({ state }) => state === "RUNNING").length;
+const whoOf = ({ driver }: Run, pods: readonly KubeObject[]): string =>
+  pods.some((pod) => pod === driver) ? "driver" : "executors";
+
+/** Suggests a re-run with as many executors as are running, or suspending the run if none is. */
+function rerunWithinCapacity(app: KubeObject): Next {
+  const count = runningOf(app);
+  return count === 0
+    ? sparkStep(app, "Suspend", "suspend")
+    : sparkStep(app, `Re-run with ${count} executor${count === 1 ? "" : "s"}`, "rerun", `--executors ${count}`);
+}
+
+function image(run: Run): SparkProblem | null {
+  const stuck = (pod: KubeObject) =>
+    containersOf(pod).find(({ name, waits }) => /Image/.test(waits) && name.startsWith("spark-kubernetes-"));
+  const pods = run.pods.filter(stuck);
+  const container = pods[0] && stuck(pods[0]);
+  if (container === undefined) return null;
+  const { namespace, name } = nameOf(run.app);
+  return {
+    ...{ slug: "spark-image-not-pulled", pods },
+    says: `The image ${shortImage(textAt(container.spec, "image"))} of the Spark ${whoOf(run, pods)} can't be pulled`,
+    evidence: [{ says: brief(container.waitsBecause || container.waits, 300), weight: 90 }],
+    next: [
+      { kind: "edit", says: `If the name is wrong: \`/ops spark rerun ${namespace}/${name} --image IMAGE\`` },
+      sparkStep(run.app, "Re-run", "rerun"),
+      sparkStep(run.app, "Suspend", "suspend"),
+    ],
+  };
+}
+
+const quotaError = /exceeded quota: ([\w.-]+), requested: \S+ used: \S+ limited: [\w.,=/-]*\w/;
+
+function quota({ app, log, pods }: Run): SparkProblem | null {
+  const { least, most } = sizeOf(runSpecOf(app)).executors;
+  const ofDriver = hasFailed(app) ? quotaError.exec(errorOf(app)) : null;
+  // The driver continues with the executors that it has, and only its log shows the refusal.
+  const isShort = stateOf(app) === "RUNNING" && runningOf(app) < (most ?? Math.max(least, runningOf(app) + 1));
+  const [said, name] = ofDriver ?? (isShort ? quotaError.exec(log) : null) ?? [];
+  if (said === undefined) return null;
+  return {
+    ...{ slug: "spark-quota-exceeded", pods },
+    says: `The quota ${name} has no room for ${ofDriver === null ? "more Spark executors" : "the Spark driver"}`,
+    evidence: [{ says: brief(said, 300), weight: 90 }],
+    next: [
+      { kind: "edit", says: `Raise the quota ${name}, or wait until other runs end.` },
+      ofDriver === null ? rerunWithinCapacity(app) : sparkStep(app, "Re-run", "rerun"),
+    ],
+  };
+}
+
+/** Taints, selectors and volumes are the same for Spark as for any pod, and have their own causes. */
+function pending(world: World, run: Run): SparkProblem | null {
+  const pods = run.pods.filter((pod) => unscheduledOf(world, pod)?.obstacle === "room");
+  const why = pods[0] && unscheduledOf(world, pods[0]);
+  if (!why) return null;
+  return {
+    ...{ slug: "spark-pending", pods },
+    says: `No node has enough ${resourceIn(why.exclusion)} for the Spark ${whoOf(run, pods)}`,
+    evidence: [{ says: why.said, weight: 90 }],
+    next: [
+      { kind: "edit", says: "Add nodes, or ask for smaller pods." },
+      rerunWithinCapacity(run.app),
+      sparkStep(run.app, "Sizing", "size"),
+    ],
+  };
+}
+
+const exitMeanings: ReadonlyMap<number, string> = new Map([
+  [1, "the program threw an error"],
+  [11, "too many executors failed"],
+  [50, "an exception was not caught"],
+  [101, "the main class was not found"],
+  [137, "it was killed, and not for its memory"],
+  [143, "it was told to stop"],
+]);
+
+function failed({ app, exit, log, driver }: Run): SparkProblem | null {
+  if (!hasFailed(app)) return null;
+  const pods = driver === undefined ? [] : [driver];
+  if (exit === null) {
+    const { misread } = sizeOf(runSpecOf(app));
+    const said = reasonIn(errorOf(app)) || brief(errorOf(app), 300) || `Its state is ${stateOf(app)}.`;
+    return {
+      ...{ slug: "spark-run-failed", pods, next: [sparkStep(app, "Re-run", "rerun")] },
+      says: errorOf(app).includes("driver pod not found")
+        ? "The Spark driver's pod was deleted while it ran"
+        : "The Spark Operator could not run the application",
+      evidence: [...misread.map((says) => ({ says: brief(says, 300), weight: 10 })), { says: said, weight: 80 }],
+    };
+  }
+  const [meaning, reason] = [exitMeanings.get(exit.exitCode), reasonIn(log)];
+  return {
+    ...{ slug: "spark-driver-failed", pods, next: [sparkStep(app, "Driver log", "logs"), sparkStep(app, "Re-run", "rerun")] },
+    says: `The Spark driver ended with ${formatExit(exit)}${meaning === undefined ? "" : `: ${meaning}`}`,
+    evidence: [
+      { says: `Its state is ${stateOf(app)}.`, weight: 75 },
+      ...(reason === "" ? [] : [{ says: `Its log: ${reason}`, weight: 15 }]),
+    ],
+  };
+}
+
+function unseen(world: World, { app }: Run): SparkProblem | null {
+  if (
+    stateOf(app) !== "NEW" ||
+    world.at - (momentAt(app, "metadata", "creationTimestamp") ?? world.at) < submitsWithinMs
+  )
+    return null;
+  return {
+    ...{ slug: "spark-not-submitted", pods: [], says: "The Spark Operator has not picked up the application" },
+    evidence: [{ says: "It has no state after more than five minutes.", weight: 80 }],
+    next: [
+      {
+        kind: "edit",
+        says: `Check that the operator runs, and that it watches the namespace ${nameOf(app).namespace}.`,
+      },
+    ],
+  };
+}

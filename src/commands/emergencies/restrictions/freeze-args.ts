@@ -1,0 +1,139 @@
+// Normalises the arguments of `freeze`, such as “production for 2h” or “--until 18:00”.
+
+import { isRefusal, withFixes, type Refusal, refuse } from "../../../core/refusal.ts";
+import { momentOf, zonedAt } from "../../../core/time/zone.ts";
+import type { SettleContext } from "../../../core/verbs/action.ts";
+import type { TypedArgs } from "../../../core/verbs/context.ts";
+import { readDuration } from "../../../core/verbs/params.ts";
+
+/** The default duration: long enough to think, short enough not to be forgotten. */
+const defaultDurationMs = 4 * 3_600_000;
+/** A longer freeze belongs in the policy, where it is approved. */
+const maxDurationMs = 31 * 86_400_000;
+
+/** Turns the end into an absolute time, so that later readers need neither `for 2h` nor the requester's time zone. */
+export function settleFreeze(typed: TypedArgs, said: SettleContext): TypedArgs | Refusal {
+  if (said.namespace !== null || said.cluster !== null) return placeAsFlag(typed, said);
+  // A missing scope is refused later, with an example that a default end would spoil.
+  if (typed.scope === undefined && typed.until === undefined) return typed;
+  const words = (typed.scope ?? "")
+    .split(" ")
+    .filter((word) => word !== "")
+    .map(normalizeEverything);
+  const at = words.findIndex((word) => word.toLowerCase() === "for");
+  const duration = at === -1 ? null : words.slice(at + 1).join("");
+  if (duration !== null && typed.until !== undefined)
+    return withFixes(
+      [{ until: null }, { scope: words.slice(0, at).join(" ") }],
+      refuse("bad-argument", "“for” and --until both set the end of the freeze.", "Leave one of them out."),
+    );
+  const scope = scopeOf(at === -1 ? words : words.slice(0, at));
+  if (typed.calendar !== undefined) return onCalendar({ ...typed, ...scope }, duration);
+  const until = typed.until === undefined ? lasting(duration, said) : untilMoment(typed.until, said);
+  if (isRefusal(until)) return until;
+  const wrong = checkFreezeEnd(until, said.now);
+  if (wrong !== null) return wrong;
+  return { ...typed, ...scope, until: new Date(until).toISOString() };
+}
+
+function placeAsFlag({ scope = "" }: TypedArgs, { cluster, namespace }: SettleContext): Refusal {
+  const [places = "", end = ""] = scope.split(/(?=\bfor )/i).map((part) => part.trim());
+  const [wide, until] = /^for /i.test(places) ? ["", places] : [places, end];
+  const place = [cluster ?? (/^[\w-]+$/.test(wide) ? wide : "ENVIRONMENT"), namespace].filter((one) => one !== null);
+  return withFixes(
+    [{ scope: `${place.join("/")} ${until}`.trim(), cluster: null, namespace: null }],
+    refuse("bad-argument", "freeze does not take --cluster or --namespace.", ""),
+  );
+}
+
+/** Policy rules match the stored arguments, so `All`, `*` and `everything` get one spelling, and are stored first. */
+function normalizeEverything(word: string): string {
+  return word.replace(/^(everything|all|\*)(?=$|[/:])/i, "everything");
+}
+
+function scopeOf(places: readonly string[]): { readonly scope?: string } {
+  const [wide, others] = [true, false].map((isWide) => places.filter((one) => one.startsWith("everything") === isWide));
+  const scope = [...(wide ?? []), ...(others ?? [])].join(" ");
+  return scope === "" ? {} : { scope };
+}
+
+/** The window is looked up at planning time, from the calendar as it is then. */
+function onCalendar(typed: TypedArgs, duration: string | null): TypedArgs | Refusal {
+  if (duration === null && typed.until === undefined) return typed;
+  const refusal = refuse(
+    "bad-argument",
+    "--calendar already sets when the freeze begins and ends.",
+    "Leave out --calendar, or “for” and --until.",
+  );
+  return withFixes([{ calendar: null }, { scope: typed.scope ?? null, until: null }], refusal);
+}
+
+/** Returns a refusal if the calendar window starts too far ahead, has ended or is too long, or null. */
+export function checkFreezeWindow({ from, until }: { from: number; until: number }, now: number): Refusal | null {
+  if (from - now <= maxDurationMs) return checkFreezeEnd(until, Math.max(now, from));
+  return refuse(
+    "bad-argument",
+    "The calendar's next days are more than 31 days ahead.",
+    "Try again later, or add the freeze to the policy under freezes.",
+  );
+}
+
+function lasting(duration: string | null, { now }: SettleContext): number | Refusal {
+  if (duration === null) return now + defaultDurationMs;
+  const ms = readDuration(duration);
+  return isRefusal(ms) ? ms : now + ms;
+}
+
+function checkFreezeEnd(until: number, now: number): Refusal | null {
+  if (until <= now)
+    return refuse("bad-argument", "The end of the freeze is in the past.", "Give a later time, for example: for 2h");
+  if (until - now <= maxDurationMs) return null;
+  return refuse(
+    "bad-argument",
+    "A freeze lasts 31 days at most.",
+    "For a longer freeze, add it to the policy under freezes.",
+  );
+}
+
+const clockTime = /^([01]?\d|2[0-3]):([0-5]\d)$/;
+const localMoment = /^(\d{4})-(\d{2})-(\d{2})(?:T([01]\d|2[0-3]):([0-5]\d)(?::[0-5]\d)?)?$/;
+const exactMoment = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}(?::\d{2}(?:\.\d{1,3})?)?(?:Z|[+-]\d{2}:\d{2})$/;
+
+/** `18:00` means the next such time in the requester's zone. A date without an offset is in that zone too. */
+function untilMoment(text: string, { now, zone }: SettleContext): number | Refusal {
+  if (exactMoment.test(text)) {
+    const moment = Date.parse(text);
+    return Number.isNaN(moment) ? noMoment(text) : moment;
+  }
+  const clock = clockTime.exec(text);
+  if (clock !== null) return nextAt(Number(clock[1]) * 60 + Number(clock[2]), now, zone) ?? noMoment(text);
+  const local = localMoment.exec(text);
+  if (local === null) return noMoment(text);
+  const [year, month, day, hour, minute] = local.slice(1).map((part) => Number(part ?? 0));
+  const date = { year: year ?? 0, month: month ?? 0, day: day ?? 0 };
+  return momentOf(date, (hour ?? 0) * 60 + (minute ?? 0), zone) ?? noMoment(text);
+}
+
+function nextAt(minute: number, now: number, zone: string): number | null {
+  for (const ahead of [0, 1, 2]) {
+    const moment = momentOf(zonedAt(now + ahead * 86_400_000, zone), minute, zone);
+    if (moment !== null && moment > now) return moment;
+  }
+  return null;
+}
+
+function noMoment(text: string): Refusal {
+  return refuse(
+    "bad-argument",
+    `“${text}” is not a valid time.`,
+    "Write it like 18:00 or 2026-11-24T08:00 (your time zone), or 2026-11-24T08:00Z.",
+  );
+}
+
+/** `apply,"set image"`: names between commas, with or without quotes. */
+export function readList(text: string): readonly string[] {
+  return text
+    .split(",")
+    .map((part) => part.trim().replace(/^(["'])(.*)\1$/, "$2"))
+    .filter((part) => part !== "");
+}

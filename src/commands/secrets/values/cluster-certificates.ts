@@ -1,0 +1,94 @@
+// Reads a cluster's certificates, from cert-manager and plain TLS Secrets, and finds the problem of each.
+
+import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { type KubeObject, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import type { SuggestedFix, Problem } from "../../../core/verbs/check.ts";
+import {
+  certificateKind,
+  formatCondition,
+  isTrue,
+  statusTime,
+  tlsSecrets,
+  warnFrom,
+} from "../../../kubernetes/cert-manager.ts";
+import { type ListingContext, listReadable } from "../../../kubernetes/live/in-clusters.ts";
+import { describeFix, shortName, titleOf } from "../../checks/findings/fixes.ts";
+import type { Survey } from "./survey.ts";
+
+export interface ClusterCertificate {
+  /** The Certificate, or else the Secret. */
+  readonly ref: ObjectRef;
+  /** `namespace/name` */
+  readonly secret: string;
+  /** null for a plain Secret. */
+  readonly managed: KubeObject | null;
+  /** The Secret's `PublicCertificate`: null if it is unreadable, undefined if the Secret was not seen. */
+  readonly content: Json | undefined;
+}
+
+export async function readCertificates(here: ListingContext): Promise<Survey<ClusterCertificate>> {
+  const [certificates, secrets] = await Promise.all([
+    listReadable(here, certificateKind),
+    listReadable(here, "secrets", { fieldSelector: tlsSecrets, outline: "certificates" }),
+  ]);
+  const plain = secrets.items.map(({ ref, object }) => ({
+    ref,
+    secret: shortName(ref),
+    managed: null,
+    content: object.certificate,
+  }));
+  const contents = new Map(plain.map(({ secret, content }) => [secret, content]));
+  const managed = certificates.items.map(({ ref, object }) => {
+    const secret = `${ref.namespace}/${textAt(object, "spec", "secretName")}`;
+    return { ref, secret, managed: object, content: contents.get(secret) };
+  });
+  const taken = new Set(managed.map(({ secret }) => secret));
+  return {
+    items: [...managed, ...plain.filter(({ secret }) => !taken.has(secret))],
+    gaps: [...certificates.gaps, ...secrets.gaps],
+  };
+}
+
+/** Clients get what the Secret holds, whatever the Certificate says. */
+export const endOf = ({ content, managed }: ClusterCertificate): number | null =>
+  numberAt(content, 0, "chainEndsAt") || numberAt(content, 0, "notAfter") || statusTime(managed, "notAfter");
+
+export const hostsOf = ({ content, managed }: ClusterCertificate): readonly string[] =>
+  (content ? listAt(content, "names") : listAt(managed, "spec", "dnsNames")).map(String);
+
+export function certificateFix({ ref, managed }: ClusterCertificate): SuggestedFix {
+  if (managed === null || isTrue(managed, "Issuing")) return describeFix(ref);
+  return { label: "Renew", command: `renew ${typedName(ref)}` };
+}
+
+export function formatExpiry(endsAt: number, now: number): string {
+  const day = new Date(endsAt).toISOString().slice(0, 10);
+  const days = Math.floor((endsAt - now) / 86_400_000);
+  if (endsAt <= now) return `expired on ${day}`;
+  return `expires ${days === 0 ? "within a day" : `in ${days} ${days === 1 ? "day" : "days"}`}, on ${day}`;
+}
+
+export function problemOf(held: ClusterCertificate, now: number): Problem | null {
+  const { ref, managed, content } = held;
+  const found = (how: string, says: string): Problem => {
+    const isFailing = how !== "ends-soon" && how !== "not-renewed";
+    return { how, says: `${titleOf(ref)} ${says}`, isFailing, mend: certificateFix(held) };
+  };
+  if (content === null) return found("unreadable", "has no readable certificate in tls.crt");
+  if (at(content, "isChainBroken") === true) return found("unreadable", "has an unreadable certificate in its chain");
+  const endsAt = endOf(held);
+  const isOfChain = at(content, "chainEndsAt") !== undefined;
+  const ends = `${isOfChain ? "has an issuer in its chain that " : ""}${formatExpiry(endsAt ?? now, now)}`;
+  const failure =
+    statusTime(managed, "lastFailureTime") === null || isTrue(managed, "Issuing")
+      ? ""
+      : `. Its renewal failed: ${formatCondition(managed, "Issuing")}`;
+  if (endsAt !== null && endsAt <= now) return found("expired", ends + failure);
+  if (numberAt(content, 0, "notBefore") > now) return found("early", "is not valid yet");
+  if (endsAt === null || (managed !== null && !isTrue(managed, "Ready")))
+    return found("not-ready", `is not ready: ${formatCondition(managed, "Ready")}${failure}`);
+  if (failure !== "") return found("not-renewed", ends + failure);
+  // cert-manager plans its renewal by the dates that it knows.
+  const planned = endsAt === statusTime(managed, "notAfter") ? managed : null;
+  return now >= warnFrom(endsAt, planned) ? found("ends-soon", ends) : null;
+}

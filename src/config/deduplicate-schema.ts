@@ -1,0 +1,49 @@
+// Moves repeated parts of a JSON Schema into `$defs`, so that its validator compiles much faster.
+import type { Schema } from "../core/config/settings.ts";
+
+/** Smaller parts, in characters of JSON, compile just as fast inline. */
+const minSharedLength = 60;
+
+/** Drops descriptions, which makes many parts identical. Anything that errors show, such as examples, stays. */
+export function deduplicateSchema(schema: Schema): Schema {
+  const counts = new Map<string, number>();
+  const count = (part: Schema): Schema => {
+    const bare = mapSubschemas(part, count);
+    const text = JSON.stringify(bare);
+    counts.set(text, (counts.get(text) ?? 0) + 1);
+    return bare;
+  };
+  const whole = count(schema);
+  const names = new Map<string, string>();
+  const shared: Record<string, Schema> = {};
+  const share = (part: Schema): Schema => {
+    const text = JSON.stringify(part);
+    if (text.length < minSharedLength || (counts.get(text) ?? 0) < 2) return mapSubschemas(part, share);
+    const name = names.get(text) ?? `shared-${names.size}`;
+    if (!names.has(text)) {
+      names.set(text, name);
+      shared[name] = mapSubschemas(part, share);
+    }
+    return { $ref: `#/$defs/${name}` };
+  };
+  const made = mapSubschemas(whole, share);
+  return { ...made, $defs: { ...made.$defs, ...shared } };
+}
+
+/** Returns the schema without its description, with `change` applied to each subschema. */
+function mapSubschemas({ description: _, ...schema }: Schema, change: (part: Schema) => Schema): Schema {
+  const { properties, items, additionalProperties, if: condition, else: otherwise, $defs } = schema;
+  return {
+    ...schema,
+    ...(properties === undefined ? {} : { properties: each(properties, change) }),
+    ...(items === undefined ? {} : { items: change(items) }),
+    ...(typeof additionalProperties === "object" ? { additionalProperties: change(additionalProperties) } : {}),
+    ...(condition === undefined ? {} : { if: change(condition) }),
+    ...(otherwise === undefined ? {} : { else: change(otherwise) }),
+    ...($defs === undefined ? {} : { $defs: each($defs, change) }),
+  };
+}
+
+function each(parts: Readonly<Record<string, Schema>>, change: (part: Schema) => Schema): Record<string, Schema> {
+  return Object.fromEntries(Object.entries(parts).map(([name, part]) => [name, change(part)]));
+}

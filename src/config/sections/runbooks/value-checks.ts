@@ -1,0 +1,44 @@
+// Finds unknown placeholders and YAML pitfalls anywhere in a runbook, including its embedded objects.
+import { at, isJsonObject, type Json, mapAt } from "../../../core/json/json.ts";
+import { builtInRunValues, placeholdersIn } from "../../../core/runbooks/fill.ts";
+import type { Path, Problem } from "../../problem.ts";
+import { unlessKnown } from "../../suggestion.ts";
+
+export function placeholderProblems(runbook: Json): readonly Problem[] {
+  const known = [...Object.keys(mapAt(runbook, "parameters")), ...Object.keys(builtInRunValues("", 0))];
+  const inside = (value: Json | undefined, path: Path): readonly Problem[] => {
+    if (placeholdersIn(String(path.at(-1))).length > 0)
+      return [{ path, says: "Placeholders are filled in values only; write this key out." }];
+    if (typeof value !== "string") return partsOf(value).flatMap(([key, part]) => inside(part, [...path, key]));
+    return placeholdersIn(value).flatMap((name) => unlessKnown(path, "parameter", name, known));
+  };
+  return ["cluster", "namespace", "steps", "finally"].flatMap((key) => inside(at(runbook, key), [key]));
+}
+
+/**
+ * Finds values that YAML probably misread or that JSON can't hold. It runs before the schema, whose error would only
+ * say “a map”.
+ */
+export function yamlPitfallProblems(value: Json | undefined, path: Path, above: readonly unknown[] = []): readonly Problem[] {
+  const says = above.includes(value) ? "This alias stands inside its own anchor; write the value out." : checkYamlValue(value);
+  if (says !== null) return [{ path, says }];
+  return partsOf(value).flatMap(([key, part]) => yamlPitfallProblems(part, [...path, key], [...above, value]));
+}
+
+function checkYamlValue(value: Json | undefined): string | null {
+  if (typeof value === "number") return Number.isFinite(value) ? null : `${value} is not a number that JSON can hold.`;
+  if (typeof value === "string") return value.isWellFormed() ? null : "This text holds half of a Unicode character.";
+  if (!isJsonObject(value)) return null;
+  if (Object.getPrototypeOf(value) !== Object.prototype)
+    return "JSON can't hold a value with this tag; remove the tag.";
+  if (Object.hasOwn(value, "<<"))
+    return "YAML 1.2 has no merge key “<<”. Write the keys out, or use an alias for the whole map.";
+  const [key = ""] = Object.keys(value);
+  if (!key.startsWith("{ ") || value[key] !== null) return null;
+  const meant = `{{${key.slice(1, -1).trim()}}}`;
+  return `YAML reads ${meant} without quotes as a map. Write "${meant}".`;
+}
+
+function partsOf(value: Json | undefined): readonly (readonly [string | number, Json])[] {
+  return Array.isArray(value) ? [...value.entries()] : Object.entries(mapAt(value));
+}

@@ -1,0 +1,102 @@
+// Validates raw configuration against the schema and reports all errors as sentences.
+import type { ErrorObject, ValidateFunction } from "ajv";
+import type { Section } from "../core/config/settings.ts";
+import type { Json, JsonObject } from "../core/json/json.ts";
+import { configValidator } from "./config-validator.ts";
+import { type Path, type Problem, formatConfigValue } from "./problem.ts";
+import { configSchemaWith } from "./schema.ts";
+import { suggestion } from "./suggestion.ts";
+import { duplicateKeyProblems, withNewNames } from "./walk-schema.ts";
+
+export interface ValidatedConfig {
+  /** The configuration with the current key names. It matches the schema only if there are no problems. */
+  readonly file: JsonObject;
+  readonly problems: readonly Problem[];
+}
+
+const noSections: readonly Section[] = [];
+/** Each is compiled when it is first needed. */
+const validators = new WeakMap<readonly Section[], ValidateFunction>();
+
+export function checkShape(value: Json, sections = noSections): ValidatedConfig {
+  const schema = configSchemaWith(sections);
+  const validate = validators.get(sections) ?? configValidator(sections);
+  validators.set(sections, validate);
+  const file = withNewNames(schema, value) as JsonObject;
+  return { file, problems: [...duplicateKeyProblems(schema, value), ...shapeProblems(validate, file)] };
+}
+
+export function shapeProblems(validate: ValidateFunction, value: Json): readonly Problem[] {
+  validate(value);
+  return (validate.errors ?? []).filter((error) => error.keyword !== "if").map(problemOf);
+}
+
+function problemOf(error: ErrorObject): Problem {
+  const path = pathOf(error.instancePath);
+  const came = formatConfigValue(error.data);
+  const params = error.params as Readonly<Record<string, unknown>>;
+  switch (error.keyword) {
+    case "required":
+      return { path, says: `“${String(params.missingProperty)}” is missing.`, came: "" };
+    case "additionalProperties": {
+      const key = String(params.additionalProperty);
+      const known = Object.keys((error.parentSchema?.properties as object | undefined) ?? {});
+      return { path: [...path, key], says: `“${key}” is not known here; ${suggestion(key, known)}`, came: key };
+    }
+    case "enum": {
+      const known = (params.allowedValues as readonly unknown[]).map(String);
+      const given = typeof error.data === "string" ? error.data : came;
+      return { path, says: `${came} is not possible here; ${suggestion(given, known)}`, came };
+    }
+    case "type":
+      return { path, says: `${came} is ${formatValueKind(error.data)}, but ${formatTypes(params.type)} is needed.`, came };
+    case "pattern":
+      return { path, says: `${came} does not have the right form; ${formatExpectedForm(error)}`, came };
+    case "minItems":
+      return { path, says: `The list is empty; at least ${String(params.limit)} is needed.`, came };
+    case "maxItems":
+      return { path, says: `The list is too long; it can have ${String(params.limit)} items.`, came };
+    case "minProperties":
+      return { path, says: "The map is empty; write what is asked for, or leave it out.", came };
+    case "minLength":
+      return { path, says: "The text is empty.", came };
+    default:
+      return { path, says: `${came} ${error.message ?? "is not right"}.`, came };
+  }
+}
+
+function pathOf(pointer: string): Path {
+  const steps = pointer
+    .split("/")
+    .slice(1)
+    .map((step) => step.replaceAll("~1", "/").replaceAll("~0", "~"));
+  return steps.map((step) => (/^\d{1,9}$/.test(step) ? Number(step) : step));
+}
+
+function formatExpectedForm(error: ErrorObject): string {
+  const schema = error.parentSchema as { readonly examples?: readonly unknown[]; readonly description?: string };
+  const example = schema.examples?.[0];
+  if (example !== undefined) return `it looks like ${formatConfigValue(example)}.`;
+  return `it must match ${String((error.params as { readonly pattern?: unknown }).pattern)}.`;
+}
+
+function formatValueKind(value: unknown): string {
+  if (value === null) return "nothing";
+  if (Array.isArray(value)) return "a list";
+  return (
+    { object: "a map", number: "a number", boolean: "yes or no", string: "a text" }[typeof value as "string"] ?? "odd"
+  );
+}
+
+function formatTypes(types: unknown): string {
+  const words: Readonly<Record<string, string>> = {
+    array: "a list",
+    object: "a map",
+    string: "a text",
+    number: "a number",
+    integer: "a whole number",
+    boolean: "true or false",
+  };
+  const names = Array.isArray(types) ? types.map(String) : String(types).split(",");
+  return names.map((name) => words[name] ?? name).join(" or ");
+}

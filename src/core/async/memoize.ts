@@ -1,0 +1,12 @@
+// Memoizes a function of one immutable object. The result is garbage-collected with the object.
+
+export function memoizeWeak<K extends WeakKey, T>(make: (key: K) => T): (key: K) => T {
+  const cache = new WeakMap<K, { readonly value: T }>();
+  return (key) => {
+    const known = cache.get(key);
+    if (known !== undefined) return known.value;
+    const value = make(key);
+    cache.set(key, { value });
+    return value;
+  };
+}

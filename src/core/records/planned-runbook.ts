@@ -1,0 +1,74 @@
+// Types for a runbook or schedule in a plan: steps that people approve once and the bot runs one by one.
+import type { RequestId } from "../ids.ts";
+import type { StepQuestion } from "../policy/policy.ts";
+import type { RiskKind } from "../policy/risk.ts";
+import type { Objectives, Pause, Runbook, RunbookStep } from "../runbooks/runbook.ts";
+import type { Timing } from "../time/timing.ts";
+
+/** The change that starts a run or, with `repeat`, a schedule. */
+export interface RunbookChange {
+  readonly kind: "procedure";
+  readonly title: string;
+  /** null for a single scheduled command, and for steps that a verb has put together. */
+  readonly runbook: Pick<Runbook, "name" | "version" | "digest"> | null;
+  readonly values: Readonly<Record<string, string>>;
+  readonly account: string;
+  /** In the order in which they can come: the steps, their undos in reverse, then what always runs. */
+  readonly steps: readonly ApprovedStep[];
+  readonly objectives: Objectives;
+  readonly repeat: Repeat | null;
+}
+
+export interface Repeat {
+  /** With its targets in full. */
+  readonly command: string;
+  readonly timing: Timing;
+  readonly endsAt: number;
+  /** After an outage. */
+  readonly missed: "skip" | "catch-up";
+  /** A calendar of the policy, on whose days it does not act. */
+  readonly except: string | null;
+  readonly replaces: RequestId | null;
+  /** Its first times, as of the request. */
+  readonly times: readonly number[];
+}
+
+/** A command, taken apart. `{{run}}` may stand in its texts. */
+export interface Command {
+  readonly verb: string;
+  readonly typed: Readonly<Record<string, string>>;
+  readonly cluster: string | null;
+  readonly namespace: string | null;
+}
+
+export type Work =
+  | { readonly kind: "command"; readonly command: Command }
+  | { readonly kind: "undo-of"; readonly position: number }
+  /** Until a schedule's time to go back. */
+  | { readonly kind: "until-back" }
+  | Pause;
+
+export interface Step extends Pick<RunbookStep, "name" | "timeoutMs" | "onFailure" | "gate"> {
+  readonly role: "step" | "undo" | "finally";
+  /** Of an undo: the position of the step that it takes back. */
+  readonly of?: number;
+  readonly work: Work;
+  /** A description that does not depend on the current state. */
+  readonly says: string;
+  /** The risks that it may have when it runs. */
+  readonly risks: readonly RiskKind[];
+}
+
+export interface ApprovedStep extends Step {
+  /** Which objects, clusters and systems it may change, each with its uid. */
+  readonly reach: readonly string[];
+  /** What it would do now. For showing only. */
+  readonly today: string;
+  /** What the policy is asked; null where it neither reads nor changes anything. */
+  readonly asks: StepQuestion | null;
+  /** The same question under the other verbs whose rules apply to it. */
+  readonly alsoAsks?: readonly StepQuestion[];
+}
+
+/** The label on everything that a run creates. Its undo deletes nothing else. */
+export const runLabel = "countersign.dev/run";

@@ -1,0 +1,56 @@
+// Types for a temporary change: the bot changes one field of one object, and restores it at the end.
+
+import type { RequestId } from "../ids.ts";
+import type { Json } from "../json/json.ts";
+import type { Call, ObjectRef } from "../kube/kube.ts";
+import type { Person } from "../person.ts";
+import type { CanaryProgress, PlannedCanary } from "./canary.ts";
+import type { PlannedDrill } from "./drill.ts";
+
+/** The planned undo of a plan whose one change is a merge patch. It is approved with the plan, so it needs no votes. */
+export type PlannedEnd = {
+  readonly afterMs: number;
+  /** Its path in the object. It must hold no secret. */
+  readonly field: readonly string[];
+  /** null: the field is absent. */
+  readonly before: Json;
+  readonly during: Json;
+  /** With it, `before` and `during` are only the weights in the field, so other edits of the route do not block the undo. */
+  readonly canary?: PlannedCanary;
+};
+
+export type TemporaryChangeOutcome = "undone" | "changed" | "gone" | "never-made" | "kept";
+
+/** Stored before the change is sent, and removed when nothing is left to do. The undo needs no other record. */
+export interface TemporaryChange extends PlannedEnd {
+  readonly id: RequestId;
+  readonly title: string;
+  readonly object: ObjectRef;
+  readonly call: Call;
+  /** The rights with which the change was made. They outlast the requester's membership and sign-in. */
+  readonly as: { readonly person: Person; readonly role: string };
+  /** Where it was requested. */
+  readonly channelId: string;
+  readonly write: "none" | "unsure" | "made";
+  readonly endsAt: number;
+  /** Once set, the change itself is no longer sent. */
+  readonly ending: { readonly at: number; readonly why: string } | null;
+  /** The undo is in the audit log, and may have been sent. */
+  readonly isUndoing: boolean;
+  /** What people were last told about an undo that fails. */
+  readonly trouble: { readonly at: number; readonly says: string } | null;
+  readonly outcome: { readonly kind: TemporaryChangeOutcome; readonly at: number; readonly says: string } | null;
+  readonly course?: CanaryProgress;
+  readonly drill?: PlannedDrill;
+  readonly incident?: string;
+}
+
+export interface TemporaryChangeReads {
+  get(id: string): Promise<TemporaryChange | null>;
+  all(): Promise<readonly TemporaryChange[]>;
+}
+
+export interface TemporaryChangeWrites {
+  put(change: TemporaryChange): Promise<void>;
+  remove(id: string): Promise<void>;
+}

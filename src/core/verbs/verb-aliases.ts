@@ -1,0 +1,21 @@
+// Maps between the word that people type for a verb and its older name in policies, requests and the audit log.
+// Both are accepted.
+
+const typedNames: ReadonlyMap<string, string> = new Map([
+  ["temp", "temporary"],
+  ["fetch", "kubeconfig"],
+]);
+
+/** Still understood, but another verb does the same: help names that one. */
+export const isReplaced = (name: string): boolean => name === "done";
+
+/** The word for a verb's name. */
+export const verbWord = (name: string): string => typedNames.get(name) ?? name;
+
+/** The verb's name for a word, which may be the name itself. */
+export const verbNamed = (word: string): string =>
+  [...typedNames].find(([, typed]) => typed === word)?.[0] ?? word.replace(/^follow-up(?=s?$)/, "followup");
+
+/** Returns the verb words that are shown to people, without replaced verbs. */
+export const shownVerbWords = (names: Iterable<string>): readonly string[] =>
+  [...names].filter((name) => !isReplaced(name)).map(verbWord);

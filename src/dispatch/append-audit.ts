@@ -1,0 +1,25 @@
+// Appends an audit record and queues its line for the audit channel, in one transaction.
+
+import type { Tx } from "../core/ports/store.ts";
+import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
+import { redactJson } from "../core/secrets/secrets.ts";
+import { auditLine } from "./render/audit-line.ts";
+
+/**
+ * The record is authoritative and the post is a copy. Secrets are redacted from both. The lines of one request form a
+ * thread under the first.
+ */
+export async function appendAudit(tx: Tx, event: AuditEvent, auditChannel: string): Promise<AuditRecord> {
+  const record = await tx.audit.append({ ...event, details: redactJson(event.details) });
+  const root = event.request === null ? null : `audit:${event.request}`;
+  const opens = event.code === "request.created";
+  await tx.outbox.put({
+    key: opens && root !== null ? root : `audit:#${record.seq}`,
+    living: false,
+    to: { channelId: auditChannel, thread: root === null || opens ? null : { key: root } },
+    message: auditLine(record),
+    request: event.request,
+    lane: "audit",
+  });
+  return record;
+}

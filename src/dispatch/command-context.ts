@@ -1,0 +1,37 @@
+// Builds the `CommandContext` that tells a verb who sent a command, where and how.
+
+import type { Person } from "../core/person.ts";
+import type { Channel } from "../core/ports/people.ts";
+import type { CommandInput } from "../core/ports/surface.ts";
+import type { Refusal } from "../core/refusal.ts";
+import { escapedText } from "../core/verbs/command-text.ts";
+import type { CommandContext } from "../core/verbs/context.ts";
+import type { Deps } from "./deps.ts";
+import { commandText } from "./parse/command-text.ts";
+import type { Parsed } from "./parse/parsed.ts";
+import { incidentForCommand, isAnsweredToAll, type IncidentLookup } from "./privacy/channel-incident.ts";
+import { privateRefusal } from "./privacy/messages.ts";
+
+export async function commandContextOf(
+  deps: Deps,
+  { origin, message }: CommandInput,
+  { parsed, person, channel }: { readonly parsed: Parsed; readonly person: Person; readonly channel: Channel },
+): Promise<CommandContext | Refusal> {
+  const { channelId } = origin;
+  const { action, typed } = parsed;
+  const { found, isStale }: IncidentLookup =
+    channel.isOurs === true ? await incidentForCommand(deps, channelId, action.kind === "read") : { found: null };
+  const incident = found?.room.channelId === channelId ? found : null;
+  if (found?.isPrivate === true && incident === null)
+    return privateRefusal(`${found.id} is private now and has left this channel.`);
+  return {
+    person,
+    channelId,
+    requestedAt: deps.clock.now(),
+    isShared: parsed.share || (incident !== null && !isStale && action.kind !== "own" && isAnsweredToAll(action.name)),
+    isPressed: origin.surface === "button",
+    withIncident: (id) => escapedText(commandText(action, { ...typed, incident: id })),
+    ...(incident === null ? {} : { incident }),
+    ...(message === undefined ? {} : { message }),
+  };
+}

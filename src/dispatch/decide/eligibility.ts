@@ -1,0 +1,164 @@
+// Looks up the current eligibility of a request's voters, and of everybody who could approve it.
+
+import { type Eligibility as LifeStanding, eligibilityOf } from "../../approvals/lifecycle/events.ts";
+import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
+import { isOwn } from "../../approvals/quorum/own-request.ts";
+import { canHelp, groupsOf, openPart, type Voter } from "../../approvals/quorum/quorum.ts";
+import { bestSlotsOn } from "../../approvals/quorum/voting-rights.ts";
+import type { GroupName, HumanId } from "../../core/ids.ts";
+import { isHuman, type Person, type PersonRef, refOf } from "../../core/person.ts";
+import type { Requirement } from "../../core/policy/policy.ts";
+import type { People } from "../../core/ports/people.ts";
+import type { InvolvedPeople, ApprovalStatus } from "../../core/ports/requests.ts";
+import { type Request, activeVotes } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+
+export interface VoterLookup {
+  readonly standings: ReadonlyMap<HumanId, LifeStanding>;
+  /** Everybody who was looked up, found or not. */
+  readonly userIds: ReadonlySet<string>;
+  /** Set if somebody's identity could not be looked up. Whatever depends on them must wait. */
+  readonly unknown: Refusal | null;
+}
+
+/** Looks up everybody with a standing vote, and `alsoUserId`. Former members are left out, so they do not count. */
+export async function lookUpVoters(people: People, request: Request, alsoUserId?: string): Promise<VoterLookup> {
+  const userIds = new Set(votersOf(request));
+  if (alsoUserId !== undefined) userIds.add(alsoUserId);
+  const standings = new Map<HumanId, LifeStanding>();
+  let unknown: Refusal | null = null;
+  for (const userId of userIds) {
+    const person = await people.person(userId);
+    if (!isRefusal(person)) for (const id of idsIn(request, person)) standings.set(id, eligibilityOf(person));
+    else if (person.code === "identity-unknown") unknown = person;
+  }
+  return { standings, userIds, unknown };
+}
+
+/** Linking an account after voting changes a person's id. The vote stays theirs and counts once. */
+function idsIn(request: Request, person: Person): ReadonlySet<HumanId> {
+  const own = activeVotes(request).filter(
+    ({ voter, human }) => voter.userId === person.account.userId && isHuman(person, human),
+  );
+  return new Set([person.human, ...own.map(({ human }) => human)]);
+}
+
+export function votersOf(request: Request): readonly string[] {
+  return activeVotes(request).map((vote) => vote.voter.userId);
+}
+
+/** Everybody in the groups that a requirement names. */
+export async function candidatesFor(people: People, requirement: Requirement): Promise<readonly Candidate[] | Refusal> {
+  const names = [...new Set([...groupsOf(requirement.need), ...requirement.vetoGroups])];
+  const found = new Map<HumanId, Found>();
+  for (const name of names) {
+    const members = await people.members(name);
+    if (isRefusal(members)) return members;
+    for (const { isLapsed = false, alsoKnownAs, ...member } of members) {
+      const ids = alsoKnownAs === undefined ? {} : { alsoKnownAs };
+      const known: Found = found.get(member.human) ?? { person: member, groups: [], ...ids };
+      if (isLapsed) known.lapsedGroups = [...(known.lapsedGroups ?? []), name];
+      else known.groups.push(name);
+      found.set(member.human, known);
+    }
+  }
+  const { assurance = "none", stepUp } = requirement;
+  if (assurance === "none" && stepUp === undefined)
+    return [...found.values()].map((one) => ({ ...one, ...unasked, active: true }));
+  return Promise.all([...found.values()].map((one) => withAssurance(people, one)));
+}
+
+interface Found extends Pick<Candidate, "alsoKnownAs"> {
+  readonly person: PersonRef;
+  readonly groups: GroupName[];
+  lapsedGroups?: GroupName[];
+}
+
+/** Used if the requirement asks for no assurance, so that nobody is looked up for it. */
+const unasked = { weakGroups: [], assurance: "none", heardAt: null } as const;
+
+/** A person who can't be looked up has no assurance, and so is not shown as a possible approver. */
+async function withAssurance(
+  people: People,
+  member: Pick<Candidate, "person" | "groups" | "lapsedGroups" | "alsoKnownAs">,
+): Promise<Candidate> {
+  const person = await people.person(member.person.userId);
+  if (isRefusal(person)) return { ...member, ...unasked, weakGroups: member.groups, active: true };
+  return { person: member.person, ...eligibilityOf(person) };
+}
+
+/**
+ * Lists the members of the required groups, those who have voted, and `also`. Where anybody may vote, voters are in no
+ * group that the requirement names.
+ */
+export async function candidatesOf(
+  people: People,
+  request: Request,
+  requirement: Requirement,
+  also: Person | null = null,
+): Promise<readonly Candidate[] | Refusal> {
+  const candidates = await candidatesFor(people, requirement);
+  if (isRefusal(candidates)) return candidates;
+  const known = new Map(candidates.map((candidate) => [candidate.person.human, candidate]));
+  const names = [...new Set([...groupsOf(requirement.need), ...requirement.vetoGroups])];
+  for (const person of (await people.lentTo?.(names)) ?? [])
+    known.set(person.human, { person: refOf(person), ...eligibilityOf(person) });
+  const voters = await Promise.all(activeVotes(request).map((vote) => people.person(vote.voter.userId)));
+  for (const person of [...voters, also])
+    if (person !== null && !isRefusal(person) && !known.has(person.human))
+      known.set(person.human, { person: refOf(person), ...eligibilityOf(person) });
+  return [...known.values()];
+}
+
+/** Lists everybody who could ever vote, including those who only have to sign in again. */
+export async function votersFor(people: People, requirement: Requirement): Promise<readonly Voter[] | Refusal> {
+  const candidates = await candidatesFor(people, requirement);
+  if (isRefusal(candidates)) return candidates;
+  return candidates.map(({ person, groups, lapsedGroups = [] }) => ({
+    human: person.human,
+    groups: [...groups, ...lapsedGroups],
+  }));
+}
+
+/**
+ * Returns the missing approvals and who could give them, including `also`. Names nobody while the directory is down.
+ */
+export async function missingApprovalsOf(
+  people: People,
+  request: Request,
+  also: Person | null = null,
+): Promise<Pick<ApprovalStatus, "missing" | "eligible">> {
+  if (request.requirement === null || (request.state !== "pending" && request.state !== "planned"))
+    return { missing: "", eligible: [] };
+  if (request.isUnreadable === true) return { missing: unreadable(request).message, eligible: [] };
+  const candidates = await candidatesOf(people, request, request.requirement, also);
+  if (isRefusal(candidates)) return { missing: request.says, eligible: [] };
+  const waiting = waitingFor(request, candidates);
+  return { missing: waiting.says, eligible: waiting.eligible.map(({ userId, name }) => ({ userId, name })) };
+}
+
+/**
+ * Before a request exists, lists the members of the required groups whose vote would count. The requester and the
+ * beneficiary are excluded.
+ */
+export async function possibleApprovers(
+  people: People,
+  requirement: Requirement,
+  { asker, gains }: InvolvedPeople,
+): Promise<ApprovalStatus["eligible"]> {
+  const candidates = await candidatesFor(people, requirement);
+  if (isRefusal(candidates)) return [];
+  const open = openPart(requirement.need, []);
+  const gainer = gains === null ? null : await people.person(gains);
+  if (isRefusal(gainer)) return [];
+  const beneficiary = gainer === null ? {} : { beneficiary: refOf(gainer) };
+  const request = { requirement, requester: refOf(asker), authors: [], ...beneficiary };
+  const able = candidates.filter(
+    (one) =>
+      one.active &&
+      !isOwn(request, one.person.human, one.alsoKnownAs) &&
+      canHelp(open, [], bestSlotsOn(request, one.person.human, one)),
+  );
+  return able.map(({ person: { userId, name } }) => ({ userId, name })).sort((a, b) => (a.name < b.name ? -1 : 1));
+}

@@ -1,0 +1,29 @@
+// Refuses a verb before any lookup if no policy rule could ever allow it to this person.
+import { mayBeAskedFor, mayEverUse } from "../../approvals/policy/may-ever.ts";
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { accountReadOnlyRefusal } from "../../core/account.ts";
+import type { Person } from "../../core/person.ts";
+import { policyRequesterOf } from "../../core/policy/policy.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import type { Deps } from "../deps.ts";
+import { denied } from "./denied.ts";
+
+/**
+ * Returns null if a rule could allow it, now or after sign-in. Otherwise the person must not see similar names, an
+ * object's state or a plan, even though the bot could.
+ */
+export function checkEverAllowed(
+  { policy: inForce, clock }: Pick<Deps, "policy" | "clock">,
+  { name: verb, kind: verbKind, system }: Pick<AnyAction, "name" | "kind" | "system">,
+  person: Person,
+): Refusal | null {
+  if (person.runsAs !== undefined && verbKind !== "read") return accountReadOnlyRefusal(person.name);
+  const policy = inForce();
+  const { groups, unknownGroups = [] } = person;
+  const atBest: Person = { ...person, assurance: "linked-step-up", groups: [...groups, ...unknownGroups] };
+  if (mayEverUse(policy, verb, verbKind, atBest, system) || mayBeAskedFor(policy, verb, verbKind, atBest)) return null;
+  const about = { args: {}, places: [], risks: [], dryRun: false, now: clock.now() };
+  const decision = decidePolicy(policy, { ...about, verb, verbKind, who: policyRequesterOf(person) });
+  return decision.kind === "deny" ? denied(decision, { verb, agent: person.agent?.client }) : null;
+}

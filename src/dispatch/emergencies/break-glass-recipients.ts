@@ -1,0 +1,63 @@
+// Finds the channels and people to notify of a break-glass use. An unknown name never blocks the use.
+import { waitingFor } from "../../approvals/quorum/eligible.ts";
+import { isHuman, type Person } from "../../core/person.ts";
+import type { People } from "../../core/ports/people.ts";
+import type { BreakGlass } from "../../core/records/break-glass.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { candidatesOf } from "../decide/eligibility.ts";
+import type { Deps } from "../deps.ts";
+
+export interface BreakGlassRecipients {
+  /** The ids of channels and people to send to. */
+  readonly to: readonly string[];
+  /** Channels and groups that could not be found, by the names that the policy has for them. */
+  readonly untold: readonly string[];
+}
+
+type RecipientDeps = Pick<Deps, "people" | "channelId" | "channels" | "log" | "clock">;
+
+/** Somebody is waiting in an emergency. A name that Slack does not resolve in this time is listed as not notified. */
+const namesWithinMs = 5_000;
+
+export async function breakGlassRecipients(deps: RecipientDeps, rule: BreakGlass, request: Request, by: Person): Promise<BreakGlassRecipients> {
+  const channels = await Promise.all(rule.tell.map(async (name) => ({ name, id: await channelOf(deps, name) })));
+  const skipped = await skippedBy(deps.people, request, by);
+  const untold = [...channels.flatMap(({ name, id }) => (id === null ? [name] : [])), ...skipped.unknown];
+  if (untold.length > 0)
+    deps.log.warn("not everybody is told of break-glass", { request: request.id, untold: untold.join(", ") });
+  const found = channels.flatMap(({ id }) => (id === null ? [] : [id]));
+  return { to: [...new Set([deps.channels.audit, ...found, ...skipped.userIds])], untold };
+}
+
+async function channelOf(deps: RecipientDeps, name: string): Promise<string | null> {
+  const over = new AbortController();
+  const late = deps.clock.wait(namesWithinMs, over.signal).then(() => null);
+  const id = await Promise.race([deps.channelId(name).catch(() => null), late]);
+  over.abort();
+  return id === null || isRefusal(id) ? null : id;
+}
+
+/** Returns everybody who could have given a missing vote, and the groups whose members are unknown. */
+async function skippedBy(
+  people: People,
+  request: Request,
+  by: Person,
+): Promise<{ readonly userIds: readonly string[]; readonly unknown: readonly string[] }> {
+  if (request.requirement === null) return { userIds: [], unknown: [] };
+  const unknown = new Set<string>();
+  const known: People = {
+    ...people,
+    async members(group) {
+      const members = await people.members(group);
+      if (!isRefusal(members)) return members;
+      unknown.add(`group ${group}`);
+      return [];
+    },
+  };
+  const candidates = await candidatesOf(known, request, request.requirement);
+  if (isRefusal(candidates)) return { userIds: [], unknown: [...unknown] };
+  const { eligible, lapsed } = waitingFor(request, candidates);
+  const skipped = [...eligible, ...lapsed].filter((one) => !isHuman(by, one.human));
+  return { userIds: skipped.map(({ userId }) => userId), unknown: [...unknown] };
+}

@@ -1,0 +1,241 @@
+// Applies the changes of a claimed request in order. It can resume, and skips what is already done.
+
+import type { Holder } from "../../approvals/lifecycle/events.ts";
+import { fullName, isEviction } from "../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type PlannedChange } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { clusterConfig } from "../deps.ts";
+import { goesThroughFreezes } from "../emergencies/break-glass.ts";
+import type { ExecutionContext, ApplyOutcome, CutShort, ChangeStep } from "../handling.ts";
+import { beforeChange, executeInFeature } from "../hooks.ts";
+import { formatRequestAgainHint } from "../parse/command-text.ts";
+import { transition } from "../request/transition.ts";
+import { applyEffectChange } from "./apply-effect.ts";
+import { applyReleaseChange } from "./apply-release.ts";
+import { leaseMs, type MaySend, planAgain, writeDeadlineMs } from "./context.ts";
+import { finishChange } from "./finish-change.ts";
+import type { MustLeave } from "./shutdown.ts";
+import { resolveUnknownOutcome } from "./unknown-outcome.ts";
+import { checkMayWrite } from "./may-write.ts";
+import { throttleRetriesFor } from "./retry-throttled.ts";
+import { setSetting } from "./set-setting.ts";
+import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { formatChangedPaths, sameChange, type WriteResult, writeChange } from "./write-change.ts";
+
+/** How often a write is tried when it conflicts. */
+const maxAttempts = 5;
+
+export async function applyChanges(
+  acting: ExecutionContext,
+  request: Request,
+  of: { readonly holder: Holder; readonly maySend: MaySend; readonly mustLeave: MustLeave },
+): Promise<ApplyOutcome> {
+  const { holder, maySend, mustLeave } = of;
+  let current = request;
+  for (const [index, change] of request.plan.changes.entries()) {
+    const known = current.execution?.steps.find((step) => step.index === index);
+    if (known?.state === "written" || known?.state === "found-done") continue;
+    // A step that failed before an interruption still fails after it.
+    if (known?.state === "changed" || known?.state === "refused")
+      return { kind: "stopped", outcome: "failed", says: known.says };
+    if (mustLeave()) return { kind: "left" };
+    const refusal = known === undefined ? await maySend(current) : null;
+    if (refusal !== null) return { kind: "stopped", outcome: "failed", says: formatStopped(current, refusal) };
+    const unready = await beforeChange(acting, current, { index, holder, isResumed: known !== undefined });
+    if (unready !== null) return unready;
+    const done = await applyChange(acting, current, { index, change, holder, known, maySend, mustLeave });
+    if (done.kind !== "stepped") return done;
+    current = done.request;
+  }
+  return { kind: "all-written" };
+}
+
+function applyChange(
+  acting: ExecutionContext,
+  request: Request,
+  one: ChangeStep<PlannedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave },
+): Promise<Stepped> {
+  const { change, ...rest } = one;
+  switch (change.kind) {
+    case "object":
+      return applyObjectChange(acting, request, { ...rest, change });
+    case "setting":
+      return setSetting(acting, request, { ...rest, change });
+    case "procedure":
+      return executeInFeature(acting, request, { ...rest, change });
+    case "release":
+      return applyReleaseChange(acting, request, { ...rest, change });
+    case "effect":
+      return applyEffectChange(acting, request, { ...rest, change });
+  }
+}
+
+const formatStopped = (request: Request, refusal: Refusal): string => `${formatWrittenCount(request)} Stopped: ${refusal.message}`;
+
+/** Says how many changes were written, so that a person who froze or halted midway knows what they stopped. */
+function formatWrittenCount(request: Request): string {
+  const all = request.plan.changes.length;
+  const done = (request.execution?.steps ?? []).filter(
+    ({ state }) => state === "written" || state === "found-done",
+  ).length;
+  return done === 0 ? "Nothing was written." : `${done} of ${all} changes were written, ${all - done} were not.`;
+}
+
+type Stepped = { readonly kind: "stepped"; readonly request: Request } | { readonly kind: "left" } | CutShort;
+
+async function applyObjectChange(
+  acting: ExecutionContext,
+  request: Request,
+  one: ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave },
+): Promise<Stepped> {
+  let { change } = one;
+  let known = one.known;
+  let reached = request;
+  const retries = throttleRetriesFor(change);
+  for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
+    if (attempt > 1 && one.mustLeave()) return { kind: "left" };
+    if (known !== undefined) {
+      const looked = await resolveUnknownOutcome(acting, reached, { ...one, change });
+      if (looked.kind !== "not-done") return looked;
+      const refusal = await one.maySend(reached);
+      if (refusal !== null) return refused(acting, reached, one, `Not sent again: ${refusal.message}`);
+    }
+    const sent = await send(acting, reached, { ...one, change });
+    if (sent.kind === "stopped" || sent.kind === "lost") return sent;
+    reached = sent.request;
+    const { result } = sent;
+    if (result.kind === "turned-away") {
+      const waited = await retries.wait(acting, reached, one, result);
+      if (waited.kind === "left" || waited.kind === "lost") return waited;
+      if (waited.kind === "none") return refused(acting, reached, one, waited.says);
+      attempt -= 1;
+      continue;
+    }
+    if (result.kind !== "stale" && result.kind !== "unknown")
+      return settle(acting, reached, { ...one, change }, result);
+    if (result.kind === "unknown") {
+      const marked = await recordChangeStep(acting, reached, one, { state: "unknown", says: result.says });
+      if (isRefusal(marked)) return lostOrHalted(marked);
+      known = marked.execution?.steps.find((step) => step.index === one.index);
+      continue;
+    }
+    // The name may be taken by the first call, which came late after all.
+    if (known !== undefined && change.operation === "create") continue;
+    const again = isEviction(change.call) ? change : await changeAgain(acting, reached, change);
+    if (isRefusal(again)) return refused(acting, reached, one, again.message);
+    change = again;
+    known = undefined;
+  }
+  return refused(
+    acting,
+    reached,
+    one,
+    `${fullName(change.object)} kept changing at the same time. Nothing was written after ${maxAttempts} attempts.`,
+  );
+}
+
+type Answered = Exclude<WriteResult, { kind: "late" | "forbidden" }>;
+
+type Sent = { readonly kind: "sent"; readonly request: Request; readonly result: Answered } | CutShort;
+
+/** The intent is durable before the call; a lease that is over by then sends nothing. */
+async function send(acting: ExecutionContext, request: Request, one: ChangeStep<PreviewedChange>): Promise<Sent> {
+  const { deps } = acting;
+  const { holder, change } = one;
+  const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs });
+  if (isRefusal(alive)) return { kind: "lost", says: alive.message };
+  const intended = await recordChangeStep(acting, request, one, {
+    state: "intended",
+    says: `${change.call.method} ${change.call.path}`,
+  });
+  if (isRefusal(intended) && intended.code === "halted") return stoppedBefore(acting, alive, one, intended);
+  if (isRefusal(intended) && intended.code !== "already-so") return lostOrHalted(intended);
+  const held = isRefusal(intended) ? alive : intended;
+  const cluster = acting.clusters.get(change.object.cluster);
+  if (cluster === null)
+    return { kind: "stopped", outcome: "failed", says: `Cluster ${change.object.cluster} is no longer configured.` };
+  const leaseUntil = held.execution?.leaseUntil ?? 0;
+  const unstablePaths = clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [];
+  const result = await writeChange({
+    cluster,
+    change,
+    requestId: request.id,
+    deadlineMs: writeDeadlineMs,
+    unstablePaths,
+    checkBeforeSend: async () => {
+      const refusal = await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) });
+      return refusal ?? (deps.clock.now() + writeDeadlineMs <= leaseUntil ? null : "late");
+    },
+  });
+  if (result.kind === "late") return { kind: "lost", says: "the lease ran out before the call was sent" };
+  if (result.kind === "forbidden") return stoppedBefore(acting, held, one, result.refusal);
+  return { kind: "sent", request: held, result };
+}
+
+/** The call has become forbidden. If its intent is recorded, this records that it was not sent. */
+async function stoppedBefore(
+  acting: ExecutionContext,
+  request: Request,
+  one: ChangeStep<PreviewedChange>,
+  refusal: Refusal,
+): Promise<CutShort> {
+  const isKnown = request.execution?.steps.some(({ index }) => index === one.index) === true;
+  const unsent = isKnown
+    ? await recordChangeStep(acting, request, one, { state: "refused", says: `Not sent: ${refusal.message}` })
+    : request;
+  if (isRefusal(unsent)) return lostOrHalted(unsent);
+  return { kind: "stopped", outcome: "failed", says: formatStopped(unsent, refusal) };
+}
+
+async function settle(
+  acting: ExecutionContext,
+  request: Request,
+  one: ChangeStep<PreviewedChange>,
+  result: Exclude<Answered, { kind: "stale" | "unknown" | "turned-away" }>,
+): Promise<Stepped> {
+  if (result.kind === "refused")
+    return refused(acting, request, one, `${result.refusal.message} ${result.refusal.hint}`);
+  if (result.kind === "gone") {
+    const step = await recordChangeStep(acting, request, one, { state: "found-done", says: "The pod has gone by itself." });
+    return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
+  }
+  const { resourceVersion, auditId } = result;
+  if (result.kind === "written") {
+    const says = isEviction(one.change.call) ? "Evicted." : "Written as approved.";
+    const step = await recordChangeStep(acting, request, one, { state: "written", says, resourceVersion, auditId });
+    if (isRefusal(step)) return lostOrHalted(step);
+    await finishChange(acting, request, one);
+    return { kind: "stepped", request: step };
+  }
+  const says = formatChangedPaths(one.change, result.paths);
+  const step = await recordChangeStep(acting, request, one, { state: "changed", says, resourceVersion, auditId });
+  return isRefusal(step) ? lostOrHalted(step) : { kind: "stopped", outcome: "failed", says };
+}
+
+async function refused(acting: ExecutionContext, request: Request, one: ChangeStep<PreviewedChange>, says: string): Promise<Stepped> {
+  const step = await recordChangeStep(acting, request, one, { state: "refused", says });
+  if (isRefusal(step)) return lostOrHalted(step);
+  const others = request.plan.changes.length > 1 ? ` ${formatWrittenCount(step)}` : "";
+  return { kind: "stopped", outcome: "failed", says: `Stopped at ${fullName(one.change.object)}: ${says}${others}` };
+}
+
+/** Replans after a conflict, and goes on only if the change means exactly what was approved. */
+async function changeAgain(
+  acting: ExecutionContext,
+  request: Request,
+  approved: PreviewedChange,
+): Promise<PreviewedChange | Refusal> {
+  const plan = await planAgain(acting, request);
+  if (isRefusal(plan)) return plan;
+  const name = fullName(approved.object);
+  const again = objectChanges(plan.changes).find((change) => fullName(change.object) === name);
+  if (again !== undefined && sameChange(again, approved)) return again;
+  return {
+    kind: "refusal",
+    code: "plan-drifted",
+    message: `${name} changed after the approval, so the approved change no longer fits. Nothing was written to it.`,
+    hint: formatRequestAgainHint(acting.deps.verbs, request),
+  };
+}

@@ -1,0 +1,161 @@
+// Applies and verifies a change in an outside system.
+// The intent is recorded before the call. An unknown outcome is looked up, never guessed.
+import { effectView } from "../../changes/effect.ts";
+import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import { type Effect, isOnlyAnswered, notReadBack, type SendOutcome } from "../../core/ports/effects.ts";
+import type { EffectChange, Goal } from "../../core/records/plan.ts";
+import type { Request, StepRecord } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Deps } from "../deps.ts";
+import { goesThroughFreezes } from "../emergencies/break-glass.ts";
+import type { CutShort, ExecutionDeps, ChangeStep } from "../handling.ts";
+import { transition } from "../request/transition.ts";
+import { effectOf } from "./effects.ts";
+import type { MaySend } from "./context.ts";
+import { leaseMs, writeDeadlineMs } from "./context.ts";
+import { checkMayWrite } from "./may-write.ts";
+import { lostOrHalted, recordChangeStep } from "./step.ts";
+
+type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShort;
+type EffectStep = ChangeStep<EffectChange> & { readonly maySend: MaySend };
+
+const maxAttempts = 3;
+/** A call in flight lasts at most its deadline in the bot, and as long again in the outside system. */
+const settleMs = 2 * writeDeadlineMs;
+
+/** Sends once per recorded intent. Resends only if the effect allows it, and only after reading the current state. */
+export async function applyEffectChange(executing: ExecutionDeps, request: Request, one: EffectStep): Promise<Stepped> {
+  const effect = effectOf(executing.deps, request, one);
+  if (isRefusal(effect)) return refused(executing, request, one, effect.message);
+  let reached = request;
+  let isUnknown = one.known !== undefined;
+  for (let attempt = 1; attempt <= maxAttempts; attempt += 1) {
+    const looked = await inspectBeforeSend(executing, reached, { ...one, effect, isUnknown });
+    if (looked.kind !== "to-send") return looked;
+    reached = looked.request;
+    const sent = await send(executing, reached, { ...one, effect });
+    if (sent.kind !== "sent") return sent;
+    reached = sent.request;
+    if (sent.outcome.kind === "done") return written(executing, reached, one, sent.outcome.says ?? "Done as approved.");
+    if (sent.outcome.kind === "refused") return refused(executing, reached, one, sent.outcome.refusal.message);
+    const marked = await recordChangeStep(executing, reached, one, { state: "unknown", says: sent.outcome.says });
+    if (isRefusal(marked)) return lostOrHalted(marked);
+    reached = marked;
+    isUnknown = true;
+  }
+  return unknown(one.change, `${maxAttempts} attempts had no clear outcome`);
+}
+
+type Looked = { readonly kind: "to-send"; readonly request: Request } | Stepped;
+
+/** Reads the current state: done, as approved and so ready to send, or changed in a way that nobody approved. */
+async function inspectBeforeSend(
+  executing: ExecutionDeps,
+  request: Request,
+  one: EffectStep & { readonly effect: Effect; readonly isUnknown: boolean },
+): Promise<Looked> {
+  const { change, effect, isUnknown, holder } = one;
+  if (isUnknown || (await effect.isMoving?.()) === true) {
+    const alive = await transition(executing.deps, request.id, {
+      kind: "heartbeat",
+      ...holder,
+      leaseMs: settleMs + leaseMs,
+    });
+    if (isRefusal(alive)) return lostOrHalted(alive);
+    await executing.deps.clock.wait(settleMs);
+  }
+  const now = await effect.look();
+  if (isRefusal(now)) return isUnknown ? unknown(change, now.message) : refused(executing, request, one, now.message);
+  const isSo = now === "done" || now === "stays" || typeof now === "object";
+  if (isUnknown && isSo) return foundDone(executing, request, one);
+  if (typeof now === "object") return written(executing, request, one, `It stays as it is: ${now.stays}.`);
+  if (now === "stays") return written(executing, request, one, "It stays as it is.");
+  if (now !== "undone") return refused(executing, request, one, `${nameOf(change)} changed since it was looked at.`);
+  if (!isUnknown) return { kind: "to-send", request };
+  const step = stepOf(request, one.index);
+  if (isOnlyAnswered(change) && step?.state === "unknown") return unknown(change, step.says);
+  if (effect.again === "never") return unknown(change, "what was sent may still come");
+  const refusal = await one.maySend(request);
+  if (refusal !== null) return refused(executing, request, one, `Not sent again: ${refusal.message}`);
+  return { kind: "to-send", request };
+}
+
+type Answered = { readonly kind: "sent"; readonly request: Request; readonly outcome: SendOutcome } | Stepped;
+
+async function send(
+  executing: ExecutionDeps,
+  request: Request,
+  one: EffectStep & { readonly effect: Effect },
+): Promise<Answered> {
+  const { change, effect, holder } = one;
+  const { deps } = executing;
+  const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs });
+  if (isRefusal(alive)) return { kind: "lost", says: alive.message };
+  const intended = await recordChangeStep(executing, request, one, { state: "intended", says: effectView(change).sends });
+  if (isRefusal(intended) && intended.code !== "already-so") return lostOrHalted(intended);
+  const held = isRefusal(intended) ? alive : intended;
+  const forbids = await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) });
+  if (forbids !== null) return refused(executing, held, one, `Not sent: ${forbids.message}`);
+  if (deps.clock.now() + writeDeadlineMs > (held.execution?.leaseUntil ?? 0))
+    return { kind: "lost", says: "the lease ran out before the call was sent" };
+  return { kind: "sent", request: held, outcome: await effect.send(writeDeadlineMs, deps.clock.now()) };
+}
+
+async function written(executing: ExecutionDeps, request: Request, one: EffectStep, says: string): Promise<Stepped> {
+  const step = await recordChangeStep(executing, request, one, { state: "written", says });
+  return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
+}
+
+async function foundDone(executing: ExecutionDeps, request: Request, one: EffectStep): Promise<Stepped> {
+  const step = await recordChangeStep(executing, request, one, { state: "found-done", says: "Already done when checked." });
+  return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
+}
+
+async function refused(executing: ExecutionDeps, request: Request, one: EffectStep, says: string): Promise<Stepped> {
+  const step = await recordChangeStep(executing, request, one, { state: "refused", says });
+  if (isRefusal(step)) return lostOrHalted(step);
+  return { kind: "stopped", outcome: "failed", says: `Stopped at ${nameOf(one.change)}: ${says}` };
+}
+
+function unknown(change: EffectChange, why: string): CutShort {
+  const says = `Outcome unknown for ${nameOf(change)}: ${why}. Check it before you request it again.`;
+  return { kind: "stopped", outcome: "unknown", says };
+}
+
+const nameOf = (change: EffectChange): string => effectView(change).name;
+
+const stepOf = ({ execution }: Request, index: number): StepRecord | undefined =>
+  execution?.steps.findLast((step) => step.index === index);
+
+function answered(step: StepRecord | undefined): GoalOutcome {
+  if (step?.state !== "written") return { kind: "aborted", says: "no answer was recorded" };
+  return { kind: "reached", says: `${step.says} ${notReadBack}` };
+}
+
+/** A system may be slow to show what it has taken. */
+const pollIntervalMs = 1_000;
+
+export async function watchEffect(
+  deps: Deps,
+  request: Request,
+  goal: Extract<Goal, { kind: "effect" }>,
+  { signal, progress }: { readonly signal: AbortSignal; readonly progress: (step: Progress) => void },
+): Promise<GoalOutcome> {
+  const change = request.plan.changes[goal.change];
+  if (change?.kind !== "effect") throw new Error(`change ${goal.change} of ${request.id} is in no outside system`);
+  if (isOnlyAnswered(change)) return answered(stepOf(request, goal.change));
+  const effect = effectOf(deps, request, { change, index: goal.change });
+  if (isRefusal(effect)) return { kind: "aborted", says: effect.message };
+  if (effect.follow !== undefined)
+    return effect.follow(signal, progress, { says: stepOf(request, goal.change)?.says ?? "", clock: deps.clock });
+  const { reached } = effectView(change);
+  let last = "nothing was asked";
+  while (!signal.aborted) {
+    const now = await effect.look();
+    if (now === "done" || now === "stays" || (typeof now === "object" && "stays" in now))
+      return { kind: "reached", says: `${reached}.` };
+    last = isRefusal(now) ? now.message : `not yet so: ${reached}`;
+    await deps.clock.wait(pollIntervalMs, signal);
+  }
+  return { kind: "aborted", says: last };
+}

@@ -1,0 +1,79 @@
+// Types, timeouts and functions that the steps of an execution share.
+
+import { roleOf } from "../../core/kube/role.ts";
+import type { Person } from "../../core/person.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { requesterOf, checkSamePerson } from "../decide/requester.ts";
+import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
+import { verbOf } from "../hooks.ts";
+import { invokeAgain } from "../parse/invoke.ts";
+import { preparePlan } from "../plan/prepare.ts";
+
+/** A write is abandoned after this; shorter than the lease, so that nothing is sent under a lease that is over. */
+export const writeDeadlineMs = 5_000;
+/** A claim lives this long without a heartbeat; recovery waits for its end. */
+export const leaseMs = 10_000;
+/** The time limit for the clean-up after a successful write. */
+export const finishDeadlineMs = 2_000;
+
+/** `done`: nothing more to do for this job. `later`: try again at that time. */
+export type JobOutcome = { readonly kind: "done" } | { readonly kind: "later"; readonly at: number };
+
+/**
+ * Uses the requester's current link and groups, never the stored ones. Refuses if the account now belongs to somebody
+ * else, or if the directory refuses.
+ */
+export async function actAs(executing: ExecutionDeps, request: Request): Promise<ExecutionContext | Refusal> {
+  const { deps } = executing;
+  const requester = await requesterOf(deps, request);
+  if (isRefusal(requester)) return requester;
+  const another = checkSamePerson(request.requester, requester);
+  if (another !== null) return another;
+  return { ...executing, requester, clusters: clustersAs(deps.clusters, requester, request.invocation.verb) };
+}
+
+/**
+ * Returns the clusters as the person sees them, with the role that an approval of this verb gives for dry runs and
+ * writes.
+ */
+export function clustersAs(clusters: Clusters, person: Person, verb: string): Clusters {
+  return clusters.as({ kind: "person", person, role: roleOf(verb) });
+}
+
+/** The context is the same at planning and at execution, except that the person is current. */
+export function commandContextOfRequest(request: Request, person: Person): CommandContext {
+  const { createdAt: requestedAt, id: requestId, askedIn } = request;
+  const reason = request.reasonInPlan ?? request.reason;
+  return { person, requestedAt, requestId, reason, channelId: askedIn.channelId };
+}
+
+export async function planAgain(acting: ExecutionContext, request: Request): Promise<Plan | Refusal> {
+  const { deps, requester } = acting;
+  if (isRefusal(requester)) return requester;
+  const action = verbOf(deps, request.invocation.verb);
+  if (action === undefined)
+    return refuse(
+      "no-such-verb",
+      `The command “${request.invocation.verb}” no longer exists.`,
+      "List of commands: `/ops help`",
+    );
+  const invoked = await invokeAgain(acting.clusters, action, request.invocation);
+  if (isRefusal(invoked)) return invoked;
+  return preparePlan(deps, acting.portsFor(requester, action), {
+    action,
+    args: invoked.args,
+    asking: {
+      ...commandContextOfRequest(request, requester),
+      approved: request.plan.changes,
+      approvedLengthMs: request.plan.access?.lengthMs,
+    },
+    digestKey: request.digestKey,
+  });
+}
+
+/** Returns why nothing more may be sent for this request, or null. Called before each unsent change. */
+export type MaySend = (request: Request) => Promise<Refusal | null>;

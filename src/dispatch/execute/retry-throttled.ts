@@ -1,0 +1,68 @@
+// Retries a write that the API server rejected for overload or a disruption budget, within fixed limits.
+import { isEviction } from "../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { evictionWithinMs } from "../../kubernetes/drain.ts";
+import type { ExecutionContext, ChangeStep } from "../handling.ts";
+import { transition } from "../request/transition.ts";
+import type { MaySend } from "./context.ts";
+import { leaseMs } from "./context.ts";
+import type { MustLeave } from "./shutdown.ts";
+
+/** If a server asks for longer or more waits, it has a problem that a person should know of. */
+const maxRetryAfterMs = 60_000;
+const maxRetries = 10;
+
+export interface Throttled {
+  readonly afterMs: number;
+  /** Names the disruption budget that blocks the eviction. */
+  readonly says?: string;
+}
+
+type Waited =
+  | { readonly kind: "again" }
+  | { readonly kind: "left" }
+  | { readonly kind: "lost"; readonly says: string }
+  /** There is no more waiting, or something forbids the call by now. */
+  | { readonly kind: "none"; readonly says: string };
+
+type Waiting = ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave };
+
+/** Keeps the retry state of one change. It waits under the lease, then checks again that the write is allowed. */
+export function throttleRetriesFor(change: PreviewedChange): {
+  readonly wait: (acting: ExecutionContext, request: Request, one: Waiting, away: Throttled) => Promise<Waited>;
+} {
+  let turns = 0;
+  let since: number | null = null;
+  const isOver = (now: number, { afterMs, says }: Throttled): boolean => {
+    since ??= now;
+    if (isEviction(change.call) && says !== undefined) return now + afterMs - since > evictionWithinMs;
+    turns += 1;
+    return afterMs > maxRetryAfterMs || turns > maxRetries;
+  };
+  return {
+    wait: async ({ deps }, request, one, away) => {
+      const { afterMs, says } = away;
+      if (isOver(deps.clock.now(), away))
+        return {
+          kind: "none",
+          says:
+            says === undefined
+              ? "The API server was overloaded and changed nothing."
+              : `${says} It was tried for ${evictionWithinMs / 60_000} minutes.`,
+        };
+      const alive = await transition(deps, request.id, {
+        kind: "heartbeat",
+        ...one.holder,
+        leaseMs: leaseMs + afterMs,
+        ...(says === undefined ? {} : { says: `waiting to evict ${change.object.name}: ${says}` }),
+      });
+      if (isRefusal(alive)) return { kind: "lost", says: alive.message };
+      await deps.clock.wait(afterMs);
+      if (one.mustLeave()) return { kind: "left" };
+      const refusal = await one.maySend(request);
+      return refusal === null ? { kind: "again" } : { kind: "none", says: `Not sent: ${refusal.message}` };
+    },
+  };
+}

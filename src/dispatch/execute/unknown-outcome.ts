@@ -1,0 +1,162 @@
+// Finds out whether a call with an unknown outcome took effect, and makes sure that it can't land late.
+import { listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { fullName, isEviction, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
+import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { clusterConfig } from "../deps.ts";
+import type { ExecutionContext, ApplyOutcome, CutShort, ChangeStep } from "../handling.ts";
+import { transition } from "../request/transition.ts";
+import { leaseMs, writeDeadlineMs } from "./context.ts";
+import { finishChange } from "./finish-change.ts";
+import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { formatChangedPaths, mayBeOverwritten, patchesStatus, readFresh, showsDone, pathsChangedSince } from "./write-change.ts";
+
+export type ResolvedOutcome =
+  | { readonly kind: "stepped"; readonly request: Request }
+  /** It did not land and cannot any more: it may be sent again. */
+  | { readonly kind: "not-done" }
+  | CutShort;
+
+/** A call in flight lives no longer than its deadline at the sender, and as long again in the server. */
+const settleMs = 2 * writeDeadlineMs;
+const fenceAttempts = 3;
+/** A connection that lost an answer is often down for some seconds. Only after these tries must a person check. */
+const readAttempts = 5;
+const readAgainMs = 2_000;
+
+export async function resolveUnknownOutcome(acting: ExecutionContext, request: Request, one: ChangeStep<PreviewedChange>): Promise<ResolvedOutcome> {
+  const { change } = one;
+  const cluster = acting.clusters.get(change.object.cluster);
+  if (cluster === null) return unknown(change, request, "its cluster is no longer configured");
+  const marked = await recordChangeStep(acting, request, one, {
+    state: "unknown",
+    says: "Interrupted. Checking what was done, and making sure that no late call changes anything.",
+  });
+  if (isRefusal(marked) && marked.code !== "already-so") return lostOrHalted(marked);
+  for (let attempt = 1; attempt <= fenceAttempts; attempt += 1) {
+    const found = await readWithRetries(acting, request, { ...one, cluster });
+    if (found.kind === "stopped" || found.kind === "lost") return found;
+    const { fresh } = found;
+    if (showsDone(change, fresh, request.id)) return foundDone(acting, request, { ...one, live: fresh });
+    if (mayBeOverwritten(change, fresh))
+      return unknown(change, request, "its status has changed since, so the call was not sent again");
+    // A later version of the pod would not stop a late eviction: it names the uid alone.
+    if (change.operation === "create" || fresh === null || isEviction(change.call)) break;
+    // Guarded by the version just read. If this write lands, no call guarded by an earlier version can.
+    const fenced = await fence(cluster, { change, fresh, request });
+    if (fenced.kind === "written") return { kind: "not-done" };
+    if (fenced.kind !== "stale") break;
+  }
+  return waitOut(acting, request, { ...one, cluster });
+}
+
+type Found = { readonly kind: "found"; readonly fresh: KubeObject | null } | CutShort;
+
+async function readWithRetries(
+  acting: ExecutionContext,
+  request: Request,
+  { change, cluster, holder }: ChangeStep<PreviewedChange> & { readonly cluster: Cluster },
+): Promise<Found> {
+  const { deps } = acting;
+  for (let attempt = 1; ; attempt += 1) {
+    const fresh = await readFresh(cluster, change);
+    if (!isRefusal(fresh)) return { kind: "found", fresh };
+    const mayPass = fresh.code === "cluster-unreachable" && attempt < readAttempts;
+    if (!mayPass) return unknown(change, request, fresh.message);
+    const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: readAgainMs + leaseMs });
+    if (isRefusal(alive)) return lostOrHalted(alive);
+    await deps.clock.wait(readAgainMs);
+  }
+}
+
+/** What cannot be fenced is waited for until it must have ended, under a lease that lasts as long. */
+async function waitOut(
+  acting: ExecutionContext,
+  request: Request,
+  one: ChangeStep<PreviewedChange> & { readonly cluster: Cluster },
+): Promise<ResolvedOutcome> {
+  const { deps } = acting;
+  const { change, cluster, holder } = one;
+  const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: settleMs + leaseMs });
+  if (isRefusal(alive)) return lostOrHalted(alive);
+  await deps.clock.wait(settleMs);
+  const after = await readFresh(cluster, change);
+  if (isRefusal(after)) return unknown(change, request, after.message);
+  if (showsDone(change, after, request.id)) return foundDone(acting, request, { ...one, live: after });
+  if (after === null && mayCreateAgain(change, request, deps.clock.now())) return { kind: "not-done" };
+  // The same pod evicted twice is evicted once.
+  return isEviction(change.call) ? { kind: "not-done" } : unknown(change, request, "the call may still arrive late");
+}
+
+/**
+ * A run has nobody at hand who could check, and of two POSTs of one name the server takes one. But an object that its owner
+ * or its TTL may have removed since could have done its work already.
+ */
+function mayCreateAgain({ call, operation, after }: PreviewedChange, request: Request, now: number): boolean {
+  if (request.under === undefined || operation !== "create" || call.method !== "POST") return false;
+  const ttlMs = numberAt(after, Infinity, "spec", "ttlSecondsAfterFinished") * 1_000;
+  return listAt(call.body, "metadata", "ownerReferences").length === 0 && now < request.createdAt + ttlMs;
+}
+
+/** The call landed. Nobody read its answer, so the object is compared with the approved change here. */
+async function foundDone(
+  acting: ExecutionContext,
+  request: Request,
+  one: ChangeStep<PreviewedChange> & { readonly live: KubeObject | null },
+): Promise<ResolvedOutcome> {
+  const { change, live } = one;
+  const allowed = clusterConfig(acting.deps, change.object.cluster)?.unstablePaths ?? [];
+  const paths = pathsChangedSince(change, live, allowed);
+  if (paths.length > 0) {
+    const says = formatChangedPaths(change, paths);
+    const changed = await recordChangeStep(acting, request, one, { state: "changed", says });
+    return isRefusal(changed) ? lostOrHalted(changed) : { kind: "stopped", outcome: "failed", says };
+  }
+  const step = await recordChangeStep(acting, request, one, { state: "found-done", says: "Already done when checked." });
+  if (isRefusal(step)) return lostOrHalted(step);
+  await finishChange(acting, request, one);
+  return { kind: "stepped", request: step };
+}
+
+/**
+ * Bumps the object's resourceVersion: the write sets the request annotation to a value that was never there. It names the
+ * version that it stands on, since setting the same value twice would bump nothing.
+ */
+export async function fence(
+  cluster: Cluster,
+  {
+    change,
+    fresh,
+    request,
+  }: { change: Pick<PreviewedChange, "object">; fresh: KubeObject; request: Pick<Request, "id"> },
+): Promise<WriteOutcome> {
+  return cluster.write(
+    {
+      method: "PATCH",
+      path: pathOf(change.object),
+      query: { fieldManager: "countersign" },
+      contentType: "application/merge-patch+json",
+      body: { metadata: {} },
+      guard: "body-metadata",
+    },
+    {
+      fresh,
+      requestId: `fence-${request.id}-${textAt(fresh, "metadata", "resourceVersion")}`,
+      deadlineMs: writeDeadlineMs,
+    },
+  );
+}
+
+function unknown(change: PreviewedChange, { id }: Request, why: string): Extract<ApplyOutcome, { kind: "stopped" }> {
+  const proof = patchesStatus(change)
+    ? ""
+    : ` If its annotation ${requestAnnotation} is ${id}, the change was applied.`;
+  return {
+    kind: "stopped",
+    outcome: "unknown",
+    says: `Outcome unknown for ${fullName(change.object)}: ${why}. Check first: \`/ops describe ${fullName(change.object)}\`.${proof}`,
+  };
+}

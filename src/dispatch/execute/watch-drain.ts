@@ -1,0 +1,73 @@
+// Polls a drained node until its evicted pods are gone, and reports pods that arrived before the cordon.
+import { textAt } from "../../core/json/json.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { drainOutcomeOf } from "../../kubernetes/drain.ts";
+
+const pollIntervalMs = 2_000;
+
+interface DrainWatch {
+  readonly node: string;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly progress: (step: Progress) => void;
+}
+
+/** Compares uids, so that a new pod with the same name is not mistaken for the old one. */
+export async function watchDrain(
+  cluster: Cluster,
+  plan: Plan,
+  { node, clock, signal, progress }: DrainWatch,
+): Promise<GoalOutcome> {
+  const evicted = new Set(
+    objectChanges(plan.changes).flatMap(({ object, operation }) => (operation === "delete" ? [object.uid] : [])),
+  );
+  const kind = await cluster.kindOfManifest("v1", "Pod");
+  if (isRefusal(kind)) return { kind: "aborted", says: kind.message };
+  let last = `Waiting for the pods of ${node} to end...`;
+  while (!signal.aborted) {
+    const listed = await cluster.list({ kind, namespace: null, fieldSelector: `spec.nodeName=${node}`, limit: 2_000 });
+    if (isRefusal(listed) && listed.code !== "cluster-unreachable") return { kind: "aborted", says: listed.message };
+    if (!isRefusal(listed)) {
+      const fates = listed.items.map((pod) => ({
+        pod,
+        uid: textAt(pod, "metadata", "uid"),
+        fate: drainOutcomeOf(pod, () => true),
+      }));
+      const left = fates.filter(({ uid, fate }) => evicted.has(uid) || fate.kind === "leaving");
+      const came = fates.filter(({ uid, fate }) => !evicted.has(uid) && fate.kind === "evicted");
+      if (left.length === 0)
+        return {
+          kind: "reached",
+          says: emptied(
+            node,
+            evicted.size,
+            came.map(({ pod }) => pod),
+          ),
+        };
+      const total = Math.max(evicted.size, left.length);
+      last = `${left.length} of ${total} pods are still ending on ${node}: ${names(left.map(({ pod }) => pod))}`;
+      progress({ done: total - left.length, total, says: last });
+    }
+    await clock.wait(pollIntervalMs, signal);
+  }
+  return { kind: "aborted", says: `${last}.` };
+}
+
+type Pods = Parameters<typeof textAt>[0][];
+
+function emptied(node: string, count: number, came: Pods): string {
+  const gone = `${node} is drained: ${count} ${count === 1 ? "pod is" : "pods are"} gone.`;
+  return came.length === 0 ? gone : `${gone} Pods that came since the approval were not evicted: ${names(came)}.`;
+}
+
+const namesShown = 5;
+
+function names(pods: Pods): string {
+  const shown = pods
+    .slice(0, namesShown)
+    .map((pod) => `${textAt(pod, "metadata", "namespace")}/${textAt(pod, "metadata", "name")}`);
+  return `${shown.join(", ")}${pods.length > shown.length ? ` and ${pods.length - shown.length} more` : ""}`;
+}

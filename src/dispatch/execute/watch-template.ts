@@ -1,0 +1,37 @@
+// Watches a Rollout until its pods run the template that was written to the Deployment in its `workloadRef`.
+import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
+import type { Goal } from "../../core/records/plan.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { isSameNormalized } from "../../kubernetes/normalise.ts";
+import { type StatusWatch, watchStatus } from "./watch-status.ts";
+
+type StatusGoal = Extract<Goal, { kind: "status" }>;
+
+export const isTemplateGoal = (goal: StatusGoal): boolean => goal.expected.after === "template";
+
+export async function watchTemplate(cluster: Cluster, goal: StatusGoal, following: StatusWatch): Promise<GoalOutcome> {
+  const name = textAt(goal.expected, "deployment");
+  const written = await readDeployment(cluster, goal);
+  if ("outcome" in written) return written.outcome;
+  // Not part of the plan: whoever scales the Deployment raises it, and must not void approvals.
+  const generation = numberAt(written.object, 0, "metadata", "generation");
+  const outcome = await watchStatus(cluster, { ...goal, expected: { ...goal.expected, generation } }, following);
+  if (outcome.kind !== "reached") return outcome;
+  const now = await readDeployment(cluster, goal);
+  if ("outcome" in now) return now.outcome;
+  return isSameNormalized(mapAt(written.object, "spec", "template"), mapAt(now.object, "spec", "template"))
+    ? outcome
+    : { kind: "failed", says: `Somebody changed the template of Deployment ${name} again during the rollout.` };
+}
+
+async function readDeployment(
+  cluster: Cluster,
+  { object: rollout, expected }: StatusGoal,
+): Promise<{ readonly object: JsonObject } | { readonly outcome: GoalOutcome }> {
+  const name = textAt(expected, "deployment");
+  const kind = await cluster.kindOfManifest("apps/v1", "Deployment");
+  const object = isRefusal(kind) ? kind : await cluster.readToWrite({ ...rollout, kind, name });
+  if (isRefusal(object)) return { outcome: { kind: "aborted", says: object.message } };
+  return object === null ? { outcome: { kind: "failed", says: `Deployment ${name} is gone.` } } : { object };
+}

@@ -1,0 +1,194 @@
+// Handles a command that changes something: plans it, asks the policy, and creates a request or a dry run.
+
+import { frozenBy } from "../approvals/freezes/manual-freezes.ts";
+import { decidePolicy } from "../approvals/policy/policy.ts";
+import { formatInitialNeed } from "../approvals/quorum/format-need.ts";
+import { newRequestId } from "../core/ids.ts";
+import { asDiff, type Decision, type Freeze, type Policy, type Question } from "../core/policy/policy.ts";
+import type { Reply } from "../core/ports/surface.ts";
+import { formatRequester } from "../core/records/agent.ts";
+import { changesOnlySettings, type Plan, settingChanges } from "../core/records/plan.ts";
+import type { Request } from "../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { appendAudit } from "./append-audit.ts";
+import { policyWithFreezes } from "./decide/decide-now.ts";
+import { missingApprovalsOf } from "./decide/eligibility.ts";
+import { typedIn, withIncidents } from "./decide/with-incidents.ts";
+import type { CommandDeps, ResolvedCommand } from "./handling.ts";
+import { commandText } from "./parse/command-text.ts";
+import { conflictForm } from "./parse/forms.ts";
+import { lockedChanges } from "./plan/lock-keys.ts";
+import { questionAbout } from "./plan/question.ts";
+import { privacyOf } from "./privacy/commands.ts";
+import { reasonOutside } from "./privacy/messages.ts";
+import { deniedCommand } from "./handle-read.ts";
+import { plainEvent } from "./audit-events.ts";
+import { recordedRefusal, refusal } from "./refused.ts";
+import { askedBeforeMessage, askedMessage, duplicateMessage } from "./render/card.ts";
+import { dryRunMessage } from "./render/plan.ts";
+import { createRequest } from "./request/create.ts";
+import { authorsOf } from "./request/authors.ts";
+import { haltNow } from "./request/on-hold.ts";
+import { planTyped } from "./rollback-via-owner.ts";
+
+export async function handleChange(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
+  const { deps } = handling;
+  const { parsed, person, ports, input } = understood;
+  const locked = deps.checkChangesAllowed();
+  if (locked !== null) return refusal(locked);
+  // The id comes before the plan: what a plan creates may carry it.
+  const reason = reasonOutside(understood.asking.incident, parsed.reason);
+  const asking = { ...understood.asking, requestId: newRequestId(deps.random), reason };
+  const digestKey = Buffer.from(deps.random(32)).toString("base64url");
+  const { invoked, plan } = await planTyped(handling, understood.invoked, { asking, digestKey });
+  const where = { userId: person.account.userId, person, input };
+  if (isRefusal(plan)) {
+    const isIncomplete = plan.code === "missing-argument" && input.origin.surface !== "form";
+    const form = isIncomplete
+      ? await invoked.action.form?.(ports, invoked.args, { ...asking, reason: parsed.reason })
+      : undefined;
+    if (form && !isRefusal(form))
+      return {
+        kind: "form",
+        form: { ...form, verb: invoked.action.name, text: form.text + (parsed.dryRun ? " --dry-run" : "") },
+      };
+    const refused = await recordedRefusal(handling, parsed, where, plan);
+    const { conflicts = [] } = plan;
+    const asks = input.origin.surface === "form" && plan.code === "field-conflict" && conflicts.length > 0;
+    return asks ? { kind: "form", form: conflictForm(parsed, conflicts) } : refused;
+  }
+  if (person.agent !== undefined && settingChanges(plan.changes).length > 0)
+    return recordedRefusal(handling, parsed, where, notForAgents(invoked.action.name));
+  const about = await questionAbout(deps, invoked, plan, {
+    person,
+    now: asking.requestedAt,
+    dryRun: parsed.dryRun,
+    reason: parsed.reason,
+  });
+  const authors = await authorsOf(deps, input.document, person, plan);
+  const question = await withIncidents(
+    deps,
+    about,
+    isRefusal(authors) ? undefined : typedIn(asking, invoked.action.name, authors),
+  );
+  if (isRefusal(question)) return recordedRefusal(handling, parsed, where, question);
+  const policy = await policyWithFreezes(deps, question);
+  if (isRefusal(policy)) return recordedRefusal(handling, parsed, where, policy);
+  const decision = decidePolicy(policy, question);
+  const frozen = parsed.dryRun ? frozenBy(policy, question) : null;
+  if (parsed.dryRun && (decision.kind !== "deny" || mayDiff(policy, question)))
+    return dryRun(handling, understood, { plan, decision, frozen });
+  if (parsed.dryRun && decision.kind === "deny")
+    return recordedRefusal(handling, parsed, where, deniedCommand(handling, understood, decision), question);
+  if (decision.kind === "deny") {
+    const said = deniedCommand(handling, understood, decision, plan.title);
+    return recordedRefusal(handling, parsed, where, said, question);
+  }
+  // Anybody with the bot's token can forge a button's value, so a change that needs no approval must be typed.
+  if (decision.kind === "allow" && input.origin.surface === "button") {
+    const typed = commandText(invoked.action, invoked.invocation.args);
+    const pressed = refuse(
+      "forged-vote",
+      "A button can't start a change that needs no approval.",
+      `Type \`/ops ${typed}\``,
+    );
+    return recordedRefusal(handling, parsed, where, pressed);
+  }
+  if (isRefusal(authors)) return recordedRefusal(handling, parsed, where, authors);
+  const request = await createRequest(deps, {
+    invoked,
+    plan,
+    question,
+    decision,
+    asking,
+    reason: parsed.reason,
+    authors,
+    askedIn: { channelId: input.origin.channelId, ts: input.origin.threadTs },
+    digestKey,
+    deliveryKey: input.origin.deliveryKey,
+    proposal: input.proposal,
+    isTyped: true,
+  });
+  if (isRefusal(request)) return recordedRefusal(handling, parsed, where, request);
+  if ("waiting" in request)
+    return { kind: "nothing", ...(request.waiting === null ? {} : { waiting: request.waiting }) };
+  const isPublic = input.origin.threadTs !== null || asking.incident !== undefined;
+  if ("first" in request) {
+    const { first } = request;
+    const isOwn = first.requester.userId === where.userId && first.requester.agent?.client === person.agent?.client;
+    if (!isOwn && person.agent !== undefined) return recordedRefusal(handling, parsed, where, notProposedTwice(first));
+    const waiting = await missingApprovalsOf(deps.people, first);
+    const render = isOwn ? askedBeforeMessage : duplicateMessage;
+    return {
+      kind: "message",
+      message: render(first, { missing: waiting.missing, link: deps.linkTo(first.card) }),
+      audience: isPublic ? "channel" : "asker",
+      request: first.id,
+    };
+  }
+  const waiting = await missingApprovalsOf(deps.people, request);
+  return {
+    kind: "message",
+    message: askedMessage({
+      ...{ request, standing: { ...waiting, because: "" }, approvalsChannel: request.card.channelId },
+      halted: changesOnlySettings(request.plan) ? null : await haltNow(deps),
+    }),
+    audience: isPublic ? "channel" : "asker",
+    request: request.id,
+  };
+}
+
+/** An agent can follow and withdraw only its own plans, so it gets no plan here. */
+function notProposedTwice({ id, requester }: Request): Refusal {
+  return refuse(
+    "already-so",
+    `${formatRequester(requester)} already asked for this: ${id}.`,
+    "Don't propose it again. Tell your user, who can follow it in Slack.",
+  );
+}
+
+/** Agents are restrained by halts, freezes and the policy, so they must not change those. */
+function notForAgents(verb: string): Refusal {
+  return refuse(
+    "not-for-agents",
+    `${verb} changes the bot's own settings, so an agent can't propose it.`,
+    "A person must type it in Slack.",
+  );
+}
+
+/** A dry run shows what `diff` would, so a denied person sees it only where they may run `diff`. */
+function mayDiff(policy: Policy, question: Question): boolean {
+  return decidePolicy(policy, asDiff(question)).kind === "allow";
+}
+
+async function dryRun(
+  handling: CommandDeps,
+  understood: ResolvedCommand,
+  made: { readonly plan: Plan; readonly decision: Decision; readonly frozen: Freeze | null },
+): Promise<Reply> {
+  const { deps } = handling;
+  const { plan, decision, frozen } = made;
+  const { person, asking, invoked } = understood;
+  const details = {
+    command: commandText(invoked.action, invoked.invocation.args),
+    title: plan.title,
+    objects: lockedChanges(plan),
+    risks: [...new Set(plan.risks.map((risk) => risk.kind))],
+    decision: decision.kind,
+    ...(await privacyOf(deps, understood.parsed, asking.channelId)),
+  };
+  const event = {
+    ...plainEvent("request.dry-run", { actor: person, channel: asking.channelId, details }),
+    digest: plan.digest,
+  };
+  await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
+  const missing = decision.kind === "approvals" ? formatInitialNeed(decision.requirement.need) : "";
+  return {
+    kind: "message",
+    message: dryRunMessage(plan, decision, {
+      ...{ missing, frozen },
+      halted: changesOnlySettings(plan) ? null : await haltNow(deps),
+    }),
+    audience: asking.isShared ? "channel" : "asker",
+  };
+}

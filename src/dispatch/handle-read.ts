@@ -1,0 +1,83 @@
+// Handles a read-only command: asks the policy about what it reads, then answers.
+
+import { decidePolicy } from "../approvals/policy/policy.ts";
+import { fullName } from "../core/kube/kube.ts";
+import type { Message } from "../core/messages/message.ts";
+import type { Refusal } from "../core/refusal.ts";
+import { isRefusal } from "../core/refusal.ts";
+import type { SystemPlace } from "../core/verbs/context.ts";
+import type { Target } from "../core/verbs/params.ts";
+import type { Denial } from "./decide/denied.ts";
+import { denied } from "./decide/denied.ts";
+import { withExpiredGroupsNote } from "./decide/expired-groups.ts";
+import type { CommandDeps, ResolvedCommand } from "./handling.ts";
+import { pickPorts } from "./plan/prepare.ts";
+import { questionOfRead } from "./plan/question.ts";
+import { readPorts, returnsRequests, withLeftOut } from "./privacy/read-ports.ts";
+import { Visibility } from "./privacy/visibility.ts";
+
+type Reading = Pick<ResolvedCommand, "person" | "ports" | "invoked" | "asking">;
+
+export async function readAs(handling: CommandDeps, understood: Reading): Promise<Message | Refusal> {
+  const { deps, reads } = handling;
+  const { invoked, person, asking } = understood;
+  const { action } = invoked;
+  const looked = await lookedAt(understood);
+  if (isRefusal(looked)) {
+    reads.note(person, action.name, asking.channelId, "refused");
+    return looked;
+  }
+  const asked = { person, now: asking.requestedAt, dryRun: false };
+  const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, asked, looked));
+  const answer =
+    decision.kind === "deny"
+      ? deniedCommand(handling, understood, decision)
+      : withExpiredGroupsNote(deps, await answerFor(handling, understood), { person, action });
+  if (action.name !== "help") reads.note(person, action.name, asking.channelId, isRefusal(answer) ? "refused" : "ok");
+  return answer;
+}
+
+/** Returns what the verb reads, or null if its targets and flags already say that. */
+async function lookedAt({ ports, invoked }: Reading): Promise<readonly (Target | SystemPlace)[] | null | Refusal> {
+  const { action, args } = invoked;
+  return (await action.looksAt?.(pickPorts(ports, action.needs), args)) ?? null;
+}
+
+/** Without what is private to others. */
+async function answerFor({ deps }: CommandDeps, reading: Reading): Promise<Message | Refusal> {
+  if (!reading.invoked.action.needs.some((port) => returnsRequests(deps, port))) return answerOf(reading);
+  const left = new Set<string>();
+  const answer = await answerOf({
+    ...reading,
+    ports: readPorts(deps, reading.ports, { sight: new Visibility(deps, reading.asking), left }),
+  });
+  return isRefusal(answer) ? answer : withLeftOut(answer, left);
+}
+
+async function answerOf({ ports, invoked, asking }: Reading) {
+  const { action, args } = invoked;
+  const needed = pickPorts(ports, action.needs);
+  const ready = action.ready?.(needed, args, asking) ?? null;
+  if (ready !== null) return ready;
+  const facts = await action.observe?.(needed, args, asking);
+  if (isRefusal(facts)) return facts;
+  if (action.answer === undefined) throw new Error(`${action.name} has no answer`);
+  return action.answer(facts, args, asking);
+}
+
+export function deniedCommand(
+  { deps }: CommandDeps,
+  { invoked, person }: Reading,
+  decision: Denial,
+  about?: string,
+): Refusal {
+  const isUnlinked = deps.config.identity !== null && person.subject === null;
+  const [target] = Object.values(invoked.targets);
+  const on = target?.kind === "object" ? fullName(target.object) : undefined;
+  const { name, params, examples } = invoked.action;
+  const isWide = target?.kind === "everything" || target?.kind === "cluster";
+  const endsText = isWide && Object.values(params).some(({ target: spec }) => spec?.endsText);
+  const takesPlace = params.namespace?.isTypedOnly === true && invoked.invocation.args.namespace === undefined;
+  const narrower = endsText ? examples[0] : takesPlace ? examples.find((one) => one.includes(" -n ")) : undefined;
+  return denied(decision, { verb: name, isUnlinked, on, about, narrower, agent: person.agent?.client });
+}

@@ -1,0 +1,60 @@
+// Finds a command's default scope from its thread's request, its incident or its channel.
+
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Origin } from "../../core/ports/surface.ts";
+import type { Service } from "../../core/records/incident.ts";
+import { serviceText } from "../../core/records/incident.ts";
+import { changedObjects } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { Deps } from "../deps.ts";
+import type { DefaultScope } from "./target-query.ts";
+
+export async function defaultScopeOf(
+  deps: Pick<Deps, "store" | "config">,
+  origin: Pick<Origin, "channelId" | "threadTs"> & Partial<Pick<Origin, "surface">>,
+  { channelName, service }: { readonly channelName: string; readonly service: Service | null },
+): Promise<DefaultScope> {
+  // An agent is in no channel, and can't see the defaults of the one that its cards go to.
+  if (origin.surface === "agent") return { objects: [], cluster: null, namespace: null };
+  const request = await requestOfThread(deps, origin);
+  const objects = request === null ? [] : objectsOf(request);
+  const defaults = service ?? channelDefaults(deps, origin.channelId, channelName);
+  const [first] = objects;
+  return {
+    objects,
+    ...(first === undefined && service?.name ? { service: serviceText(service) } : {}),
+    cluster: first?.cluster ?? defaults.cluster,
+    namespace: first === undefined ? defaults.namespace : first.namespace,
+  };
+}
+
+export function channelDefaults(
+  deps: Pick<Deps, "config">,
+  channelId: string,
+  channelName: string,
+): { cluster: string | null; namespace: string | null } {
+  const found = deps.config.channels.defaults.find(
+    ({ channel }) => channel === channelId || channel.replace(/^#/, "") === channelName,
+  );
+  return { cluster: found?.cluster ?? null, namespace: found?.namespace ?? null };
+}
+
+/** Finds the request whose card or command message starts the thread. */
+export async function requestOfThread(
+  deps: Pick<Deps, "store">,
+  origin: Pick<Origin, "channelId" | "threadTs">,
+): Promise<Request | null> {
+  if (origin.threadTs === null) return null;
+  const [byCard] = await deps.store.requests.list({ cardChannel: origin.channelId, cardTs: origin.threadTs, limit: 1 });
+  if (byCard !== undefined) return byCard;
+  const [byAsking] = await deps.store.requests.list({
+    askedChannel: origin.channelId,
+    askedTs: origin.threadTs,
+    limit: 1,
+  });
+  return byAsking ?? null;
+}
+
+function objectsOf(request: Request): readonly ObjectRef[] {
+  return changedObjects(request.plan.changes);
+}

@@ -1,0 +1,41 @@
+// Suggests a command with its wrong flag corrected or removed.
+
+import { isRefusal, type WrongFlag } from "../../core/refusal.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import { parse } from "./parse.ts";
+import type { Parsed, Verbs } from "./parsed.ts";
+import { plainText } from "./tokens.ts";
+
+interface FlagFix {
+  /** At most one. */
+  readonly mended: readonly Parsed[];
+  /** What is said before the command. */
+  readonly lead: string;
+  readonly verb: string | null;
+}
+
+export function withFlagFixed(text: string, wrong: WrongFlag | undefined, verbs: Verbs): FlagFix {
+  if (wrong === undefined) return { mended: [], lead: "", verb: null };
+  const { verb, typed, meant } = wrong;
+  const words = withJoined(plainText(text).split(/ +/), typed);
+  const at = words.lastIndexOf(typed);
+  const replacing = (count: number): readonly Parsed[] => {
+    const said = words.toSpliced(at, count, ...(meant === null ? [] : [meant])).join(" ");
+    const parsed = at === -1 ? null : parse(escapedText(said), verbs);
+    return parsed === null || isRefusal(parsed) ? [] : [parsed];
+  };
+  if (meant !== null) return { mended: replacing(1), lead: "Type", verb };
+  // The next word may have been its value.
+  const without = [...replacing(1), ...(/^[^-]/.test(words[at + 1] ?? "") ? replacing(2) : [])].slice(0, 1);
+  // The flag may have said “only these” or “not yet”: without it, nothing is offered that takes effect.
+  const harmless = without
+    .filter(({ action }) => action.kind !== "own")
+    .map((one) => ({ ...one, dryRun: one.action.kind === "change" }));
+  return { mended: harmless, lead: harmless[0]?.dryRun ? "To see what it would do without it:" : "Without it:", verb };
+}
+
+/** A line of dataos-ctl is refused with its flag and value as one word, however they were typed. */
+function withJoined(words: readonly string[], typed: string): readonly string[] {
+  const at = words.findLastIndex((word, index) => `${word}=${words[index + 1]}` === typed);
+  return at === -1 ? words : words.toSpliced(at, 2, typed);
+}

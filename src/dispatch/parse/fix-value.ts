@@ -1,0 +1,64 @@
+// Suggests a command with another value in place of the one that a refusal names.
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Parsed } from "./parsed.ts";
+import { placeholderOf } from "./usage.ts";
+
+type Values = Readonly<Record<string, string | null>>;
+
+/** Nobody reads or pastes a longer command. */
+export const maxSuggestionLength = 400;
+
+export const isPlaceholder = (text: string): boolean => /\b[A-Z]{2,}\b|^N$/.test(text);
+
+/** Replaces other values that would be refused next with placeholders. */
+export function withInvalidAsPlaceholders(parsed: Parsed): Parsed {
+  const named = Object.entries(parsed.typed).map(([key, text]) => {
+    const param = parsed.action.params[key];
+    const isWrong = param !== undefined && param.place !== "target" && !isPlaceholder(text) && isRefusal(param.read(text));
+    return [key, isWrong ? placeholderOf(key, param) : text];
+  });
+  return { ...parsed, typed: Object.fromEntries(named) };
+}
+
+/** null leaves a parameter out. Nothing where the verb has no such parameter, as when it is a schedule's. */
+export function withValues(parsed: Parsed, values: Values): readonly Parsed[] {
+  let said = parsed;
+  for (const [key, value] of Object.entries(values)) {
+    const { [key]: _, ...others } = said.typed;
+    if (Object.hasOwn(said.action.params, key))
+      said = { ...said, typed: value === null ? others : { ...others, [key]: value } };
+    else if (key === "cluster" || key === "namespace") said = { ...said, [key]: value };
+    else return [];
+  }
+  return [said];
+}
+
+/** Each refusal names its value in quotes. In its place stands each guess of the hint, else a word in capitals. */
+export function withValueFixed(parsed: Parsed, { message, hint }: Refusal): readonly Parsed[] {
+  const value = /“([^”]+)”/u.exec(message)?.[1];
+  // A step's words are the runbook's.
+  if (value === undefined || message.startsWith("Step “")) return [];
+  const { action, typed, cluster, namespace } = parsed;
+  const places = Object.entries({ cluster, namespace, ...typed }).flatMap(([key, text]) =>
+    around(text ?? "", value).map((one) => ({ key, ...one })),
+  );
+  const whole = places.filter(({ before, after }) => before === "" && after === "");
+  const [one, ...others] = whole.length > 0 ? whole : places;
+  if (one === undefined || others.length > 0) return [];
+  const noun = /\bno (\w+) “|” is not an? (?:valid )?(\w+)/u.exec(message);
+  const name = whole.length > 0 ? placeholderOf(one.key, action.params[one.key]) : (noun?.[1] ?? noun?.[2] ?? "name");
+  const guesses = /Did you mean (?:-n )?([^?]+)\?/u.exec(hint)?.[1]?.split(/, | or /) ?? [name.toUpperCase()];
+  return guesses.flatMap((guess) => withValues(parsed, { [one.key]: `${one.before}${guess}${one.after}` }));
+}
+
+/** Wherever it stands as a part of its own: `web` in `web=acme/web:2` is only the first, as the second is part of an image. */
+function around(text: string, value: string): readonly { readonly before: string; readonly after: string }[] {
+  const pieces = text.length > maxSuggestionLength ? [] : text.split(value);
+  const all = pieces.slice(1).map((_, at) => ({
+    before: pieces.slice(0, at + 1).join(value),
+    after: pieces.slice(at + 1).join(value),
+  }));
+  const parts = all.filter(({ before, after }) => /(?:^|[ ,/:=])$/.test(before) && /^(?:$|[ ,/:=])/.test(after));
+  const keys = parts.filter(({ after }) => after.startsWith("="));
+  return keys.length > 0 ? keys : parts;
+}

@@ -1,0 +1,122 @@
+// Assigns the positional arguments of a command to its verb's parameters.
+
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { commandText } from "./command-text.ts";
+import { isBuiltInKind } from "./kind-names.ts";
+import { readTarget } from "./target.ts";
+
+interface Said {
+  readonly words: readonly string[];
+  /** By `--cluster` and `-n`. */
+  readonly place: { readonly cluster: string | null; readonly namespace: string | null };
+}
+
+/** Parameter → text, in the verb's order; refuses words that are left over. */
+export function assignPositionalArgs(
+  action: AnyAction,
+  flags: Readonly<Record<string, string>>,
+  { words, place }: Said,
+): Readonly<Record<string, string>> | Refusal {
+  const typed: Record<string, string> = Object.assign(Object.create(null), flags);
+  const left = inOrder(action, takeSaid(action, typed, words));
+  const open = Object.entries(action.params).filter(
+    ([key, { place }]) => (place === "word" || place === "target" || place === "rest") && !Object.hasOwn(typed, key),
+  );
+  for (const [index, [key, param]] of open.entries()) {
+    const needed = open.slice(index + 1).filter(([, later]) => !later.optional).length;
+    if (param.place === "rest") {
+      if (left.length > 0)
+        typed[key] = left
+          .splice(0)
+          .map((word) => (param.isPairs ? quotedPair(word) : word))
+          .join(" ");
+      continue;
+    }
+    if (param.isAlone === true) {
+      if (left.length === 1 && !isRefusal(param.read(left[0]))) typed[key] = String(param.read(left.shift()));
+      continue;
+    }
+    const word = param.place === "target" ? takeTarget(left, needed) : left.shift();
+    if (word !== undefined) typed[key] = word;
+  }
+  return left.length === 0 ? typed : tooMany(action, { typed, place }, left);
+}
+
+/** In the kind of quotes that the value does not close. */
+function quotedPair(word: string): string {
+  const [, key, value = ""] = /^([^= ]+=)(.*)$/s.exec(word) ?? [];
+  if (key === undefined || !/[ "']/.test(value)) return word;
+  const quote = /"[ ,]/.test(value) ? "'" : '"';
+  return `${key}${quote}${value}${quote}`;
+}
+
+/** `scale 3 checkout` is `scale checkout 3`: only one of the two can be the number. */
+function inOrder({ params }: AnyAction, words: string[]): string[] {
+  const [target, number] = Object.values(params).filter(({ place }) => place === "word" || place === "target");
+  const [first = "", ...others] = words;
+  const last = others.at(-1) ?? "";
+  const isTurned = /^\d+$/.test(first) && /[^\d]/.test(last) && target?.place === "target" && number?.place === "word";
+  return isTurned ? [...others, first] : words;
+}
+
+/**
+ * In `on shop for 2h`, the value after a parameter's keyword belongs to it, wherever it stands. Without the keyword,
+ * values are assigned in order. A target is taken last, as it may be two words.
+ */
+function takeSaid(action: AnyAction, typed: Record<string, string>, words: readonly string[]): string[] {
+  const left = [...words];
+  const said = Object.entries(action.params).filter(([, { after }]) => after !== undefined);
+  for (const [key, param] of said.sort(([, a], [, b]) => Number(a.place === "target") - Number(b.place === "target"))) {
+    const at = left.findIndex((word) => word.toLowerCase() === param.after);
+    if (at === -1 || at + 1 >= left.length || Object.hasOwn(typed, key)) continue;
+    const rest = left.splice(at).slice(1);
+    const word = param.place === "target" ? takeTarget(rest, 0) : rest.shift();
+    if (word !== undefined) typed[key] = word;
+    left.push(...rest);
+  }
+  return left;
+}
+
+/**
+ * kubectl's `deployment checkout` is `deployment/checkout`, when enough words are left for what the verb needs besides. Where
+ * the thread gives the target, a verb's only other word, as in `scale 5`, is still that word.
+ */
+function takeTarget(left: string[], needed: number): string | undefined {
+  if (left.length > 0 && left.length === needed && /^\d+$|=/.test(left[0] ?? "")) return undefined;
+  const word = left.shift();
+  const [next] = left;
+  const joins = word !== undefined && isBuiltInKind(word) && next !== undefined && left.length > needed;
+  if (!joins || /[=/:]/.test(next)) return word;
+  left.shift();
+  return `${word}/${next}`;
+}
+
+/** For a change, extra words are most often its reason. */
+function tooMany(
+  action: AnyAction,
+  { typed, place }: Pick<Said, "place"> & { readonly typed: Readonly<Record<string, string>> },
+  left: readonly string[],
+): Refusal {
+  const words = left.join(" ");
+  const isChange = action.kind === "change";
+  const command = commandText(action, typed, { place, ...(isChange ? { reason: words } : {}) });
+  const isTarget = typed.target !== undefined && left.every((word) => /^[\w.:-]+\/[\w./-]+$/.test(word));
+  const hint = isTarget
+    ? "It takes one target: use a command for each. "
+    : `${isChange ? "If it is the reason" : "Without it"}: \`/ops ${command}\`. `;
+  return refuse(
+    "too-many-words",
+    `${action.name} does not take “${words}” there.`,
+    `${hasValidArgs(action, typed) ? hint : ""}Usage: \`/ops help ${action.name}\``,
+  );
+}
+
+/** Whether the arguments are valid for the verb, so that no suggested command is refused next. */
+export function hasValidArgs({ params }: AnyAction, typed: Readonly<Record<string, string>>): boolean {
+  return Object.entries(params).every(([key, { place, optional, read }]) => {
+    if (place === "document" || place === "field") return true;
+    if (place !== "target") return !isRefusal(read(typed[key]));
+    return typed[key] === undefined ? optional : !isRefusal(readTarget(typed[key], isBuiltInKind));
+  });
+}

@@ -1,0 +1,67 @@
+// Simulates the policy question of a change from the verb's definition alone, without a plan.
+import { countsAsApply, withTypedPlaces } from "../../changes/implied-verbs.ts";
+import { singularOf } from "../../core/kube/kube.ts";
+import type { Implied, Place, Question } from "../../core/policy/policy.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+
+type Definition = Pick<AnyAction, "name" | "intent" | "access">;
+
+export function simulateChange(
+  action: Definition,
+  { args, places: given }: Pick<Question, "args" | "places">,
+): Pick<Question, "places" | "implied"> {
+  const operation = action.intent === "delete" ? "delete" : "update";
+  const places = given.map(
+    (place): Place => madeFrom(action, place) ?? (place.name === "" ? place : { operation, ...place }),
+  );
+  const typedPlaces = given
+    .filter((place) => madeFrom(action, place) !== null)
+    .map(({ operation: _, replicas: __, ...place }) => place);
+  const all = [...places, ...evictedFrom(action, places)].flatMap((place) => impliedAt(action, place, args));
+  const others = all.filter(({ verb }) => verb !== action.name);
+  const implied = withTypedPlaces(others, { verb: action.name, args }, typedPlaces);
+  return { places, ...(implied.length === 0 ? {} : { implied }) };
+}
+
+/** A verb that creates another kind of its target's API group makes that from the target, as a Job from a CronJob. */
+function madeFrom({ access = [] }: Definition, place: Place): Place | null {
+  const kinds = access.flatMap((rule) =>
+    "resource" in rule && rule.subresource === undefined && rule.group !== "" && rule.verbs.includes("create")
+      ? [singularOf(`${rule.resource}.${rule.group}`)]
+      : [],
+  );
+  const kind = kinds.find((one) => groupOf(one) === groupOf(place.kind));
+  if (place.name === "" || kind === undefined || kinds.includes(place.kind)) return null;
+  return { ...place, kind, name: `${place.name}-r-0000000`, operation: "create" };
+}
+
+const groupOf = (kind: string): string => kind.split(".").slice(1).join(".");
+
+/** Unless the question names the pods, any pod of the cluster may be evicted. */
+function evictedFrom({ access = [] }: Definition, places: readonly Place[]): readonly Place[] {
+  const evicts = access.some((rule) => "resource" in rule && rule.subresource === "eviction");
+  if (!evicts || places.some(({ kind }) => kind === "pod")) return [];
+  return places.map(({ cluster, environment }) => ({
+    cluster,
+    environment,
+    namespace: null,
+    kind: "pod",
+    name: "",
+    labels: {},
+    operation: "delete",
+  }));
+}
+
+function impliedAt({ intent, access }: Definition, place: Place, args: Question["args"]): readonly Implied[] {
+  const { cluster, namespace, operation, replicas } = place;
+  const target = `${cluster}:${namespace === null ? "" : `${namespace}/`}${place.kind}/${place.name}`;
+  const as = (verb: string, given: Question["args"]): readonly Implied[] => [{ verb, args: given, places: [place] }];
+  if (access === undefined) return [];
+  if (operation === "delete") return as("delete", { target });
+  const isScaled = operation === "update" && replicas !== undefined && replicas.before !== replicas.after;
+  return [
+    ...(countsAsApply(intent) ? as("apply", { cluster, ...(namespace === null ? {} : { namespace }) }) : []),
+    ...(isScaled ? as("scale", { target, replicas: String(replicas.after) }) : []),
+    ...(args.image === undefined ? [] : as("set image", { target, images: `*=${args.image}` })),
+  ];
+}

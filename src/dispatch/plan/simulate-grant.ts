@@ -1,0 +1,71 @@
+// Simulates the plan of a grant, with the same objects as a real one as far as the policy looks at them.
+import type { QuestionInput } from "../../approvals/policy/question.ts";
+import { riskFactsOf } from "../../approvals/risks/risks.ts";
+import { type GrantKinds, grantChanges } from "../../changes/grants/grant-objects.ts";
+import { credentialFor } from "../../changes/grants/grant-time.ts";
+import { asClusterName, asHumanId, type RequestId } from "../../core/ids.ts";
+import { isJsonObject } from "../../core/json/json.ts";
+import type { Kind } from "../../core/kube/kube.ts";
+import type { AccessConfig, PlannedAccess, RoleConfig } from "../../core/records/access.ts";
+import { membershipChange } from "../../core/records/membership.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import type { Plan, PlannedChange } from "../../core/records/plan.ts";
+import { isRefusal } from "../../core/refusal.ts";
+
+/** If no catalogue role is named, a role with unknown rights is assumed. */
+export function simulateGrant(
+  { roles, namespace: accountNamespace }: Pick<AccessConfig, "roles" | "namespace">,
+  { verb, args, places }: Pick<QuestionInput, "verb" | "args" | "places">,
+): Pick<Plan, "changes" | "access" | "risks"> {
+  const role = roles.find(({ name }) => name === args.role) ?? anyRole;
+  const asked = credentialFor(role, args.as?.toLowerCase());
+  const credential = isRefusal(asked) ? "binding" : asked;
+  const isLonger = verb === "extend";
+  const access: PlannedAccess = {
+    ...{ kind: isLonger ? "extension" : "grant", grant: unnamed, role: role.name, beneficiary: somebody, credential },
+    ...{ where: "", lengthMs: 0, rules: role.rules ?? [], gains: [], probe: null },
+  };
+  const changes: readonly PlannedChange[] =
+    role.bound.kind === "membership"
+      ? [
+          membershipChange(
+            { target: role.bound.target, role: role.bound.name, member },
+            { before: isLonger, after: true },
+          ),
+        ]
+      : places.flatMap((scope) =>
+          grantChanges({
+            ...{ id: unnamed, cluster: asClusterName(scope.cluster), kinds, role, credential, accountNamespace },
+            ...{ namespace: scope.namespace, subject: { user: "", groups: [] }, lengthMs: 0, reason: null },
+          }).map((change): PreviewedChange => {
+            const after = isJsonObject(change.call.body) ? change.call.body : {};
+            return isLonger ? { ...change, operation: "update", before: after, after } : { ...change, after };
+          }),
+        );
+  return { changes, access, risks: riskFactsOf(changes, access) };
+}
+
+/** A grant gets its id only when it is requested. */
+const unnamed = "r-…" as RequestId;
+const somebody = { human: asHumanId(""), userId: "", name: "somebody" };
+const member = { id: "", name: "somebody" };
+
+const anyRole: RoleConfig = {
+  ...{ name: "", title: "", bound: { kind: "ClusterRole", name: "" }, rules: null, scope: "namespace" },
+  ...{ credentials: ["binding"], maxForMs: 0, allowStreams: false },
+};
+
+const kinds: GrantKinds = {
+  serviceAccount: kindOf("", "ServiceAccount", true),
+  secret: kindOf("", "Secret", true),
+  roleBinding: kindOf("rbac.authorization.k8s.io", "RoleBinding", true),
+  clusterRoleBinding: kindOf("rbac.authorization.k8s.io", "ClusterRoleBinding", false),
+};
+
+function kindOf(group: string, kind: string, namespaced: boolean): Kind {
+  const singular = kind.toLowerCase();
+  return {
+    ...{ group, version: "v1", kind, singular, resource: `${singular}s`, namespaced },
+    ...{ shortNames: [], verbs: [], subresources: [] },
+  };
+}

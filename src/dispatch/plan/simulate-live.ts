@@ -1,0 +1,83 @@
+// Builds the simulated policy question for `can-i` and `freezes`, from the live target and the person's identity.
+
+import { boundRules } from "../../changes/grants/catalogue-role.ts";
+import { placesOfChange } from "../../changes/object-places.ts";
+import type { Person } from "../../core/person.ts";
+import { type PolicyRequester, policyRequesterOf, type Place, type Question } from "../../core/policy/policy.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import type { SimulatedCommand } from "../../core/ports/requests.ts";
+import type { AccessConfig } from "../../core/records/access.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import { placesOf } from "../../kubernetes/live/places.ts";
+import type { Deps } from "../deps.ts";
+import { simulateQuestion } from "./simulate.ts";
+
+export type LiveSimulationDeps = Pick<Deps, "clusters" | "people" | "verbs" | "inForce" | "clock">;
+
+export async function simulateLive(deps: LiveSimulationDeps, command: SimulatedCommand, person: Person): Promise<Question | Refusal> {
+  const places = await placesSeen(deps.clusters.as({ kind: "person", person, role: null }), command.target);
+  return simulateAtPlaces(deps, command, { person, places });
+}
+
+export interface SimulationTarget {
+  readonly person: Person;
+  /** What a verb would change or look at. */
+  readonly places: PlacesFor;
+}
+
+export async function simulateAtPlaces(
+  deps: LiveSimulationDeps,
+  { verb, target, args, gains, waiting }: SimulatedCommand,
+  { person, places }: SimulationTarget,
+): Promise<Question | Refusal> {
+  const beneficiary = await whoGains(deps, gains);
+  if (isRefusal(beneficiary)) return beneficiary;
+  const environmentOf = (cluster: string) => deps.clusters.get(cluster)?.info.environment ?? "";
+  const clusters = deps.clusters.as({ kind: "person", person, role: null });
+  const access = await withRights(clusters, deps.inForce().access, { role: args.role, target });
+  return simulateQuestion(
+    { verbs: deps.verbs, access, environmentOf },
+    {
+      ...{ verb, args, beneficiary, risks: [], dryRun: false, who: policyRequesterOf(person), now: deps.clock.now() },
+      places: places(deps.verbs.get(waiting ?? verb)?.intent === "delete" ? "delete" : "update"),
+      ...(waiting === undefined ? {} : { waiting }),
+    },
+  );
+}
+
+async function whoGains({ people }: LiveSimulationDeps, userId: string | null): Promise<PolicyRequester | null | Refusal> {
+  if (userId === null) return null;
+  const person = await people.person(userId);
+  return isRefusal(person) ? person : policyRequesterOf(person);
+}
+
+type PlacesFor = (operation: "update" | "delete") => readonly Place[];
+
+/** Reads the object once, with the requester's own rights. What they may not see counts as unknown. */
+export async function placesSeen(clusters: Clusters, target: Target): Promise<PlacesFor> {
+  const places = placesOf(clusters, target);
+  const live = target.kind === "object" ? await readLive(clusters, target.object) : null;
+  if (live === null || isRefusal(live)) return () => places;
+  const { object, ref } = live;
+  const environment = clusters.get(ref.cluster)?.info.environment ?? "";
+  return (operation) => {
+    const after = operation === "delete" ? null : object;
+    return placesOfChange({ object: ref, operation, before: object, after }, environment);
+  };
+}
+
+/** A catalogue may leave to the cluster what a role holds; its risks follow from that. */
+async function withRights(
+  clusters: Clusters,
+  access: AccessConfig,
+  { role: name, target }: { readonly role: string | undefined; readonly target: Target },
+): Promise<AccessConfig> {
+  const role = access.roles.find((one) => one.name === name);
+  const cluster = target.kind === "namespace" || target.kind === "cluster" ? clusters.get(target.cluster) : null;
+  if (role === undefined || role.rules !== null || role.bound.kind === "membership" || cluster === null) return access;
+  const rules = await boundRules(cluster, role, target.kind === "namespace" ? target.namespace : null);
+  if (isRefusal(rules)) return access;
+  return { ...access, roles: access.roles.map((one) => (one === role ? { ...role, rules } : one)) };
+}

@@ -1,0 +1,65 @@
+// Decides which private incidents, requests and audit records one answer may show.
+
+import type { RequestId } from "../../core/ids.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { AuditRecord } from "../../core/records/audit.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import type { Deps } from "../deps.ts";
+import { mayKnow } from "./members.ts";
+import { isParty } from "./of-request.ts";
+
+type Reader = Pick<CommandContext, "person" | "channelId" | "isShared">;
+
+/** Made for one answer: it asks Slack once for each incident. */
+export class Visibility {
+  readonly #deps: Pick<Deps, "store" | "rooms">;
+  readonly #reader: Reader;
+  readonly #known = new Map<string, Promise<boolean>>();
+
+  constructor(deps: Pick<Deps, "store" | "rooms">, reader: Reader) {
+    this.#deps = deps;
+    // What an account reads is posted in a channel.
+    this.#reader = reader.person.runsAs === undefined ? reader : { ...reader, isShared: true };
+  }
+
+  /** Those of the requests that the answer must not show, each with its incident. */
+  async hidden(ids: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    const hidden = new Map<string, string>();
+    for (const [id, incident] of await this.#deps.store.incidents.ofPrivate([...new Set(ids)]))
+      if (!(await this.#knows("get", incident)) && !(await this.#isConcerned(id))) hidden.set(id, incident);
+    return hidden;
+  }
+
+  async records(records: readonly AuditRecord[]): Promise<readonly AuditRecord[]> {
+    const requestOf = ({ request, details }: AuditRecord) => request ?? textAt(details, "request");
+    const hidden = await this.hidden(records.map(requestOf));
+    const shown: AuditRecord[] = [];
+    for (const record of records)
+      if (!hidden.has(requestOf(record)) && (record.request !== null || (await this.#showsPlain(record))))
+        shown.push(record);
+    return shown;
+  }
+
+  async #showsPlain({ details, channel }: AuditRecord): Promise<boolean> {
+    const incident = textAt(details, "incident");
+    // A refused `incident --private` has no members.
+    if (incident === "" ? details.isPrivate === true : !(await this.#knows("get", incident))) return false;
+    return channel === null || this.#knows("inChannel", channel);
+  }
+
+  #knows(by: "get" | "inChannel", key: string): Promise<boolean> {
+    const knows =
+      this.#known.get(key) ??
+      this.#deps.store.incidents[by](key).then(async (found) =>
+        found === null ? !(await this.#deps.store.incidents.wasPrivate(key)) : mayKnow(this.#deps, found, this.#reader),
+      );
+    this.#known.set(key, knows);
+    return knows;
+  }
+
+  async #isConcerned(id: RequestId): Promise<boolean> {
+    const { userId } = this.#reader.person.account;
+    const request = this.#reader.isShared === true ? null : await this.#deps.store.requests.get(id);
+    return request !== null && (isParty(request, userId) || request.directTo?.includes(userId) === true);
+  }
+}

@@ -1,0 +1,146 @@
+// Stores a plan and its policy decision as a new request, with its card.
+
+import { openRequest } from "../../approvals/lifecycle/open-request.ts";
+import type { RequestId } from "../../core/ids.ts";
+import { newNonce, newRequestId } from "../../core/ids.ts";
+import type { Thread } from "../../core/messages/thread.ts";
+import type { PersonRef } from "../../core/person.ts";
+import type { Decision, Question } from "../../core/policy/policy.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Proposing } from "../../core/records/agent.ts";
+import { postTo } from "../../core/records/outbox.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import { markedAsInDrill } from "../../core/records/plan.ts";
+import type { Request, ParentRun } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { endsWithOf } from "../decide/incident-guard.ts";
+import { votersFor } from "../decide/eligibility.ts";
+import type { Deps } from "../deps.ts";
+import { onTransition } from "../hooks.ts";
+import { isFirst } from "../once.ts";
+import type { Invoked } from "../parse/invoke.ts";
+import { inChannelOf, privateIncidentOf } from "../privacy/of-request.ts";
+import { idOnly } from "../privacy/messages.ts";
+import { findRepeatedRequest, waitingBy } from "./repeated-command.ts";
+import { notAsStep, checkDeploymentNotRequested } from "./deployments.ts";
+import { duplicatedBy, isStricter } from "./duplicates.ts";
+import { asProposed, proposedBefore } from "./proposals.ts";
+import { refreshCard } from "./refresh-card.ts";
+import { writeEffects } from "./transition.ts";
+
+export interface NewRequest {
+  readonly invoked: Invoked;
+  readonly plan: Plan;
+  readonly question: Question;
+  readonly decision: Exclude<Decision, { kind: "deny" }>;
+  readonly asking: CommandContext;
+  readonly reason: string | null;
+  readonly authors: readonly PersonRef[];
+  readonly askedIn: Thread;
+  /** Of a step or a next stage: the incident of the request that it follows from. */
+  readonly incident?: string | undefined;
+  readonly digestKey: string;
+  /** The same for every retry of one delivery, so that a retry creates no request. */
+  readonly deliveryKey: string;
+  readonly proposal?: Proposing | undefined;
+  /** A command of a person or an agent, which can be answered by pointing to anybody's request for the same change. */
+  readonly isTyped?: true;
+  /** Asked in the transaction that stores the request: a refusal stores nothing. */
+  readonly admits?: (tx: Tx) => Promise<Refusal | null>;
+  /** Of a step of a run. `claim` is false where the run has moved on: then nothing is asked. */
+  readonly step?: { readonly under: ParentRun; readonly claim: (tx: Tx, request: Request) => Promise<boolean> };
+}
+
+/** The same change is already requested and still open. No new request was made. */
+export interface AlreadyRequested {
+  readonly kind: "asked-before";
+  readonly first: Request;
+}
+
+/** This delivery was already handled. No new request was made. */
+export interface DeliverySeen {
+  readonly kind: "seen";
+  /** The request that it created, while that waits for votes; else null. */
+  readonly waiting: RequestId | null;
+}
+
+/** Durable when it resolves: the record, its audit event, its card and its jobs, or none of them. */
+export async function createRequest(deps: Deps, asked: NewRequest): Promise<Request | Refusal | AlreadyRequested | DeliverySeen> {
+  const requirement = asked.decision.kind === "approvals" ? asked.decision.requirement : null;
+  const people = requirement === null ? [] : await votersFor(deps.people, requirement);
+  if (isRefusal(people)) return people;
+  const { step } = asked;
+  if (step !== undefined && asked.plan.triggeredBy !== undefined) return notAsStep();
+  // A request without approvals keeps its card where it was typed. Others go to the approvals channel.
+  const staysHere = asked.asking.incident?.isPrivate === true || (requirement === null && step === undefined);
+  const channelId = staysHere ? asked.askedIn.channelId : deps.channels.approvals;
+  const incident = asked.incident ?? asked.asking.incident?.id;
+  const opened = openRequest({
+    id: asked.asking.requestId ?? newRequestId(deps.random),
+    nonce: newNonce(deps.random),
+    digestKey: asked.digestKey,
+    now: asked.asking.requestedAt,
+    invocation: asked.invoked.invocation,
+    plan: asked.asking.incident?.isDrill === true ? markedAsInDrill(asked.plan) : asked.plan,
+    requester: asked.asking.person,
+    authors: asked.authors,
+    reason: asked.reason,
+    policyDigest: asked.decision.policy,
+    rules: asked.decision.rules,
+    question: asked.question,
+    requirement,
+    people,
+    askedIn: asked.askedIn,
+    card: { channelId, ts: null },
+    deliveryKey: asked.deliveryKey,
+    under: step?.under,
+    incident,
+    powers: "powers" in asked.decision ? asked.decision.powers : undefined,
+    endsWith: await endsWithOf(deps, asked.plan, incident),
+  });
+  if (isRefusal(opened)) return opened;
+  const stored = await deps.store.transact(async (tx): Promise<AlreadyRequested | DeliverySeen | Request | Refusal> => {
+    if (!(await (step?.claim(tx, opened.request) ?? isFirst(tx, asked.deliveryKey, deps.clock))))
+      return { kind: "seen", waiting: await waitingBy(tx.requests, opened.request) };
+    // Read here, since the incident may have become private while the plan was made.
+    const hiding = await privateIncidentOf(tx, opened.request);
+    const own = await firstOf(deps, tx, opened.request, asked);
+    if (isRefusal(own)) return own;
+    const isShown = own !== null && (await privateIncidentOf(tx, own))?.id === hiding?.id;
+    const decided = { policy: deps.policy(), question: asked.question };
+    // An agent is always answered with its own earlier plan, which has counted the repetition.
+    if (isShown && (asked.proposal !== undefined || !isStricter(own, opened.request)))
+      return { kind: "asked-before", first: own };
+    const first = asked.isTyped === true ? await duplicatedBy(tx, opened.request, decided) : null;
+    if (first !== null) return { kind: "asked-before", first };
+    const taken = (await checkDeploymentNotRequested(tx.requests, opened.request)) ?? (await asked.admits?.(tx)) ?? null;
+    if (taken !== null) return taken;
+    const { reason: reasonInPlan } = asked.asking;
+    const request =
+      hiding === null
+        ? asProposed(opened.request, asked.proposal)
+        : { ...inChannelOf(hiding, opened.request), ...(reasonInPlan ? { reasonInPlan } : {}) };
+    if (hiding !== null) await tx.incidents.putPrivate(request.id, hiding.id);
+    await tx.requests.insert(request);
+    if (hiding !== null && requirement !== null)
+      await tx.outbox.put(postTo(deps.channels.approvals, `private:${request.id}`, idOnly(request.id, hiding.id)));
+    await writeEffects(deps, tx, request, opened.effects);
+    await onTransition(deps, tx, request);
+    return request;
+  });
+  if ("first" in stored && asked.proposal !== undefined) {
+    await refreshCard(deps, stored.first, null);
+    deps.nudge();
+  }
+  if ("kind" in stored) return stored;
+  await refreshCard(deps, stored, null);
+  deps.nudge();
+  return stored;
+}
+
+/** The request that this one repeats, or null. */
+function firstOf(deps: Deps, tx: Tx, next: Request, { step, proposal }: NewRequest): Promise<Request | Refusal | null> | null {
+  if (proposal !== undefined) return proposedBefore(deps, tx, next, proposal);
+  return step === undefined ? findRepeatedRequest(tx.requests, next) : null;
+}

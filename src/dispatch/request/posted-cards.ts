@@ -1,0 +1,102 @@
+// Records where a request's card was posted, and finds posted cards that a killed process failed to record.
+
+import { StoreUnavailable } from "../../core/ports/store.ts";
+import type { SentMessage } from "../../core/records/outbox.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
+import type { Deps } from "../deps.ts";
+import { cardKey, requestOfCard } from "./messages.ts";
+import { refreshCard } from "./refresh-card.ts";
+import { scheduleNotifications } from "./notify-others.ts";
+import { transition } from "./transition.ts";
+
+export async function recordPostedCard(deps: Deps, sent: SentMessage): Promise<void> {
+  const id = requestOfCard(sent.key);
+  const request = id === null ? null : await deps.store.requests.get(id);
+  if (request !== null && !isOver(request) && sent.key === cardKey(request)) await recordCardPosition(deps, request, sent);
+}
+
+/** Records the card's position, the first time or after somebody deleted it and it was posted again. */
+async function recordCardPosition(deps: Deps, request: Request, { ts }: SentMessage): Promise<void> {
+  if (request.postedAt === null) {
+    await transition(
+      deps,
+      request.id,
+      { kind: "posted", cardTs: ts },
+      {
+        also: async (tx, next) => {
+          if (next.state === "pending") await scheduleNotifications(tx, next, deps.clock.now());
+          return null;
+        },
+      },
+    );
+  } else if (request.card.ts !== ts) await transition(deps, request.id, { kind: "reposted", cardTs: ts });
+}
+
+/** Requests in memory at once: each may hold a large manifest. */
+const page = 50;
+const retryDelayMs = 5_000;
+const sweepMs = 15_000;
+/** More requests wait for their card only while Slack accepts none. */
+const maxSwept = 100;
+
+/**
+ * After a crash between Slack's answer and its record, the outbox knows the card's position and the request does not.
+ * This pages through the open requests while the bot is already running, and resolves when done or stopped.
+ */
+export async function adoptPosted(deps: Deps, signal: AbortSignal): Promise<void> {
+  let after: Pick<Request, "id" | "createdAt"> | null = null;
+  while (!signal.aborted) {
+    try {
+      const found: readonly Request[] = await deps.store.requests.unplaced({ after, limit: page });
+      for (const request of found) if (!signal.aborted) await adopt(deps, request).catch(passOver(deps, request));
+      if (found.length < page) return;
+      after = found.at(-1) ?? null;
+    } catch (error) {
+      deps.log.warn("cards that were posted could not be looked for", {
+        error: error instanceof Error ? error : undefined,
+      });
+      await deps.clock.wait(retryDelayMs, signal);
+    }
+  }
+}
+
+/**
+ * Periodically records cards whose record failed or whose sender died, or nobody could ever vote on them. It also
+ * reposts cards after a person has unlocked a restored audit log.
+ */
+export async function sweepCards(deps: Deps, signal: AbortSignal): Promise<void> {
+  let wasLocked = deps.checkChangesAllowed() !== null;
+  while (!signal.aborted) {
+    await deps.clock.wait(sweepMs, signal);
+    if (signal.aborted) return;
+    const isLocked = deps.checkChangesAllowed() !== null;
+    if (wasLocked && !isLocked) await adoptPosted(deps, signal);
+    wasLocked = isLocked;
+    try {
+      const waiting = await deps.store.requests.list({ states: ["planned"], limit: maxSwept });
+      for (const request of waiting) await adopt(deps, request);
+    } catch (error) {
+      deps.log.warn("posted cards could not be recorded", { error: error instanceof Error ? error : undefined });
+    }
+  }
+}
+
+/** One request's failure does not stop the others. A store outage stops them all. */
+function passOver({ log }: Deps, { id }: Request): (error: unknown) => void {
+  return (error) => {
+    if (error instanceof StoreUnavailable) throw error;
+    log.error("a posted card was not recorded", { request: id, error: error instanceof Error ? error : undefined });
+  };
+}
+
+/** Once more where the card was posted anew meanwhile: what is recorded last is what was sent last. */
+async function adopt(deps: Deps, request: Request): Promise<void> {
+  const key = cardKey(request);
+  for (let before: string | null = null; ; ) {
+    const sent = await deps.store.outbox.sent(key);
+    if (sent === null && request.state === "pending") return refreshCard(deps, request, null);
+    if (sent === null || sent.ts === before) return;
+    await recordPostedCard(deps, sent);
+    before = sent.ts;
+  }
+}

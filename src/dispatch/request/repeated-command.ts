@@ -1,0 +1,114 @@
+// Finds the open request that a person's repeated command means, as when Slack wrongly reported a failure.
+
+import type { RequestId } from "../../core/ids.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { type Json, mapAt } from "../../core/json/json.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { RequestReads } from "../../core/ports/store.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { changedObjects, objectChanges, shownOf } from "../../core/records/plan.ts";
+import type { Request, RequestState } from "../../core/records/request.ts";
+import { fieldDifferences } from "../../kubernetes/diff.ts";
+import { withoutRestartTime } from "../../kubernetes/history.ts";
+
+/** Once a request is approved, the same change may be wanted again. Retyping after Slack's error takes only moments. */
+const typedAgainMs = 2 * 60_000;
+
+export const waitingStates: readonly RequestState[] = ["planned", "pending"];
+export const underWayStates: readonly RequestState[] = ["approved", "executing", "verifying"];
+/** How many requests of one person and one object are compared, newest first. */
+const maxCompared = 10;
+/** How many waiting requests of one person are searched: more than anybody has at a time. */
+const maxSearched = 50;
+
+type Reads = Pick<RequestReads, "list">;
+
+/** The request of the same person for the very same change that is not over, or null. */
+export async function findRepeatedRequest(requests: Reads, next: Request): Promise<Request | null> {
+  const [change] = objectsOf(next);
+  const alike = await requests.list({
+    states: [...waitingStates, ...underWayStates],
+    requesterUserId: next.requester.userId,
+    ...(change === undefined ? {} : { object: fullName(change.object) }),
+    limit: maxCompared,
+  });
+  const first = alike.find((one) => isSame(one, next)) ?? null;
+  return first !== null && (await isStillMeant(requests, first, next)) ? first : null;
+}
+
+/** Whether asking for the change of an open request means that request, and not the same change once more. */
+export async function isStillMeant(requests: Reads, first: Request, next: Request): Promise<boolean> {
+  if (!underWayStates.includes(first.state)) return true;
+  return next.createdAt - first.createdAt <= typedAgainMs && !(await isOvertaken(requests, first));
+}
+
+/** What the same delivery asked for before, while it waits for votes: an edited message means another change by now. */
+export async function waitingBy(requests: Reads, next: Request): Promise<RequestId | null> {
+  const own = await requests.list({ states: waitingStates, requesterUserId: next.requester.userId, limit: maxSearched });
+  return own.find(({ deliveryKey }) => deliveryKey === next.deliveryKey)?.id ?? null;
+}
+
+/** Something newer was asked for one of its objects: whoever types the first command again then wants it after that. */
+async function isOvertaken(requests: Reads, first: Request): Promise<boolean> {
+  for (const object of changedObjects(first.plan.changes)) {
+    const [newest] = await requests.list({ object: fullName(object), limit: 1 });
+    if (newest !== undefined && newest.id !== first.id) return true;
+  }
+  return false;
+}
+
+/** What a person types is never their agent's request: other rules hold for it. */
+function isSame(first: Request, next: Request): boolean {
+  const statuses = (request: Request) => canonicalJson(objectsOf(request).map(({ before }) => mapAt(before, "status")));
+  return (
+    first.requester.agent?.client === next.requester.agent?.client &&
+    (next.reason === null || next.reason === first.reason) &&
+    isSameChange(first, next) &&
+    statuses(first) === statuses(next)
+  );
+}
+
+/** The title and the fields too: the same words may mean another change by now, such as a rollback to another revision. */
+function isSameChange(first: Request, next: Request): boolean {
+  return (
+    first.isUnreadable !== true &&
+    first.plan.title === next.plan.title &&
+    JSON.stringify(sorted(first)) === JSON.stringify(sorted(next)) &&
+    canonicalJson(objectsOf(first).map(meaningOf)) === canonicalJson(objectsOf(next).map(meaningOf))
+  );
+}
+
+/**
+ * For agents the command and the title count, not the fields: many plans hold their own id, time or reason. Of a manifest only what
+ * its card showed outlasts the request's end, and of a Secret nothing.
+ */
+export function isSameProposal(first: Request, next: Request): boolean {
+  if (first.isUnreadable === true || first.plan.title !== next.plan.title.replaceAll(next.id, first.id)) return false;
+  if (!isErased(first)) return JSON.stringify(sorted(first)) === JSON.stringify(sorted(next));
+  const shown = (request: Request) => objectsOf(request).map((one) => meaningOf({ ...one, ...shownOf(one) }));
+  return objectsOf(first).length > 0 && canonicalJson(shown(first)) === canonicalJson(shown(next));
+}
+
+/** Whether the store has dropped its arguments, as it does with every manifest. */
+export const isErased = ({ plan, invocation }: Request): boolean =>
+  plan.sensitive && Object.keys(invocation.args).length === 0;
+
+function sorted({ invocation }: Request): readonly unknown[] {
+  return [invocation.verb, ...Object.entries(invocation.args).sort(([one], [other]) => (one < other ? -1 : 1))];
+}
+
+function objectsOf({ plan }: Request): readonly PreviewedChange[] {
+  return objectChanges(plan.changes);
+}
+
+function meaningOf({ object, before, after }: PreviewedChange): Json {
+  const fields = fieldDifferences(withoutDate(before), withoutDate(after));
+  return [object.uid, ...fields.map((field) => [field.path, field.before ?? null, field.after ?? null])];
+}
+
+/** A restart that is typed again has another date, and is the same restart. */
+function withoutDate(object: KubeObject | null): KubeObject | null {
+  const template = mapAt(object ?? {}, "spec", "template");
+  if (object === null || Object.keys(template).length === 0) return object;
+  return { ...object, spec: { ...mapAt(object, "spec"), template: withoutRestartTime(template) } };
+}

@@ -1,0 +1,166 @@
+// Routes a typed `rollback` through the workload's owner (Helm, GitOps, Argo Rollouts) where that works.
+// The request then uses the owner's verb, with that verb's rights.
+
+import { placesOfChange } from "../changes/object-places.ts";
+import type { ObjectRef } from "../core/kube/kube.ts";
+import type { Clusters } from "../core/ports/clusters.ts";
+import { releaseIn } from "../core/records/helm.ts";
+import type { Plan } from "../core/records/plan.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { target } from "../core/verbs/params.ts";
+import { fieldDifferences } from "../kubernetes/diff.ts";
+import { claimsOf } from "../kubernetes/gitops/claimed-owners.ts";
+import { appRollbackRoute, helmRollbackRoute, rolloutRollbackRoute, type RollbackRoute } from "../kubernetes/gitops/rollback-route.ts";
+import { readLive } from "../kubernetes/live/live.ts";
+import { provenOwner } from "../kubernetes/live/owners.ts";
+import { decideNow } from "./decide/decide-now.ts";
+import { typedIn, withIncidents } from "./decide/with-incidents.ts";
+import type { ExecutionDeps } from "./handling.ts";
+import { type Invoked, invoke } from "./parse/invoke.ts";
+import { parse } from "./parse/parse.ts";
+import { type PlanInput, preparePlan } from "./plan/prepare.ts";
+import { aboutPlan, questionAbout, whereOf } from "./plan/question.ts";
+
+const verb = "rollback";
+
+/** Rollouts are looked for last: a workload keeps its name, and its rollback costs no further call. */
+export const invokeTyped: typeof invoke = async (clusters, parsed, context) => {
+  const invoked = await invoke(clusters, parsed, context);
+  const { action } = parsed;
+  if (action.name !== verb || !isRefusal(invoked) || !["no-such-target", "wrong-kind"].includes(invoked.code))
+    return invoked;
+  const params = {
+    ...action.params,
+    target: target({ kinds: ["rollouts.argoproj.io"], scope: "object", summary: "the Rollout" }),
+  };
+  const rollout = await invoke(clusters, { ...parsed, action: { ...action, params } }, context);
+  return isRefusal(rollout) && rollout.code !== "ambiguous-target" ? invoked : rollout;
+};
+
+type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
+type Occasion = Pick<PlanInput, "asking" | "digestKey">;
+
+interface Planned {
+  readonly invoked: Invoked;
+  readonly plan: Plan | Refusal;
+}
+
+/** The plan of any typed change, and the command that it is the plan of. */
+export async function planTyped(planner: Planner, invoked: Invoked, occasion: Occasion): Promise<Planned> {
+  const { target: meant } = invoked.targets;
+  const ref = invoked.action.name === verb && meant?.kind === "object" ? meant.object : null;
+  if (ref?.kind.kind === "Rollout") return ofRollout({ planner, invoked, occasion, ref });
+  const plan = await planOf(planner, invoked, occasion);
+  // --to counts the workload's own revisions.
+  if (ref === null || invoked.invocation.args.to !== undefined) return { invoked, plan };
+  const isOwned = isRefusal(plan)
+    ? plan.code === "owner-reverts"
+    : plan.risks.some(({ kind }) => kind === "gitops-owns" || kind === "helm-owns");
+  return isOwned ? ofOwned({ planner, invoked, occasion, ref }, plan) : { invoked, plan };
+}
+
+const planOf = ({ deps, portsFor }: Planner, { action, args }: Invoked, occasion: Occasion) =>
+  preparePlan(deps, portsFor(occasion.asking.person, action), { action, args, ...occasion });
+
+interface Rollback {
+  readonly planner: Planner;
+  readonly invoked: Invoked;
+  readonly occasion: Occasion;
+  readonly ref: ObjectRef;
+}
+
+const clustersOf = ({ planner, occasion, invoked }: Rollback): Clusters =>
+  planner.portsFor(occasion.asking.person, invoked.action).clusters;
+
+async function ofRollout(rollback: Rollback): Promise<Planned> {
+  const { planner, invoked, ref } = rollback;
+  const live = await readLive(clustersOf(rollback), ref);
+  if (isRefusal(live)) return { invoked, plan: live };
+  const change = { object: ref, operation: "update", before: live.object, after: live.object } as const;
+  const places = placesOfChange(change, whereOf(planner.deps).environmentOf(ref.cluster));
+  return through(rollback, rolloutRollbackRoute(live.object, ref, invoked.invocation.args.to), { places, risks: [] });
+}
+
+async function ofOwned(rollback: Rollback, plain: Plan | Refusal): Promise<Planned> {
+  const { planner, invoked, occasion, ref } = rollback;
+  const way = await wayOf(clustersOf(rollback), ref);
+  if (way === null) return { invoked, plan: plain };
+  const fallBack = (why: string): Planned => ({
+    invoked,
+    plan: isRefusal(plain)
+      ? { ...plain, message: `${plain.message} ${why}` }
+      : { ...plain, notes: [`Only the workload is rolled back. ${why}`, ...plain.notes] },
+  });
+  if (way.command === null) return fallBack(way.because);
+  // The policy hears what the plain rollback would do, also where the owner would revert that.
+  const supposed = isRefusal(plain)
+    ? await planOf(planner, invoked, { ...occasion, asking: { ...occasion.asking, isAhead: true } })
+    : plain;
+  if (isRefusal(supposed)) return { invoked, plan: supposed };
+  const other = await through(rollback, way, aboutPlan(supposed, whereOf(planner.deps)));
+  const obstacle = whyMissed(ref, other) ?? (await whyRefused(rollback, other));
+  return obstacle === null ? other : fallBack(`${way.because} The bot can't go through it: ${obstacle}`);
+}
+
+async function wayOf(clusters: Clusters, ref: ObjectRef): Promise<RollbackRoute | null> {
+  const cluster = clusters.get(ref.cluster);
+  const live = await readLive(clusters, ref);
+  if (cluster === null || isRefusal(live)) return null;
+  const [claim] = claimsOf(live.object, ref);
+  if (claim === undefined) return helmRollbackRoute(live.object, ref);
+  const app = await provenOwner(cluster, claim, ref);
+  if (isRefusal(app)) return { command: null, because: `Its owner can't be read: ${app.message}` };
+  return app && appRollbackRoute(live.object, app.object, app.ref);
+}
+
+async function through(
+  rollback: Rollback,
+  { command, because }: RollbackRoute,
+  about: ReturnType<typeof aboutPlan>,
+): Promise<Planned> {
+  const { planner, invoked: typed, occasion } = rollback;
+  const parsed = parse(command ?? "", planner.deps.verbs);
+  const invoked = isRefusal(parsed)
+    ? parsed
+    : await invoke(clustersOf(rollback), parsed, { objects: [], cluster: null, namespace: null });
+  if (isRefusal(invoked)) return { invoked: typed, plan: invoked };
+  const plan = await planOf(planner, invoked, occasion);
+  if (isRefusal(plan)) return { invoked, plan };
+  // The card shows no notes, so the title says which way it is.
+  const title = `Rollback of ${rollback.ref.name} by ${invoked.action.name}: ${plan.title}`;
+  const notes = [because, ...plan.notes];
+  return {
+    invoked,
+    plan: { ...plan, title, notes, typedAs: { ...typed.invocation, ...about, step: verb, verbKind: "change" } },
+  };
+}
+
+/** The last revision of a release may have been about another of its workloads. */
+function whyMissed(ref: ObjectRef, { plan }: Planned): string | null {
+  const release = isRefusal(plan) ? undefined : releaseIn(plan.changes);
+  if (release === undefined) return null;
+  const change = release.objects.find(({ object }) => object.uid === ref.uid);
+  if (change?.operation === "delete") return `Revision ${release.base} would delete ${ref.name}.`;
+  const fields = change === undefined ? [] : fieldDifferences(change.before, change.after);
+  return fields.some(({ path }) => path.startsWith("spec.template."))
+    ? null
+    : `Revision ${release.base} has the same pod template for ${ref.name}.`;
+}
+
+/** A policy that only knows `rollback` keeps the plain way. */
+async function whyRefused(
+  { planner: { deps }, occasion: { asking } }: Rollback,
+  { invoked, plan }: Planned,
+): Promise<string | null> {
+  if (isRefusal(plan)) return plan.message;
+  const about = await questionAbout(deps, invoked, plan, {
+    person: asking.person,
+    now: asking.requestedAt,
+    dryRun: false,
+    reason: asking.reason ?? null,
+  });
+  const question = await withIncidents(deps, about, typedIn(asking, invoked.action.name));
+  const decision = isRefusal(question) ? question : await decideNow(deps, question);
+  if (isRefusal(decision)) return decision.message;
+  return decision.kind === "deny" ? decision.reason : null;
+}

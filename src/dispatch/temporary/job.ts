@@ -1,0 +1,43 @@
+// The job of a temporary change. It repeats until the change is undone, and reads what is left from the store.
+
+import type { Job } from "../../core/ports/stored-jobs.ts";
+import type { TemporaryChange } from "../../core/records/temporary-change.ts";
+import type { Deps } from "../deps.ts";
+import { firstOf } from "../hooks.ts";
+import { endEarly } from "./record.ts";
+import { undoTemporaryChange, watchTemporaryChange } from "./undo.ts";
+
+const pollIntervalMs = 3_000;
+
+export async function advanceTemporaryChange(
+  deps: Deps,
+  { request: id }: Job,
+): Promise<undefined | { readonly againAt: number }> {
+  const { store, clock } = deps;
+  const timed = await store.transact(async (tx) => {
+    const stored = await tx.timed.get(id);
+    if (stored === null || stored.ending !== null) return stored;
+    if (clock.now() >= stored.endsAt) await endEarly(deps, tx, stored, "The time is over.");
+    else for (const feature of deps.features) await feature.timed?.onPoll?.(deps, tx, stored);
+    return tx.timed.get(id);
+  });
+  if (timed === null) return undefined;
+  if (timed.outcome === null) await (timed.ending === null ? watch : undoTemporaryChange)(deps, timed);
+  const now = await store.timed.get(id);
+  if (now === null) return undefined;
+  // It ended during this look, so the undo is due at once.
+  if (timed.ending === null && now.ending !== null) return { againAt: clock.now() };
+  if ((await isNeeded(deps, now)) || now.outcome === null) return { againAt: clock.now() + pollIntervalMs };
+  await store.transact((tx) => tx.timed.remove(id));
+  return undefined;
+}
+
+function watch(deps: Deps, timed: TemporaryChange): Promise<void> {
+  return firstOf(deps, (feature) => feature.timed?.watch?.(deps, timed)) ?? watchTemporaryChange(deps, timed);
+}
+
+async function isNeeded(deps: Deps, timed: TemporaryChange): Promise<boolean> {
+  let needed = false;
+  for (const feature of deps.features) if (await feature.timed?.afterPoll?.(deps, timed)) needed = true;
+  return needed;
+}

@@ -1,0 +1,109 @@
+// Stores the intent, outcome or failure of a temporary change's undo, with its audit record and messages.
+
+import { fullName } from "../../core/kube/kube.ts";
+import type { Message } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import { postTo } from "../../core/records/outbox.ts";
+import type { TemporaryChange, TemporaryChangeOutcome } from "../../core/records/temporary-change.ts";
+import { splitText } from "../../kubernetes/routes.ts";
+import { appendAudit } from "../append-audit.ts";
+import type { Deps } from "../deps.ts";
+import { onTimedChange } from "../hooks.ts";
+import { plainEvent } from "../audit-events.ts";
+
+const remindEveryMs = 15 * 60_000;
+
+const fieldText = ({ field, object, canary }: TemporaryChange): string =>
+  `${canary === undefined ? field.join(".") : "the traffic split"} of ${fullName(object)}`;
+const beforeText = ({ before, canary }: TemporaryChange): string =>
+  canary === undefined ? JSON.stringify(before) : splitText(before);
+
+export async function recordIntent(deps: Deps, timed: TemporaryChange): Promise<TemporaryChange> {
+  await whileOpen(deps, timed, async (now, tx) => {
+    if (now.isUndoing) return;
+    await tx.timed.put({ ...now, isUndoing: true });
+    const says = `${now.ending?.why} The bot sets ${fieldText(now)} back to ${beforeText(now)}.`;
+    await appendAudit(tx, eventOf("undo.intended", now, says), deps.channels.audit);
+  });
+  return { ...timed, isUndoing: true };
+}
+
+export function recordOutcome(deps: Deps, timed: TemporaryChange, kind: TemporaryChangeOutcome): Promise<void> {
+  const says = {
+    undone:
+      timed.canary !== undefined
+        ? `The weights are back at ${beforeText(timed)}.`
+        : `Undone and verified: ${fieldText(timed)} is back at ${beforeText(timed)}.`,
+    changed: `Somebody changed ${fieldText(timed)}, so the bot leaves it as it is.`,
+    gone: `${fullName(timed.object)} was deleted, so there is nothing to undo.`,
+    "never-made": `${fullName(timed.object)} is unchanged, so there is nothing to undo.`,
+    kept: `Every step passed. The weights stay at ${splitText(timed.during)}.`,
+  }[kind];
+  return whileOpen(deps, timed, async (now, tx) => {
+    if (isOvertaken(timed, now)) return;
+    const ended = { ...now, outcome: { kind, at: deps.clock.now(), says } };
+    await tx.timed.put(ended);
+    await appendAudit(tx, eventOf(kind === "kept" ? "canary.passed" : "undo.ended", now, says), deps.channels.audit);
+    await onTimedChange(deps, tx, ended);
+    if (now.canary !== undefined && now.trouble === null) return;
+    await notify(deps, tx, now, notice("undo", [`${now.title} (${now.id}). ${says}`]));
+  });
+}
+
+/** A canary was stopped, or another replica moved it on, after it was read. The next look decides. */
+function isOvertaken(seen: TemporaryChange, now: TemporaryChange): boolean {
+  const place = ({ ending, course }: TemporaryChange): string => JSON.stringify([ending, course?.step, course?.next]);
+  return now.canary !== undefined && place(seen) !== place(now);
+}
+
+export function recordUndoProblem(deps: Deps, timed: TemporaryChange, why: string): Promise<void> {
+  return whileOpen(deps, timed, async (now, tx) => {
+    const at = deps.clock.now();
+    if (now.trouble !== null && at < now.trouble.at + remindEveryMs) return;
+    const troubled = { ...now, trouble: { at, says: why } };
+    await tx.timed.put(troubled);
+    await onTimedChange(deps, tx, troubled);
+    await appendAudit(tx, { ...eventOf("undo.delayed", now, why), outcome: "failed" }, deps.channels.audit);
+    const byHand = `To do it by hand, set ${fieldText(now)} to ${beforeText(now)}.`;
+    await notify(
+      deps,
+      tx,
+      troubled,
+      notice("stop", [`NOT undone yet: ${now.title} (${now.id}). ${why} The bot keeps trying. ${byHand}`]),
+    );
+  });
+}
+
+function whileOpen(
+  { store }: Deps,
+  { id }: TemporaryChange,
+  work: (now: TemporaryChange, tx: Tx) => Promise<void>,
+): Promise<void> {
+  return store.transact(async (tx) => {
+    const now = await tx.timed.get(id);
+    if (now?.outcome === null) await work(now, tx);
+  });
+}
+
+function eventOf(
+  code: `undo.${"intended" | "ended" | "delayed"}` | "canary.passed",
+  { id, object, drill }: TemporaryChange,
+  says: string,
+) {
+  const details = {
+    object: fullName(object),
+    says,
+    ...(code === "canary.passed" ? {} : { isDrill: drill !== undefined }),
+  };
+  return { ...plainEvent(code, { actor: null, details }), request: id };
+}
+
+/** The approvers and the requester are notified of a failing undo, and of its end. */
+async function notify(deps: Deps, tx: Tx, timed: TemporaryChange, said: Message): Promise<void> {
+  let isPosted = false;
+  for (const feature of deps.features) isPosted ||= (await feature.timed?.notify?.(deps, tx, timed, said)) ?? false;
+  const alarmed = timed.trouble === null ? [] : [deps.channels.approvals, timed.as.person.account.userId];
+  for (const to of new Set([...alarmed, ...(isPosted ? [] : [timed.channelId])]))
+    await tx.outbox.put({ ...postTo(to, `undo:${timed.id}:${deps.clock.now()}:${to}`, said), request: timed.id });
+}

@@ -1,0 +1,117 @@
+// Stores a temporary change when its request is claimed, so that none is sent without a planned undo.
+
+import type { RequestId } from "../../core/ids.ts";
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import { roleOf } from "../../core/kube/role.ts";
+import type { Person } from "../../core/person.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Job } from "../../core/ports/stored-jobs.ts";
+import type { TemporaryThing } from "../../core/records/access.ts";
+import { objectChanges } from "../../core/records/plan.ts";
+import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
+import type { TemporaryChange, TemporaryChangeReads } from "../../core/records/temporary-change.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Deps } from "../deps.ts";
+import { onTimedChange } from "../hooks.ts";
+
+/** A job that is put while it runs is lost. That costs one poll, since it repeats until the record is gone. */
+export const temporaryChangeJob = (id: RequestId, dueAt: number): Job => ({
+  id: `timed:${id}`,
+  kind: "timed",
+  request: id,
+  dueAt,
+});
+
+/**
+ * Refuses a second temporary change on an object, which would restore the first one's value instead of the original.
+ */
+export async function checkNoTemporaryChange(
+  timed: TemporaryChangeReads,
+  object: ObjectRef,
+  request: string | undefined,
+): Promise<Refusal | null> {
+  const other = (await timed.all())
+    .filter(({ canary, outcome }) => canary === undefined || outcome === null)
+    .find((one) => one.id !== request && fullName(one.object) === fullName(object));
+  if (other === undefined) return null;
+  if (other.canary !== undefined)
+    return refuse(
+      "already-so",
+      `The canary ${other.id} is still running on this route.`,
+      `Wait for it, or stop it: \`/ops canary stop ${other.id}\``,
+    );
+  return refuse(
+    "already-so",
+    `${other.id} is not over yet: ${other.title}.`,
+    `Try again after it. See: \`/ops ${other.drill === undefined ? "temporary" : "drills"}\``,
+  );
+}
+
+export async function storeTemporaryChange(
+  deps: Deps,
+  tx: Tx,
+  { id, plan, askedIn }: Request,
+  person: Person,
+): Promise<Refusal | null> {
+  const { end, drill, title } = plan;
+  if (end === undefined) return null;
+  const [change] = objectChanges(plan.changes);
+  if (change === undefined || plan.changes.length > 1) throw new Error(`${id} must change exactly one object`);
+  const { object, call } = change;
+  const taken = await checkNoTemporaryChange(tx.timed, object, id);
+  if (taken !== null) return taken;
+  const now = deps.clock.now();
+  await tx.timed.put({
+    ...{ ...end, id, title, object, call, channelId: askedIn.channelId, endsAt: now + end.afterMs },
+    ...{ write: "none", ending: null, isUndoing: false, trouble: null, outcome: null },
+    as: { person, role: roleOf(plan.verb) },
+    ...(drill === undefined ? {} : { drill }),
+  });
+  await tx.jobs.put(temporaryChangeJob(id, now));
+  return null;
+}
+
+const writes: Readonly<Record<StepRecord["state"], TemporaryChange["write"]>> = {
+  ...{ "not-started": "none", refused: "none", intended: "unsure", unknown: "unsure" },
+  ...{ written: "made", changed: "made", "found-done": "made" },
+};
+
+/** In the transaction of each step of a request. */
+export async function syncTemporaryChange(deps: Deps, tx: Tx, request: Request): Promise<void> {
+  const timed = request.plan.end === undefined ? null : await tx.timed.get(request.id);
+  if (timed === null) return;
+  const write = writes[request.execution?.steps.at(-1)?.state ?? "not-started"];
+  // A canary runs only as long as its request.
+  const isCutShort =
+    request.state === "superseded" || (isOver(request) && (write !== "made" || timed.canary !== undefined));
+  if (isCutShort) return endEarly(deps, tx, { ...timed, write }, "Its request did not finish.");
+  if (write === timed.write) return;
+  await tx.timed.put({ ...timed, write });
+  await tx.jobs.put(temporaryChangeJob(timed.id, deps.clock.now()));
+}
+
+/** `why` is a sentence. The first one stays. */
+export async function endEarly(deps: Deps, tx: Tx, timed: TemporaryChange, why: string): Promise<void> {
+  const { clock } = deps;
+  if (timed.canary !== undefined && timed.outcome !== null) return;
+  const ended = { ...timed, ending: timed.ending ?? { at: clock.now(), why } };
+  await tx.timed.put(ended);
+  await onTimedChange(deps, tx, ended);
+  await tx.jobs.put(temporaryChangeJob(timed.id, clock.now()));
+}
+
+export async function checkTimeNotOver({ store, clock }: Deps, { id, plan, execution }: Request): Promise<Refusal | null> {
+  if (plan.end === undefined || execution === null) return null;
+  const timed = await store.timed.get(id);
+  if (timed?.ending === null && clock.now() < timed.endsAt) return null;
+  return refuse("expired", "The time of this change is over.", `See what happened: \`/ops audit ${id}\``);
+}
+
+export async function temporaryChangeThings({ store }: Deps): Promise<readonly TemporaryThing[]> {
+  return (await store.timed.all())
+    .filter(({ outcome }) => outcome === null)
+    .map(({ id, title, trouble, ending, endsAt, as }) => ({
+      ...{ id, userId: as.person.account.userId, from: null, until: ending?.at ?? endsAt },
+      what: trouble === null ? title : `${title} (NOT undone yet: ${trouble.says})`,
+    }));
+}

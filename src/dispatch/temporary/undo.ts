@@ -1,0 +1,91 @@
+// Restores the field of a temporary change. It asks no policy or directory, and no halt or freeze stops it.
+
+import { canonicalJson } from "../../core/json/digest.ts";
+import { at, type Json, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
+import type { TemporaryChange, TemporaryChangeOutcome } from "../../core/records/temporary-change.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+import { splitOf, splitPatch } from "../../kubernetes/routes.ts";
+import type { Deps } from "../deps.ts";
+import { writeDeadlineMs } from "../execute/context.ts";
+import { fence } from "../execute/unknown-outcome.ts";
+import { recordIntent, recordOutcome, recordUndoProblem } from "./record-undo.ts";
+
+export interface LiveTarget {
+  readonly cluster: Cluster;
+  /** null: it was deleted, and may have been created again. */
+  readonly live: KubeObject | null;
+}
+
+export async function readTemporaryTarget({ clusters }: Deps, { as, object }: TemporaryChange): Promise<LiveTarget | Refusal> {
+  const cluster = clusterOf(clusters.as({ kind: "person", ...as }), object.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const live = await cluster.readToWrite(object);
+  if (isRefusal(live)) return live;
+  return { cluster, live: textAt(live, "metadata", "uid") === object.uid ? live : null };
+}
+
+export const holds = (live: KubeObject, { field, canary }: TemporaryChange, value: Json): boolean =>
+  canonicalJson(canary === undefined ? (at(live, ...field) ?? null) : splitOf(live, canary.to)) ===
+  canonicalJson(value);
+
+/** Returns null while the change is still in place. */
+export function outcomeOf(timed: TemporaryChange, live: KubeObject | null): TemporaryChangeOutcome | null {
+  if (live === null) return "gone";
+  if (holds(live, timed, timed.during)) return null;
+  if (timed.course?.next && holds(live, timed, timed.course.next)) return null;
+  if (!holds(live, timed, timed.before)) return "changed";
+  if (timed.isUndoing) return "undone";
+  return timed.write === "made" ? "changed" : "never-made";
+}
+
+/** Before the end. Once somebody has changed the field it is theirs, also if they later set the same value again. */
+export async function watchTemporaryChange(deps: Deps, timed: TemporaryChange): Promise<void> {
+  if (timed.write !== "made") return;
+  const seen = await readTemporaryTarget(deps, timed);
+  const outcome = isRefusal(seen) ? null : outcomeOf(timed, seen.live);
+  if (outcome !== null) await recordOutcome(deps, timed, outcome);
+}
+
+export async function undoTemporaryChange(deps: Deps, timed: TemporaryChange): Promise<void> {
+  const end = timed.write === "none" && !timed.isUndoing ? "never-made" : await putBack(deps, timed);
+  await (typeof end === "string" ? recordOutcome(deps, timed, end) : recordUndoProblem(deps, timed, end.message));
+}
+
+/** A controller that writes the status in between makes a write stale. */
+const maxRounds = 5;
+
+/** Each write is guarded by the version that was just read, and the next round reads it back. */
+async function putBack(deps: Deps, stored: TemporaryChange): Promise<TemporaryChangeOutcome | Pick<Refusal, "message">> {
+  let timed = stored;
+  for (let round = 1; round <= maxRounds; round += 1) {
+    const seen = await readTemporaryTarget(deps, timed);
+    if (isRefusal(seen)) return seen;
+    const { cluster, live: fresh } = seen;
+    if (fresh === null) return "gone";
+    const outcome = outcomeOf(timed, fresh);
+    if (outcome !== null && outcome !== "never-made") return outcome;
+    if (outcome === null) timed = await recordIntent(deps, timed);
+    // The change may still be on its way. A new version of the object keeps it from landing.
+    const sent = await (outcome === null
+      ? send(cluster, timed, fresh)
+      : fence(cluster, { change: timed, fresh, request: timed }));
+    if (sent.kind === "refused") return sent.refusal;
+    if (sent.kind === "written" && outcome !== null) return outcome;
+  }
+  return { message: `The cluster did not confirm it after ${maxRounds} attempts.` };
+}
+
+function send(
+  cluster: Cluster,
+  { id, call, field, before, canary }: TemporaryChange,
+  fresh: KubeObject,
+): Promise<WriteOutcome> {
+  const body =
+    canary !== undefined
+      ? splitPatch(fresh, canary.to, before)
+      : field.reduceRight<Json>((inner, key) => ({ [key]: inner }), before);
+  return cluster.write({ ...call, body }, { fresh, requestId: `undo-${id}`, deadlineMs: writeDeadlineMs });
+}

@@ -1,0 +1,188 @@
+// The state machine of an access grant: planned, active, ending, ended.
+// Each event is one pure step, which returns its effects as data.
+
+import { alreadyHandedOver, grantOverRefusal, seeGrants } from "../../../changes/grants/hand-over.ts";
+import type { RequestId } from "../../../core/ids.ts";
+import type { JsonObject } from "../../../core/json/json.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import { type Person, refOf } from "../../../core/person.ts";
+import type { GrantEndCause, Grant } from "../../../core/records/access.ts";
+import type { AuditCode } from "../../../core/records/audit.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { endJob, type GrantJob, warnJob } from "./grant-jobs.ts";
+
+export type GrantEvent =
+  /**
+   * The grant was read back from the cluster, with the uids of its objects and the start time on the cluster's clock.
+   */
+  | {
+      readonly kind: "activated";
+      readonly objects: readonly ObjectRef[];
+      readonly activeAt: number;
+      readonly token: GrantToken | null;
+    }
+  /** An approved extension was read back. The length counts from the activation. */
+  | { readonly kind: "extended"; readonly lengthMs: number; readonly token: GrantToken | null }
+  | { readonly kind: "end"; readonly how: GrantEndCause; readonly by: Person | null; readonly reason: string | null }
+  /** A read-back confirmed that the access is gone. */
+  | { readonly kind: "gone"; readonly says: string }
+  /** Its request ended before anything was written. */
+  | { readonly kind: "never-began"; readonly says: string }
+  /** Recorded in the transaction that removes the encrypted token, so that it can't be handed over twice. */
+  | { readonly kind: "handed-over"; readonly to: Person };
+
+/** A token that was issued for a request and is stored encrypted under the request's id. */
+export interface GrantToken {
+  readonly of: RequestId;
+  readonly expiresAt: number;
+}
+
+export type GrantEffect =
+  | {
+      readonly kind: "audit";
+      readonly code: AuditCode;
+      readonly by: Person | null;
+      readonly outcome: "ok" | "failed";
+      readonly details: JsonObject;
+    }
+  | ({ readonly kind: "job" } & GrantJob)
+  /** Deletes a token that will never be handed over. */
+  | { readonly kind: "erase-token"; readonly of: RequestId }
+  /** Notifies the holder and updates the request's history. */
+  | { readonly kind: "tell"; readonly what: "active" | "extended" | "ended" };
+
+export interface GrantTransition {
+  readonly grant: Grant;
+  readonly effects: readonly GrantEffect[];
+}
+
+/** Pure. Nothing leaves `ended`; an event that arrives twice is refused the second time and changes nothing. */
+export function stepGrant(grant: Grant, event: GrantEvent, now: number): GrantTransition | Refusal {
+  if (grant.state === "ended") return grantOverRefusal(grant);
+  const stepped = stepOpen(grant, event, now);
+  if (stepped.kind === "refusal") return stepped;
+  return { effects: stepped.effects, grant: { ...stepped.grant, revision: grant.revision + 1 } };
+}
+
+type Open = ({ readonly kind: "stepped" } & GrantTransition) | Refusal;
+
+function stepOpen(grant: Grant, event: GrantEvent, now: number): Open {
+  switch (event.kind) {
+    case "activated":
+      return activated(grant, event);
+    case "extended":
+      return extended(grant, event);
+    case "end":
+      return end(grant, event, now);
+    case "gone":
+      return gone(grant, event, now);
+    case "never-began":
+      return grant.state === "planned" ? endedWith(grant, { how: "not-begun", says: event.says, now }) : alreadyInStateRefusal(grant);
+    case "handed-over":
+      return handedOver(grant, event, now);
+    default:
+      return event satisfies never;
+  }
+}
+
+type Of<K extends GrantEvent["kind"]> = Extract<GrantEvent, { kind: K }>;
+
+function activated(grant: Grant, { objects, activeAt, token }: Of<"activated">): Open {
+  if (grant.state !== "planned") return alreadyInStateRefusal(grant);
+  const endsAt = endOf(activeAt + grant.lengthMs, token);
+  const tokenOf = token?.of ?? null;
+  const next: Grant = { ...grant, state: "active", objects, activeAt, endsAt, tokenOf, says: "active" };
+  return running(next, "grant.activated", "active");
+}
+
+function extended(grant: Grant, { lengthMs, token }: Of<"extended">): Open {
+  if (grant.state !== "active" || grant.activeAt === null || lengthMs <= grant.lengthMs) return alreadyInStateRefusal(grant);
+  const endsAt = endOf(grant.activeAt + lengthMs, token);
+  // A token that was handed over keeps its own expiry. The extension gets a new token.
+  const next: Grant = { ...grant, lengthMs, endsAt, handedOverAt: null, tokenOf: token?.of ?? null };
+  const stepped = running(next, "grant.extended", "extended");
+  return { ...stepped, effects: [...stepped.effects, ...eraseToken(grant)] };
+}
+
+/** The API server may shorten a token's lifetime. The grant then ends with the token. */
+function endOf(asked: number, token: GrantToken | null): number {
+  return token === null ? asked : Math.min(asked, token.expiresAt);
+}
+
+function eraseToken({ tokenOf }: Grant): readonly GrantEffect[] {
+  return tokenOf === null ? [] : [{ kind: "erase-token", of: tokenOf }];
+}
+
+function running(next: Grant, code: AuditCode, what: "active" | "extended"): Extract<Open, { kind: "stepped" }> {
+  const details = { ...auditDetailsOf(next), until: next.endsAt ?? 0, credential: next.credential };
+  return {
+    kind: "stepped",
+    grant: next,
+    effects: [
+      { kind: "audit", code, by: null, outcome: "ok", details },
+      ...[warnJob(next), endJob(next)].map((job) => ({ kind: "job" as const, ...job })),
+      { kind: "tell", what },
+    ],
+  };
+}
+
+/** Starts the removal. The reason is durable in the audit log before the first call to the cluster. */
+function end(grant: Grant, { how, by, reason }: Of<"end">, now: number): Open {
+  if (grant.state === "ending") return alreadyInStateRefusal(grant);
+  const ending = { how, by: by === null ? null : refOf(by), reason, at: now };
+  const next: Grant = { ...grant, state: "ending", ending, says: endingMessages[how] };
+  const details = { ...auditDetailsOf(grant), how, why: reason, objects: grant.objects.length };
+  return {
+    kind: "stepped",
+    grant: next,
+    effects: [
+      { kind: "audit", code: "grant.ending", by, outcome: "ok", details },
+      { kind: "job", ...endJob(next) },
+      ...eraseToken(grant),
+    ],
+  };
+}
+
+function gone(grant: Grant, { says }: Of<"gone">, now: number): Open {
+  if (grant.state !== "ending") return alreadyInStateRefusal(grant);
+  return endedWith(grant, { how: grant.ending?.how ?? "expired", says, now });
+}
+
+function endedWith(grant: Grant, of: { how: GrantEndCause; says: string; now: number }): Open {
+  const { how, says, now } = of;
+  const ending = grant.ending ?? { how, by: null, reason: null, at: now };
+  const next: Grant = { ...grant, state: "ended", ending, endedAt: now, says };
+  const details = { ...auditDetailsOf(grant), how, says };
+  const effects: GrantEffect[] = [{ kind: "audit", code: "grant.ended", by: null, outcome: "ok", details }];
+  // If the grant never began, the request's own card reports that.
+  if (how !== "not-begun") effects.push({ kind: "tell", what: "ended" });
+  return { kind: "stepped", grant: next, effects };
+}
+
+function handedOver(grant: Grant, { to }: Of<"handed-over">, now: number): Open {
+  if (grant.handedOverAt !== null) return alreadyHandedOver(grant, grant.handedOverAt);
+  const details = { ...auditDetailsOf(grant), until: grant.endsAt ?? 0 };
+  return {
+    kind: "stepped",
+    grant: { ...grant, handedOverAt: now },
+    effects: [{ kind: "audit", code: "grant.handed-over", by: to, outcome: "ok", details }],
+  };
+}
+
+function auditDetailsOf(grant: Grant): { readonly role: string; readonly where: string; readonly holder: string } {
+  return { role: grant.role, where: grant.where, holder: grant.beneficiary.userId };
+}
+
+const endingMessages = {
+  expired: "it expired",
+  revoked: "it was revoked",
+  done: "its holder ended it",
+  removed: "somebody removed it in the cluster",
+  "not-confirmed": "the cluster did not confirm it, so it is taken back",
+  "not-begun": "it never started",
+  incident: "its incident was resolved",
+} as const satisfies Record<GrantEndCause, string>;
+
+function alreadyInStateRefusal(grant: Grant): Refusal {
+  return refuse("already-so", `${grant.id} is already ${grant.state}: ${grant.says}.`, seeGrants);
+}

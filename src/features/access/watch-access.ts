@@ -1,0 +1,26 @@
+// Verifies a new grant by polling the cluster's authorizer until it allows the access.
+
+import type { GoalOutcome } from "../../core/ports/clusters.ts";
+import type { Goal } from "../../core/records/plan.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+
+type AccessGoal = Extract<Goal, { kind: "access" }>;
+
+/** An authorizer hears of a new binding a moment later than the API that stored it. */
+const pollIntervalMs = 500;
+
+export async function watchAccess(deps: Deps, goal: AccessGoal, signal: AbortSignal): Promise<GoalOutcome> {
+  const cluster = deps.clusters.get(goal.object.cluster);
+  if (cluster === null) return { kind: "aborted", says: `The cluster ${goal.object.cluster} is no longer configured.` };
+  const { verb, resource } = goal.access;
+  const what = `${verb} ${resource}`;
+  let last = "the cluster was not asked";
+  while (!signal.aborted) {
+    const answer = await cluster.mayDo(goal.subject, goal.access);
+    if (!isRefusal(answer) && answer.allowed) return { kind: "reached", says: `The cluster allows ${what}.` };
+    last = isRefusal(answer) ? answer.message : `the cluster does not allow ${what}`;
+    await deps.clock.wait(pollIntervalMs, signal);
+  }
+  return { kind: "aborted", says: last };
+}

@@ -1,0 +1,95 @@
+// Runs an agent's command like a typed one, in the approvals channel but without that channel's defaults.
+
+import type { Person } from "../../core/person.ts";
+import type { CommandInput, Reply } from "../../core/ports/surface.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import { credentialInCommand, reportCredential } from "../../dispatch/credentials.ts";
+import { replyAs } from "../../dispatch/handle.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { withNextCommand } from "../../dispatch/parse/next-command.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
+import { respelled } from "../../dispatch/parse/respell.ts";
+import { entryOf } from "../../dispatch/parse/usage.ts";
+
+export interface AgentCommand extends Pick<CommandInput, "proposal"> {
+  readonly command: string;
+  readonly manifest: string | null;
+  readonly reason?: string;
+  /** Returns the command as this tool runs it, or a refusal. */
+  readonly taken: (parsed: Parsed) => Parsed | Refusal;
+}
+
+/** As long as a message in Slack may be. */
+const maxCommandLength = 40_000;
+
+export type Answer = Extract<Reply, { kind: "message" }>;
+
+export async function runAgentCommand(handling: CommandDeps, person: Person, said: AgentCommand): Promise<Answer | Refusal> {
+  const { deps } = handling;
+  if (said.command.length > maxCommandLength)
+    return refuse(
+      "bad-argument",
+      `The command has ${said.command.length} characters.`,
+      `Use at most ${maxCommandLength}. A manifest belongs in “manifest”.`,
+    );
+  const typed = inputOf(handling, person, said);
+  const { input, parsed } = await respelled(deps, typed, parse(typed.text, deps.verbs));
+  const leak = credentialInCommand(input, parsed) ?? credentialRefusal("reason", credentialKinds(said.reason ?? ""));
+  if (leak !== null) {
+    const command = isRefusal(parsed) ? "a command" : parsed.action.name;
+    await reportCredential(deps, input.origin, { command, refusal: leak, by: person });
+    return leak;
+  }
+  const withFix = (refusal: Refusal) => withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, refusal);
+  if (isRefusal(parsed)) return namesFile.test(said.command) ? noFiles() : withFix(parsed);
+  const taken = said.taken(parsed);
+  if (isRefusal(taken)) return taken;
+  const wrong = checkManifest(taken, said.manifest);
+  if (wrong !== null) return wrong;
+  const reply = await replyAs(handling, input, { parsed: taken, person });
+  if (reply.kind === "nothing") throw new Error(`${taken.action.name} gave an agent no answer`);
+  if (reply.kind === "form") return incomplete(taken);
+  if (reply.kind === "message") return reply;
+  return input.document === null ? withFix(reply.refusal) : reply.refusal;
+}
+
+function inputOf({ deps }: CommandDeps, { account }: Person, { command, manifest, proposal }: AgentCommand): CommandInput {
+  const deliveryKey = `agent:${Buffer.from(deps.random(16)).toString("base64url")}`;
+  return {
+    origin: { account, channelId: deps.channels.approvals, threadTs: null, surface: "agent", deliveryKey },
+    text: escapedText(command),
+    document: manifest === null ? null : { text: manifest, authorUserIds: [] },
+    ...(proposal === undefined ? {} : { proposal }),
+  };
+}
+
+function checkManifest({ action }: Parsed, manifest: string | null): Refusal | null {
+  const takesOne = Object.values(action.params).some(({ place }) => place === "document");
+  if (takesOne === (manifest !== null)) return null;
+  return takesOne
+    ? refuse("missing-argument", `${action.name} needs a manifest.`, "Give its text in “manifest”.")
+    : refuse("bad-argument", `${action.name} takes no manifest.`, "Leave “manifest” out.");
+}
+
+const namesFile = /\bapply\b.*\s(-f|--filename)\b/;
+
+/** A person would be told of a form and an attachment. */
+function noFiles(): Refusal {
+  return refuse(
+    "unknown-flag",
+    "The bot can't read your files.",
+    "Leave -f out, and give the file's text in “manifest”.",
+  );
+}
+
+/** A person would get a form here. */
+function incomplete({ action }: Parsed): Refusal {
+  return refuse(
+    "missing-argument",
+    `${action.name} needs more arguments: ${entryOf(action).usage}.`,
+    `Example: \`/ops ${action.examples[0]}\``,
+  );
+}

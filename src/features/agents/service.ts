@@ -1,0 +1,63 @@
+// The service that agents call to read as their person and to propose changes. It never votes or executes.
+
+import type { AgentScope } from "../../core/config/agent-oauth.ts";
+import type { Person } from "../../core/person.ts";
+import type { AgentCall, AgentService } from "../../core/ports/agents.ts";
+import type { AccountOf } from "../../core/ports/resource-server.ts";
+import { agentReads } from "../../core/records/agent.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { guard } from "../../dispatch/guard.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
+import { personRate } from "../../dispatch/rate.ts";
+import { agentsHalted } from "../../dispatch/request/on-hold.ts";
+import { makeAdmit } from "./admit.ts";
+import { getAgentPlan, withdraw } from "./plans.ts";
+import { attemptsPerMinute, propose } from "./propose.ts";
+import { runAgentCommand } from "./run-command.ts";
+
+export function makeAgentService(handling: CommandDeps, accountOf: AccountOf): AgentService {
+  const { deps } = handling;
+  const admit = makeAdmit(deps, accountOf);
+  const attempts = personRate("proposals", attemptsPerMinute, "all agents of one person");
+  const as = <T>(call: AgentCall, scopes: readonly AgentScope[], work: (person: Person) => Promise<T>) =>
+    guard(deps, async () => {
+      const person = await admit(call, ...scopes);
+      const answer = isRefusal(person) ? person : await work(person);
+      return isRefusal(answer) ? forAgent(answer) : answer;
+    });
+  // A halted agent still learns what became of its plans, and can withdraw them.
+  const unlessHalted = <T>(call: AgentCall, scope: AgentScope, work: (person: Person) => Promise<T>) =>
+    as(call, [scope], async (person) => (await agentsHalted(deps.store)) ?? work(person));
+  return {
+    admit: (call, scope) => unlessHalted(call, scope, async () => null),
+    read: (call, command, manifest) =>
+      unlessHalted(call, "read", async (person) => {
+        const answer = await runAgentCommand(handling, person, { command, manifest, taken: asRead });
+        return isRefusal(answer) ? answer : answer.message;
+      }),
+    propose: (call, proposal) =>
+      unlessHalted(call, "propose", async (person) => {
+        const found = await propose(handling, { person, attempts }, proposal);
+        if (isRefusal(found)) return found;
+        const plan = await getAgentPlan(handling, person, found.id);
+        return isRefusal(plan) || !found.isUncompared ? plan : { ...plan, isUncompared: true };
+      }),
+    plan: (call, id, wait) => as(call, ["read", "propose"], (person) => getAgentPlan(handling, person, id, wait)),
+    withdraw: (call, id, reason) => as(call, ["propose"], (person) => withdraw(handling, person, { id, reason })),
+  };
+}
+
+function asRead(parsed: Parsed): Parsed | Refusal {
+  const { name, kind, usableBy } = parsed.action;
+  if (kind === "read" && usableBy.includes("agents")) return { ...parsed, share: false };
+  return refuse("not-for-agents", `Agents can't read with ${name}.`, `They read with ${agentReads.join(", ")}.`);
+}
+
+/** The usual hint says that the credential has been in Slack. */
+function forAgent(refusal: Refusal): Refusal {
+  if (refusal.code !== "contains-credential") return refusal;
+  const hint =
+    "Nothing was done. Send it again without the credential, and tell your user to replace it: a model has seen it.";
+  return { ...refusal, hint };
+}

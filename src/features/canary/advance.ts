@@ -1,0 +1,160 @@
+// Checks a running canary and moves it to its next step. Rolling back is the undo of its temporary change.
+
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { CanaryProgress, CanaryReading, PlannedCanary, Split } from "../../core/records/canary.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { TemporaryChange } from "../../core/records/temporary-change.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { clustersAs, writeDeadlineMs } from "../../dispatch/execute/context.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
+import { endEarly } from "../../dispatch/temporary/record.ts";
+import { recordOutcome } from "../../dispatch/temporary/record-undo.ts";
+import { holds, readTemporaryTarget, outcomeOf } from "../../dispatch/temporary/undo.ts";
+import { splitAt, splitPatch, checkRouteAccepted } from "../../kubernetes/routes.ts";
+import { measureCanary, stillAllowed } from "./measure.ts";
+import { showCanary } from "./show.ts";
+import { verdictOf } from "./verdict.ts";
+
+type Running = TemporaryChange & { readonly canary: PlannedCanary; readonly course: CanaryProgress };
+
+/** These refusals may be transient, so the step waits as it does for missing data. */
+const transientCodes = ["identity-unknown", "freezes-unknown"];
+
+export async function advanceCanary(deps: Deps, timed: TemporaryChange): Promise<void> {
+  const { canary, course } = timed;
+  if (canary === undefined || timed.write !== "made") return;
+  if (course === undefined) return beginStep(deps, timed, null);
+  const running = { ...timed, canary, course };
+  const seen = await readTemporaryTarget(deps, timed);
+  if (isRefusal(seen)) return void (await judge(deps, running, seen.message));
+  const { live } = seen;
+  const outcome = outcomeOf(timed, live);
+  if (outcome !== null || live === null) return recordOutcome(deps, timed, outcome ?? "gone");
+  if (course.next !== null && holds(live, timed, course.next)) return beginStep(deps, timed, course.next);
+  return checkStep(deps, running, live);
+}
+
+async function checkStep(deps: Deps, timed: Running, live: KubeObject): Promise<void> {
+  const { canary, course, object: route } = timed;
+  const request = await deps.store.requests.get(timed.id);
+  if (request === null) return goBack(deps, timed, "Its request is no longer stored.");
+  const person = await stillAllowed(deps, request);
+  if (isRefusal(person))
+    return void (await (transientCodes.includes(person.code) ? judge : goBack)(deps, timed, person.message));
+  const cluster = clustersAs(deps.clusters, person, request.plan.verb).get(route.cluster);
+  const untilMs = deps.clock.now();
+  const isKnown = typeof course.readings.at(-1)?.errors === "number";
+  if (cluster === null || (isKnown && !isDue(timed, untilMs))) return;
+  const served = await measureCanary(deps, canary, { cluster, route, person, fromMs: course.countsFrom, untilMs });
+  if (typeof served !== "string" && "broken" in served) return goBack(deps, timed, served.broken);
+  const waits = checkRouteAccepted(live);
+  if (waits !== null) return void (await judge(deps, { ...timed, course: { ...course, countsFrom: untilMs } }, waits));
+  if (!(await judge(deps, timed, served, untilMs))) return;
+  const percent = canary.steps[course.step + 1];
+  return percent === undefined
+    ? recordOutcome(deps, timed, "kept")
+    : shift(deps, timed, { cluster, live, request, percent });
+}
+
+/** Long steps ask Prometheus and update Slack less often. */
+function isDue({ canary, course }: Running, now: number): boolean {
+  return now - (course.readings.at(-1)?.at ?? 0) >= Math.min(canary.everyMs / 10, 15_000);
+}
+
+/** Stores the reading. True if the step has passed. */
+async function judge(
+  deps: Deps,
+  timed: Running,
+  served: Parameters<typeof verdictOf>[2],
+  now = deps.clock.now(),
+): Promise<boolean> {
+  const { canary, course } = timed;
+  const { kind, says } = verdictOf(canary, { ...course, now }, served);
+  const reading = {
+    at: now,
+    percent: canary.steps[course.step] ?? 0,
+    errors: typeof served === "string" ? null : served.errors,
+  };
+  const isStored = await inSameStep(deps, timed, async (stored, tx) => {
+    const isNews = says !== course.says || isDue(timed, now);
+    const readings = isNews ? [...thinned(course.readings), reading] : course.readings;
+    const read = { ...stored, course: { ...course, next: stored.course?.next ?? null, readings, says } };
+    if (kind === "fail") return endEarly(deps, tx, read, says);
+    return isNews ? store(tx, read) : tx.timed.put(read);
+  });
+  return isStored && kind === "pass";
+}
+
+const maxReadings = 400;
+const thinned = (all: readonly CanaryReading[]) =>
+  all.length < maxReadings ? all : all.filter((_one, index) => index % 2 === 0);
+
+interface Shift {
+  readonly cluster: Cluster;
+  readonly live: KubeObject;
+  readonly request: Request;
+  readonly percent: number;
+}
+
+/** `live` was read before the intent is stored, and its version guards the write. So a late write can't land after the undo. */
+async function shift(deps: Deps, timed: Running, { cluster, live, request, percent }: Shift): Promise<void> {
+  const { id, canary, call, object } = timed;
+  const next = splitAt(live, canary.to, percent);
+  // Prometheus may have taken seconds. The next look acts on a refusal.
+  if (isRefusal(await stillAllowed(deps, request))) return;
+  const isIntended = await inSameStep(deps, timed, async (stored, tx) => {
+    if (stored.course?.next !== null) return;
+    await tx.timed.put({ ...stored, course: { ...stored.course, next } });
+    const details = { object: fullName(object), says: `${stored.course.says} ${canary.to} gets ${percent}% next.` };
+    await appendAudit(tx, { ...plainEvent("canary.step", { actor: null, details }), request: id }, deps.channels.audit);
+  });
+  if (!isIntended) return;
+  const body = splitPatch(live, canary.to, next);
+  const sent = await cluster.write({ ...call, body }, { fresh: live, requestId: id, deadlineMs: writeDeadlineMs });
+  if (sent.kind === "refused") await goBack(deps, timed, sent.refusal.message);
+  if (sent.kind === "written" && holds(sent.stored ?? {}, timed, next)) await beginStep(deps, timed, next);
+}
+
+/** `written` is null for the first step, which the request wrote. */
+async function beginStep(deps: Deps, timed: TemporaryChange, written: Split | null): Promise<void> {
+  await inSameStep(deps, timed, (stored, tx) => {
+    const now = deps.clock.now();
+    const { step = -1, readings = [] } = stored.course ?? {};
+    const course = {
+      step: step + 1,
+      writtenAt: now,
+      countsFrom: now,
+      next: null,
+      readings,
+      says: "Waiting for requests.",
+    };
+    return store(tx, { ...stored, during: written ?? stored.during, course });
+  });
+}
+
+async function goBack(deps: Deps, timed: TemporaryChange, why: string): Promise<void> {
+  await inSameStep(deps, timed, (stored, tx) => endEarly(deps, tx, stored, why));
+}
+
+async function store(tx: Tx, timed: TemporaryChange): Promise<void> {
+  await tx.timed.put(timed);
+  await showCanary(tx, timed);
+}
+
+/** False if somebody stopped the canary, or another replica moved it on. */
+function inSameStep(
+  deps: Deps,
+  seen: TemporaryChange,
+  work: (stored: TemporaryChange, tx: Tx) => Promise<void>,
+): Promise<boolean> {
+  return deps.store.transact(async (tx) => {
+    const stored = await tx.timed.get(seen.id);
+    if (stored?.ending !== null || stored.outcome !== null || stored.course?.step !== seen.course?.step) return false;
+    await work(stored, tx);
+    return true;
+  });
+}

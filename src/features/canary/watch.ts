@@ -1,0 +1,22 @@
+// Waits for a canary's outcome, which ends its request. The temporary change stays stored until then.
+import type { GoalOutcome } from "../../core/ports/clusters.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
+import type { TemporaryChange } from "../../core/records/temporary-change.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { formatCanaryEnd } from "./show.ts";
+
+const pollIntervalMs = 1_000;
+
+export async function watchCanary({ store, clock }: Deps, { id }: Request, signal: AbortSignal): Promise<GoalOutcome> {
+  while (!signal.aborted) {
+    const timed = await store.timed.get(id);
+    if (timed?.outcome) return { kind: timed.outcome.kind === "kept" ? "reached" : "failed", says: formatCanaryEnd(timed) };
+    await clock.wait(pollIntervalMs, signal);
+  }
+  return { kind: "aborted", says: "The weights are not back yet. The bot keeps trying: `/ops temporary`" };
+}
+
+export async function isCanaryAwaited({ store }: Deps, { id, canary }: TemporaryChange): Promise<boolean> {
+  const request = canary === undefined ? null : await store.requests.get(id);
+  return request !== null && !isOver(request);
+}

@@ -1,0 +1,82 @@
+// Works out which stored alerts an Alertmanager webhook delivery starts, ends or updates.
+
+import type { IncidentReads, KnownAlert } from "../../core/ports/incidents.ts";
+import { fingerprintOf, type SentAlert, startOf } from "../../core/records/alert.ts";
+import { hasEnded, type AlertListing } from "./record/alert-sources.ts";
+
+/** A second Alertmanager sends its copy after the peer timeout of 15 s, and retries for a while. */
+const lateCopyMs = 2 * 60_000;
+
+export interface BegunAlert extends SentAlert {
+  /** The incident in which it has fired before. */
+  readonly firedIn?: string;
+  /** That incident has counted this start already. */
+  readonly isCounted?: boolean;
+  /** It may be a late copy, so it gives no powers. */
+  readonly isDoubted?: boolean;
+  readonly listedBy?: string | undefined;
+}
+
+export interface AlertChanges {
+  readonly begun: readonly BegunAlert[];
+  readonly ended: readonly KnownAlert[];
+  /** These keep their state. */
+  readonly updated: readonly KnownAlert[];
+}
+
+/** Whether it contradicts what is stored, so that Alertmanager should be asked. */
+export async function needsCheck(incidents: IncidentReads, delivered: readonly SentAlert[]): Promise<boolean> {
+  const sent = new Map(delivered.map(({ key, isFiring }) => [key, isFiring]));
+  return (await incidents.alerts([...sent.keys()])).some(({ key, isFiring }) => sent.get(key) !== isFiring);
+}
+
+interface Facts {
+  readonly now: number;
+  /** null where Alertmanager was not asked. */
+  readonly listing: AlertListing | null;
+  readonly trusted: Readonly<Record<string, unknown>>;
+}
+
+export async function alertChangesOf(
+  incidents: IncidentReads,
+  delivered: readonly SentAlert[],
+  facts: Facts,
+): Promise<AlertChanges> {
+  const sent = new Map(delivered.map((one) => [one.key, one]));
+  const newest = new Map(delivered.toSorted((a, b) => startOf(a) - startOf(b)).map((one) => [fingerprintOf(one), one]));
+  const known = new Map((await incidents.alerts([...sent.keys()])).map((one) => [one.key, one]));
+  const firing = await incidents.firing([...newest.keys()]);
+  const stillFiring = new Set(firing.map(fingerprintOf));
+  const begun = [...sent.values()].flatMap((one): BegunAlert[] => {
+    const before = known.get(one.key);
+    if (!one.isFiring) return [];
+    if (before === undefined) return [one];
+    return stillFiring.has(fingerprintOf(one)) ? [] : firedAgain(one, before, facts);
+  });
+  const ended: KnownAlert[] = [];
+  const updated: KnownAlert[] = [];
+  for (const before of firing) {
+    const one = newest.get(fingerprintOf(before));
+    if (one === undefined) continue;
+    const heard = { ...before, name: one.alert.name, heardAt: facts.now };
+    if (isOver(before, one, facts)) ended.push(heard);
+    else if (one.key === before.key && one.isFiring && Object.hasOwn(facts.trusted, heard.name)) updated.push(heard);
+  }
+  return { begun, ended, updated };
+}
+
+/** When an alert starts again between two notifications, Alertmanager never sends the end of its earlier start. */
+function isOver(before: KnownAlert, sent: SentAlert, { listing }: Facts): boolean {
+  if (sent.key !== before.key) return startOf(sent) > startOf(before);
+  return !sent.isFiring && listing?.firing.has(fingerprintOf(before)) !== true;
+}
+
+/** After a gap in Prometheus's sending, an alert is resolved and then fires with the same start. A late copy looks the same. */
+function firedAgain(sent: SentAlert, before: KnownAlert, { now, listing }: Facts): BegunAlert[] {
+  const again = { ...sent, firedIn: before.incident, isCounted: true };
+  const listed = listing?.firing.get(fingerprintOf(sent));
+  if (listed !== undefined) return [{ ...again, listedBy: listed.listedBy }];
+  if (listing !== null && hasEnded(before, listing)) return [];
+  const isLateCopy = listing?.isComplete !== false && now - before.heardAt < lateCopyMs;
+  return isLateCopy ? [] : [{ ...again, isDoubted: true, listedBy: before.listedBy }];
+}

@@ -1,0 +1,86 @@
+// Handles Slack events in an incident's channel: people join, leave, and mark, edit or delete messages.
+
+import type { Person } from "../../core/person.ts";
+import type { ChatEvent } from "../../core/ports/incident-channels.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident.ts";
+import type { OutboxMessage } from "../../core/records/outbox.ts";
+import { postTo } from "../../core/records/outbox.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { handle } from "../../dispatch/handle.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { withPeople } from "./model/step.ts";
+import { catchUp } from "./model/summary.ts";
+import { refusalNotice } from "./model/message-parts.ts";
+import { syncEditedMessage } from "./notes.ts";
+import { incidentIn } from "./record/find.ts";
+import { changeIncident } from "./record/store-step.ts";
+import { changeIfSameChannel } from "./channel.ts";
+
+/** A person who joins sooner than this has missed nothing and gets no summary. */
+const lateMs = 60_000;
+
+export async function handleChannelEvent(handling: CommandDeps, event: ChatEvent): Promise<void> {
+  const { deps } = handling;
+  if (event.kind === "edited" || event.kind === "deleted") return syncEditedMessage(deps, event);
+  const { channelId, userId } = event;
+  const incident = await incidentIn(deps, channelId, await deps.people.channel(channelId));
+  if (incident?.room.channelId !== channelId) return;
+  if (event.kind === "left") {
+    const without = (all: readonly string[]) => all.filter((one) => one !== userId);
+    await changeIfSameChannel(deps, incident, (now) => ({
+      incident: { ...now, people: without(now.people), room: { ...now.room, invited: without(now.room.invited) } },
+    }));
+    return;
+  }
+  const actor = await deps.people.person(userId);
+  if (isRefusal(actor)) return;
+  await (event.kind === "marked" ? mark(handling, actor, event) : joined(deps, incident, { actor, channelId }));
+}
+
+/** A reaction is a command like any other, so the policy and the rate limit hold for it. */
+async function mark(
+  handling: CommandDeps,
+  { account }: Person,
+  { channelId, ts, at }: Extract<ChatEvent, { kind: "marked" }>,
+): Promise<void> {
+  const deliveryKey = `marked:${channelId}:${ts}:${account.userId}:${at}`;
+  const origin = { account, channelId, threadTs: null, surface: "shortcut", deliveryKey } as const;
+  const reply = await handle(handling, { origin, text: `incident mark ${ts}`, document: null });
+  if (reply.kind !== "message" && reply.kind !== "refusal") return;
+  const said =
+    reply.kind === "message" ? reply.message : refusalNotice("The message is not in the timeline.", reply.refusal);
+  await handling.deps.store.transact((tx) =>
+    tx.outbox.put(onlyFor(account.userId, postTo(channelId, deliveryKey, said))),
+  );
+}
+
+async function joined(
+  deps: Deps,
+  { id }: Incident,
+  { actor, channelId }: { readonly actor: Person; readonly channelId: string },
+): Promise<void> {
+  const { userId } = actor.account;
+  const key = `join:${channelId}:${userId}`;
+  await changeIncident(deps, { id, actor }, async (before, tx) => {
+    if (before.room.channelId !== channelId) return null;
+    const room = { ...before.room, invited: [...new Set([...before.room.invited, userId])] };
+    const incident = withPeople({ ...before, room }, [userId]);
+    if (!isOngoing(incident) || (await tx.incidents.entries(key)).length > 0) return { incident };
+    const now = deps.clock.now();
+    if (now - incident.openedAt >= lateMs) {
+      const recent = await tx.incidents.timeline([id, ...incident.merged], {
+        kinds: ["note", "state", "severity"],
+        limit: 3,
+      });
+      await tx.outbox.put(onlyFor(userId, postTo(channelId, key, catchUp(incident, recent, now))));
+    }
+    return { incident, happened: [{ kind: "join", key, text: `${actor.name} joined.` }] };
+  });
+}
+
+const onlyFor = (ephemeralTo: string, post: OutboxMessage): OutboxMessage => ({
+  ...post,
+  to: { ...post.to, ephemeralTo },
+});

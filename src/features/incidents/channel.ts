@@ -1,0 +1,155 @@
+// Creates an incident's channel, sets its topic, pins the summary, invites people and archives it.
+
+import { person } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import { TryLater } from "../../core/ports/incident-channels.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { channelOf } from "../../core/records/incident.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { isFirst } from "../../dispatch/once.ts";
+import { moveWork } from "./make-private.ts";
+import { refusalNotice, topicOf } from "./model/message-parts.ts";
+import { changeIncident, summaryKey } from "./record/store-step.ts";
+import { postFinalReport } from "./reports/post.ts";
+import type { TaskHandler } from "./task-handler.ts";
+
+/** Archived channels keep their names, and so do those of an earlier installation. */
+const namesToTry = 10;
+
+export const createIncidentChannel: TaskHandler = async ({ deps }, incident) => {
+  if (incident.room.channelId !== null || incident.room.fallback !== null) return undefined;
+  const made = await newChannel(deps, incident);
+  await changeIfSameChannel(deps, incident, async (now, tx) => {
+    if (channelOf(now) !== null) return null;
+    if (now.isPrivate !== incident.isPrivate) throw new TryLater("it was made private", 0);
+    if (!isRefusal(made)) {
+      const housed = { ...now, room: { ...now.room, channelId: made.channelId } };
+      return { incident: housed, says: await moveWork(deps, tx, housed) };
+    }
+    const fallback = (now.isPrivate ? null : now.announcedIn) ?? now.people[0] ?? now.declaredBy.userId;
+    const next = { ...now, room: { ...now.room, fallback } };
+    const warning = now.isPrivate ? " Changes that you request here are not private." : "";
+    return {
+      incident: next,
+      says: [
+        refusalNotice(`${now.id} has no channel of its own, and goes on here.${warning}`, made),
+        ...(await moveWork(deps, tx, next)),
+      ],
+    };
+  });
+  return undefined;
+};
+
+async function newChannel(
+  { rooms }: Deps,
+  { room, isPrivate }: Incident,
+): Promise<{ readonly channelId: string } | Refusal> {
+  for (let attempt = 1; attempt <= namesToTry; attempt += 1) {
+    const made = await rooms.create({
+      name: attempt === 1 ? room.name : `${room.name}_${attempt}`,
+      isPrivate,
+      since: room.wantedAt,
+    });
+    if (made !== "taken") return made;
+  }
+  return refuse("already-so", `The name #${room.name} is taken, and so are ${namesToTry - 1} like it.`, "");
+}
+
+/** Nothing happens where the incident has moved to another channel meanwhile. */
+export function changeIfSameChannel(
+  deps: Deps,
+  { id, room }: Incident,
+  decide: Parameters<typeof changeIncident>[2],
+): Promise<Incident | Refusal> {
+  return changeIncident(deps, { id, actor: null }, (now, tx) => (now.room.name === room.name ? decide(now, tx) : null));
+}
+
+/** Reports in the channel, at most once a day, what the bot can't do there. */
+export async function reportChannelProblem(
+  deps: Deps,
+  incident: Incident,
+  what: string,
+  refusal: Refusal | null,
+): Promise<undefined> {
+  if (refusal === null) return;
+  await changeIfSameChannel(deps, incident, async (now, tx) =>
+    (await isFirst(tx, `lack:${now.room.name}:${what}`, deps.clock))
+      ? { incident: now, says: [refusalNotice("", refusal)] }
+      : null,
+  );
+}
+
+export const setTopic: TaskHandler = async ({ deps }, incident) => {
+  const { room } = incident;
+  const topic = topicOf(incident);
+  if (room.channelId === null || room.isArchived || room.topic === topic) return undefined;
+  await reportChannelProblem(deps, incident, "set the topic", await deps.rooms.setTopic(room.channelId, topic));
+  await changeIfSameChannel(deps, incident, (now) => ({ incident: { ...now, room: { ...now.room, topic } } }));
+  return undefined;
+};
+
+export const invitePeople: TaskHandler = async ({ deps }, incident) => {
+  const { room, people } = incident;
+  const wanted = people.filter((userId) => !room.invited.includes(userId));
+  if (room.channelId === null || room.isArchived || wanted.length === 0) return undefined;
+  const missed = await deps.rooms.invite(room.channelId, wanted);
+  if (isRefusal(missed)) await reportChannelProblem(deps, incident, "invite people", missed);
+  await changeIfSameChannel(deps, incident, (now) => {
+    const left = isRefusal(missed) ? [] : missed.filter((userId) => !now.room.invited.includes(userId));
+    return {
+      incident: { ...now, room: { ...now.room, invited: [...new Set([...now.room.invited, ...wanted])] } },
+      says:
+        left.length === 0
+          ? []
+          : [
+              notice("warn", [
+                "Slack did not let the bot invite",
+                ...left.flatMap((userId) => [" ", person(userId)]),
+                ".",
+              ]),
+            ],
+    };
+  });
+  return undefined;
+};
+
+export const pinSummary: TaskHandler = async ({ deps }, incident) => {
+  const { room } = incident;
+  if (room.channelId === null || room.isArchived) return undefined;
+  const sent = await deps.store.outbox.sent(summaryKey(incident));
+  if (sent !== null) return reportChannelProblem(deps, incident, "pin the summary", await deps.rooms.pin(room.channelId, sent.ts));
+  const now = deps.clock.now();
+  return { againAt: now + Math.round(Math.min(60_000, Math.max(300, (now - room.wantedAt) / 20))) };
+};
+
+export const archiveIncidentChannel: TaskHandler = async (handling, incident) => {
+  const { deps } = handling;
+  const { room, endedAt } = incident;
+  if (room.channelId === null || endedAt === null) return undefined;
+  const due = endedAt + deps.inForce().incidents.archiveAfterMs;
+  if (due > deps.clock.now()) return { againAt: due };
+  const againAt = await postFinalReport(handling, incident);
+  if (againAt !== null) return { againAt };
+  // Slack may not list an archived channel, and the bot may have missed that somebody was removed.
+  const members = incident.isPrivate && !room.isArchived ? await deps.rooms.members(room.channelId) : null;
+  const last = isRefusal(members) ? [] : members;
+  // Stored first: whoever reopens it from now on gets a new channel.
+  const closed = await changeIfSameChannel(deps, incident, (now) =>
+    now.endedAt !== endedAt || now.room.isArchived
+      ? null
+      : {
+          incident: {
+            ...now,
+            people: last ?? now.people,
+            room: { ...now.room, invited: last ?? now.room.invited, isArchived: true },
+          },
+          happened: [{ kind: "setting", text: "The bot archives the channel." }],
+        },
+  );
+  if (isRefusal(closed) || (closed.room.name === room.name && !closed.room.isArchived)) return undefined;
+  const refusal = await deps.rooms.archive(room.channelId);
+  if (refusal !== null) deps.log.warn("a channel was not archived", { incident: incident.id, why: refusal.message });
+  return undefined;
+};

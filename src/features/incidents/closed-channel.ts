@@ -1,0 +1,43 @@
+// Moves an incident out of a channel that a person archived or deleted.
+// Slack sends the app no event for that, so the bot asks.
+
+import { bold } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident.ts";
+import { postTo } from "../../core/records/outbox.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { inNewChannel } from "./model/open.ts";
+import { headline, joinButton } from "./model/message-parts.ts";
+import { changeIfSameChannel } from "./channel.ts";
+
+/** An open incident gets a new channel at once, and one that has ended gets it when it is reopened. Throws `TryLater`. */
+export async function leaveClosedChannel(deps: Deps, incident: Incident): Promise<void> {
+  const { channelId, isArchived } = incident.room;
+  if (channelId === null || isArchived) return;
+  const state = await deps.rooms.state(channelId);
+  // Once the bot is out of a private channel, it can't know who may still be invited.
+  if (state !== "archived" && (state !== "gone" || incident.isPrivate)) return;
+  const members = incident.isPrivate ? await deps.rooms.members(channelId) : [];
+  const closed = `Somebody ${state === "gone" ? "deleted" : "archived"} the channel of ${incident.id}.`;
+  await changeIfSameChannel(deps, incident, async (before, tx) => {
+    if (before.room.isArchived) return null;
+    const now = isRefusal(members) || members.length === 0 ? before : { ...before, people: members };
+    if (!isOngoing(now))
+      return {
+        incident: { ...now, room: { ...now.room, invited: now.people, isArchived: true } },
+        happened: [{ kind: "setting", text: closed }],
+      };
+    const next = inNewChannel(now, deps.clock.now());
+    const text = `${closed} It is not resolved, so it goes on in #${next.room.name}.`;
+    const said = notice("warn", [bold(headline(now)), ` · ${text}`], now.isPrivate ? [] : [joinButton(now)]);
+    for (const to of toNotify(now)) await tx.outbox.put(postTo(to, `${now.id}:closed:${now.revision}:${to}`, said));
+    return { incident: next, happened: [{ kind: "setting", text }] };
+  });
+}
+
+function toNotify({ roles: { lead }, people, isPrivate, announcedIn }: Incident): readonly string[] {
+  if (isPrivate) return people.filter((userId) => userId === lead?.userId);
+  return [lead?.userId, announcedIn].flatMap((to) => to ?? []);
+}

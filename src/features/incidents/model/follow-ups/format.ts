@@ -1,0 +1,72 @@
+// Formats a follow-up for Slack and as a ticket for a tracker.
+
+import { bold, type Message, message, type Part, type Text } from "../../../../core/messages/message.ts";
+import { buttonRow } from "../../../../core/messages/notice.ts";
+import type { TicketDraft } from "../../../../core/ports/tracker.ts";
+import type { IncidentFollowUp } from "../../../../core/records/follow-up-listing.ts";
+import type { Incident, IncidentsConfig } from "../../../../core/records/incident.ts";
+import { sentence } from "../../../../core/verbs/command-text.ts";
+import type { IncidentActionContext } from "../step.ts";
+import { commandButton } from "../message-parts.ts";
+import { dueText } from "./dates.ts";
+
+export const followUpId = ({ incident, followUp }: IncidentFollowUp): string => `${incident.id}.${followUp.number}`;
+
+const drillMark = ({ isDrill }: Incident): string => (isDrill ? "Drill: " : "");
+
+/** Show this only to people who may see its incident. */
+export function followUpLine(placed: IncidentFollowUp, { now, config }: Omit<IncidentActionContext, "by">): Text {
+  const { text, owner, dueAt, doneAt, ticket, filing } = placed.followUp;
+  const state = doneAt === null ? `${dueAt < now ? "overdue since" : "due"} ${dueText(dueAt, config)}` : "done";
+  const link: Text = ticket === null ? [] : [" · ", { kind: "link", url: ticket.url, text: ticket.id }];
+  const trouble = doneAt === null && filing?.trouble ? sentence(` · ${filing.trouble.says}`) : [];
+  return [
+    bold(followUpId(placed)),
+    ` ${drillMark(placed.incident)}${text} · ${owner.name} · ${state}`,
+    ...link,
+    ...trouble,
+  ];
+}
+
+/** Shows only the id for a private incident, because a direct message outlasts membership of the incident. */
+export function ownerMessage(heading: string, all: readonly IncidentFollowUp[], occasion: Omit<IncidentActionContext, "by">): Message {
+  const parts = all.slice(0, 10).flatMap((placed): Part[] => {
+    const id = followUpId(placed);
+    return [
+      {
+        kind: "text",
+        text: placed.incident.isPrivate
+          ? sentence(`${id} is private. To read it: \`/ops followups\``)
+          : followUpLine(placed, occasion),
+      },
+      ...buttonRow([
+        commandButton("Done", `followup done ${id}`),
+        commandButton("A week later", `followup postpone ${id}`),
+      ]),
+    ];
+  });
+  const more: Part[] = all.length > 10 ? [{ kind: "small", text: sentence("To see all: `/ops followups`") }] : [];
+  return message(`${heading}: ${all.map(followUpId).join(", ")}`, [
+    { kind: "text", text: [bold(heading)] },
+    ...parts,
+    ...more,
+  ]);
+}
+
+export function ticketDraft(placed: IncidentFollowUp, config: IncidentsConfig): TicketDraft {
+  const { incident, followUp } = placed;
+  const id = followUpId(placed);
+  // The time tells apart the incidents of two bots that share a project.
+  const marker = `cs${incident.id.replace("-", "")}n${followUp.number}t${incident.declaredAt.toString(36)}`;
+  if (incident.isPrivate) return { marker, title: `${drillMark(incident)}Follow-up ${id}`, lines: [id] };
+  return {
+    marker,
+    title: `${drillMark(incident)}${id}: ${followUp.text}`,
+    lines: [
+      followUp.text,
+      `Owner: ${followUp.owner.name}`,
+      `Due: ${dueText(followUp.dueAt, config)}`,
+      `From ${incident.isDrill ? "drill" : "incident"} ${incident.id}: ${incident.title}`,
+    ],
+  };
+}

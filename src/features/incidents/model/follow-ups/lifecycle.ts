@@ -1,0 +1,100 @@
+// Applies a person's action to a follow-up, whatever the state of its incident.
+
+import type { PersonRef } from "../../../../core/person.ts";
+import type { FollowUp } from "../../../../core/records/follow-up.ts";
+import type { IncidentFollowUp } from "../../../../core/records/follow-up-listing.ts";
+import type { Incident } from "../../../../core/records/incident.ts";
+import { isRefusal, type Refusal, refuse } from "../../../../core/refusal.ts";
+import type { FollowUpAct, NewFollowUp } from "../follow-ups-port.ts";
+import type { IncidentActionContext } from "../step.ts";
+import { dueText, readDue } from "./dates.ts";
+import { followUpId } from "./format.ts";
+
+export interface FollowUpStep {
+  readonly followUp: FollowUp;
+  /** A sentence for the timeline and the channel. */
+  readonly says?: string;
+  /** The heading of a direct message to the owner. */
+  readonly toOwner?: string | undefined;
+}
+
+const maxPerIncident = 100;
+/** How long a call whose answer was lost may still create its ticket. */
+export const settleMs = 15 * 60_000;
+
+export function addedFollowUp(
+  incident: Incident,
+  { text, owner, due }: NewFollowUp,
+  occasion: IncidentActionContext,
+): FollowUpStep | Refusal {
+  const { by, config } = occasion;
+  const { id, followUps = [] } = incident;
+  const hint = `See them: \`/ops followups ${id}\``;
+  if (followUps.length >= maxPerIncident)
+    return refuse("over-limit", `${id} has ${maxPerIncident} follow-ups, which is the limit.`, hint);
+  if (followUps.some((one) => one.doneAt === null && one.text === text && one.owner.userId === owner.userId))
+    return refuse("already-so", `${id} already has this among its follow-ups.`, hint);
+  const dueAt = readDue(due ?? "2w", occasion);
+  if (isRefusal(dueAt)) return dueAt;
+  const number = followUps.length + 1;
+  const filing = config.tracker === undefined ? {} : { filing: { round: 1, sent: null, trouble: null } };
+  return {
+    followUp: { number, text, owner, dueAt, doneAt: null, ticket: null, ...filing },
+    says: `${by.name} added follow-up ${id}.${number} for ${owner.name}, due ${dueText(dueAt, config)}: ${text}`,
+    toOwner: handedOver(owner, by),
+  };
+}
+
+const handedOver = (owner: PersonRef, by: PersonRef) =>
+  owner.userId === by.userId ? undefined : "You have a new follow-up";
+
+export function actOnFollowUp(placed: IncidentFollowUp, act: FollowUpAct, occasion: IncidentActionContext): FollowUpStep | Refusal {
+  const { followUp, incident } = placed;
+  const { by, now, config } = occasion;
+  const id = followUpId(placed);
+  const already = (what: string) => refuse("already-so", `${id} ${what}.`, `See it: \`/ops followups ${incident.id}\``);
+  if (followUp.doneAt !== null) return already("is already done");
+  switch (act.kind) {
+    case "done":
+      return { followUp: { ...followUp, doneAt: now }, says: `${by.name} marked follow-up ${id} as done.` };
+    case "assign":
+      if (act.owner.userId === followUp.owner.userId) return already(`already belongs to ${act.owner.name}`);
+      return {
+        followUp: { ...followUp, owner: act.owner },
+        says: `${by.name} gave follow-up ${id} to ${act.owner.name}.`,
+        toOwner: handedOver(act.owner, by),
+      };
+    case "postpone": {
+      const dueAt = readDue(act.due, occasion, Math.max(now, followUp.dueAt));
+      if (isRefusal(dueAt)) return dueAt;
+      return {
+        followUp: { ...followUp, dueAt, remindedAt: null },
+        says: `${by.name} moved follow-up ${id} to ${dueText(dueAt, config)}.`,
+      };
+    }
+    case "ticket":
+      return followUp.ticket === null
+        ? filedAgain(followUp, id, occasion)
+        : already(`already has the ticket ${followUp.ticket.id}`);
+  }
+}
+
+function filedAgain(followUp: FollowUp, id: string, { by, now, config }: IncidentActionContext): FollowUpStep | Refusal {
+  const { round = 0, sent = null } = followUp.filing ?? {};
+  if (config.tracker === undefined)
+    return refuse(
+      "bad-argument",
+      `${id} can't get a ticket: no tracker is configured.`,
+      "An admin can add incidents.tracker.",
+    );
+  if (sent !== null && now < sent.at + settleMs)
+    return refuse(
+      "busy",
+      `The ticket of ${id} was sent and may still appear.`,
+      `If it has not after 15 minutes: \`/ops followup ticket ${id}\``,
+    );
+  return {
+    followUp: { ...followUp, filing: { round: round + 1, sent: null, trouble: null } },
+    says: `${by.name} asked for a ticket for follow-up ${id}.`,
+  };
+}

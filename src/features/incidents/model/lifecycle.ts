@@ -1,0 +1,170 @@
+// Applies a person's action, such as a role change or a resolve, to an incident.
+
+import type { Icon, Text } from "../../../core/messages/message.ts";
+import { code, person } from "../../../core/messages/message.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { isOngoing, serviceText } from "../../../core/records/incident.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { refuse } from "../../../core/refusal.ts";
+import { tickedByHand, withChecklist } from "./checklist.ts";
+import { schedulesFor } from "./due.ts";
+import { inNewChannel } from "./open.ts";
+import type { IncidentAct } from "./port.ts";
+import type { NewTimelineEntry, IncidentStep, IncidentActionContext } from "./step.ts";
+import { withPeople } from "./step.ts";
+import { openWork } from "./summary.ts";
+import { leadButton, lengthText, updateButton } from "./message-parts.ts";
+
+export function actOn(incident: Incident, act: IncidentAct, occasion: IncidentActionContext): IncidentStep | Refusal {
+  if (incident.isDrill && (act.kind === "service" || (act.kind === "reopen" && !isOngoing(incident))))
+    return refuse(
+      "bad-argument",
+      `${incident.id} is a drill, so it can't ${act.kind === "service" ? "move to another service" : "be reopened"}.`,
+      "For real trouble, type `/ops incident`",
+    );
+  if (act.kind === "reopen") return reopened(incident, act.text, occasion);
+  if (!isOngoing(incident)) return refuseEndedIncident(incident);
+  const { by, now } = occasion;
+  switch (act.kind) {
+    case "role":
+      return withRole(incident, act, occasion);
+    case "severity": {
+      const text = `${by.name} ${act.severity === incident.severity ? "confirmed the severity" : `changed the severity from ${incident.severity} to`} ${act.severity}.`;
+      return news(
+        { ...incident, severity: act.severity, severityBy: { kind: "person", person: by }, changedAt: now },
+        { kind: "severity", text },
+        "warn",
+      );
+    }
+    case "service": {
+      // The severity was set for the old service, so the rules that it relaxes do not carry over.
+      const next: Incident = {
+        ...incident,
+        service: act.service,
+        readAs: by.userId,
+        severityBy: { kind: "proposed" },
+        cause: null,
+        impact: null,
+      };
+      const text = `${by.name} set the service to ${serviceText(act.service)}.`;
+      return {
+        incident: withEscalationReset(next, incident, occasion),
+        happened: [{ kind: "setting", text }],
+        says: [notice("info", [text])],
+      };
+    }
+    case "mitigate": {
+      if (incident.state === "mitigated")
+        return refuse(
+          "already-so",
+          `${incident.id} is already mitigated.`,
+          `To end it: \`/ops incident resolve ${incident.id}\``,
+        );
+      const text = withComment(`${by.name} marked it as mitigated`, act.text);
+      return news({ ...incident, state: "mitigated", mitigatedAt: now, changedAt: now }, { kind: "state", text }, "ok");
+    }
+    case "resolve":
+      return resolved(incident, act.text, occasion);
+    case "checklist":
+      return withChecklist(incident, act.name, occasion);
+    case "tick":
+      return tickedByHand(incident, act.item, by);
+    case "join": {
+      const room = { ...incident.room, invited: incident.room.invited.filter((userId) => userId !== by.userId) };
+      return { incident: withPeople({ ...incident, room }, [by.userId]) };
+    }
+  }
+}
+
+/** Restarts the escalation at its first schedule if the escalation path changed. */
+function withEscalationReset(next: Incident, before: Incident, { config, now }: IncidentActionContext): Incident {
+  const isSame = schedulesFor(next, config).join() === schedulesFor(before, config).join();
+  return isSame ? next : { ...next, escalation: { steps: 0, at: now } };
+}
+
+export function refuseEndedIncident({ id, mergedInto }: Incident): Refusal {
+  return mergedInto === null
+    ? refuse("incident-over", `${id} is resolved.`, `If the trouble is back: \`/ops incident reopen ${id}\``)
+    : refuse(
+        "incident-over",
+        `${id} was merged into ${mergedInto}.`,
+        `Go on there: \`/ops incident show ${mergedInto}\``,
+      );
+}
+
+const withComment = (sentence: string, words: string): string =>
+  words === "" ? `${sentence}.` : `${sentence}: ${words}`;
+
+/** Builds a step that stakeholders should hear about, so its notice has a button to write an update. */
+function news(incident: Incident, happening: NewTimelineEntry, icon: Icon): IncidentStep {
+  return { incident, happened: [happening], says: [notice(icon, [happening.text], [updateButton(incident)])] };
+}
+
+function withRole(
+  incident: Incident,
+  { role, to }: Extract<IncidentAct, { kind: "role" }>,
+  { by, now }: IncidentActionContext,
+): IncidentStep | Refusal {
+  const before = incident.roles[role];
+  if (before?.userId === to.userId)
+    return refuse(
+      "already-so",
+      `${to.name} already has the role ${role} in ${incident.id}.`,
+      `To hand it over: \`/ops incident role ${incident.id} ${role} @PERSON\``,
+    );
+  const isOwn = by.userId === to.userId;
+  const text = `${by.name} ${isOwn ? "took" : "gave"} the role ${role}${before === undefined || before.userId === by.userId ? "" : ` from ${before.name}`}${isOwn ? "" : ` to ${to.name}`}.`;
+  const acknowledgedAt = incident.acknowledgedAt ?? (role === "lead" ? now : null);
+  const next = withPeople({ ...incident, roles: { ...incident.roles, [role]: to }, acknowledgedAt }, [to.userId]);
+  const told = [to, ...(before === undefined ? [] : [before])].filter(({ userId }) => userId !== by.userId);
+  const said = notice("info", [...told.flatMap(({ userId }) => [person(userId), " "]), text]);
+  const handOver = before === undefined ? [] : openWork(next);
+  return {
+    incident: next,
+    happened: [{ kind: "role", text }],
+    says: [{ ...said, summary: text, parts: [...said.parts, ...handOver] }],
+  };
+}
+
+function resolved(incident: Incident, words: string, { by, now, config }: IncidentActionContext): IncidentStep {
+  const next: Incident = { ...incident, state: "resolved", endedAt: now, changedAt: now };
+  const text = withComment(`${by.name} resolved it after ${lengthText(now - incident.openedAt)}`, words);
+  const said = notice("ok", [text], [updateButton(next)]);
+  const { firing } = incident.alerts;
+  const more: Text = [
+    firing === 0
+      ? ""
+      : `Alerts that still fire: ${firing}. ${incident.isDrill ? "If they go on, they open a real incident" : "They open no new incident"}. `,
+    ...(incident.room.channelId === null
+      ? []
+      : [`This channel will be archived in ${lengthText(config.archiveAfterMs)}. `]),
+    "If the trouble is back: ",
+    code(incident.isDrill ? "/ops incident" : `/ops incident reopen ${incident.id}`),
+  ];
+  return {
+    incident: next,
+    happened: [{ kind: "state", text }],
+    says: [{ ...said, parts: [...said.parts, { kind: "small", text: more }] }],
+  };
+}
+
+/** Reopening restores neither the roles nor the severity's relaxed rules: those who held them may be asleep. */
+function reopened(incident: Incident, words: string, { by, now }: IncidentActionContext): IncidentStep | Refusal {
+  if (incident.state === "merged") return refuseEndedIncident(incident);
+  if (incident.state === "open")
+    return refuse("already-so", `${incident.id} is open.`, `See it: \`/ops incident show ${incident.id}\``);
+  const open: Incident = { ...withPeople(incident, [by.userId]), state: "open", mitigatedAt: null, changedAt: now };
+  const happening = { kind: "state", text: withComment(`${by.name} reopened it`, words) } as const;
+  if (incident.state === "mitigated") return news(open, happening, "stop");
+  const next: Incident = {
+    ...(incident.room.isArchived ? inNewChannel(open, now) : open),
+    ...{ openedAt: now, endedAt: null, roles: {}, severityBy: { kind: "proposed" }, latest: null },
+    ...{ escalation: { steps: 0, at: now }, remindedAt: null, readAs: by.userId },
+  };
+  return {
+    incident: next,
+    happened: [happening],
+    says: [notice("stop", [happening.text], [leadButton(next), updateButton(next)])],
+  };
+}

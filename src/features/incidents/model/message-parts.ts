@@ -1,0 +1,58 @@
+// Shared buttons, notices and text formats for incident messages.
+
+import type { Button, Icon, Message, Span } from "../../../core/messages/message.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import { momentText } from "../../../core/time/zone.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
+import { durationText } from "../../../core/verbs/params.ts";
+
+export const commandButton = (label: string, command: string): Button => ({
+  action: "run-command",
+  label,
+  value: command,
+});
+
+export const leadButton = ({ id }: Incident): Button => ({
+  ...commandButton("I lead", `incident role ${id} lead`),
+  style: "primary",
+});
+export const updateButton = ({ id }: Incident): Button => commandButton("Write an update", `incident update ${id}`);
+export const joinButton = ({ id }: Incident): Button => commandButton("Join", `incident join ${id}`);
+
+export const refusalNotice = (first: string, { message: says, hint }: Refusal): Message =>
+  notice("warn", sentence(`${first} ${says} ${hint}`.trim()));
+
+export function incidentChannelSpan({ id, room }: Incident): Span {
+  return room.channelId === null ? id : { kind: "channel", channelId: room.channelId };
+}
+
+export function headline({ isDrill, severity, title, state }: Incident): string {
+  return `${isDrill ? "Drill: " : ""}${severity} ${title}${state === "open" ? "" : ` (${state})`}`;
+}
+
+export function incidentIcon({ state, severity }: Incident): Icon {
+  if (state !== "open") return state === "mitigated" ? "wait" : "ok";
+  return ({ P0: "high", P1: "high", P2: "medium", P3: "low" } as const)[severity];
+}
+
+export function topicOf(incident: Incident): string {
+  return `${headline(incident)} · Lead: ${leadName(incident)}`;
+}
+
+/** Formats a duration. Seconds are shown only in the first minute. */
+export const lengthText = (ms: number): string => durationText(ms < 60_000 ? ms : Math.floor(ms / 60_000) * 60_000);
+
+export function entryText({ kind, by, text, editedAt, isDeleted }: TimelineEntry): string {
+  const name = by?.name ?? "An app";
+  if (isDeleted === true) return `${name}: (deleted message)`;
+  if (kind === "update") return `${name} sent an update: ${text}`;
+  return kind === "note" ? `${name}: ${text}${editedAt === undefined ? "" : " (edited)"}` : text;
+}
+
+/** `2026-12-24 14:02 Europe/Berlin` */
+export const zonedText = (ms: number, zone: string): string => `${momentText(ms, zone)} ${zone}`;
+
+export const leadName = (incident: Incident): string =>
+  incident.roles.lead?.name ?? (incident.endedAt === null ? "nobody yet" : "nobody");

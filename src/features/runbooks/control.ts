@@ -1,0 +1,118 @@
+// Lets people confirm, take over or stop a runbook run, and end a schedule.
+
+import { mayStop } from "../../approvals/quorum/counting-votes.ts";
+import { stepTitle } from "../../changes/runbook.ts";
+import type { RequestId } from "../../core/ids.ts";
+import type { Person } from "../../core/person.ts";
+import { isHuman, refOf } from "../../core/person.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { Run, Schedule } from "../../core/records/run.ts";
+import { isActive, needsTakeover } from "../../core/records/run.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { noSuchRun, noSuchSchedule } from "./model/args.ts";
+import { recordOfRun, storeRun, wakeJob } from "./store-run.ts";
+import { endSchedule } from "./store-schedule.ts";
+
+interface ControlInput {
+  readonly id: string;
+  readonly by: Person;
+}
+
+export async function confirmRun(
+  deps: Deps,
+  tx: Tx,
+  { step, ...steering }: ControlInput & { readonly step: number | null },
+): Promise<Run | Refusal> {
+  const waiting = await tx.runs.get(steering.id);
+  if (waiting !== null && needsTakeover(waiting) && (step === null || step === waiting.turn.position + 1))
+    return takeOver(deps, tx, waiting, steering.by);
+  const run = await activeRun(tx, steering);
+  if (isRefusal(run)) return run;
+  const { turn } = run;
+  const isAsked = turn.confirmedBy === null && deps.clock.now() < (turn.deadline?.at ?? 0);
+  if (!isAsked || (step !== null && step !== turn.position + 1))
+    return refuse(
+      "already-so",
+      `Run ${run.id} waits for no confirmation${step === null ? "" : ` of step ${step}`}.`,
+      details(run),
+    );
+  await recordOfRun(deps, tx, run, {
+    code: "run.confirmed",
+    actor: steering.by,
+    details: { step: stepTitle(turn), says: turn.says },
+  });
+  return woken(deps, tx, { ...run, turn: { ...turn, confirmedBy: steering.by.name } });
+}
+
+/** Anybody may: the policy decides each further step for them, and approvers vote on it. */
+async function takeOver(deps: Deps, tx: Tx, run: Run, by: Person): Promise<Run> {
+  const now = deps.clock.now();
+  const says = `${by.name} takes over the cleanup from ${run.requester.name}.`;
+  await recordOfRun(deps, tx, run, { code: "run.confirmed", actor: by, details: { step: stepTitle(run.turn), says } });
+  return woken(deps, tx, {
+    ...run,
+    takeover: { until: run.takeover?.until ?? now, by: refOf(by) },
+    turn: { ...run.turn, says, since: now, tries: 0, deadline: undefined, needsTakeover: undefined },
+  });
+}
+
+export async function stopRun(deps: Deps, tx: Tx, steering: ControlInput): Promise<Run | Refusal> {
+  const run = await activeRun(tx, steering);
+  if (isRefusal(run)) return run;
+  if (needsTakeover(run)) {
+    await recordOfRun(deps, tx, run, { code: "run.stopped", actor: steering.by });
+    return woken(deps, tx, { ...run, takeover: { until: deps.clock.now(), by: run.takeover?.by ?? null } });
+  }
+  if (run.trouble !== null || run.turn.role !== "step")
+    return refuse("already-so", `Run ${run.id} is already cleaning up.`, details(run));
+  await recordOfRun(deps, tx, run, { code: "run.stopped", actor: steering.by });
+  return woken(deps, tx, {
+    ...run,
+    trouble: { end: "stopped", says: `${steering.by.name} stopped it.`, undoes: true },
+  });
+}
+
+export async function takeBackSchedule(
+  deps: Deps,
+  tx: Tx,
+  { id, by }: ControlInput & { readonly id: RequestId },
+): Promise<Schedule | Refusal> {
+  const schedule = await tx.schedules.get(id);
+  if (schedule === null || schedule.nextAt === null) return noSuchSchedule(id);
+  const refusal = await checkRequesterOrApprover(tx, { ...schedule, request: id }, by);
+  if (refusal === null) await endSchedule(deps, tx, schedule, { says: `${by.name} ended it.`, by });
+  return refusal ?? schedule;
+}
+
+async function activeRun(tx: Tx, { id, by }: ControlInput): Promise<Run | Refusal> {
+  const run = await tx.runs.get(id);
+  if (run === null) return noSuchRun(id);
+  if (!isActive(run)) return refuse("request-over", `Run ${id} has already ended.`, details(run));
+  return (await checkRequesterOrApprover(tx, run, by)) ?? run;
+}
+
+/** As for a waiting request, this allows the requester and anybody who could have denied it. */
+export async function checkRequesterOrApprover(
+  tx: Tx,
+  { id, request, requester }: Pick<Run, "id" | "request" | "requester">,
+  by: Person,
+): Promise<Refusal | null> {
+  if (isHuman(by, requester.human)) return null;
+  const requirement = (await tx.requests.get(request))?.requirement ?? null;
+  if (requirement !== null && mayStop(requirement, by.groups)) return null;
+  return refuse(
+    "not-yours",
+    `Only ${requester.name} (who requested it) or its approvers can do that to ${id}.`,
+    "To stop all changes: `/ops halt because REASON`",
+  );
+}
+
+async function woken(deps: Deps, tx: Tx, run: Run): Promise<Run> {
+  await storeRun(deps, tx, run);
+  await tx.jobs.put(wakeJob(run, String(run.revision), deps.clock.now()));
+  return run;
+}
+
+const details = ({ id }: Run): string => `See how it stands: \`/ops runs ${id}\``;

@@ -1,0 +1,249 @@
+// Dry-runs each step of a runbook before approval, to show what it would do today.
+
+import { riskFactsOf } from "../../approvals/risks/risks.ts";
+import { impliedByPlan } from "../../changes/implied-verbs.ts";
+import { stepTitle } from "../../changes/runbook.ts";
+import { mapAt } from "../../core/json/json.ts";
+import type { Call } from "../../core/kube/kube.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { StepQuestion } from "../../core/policy/policy.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import type { Invocation, Plan } from "../../core/records/plan.ts";
+import { objectChanges, withObjects } from "../../core/records/plan.ts";
+import type { ApprovedStep, Command, Step } from "../../core/records/planned-runbook.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
+import { fill, builtInRunValues } from "../../core/runbooks/fill.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { asAccount } from "../../dispatch/decide/requester.ts";
+import { verbOf } from "../../dispatch/hooks.ts";
+import { aboutPlan, alsoAsked, questionOfRead, whereOf, withoutDocuments } from "../../dispatch/plan/question.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+import { checkGateOpen } from "./gate.ts";
+import { readMetric } from "./metric.ts";
+import { createStep } from "./model/step-verbs.ts";
+import type { Planner, StepInvoked } from "./plan-step.ts";
+import { invokeStep, planStep, reachOf, targetObjects, withExactTargets } from "./plan-step.ts";
+import { ofStep } from "./steps-of.ts";
+import { withUnknownSize } from "./unknown-size.ts";
+
+interface DryRunContext {
+  readonly planner: Planner;
+  /** As the account. */
+  readonly asking: CommandContext;
+  readonly requester: Person;
+  /** Of the steps before, in their order. */
+  readonly earlier: Seen[];
+  /** What these change, by full name, with the risks that they found there. */
+  readonly touched: Map<string, readonly RiskFact[]>;
+}
+
+interface Seen {
+  readonly step: ApprovedStep;
+  readonly risks: readonly RiskFact[];
+  /** null where it changes nothing, or can't be planned before its turn. */
+  readonly plan: Outline | null;
+}
+
+type Outline = Pick<
+  Plan,
+  "title" | "changes" | "risks" | "undo" | "decidedAs" | "alsoDecidedAs" | "typedObjects" | "sensitive" | "highlights"
+>;
+
+export async function dryRunSteps(
+  planner: Planner,
+  { steps, account }: { readonly steps: readonly Step[]; readonly account: string },
+  asking: CommandContext,
+): Promise<{ readonly steps: readonly ApprovedStep[]; readonly risks: readonly RiskFact[] } | Refusal> {
+  const person = asAccount(planner.deps, asking.person, account);
+  if (isRefusal(person)) return person;
+  const context: DryRunContext = {
+    planner,
+    requester: asking.person,
+    asking: contextAhead({ ...asking, person }),
+    earlier: [],
+    touched: new Map(),
+  };
+  const { earlier, touched } = context;
+  for (const step of steps) {
+    const seen = await dryRunStep(context, step);
+    if (isRefusal(seen)) return ofStep(step, seen);
+    earlier.push(seen);
+    for (const { object } of objectChanges(seen.plan?.changes ?? [])) touched.set(fullName(object), seen.risks);
+  }
+  return { steps: earlier.map(({ step }) => step), risks: earlier.flatMap(({ risks }) => risks) };
+}
+
+/** Drops the approved changes: people approve the runbook, not a step's plan. */
+export function contextAhead({ approved: _, ...asking }: CommandContext): CommandContext {
+  return { ...asking, isAhead: true };
+}
+
+async function dryRunStep(context: DryRunContext, step: Step): Promise<Seen | Refusal> {
+  const { work } = step;
+  const { deps } = context.planner;
+  // A gate may be closed today. One that no waiting opens, such as a misspelt one, is refused before people approve.
+  const closed = step.gate === undefined ? null : await checkGateOpen(deps, context.asking.person, step.gate);
+  if (closed !== null && closed.code !== "gate-closed") return closed;
+  if (work.kind === "command") return dryRunCommand(context, step, work.command);
+  if (work.kind === "undo-of") return dryRunUndo(context, step, context.earlier[work.position]);
+  if (work.kind !== "metric") return unchanging(step, "", null);
+  const read = await readMetric(deps, work, context.asking.person);
+  return isRefusal(read) ? read : unchanging(step, read.says, null);
+}
+
+function unchanging(step: Step, today: string, asks: StepQuestion | null): Seen {
+  return { step: { ...step, risks: [], reach: [], today, asks }, risks: [], plan: null };
+}
+
+async function dryRunCommand(context: DryRunContext, declared: Step, command: Command): Promise<Seen | Refusal> {
+  const { planner, asking } = context;
+  const filled = fill(command, builtInRunValues(asking.requestId ?? "run", asking.requestedAt));
+  // Nothing is approved yet, so the account may only resolve targets that the requester sees too.
+  const seen = await invokeStep(planner, filled, { ...asking, person: context.requester });
+  const found = isRefusal(seen) ? seen : await invokeStep(planner, withExactTargets(filled, seen.invoked), asking);
+  if (isRefusal(found)) return found;
+  const { invoked } = found;
+  const step: Step = { ...declared, work: { kind: "command", command: withExactTargets(command, invoked) } };
+  if (invoked.action.kind === "read") return dryRunRead(context, step, found);
+  const planned = await planStep(planner.deps, found, { asking, digestKey: "rehearsal" });
+  const plan = isRefusal(planned)
+    ? ((await inNewNamespace(context, found)) ?? planned)
+    : withUnknownSize(planned, context.touched);
+  const reach = await reachOf(found, isRefusal(plan) ? [] : plan.changes);
+  if (isRefusal(reach)) return reach;
+  const asked = { verb: invoked.action.name, args: withoutDocuments(invoked) };
+  if (!isRefusal(plan)) {
+    const today = [plan.title, ...(plan.highlights ?? [])].join(". ");
+    return { ...changing(context, { ...step, reach, today }, plan, plan.decidedAs ?? asked), plan };
+  }
+  const later = await asTheyAre(context, found, plan);
+  if (isRefusal(later)) return later;
+  return changing(context, { ...step, reach, today: `nothing. ${plan.message}` }, later, asked);
+}
+
+async function dryRunRead(
+  { asking }: DryRunContext,
+  step: Step,
+  { invoked, ports }: StepInvoked,
+): Promise<Seen | Refusal> {
+  const looked = (await invoked.action.looksAt?.(ports, invoked.args)) ?? null;
+  if (isRefusal(looked)) return looked;
+  const asked = { person: asking.person, now: asking.requestedAt, dryRun: false };
+  const { verb, verbKind, args, places } = questionOfRead(ports.clusters, invoked, asked, looked);
+  return unchanging(step, "", { step: stepTitle(step), verb, verbKind, args, places, risks: [] });
+}
+
+/** No server dry-runs an object for a namespace that an earlier step creates: the template stands for the result. */
+async function inNewNamespace(
+  { touched, asking }: DryRunContext,
+  { invoked, ports }: StepInvoked,
+): Promise<Outline | null> {
+  const { action, args } = invoked;
+  if (action.name !== createStep.name) return null;
+  const facts = await action.observe?.(ports, args, asking);
+  const made = isRefusal(facts) ? undefined : action.decide?.(facts, args, asking);
+  if (made === undefined || isRefusal(made)) return null;
+  const changes = objectChanges(made.changes).map((change) => ({ ...change, after: mapAt(change.call.body) }));
+  const isNew = changes.every(({ object }) => touched.has(`${object.cluster}:namespace/${object.namespace}`));
+  return isNew ? { ...made, changes, risks: riskFactsOf(changes), sensitive: false } : null;
+}
+
+/** Refusals that an earlier step can fix. */
+const fixableCodes: ReadonlySet<RefusalCode> = new Set(["no-history", "no-such-revision", "paused"]);
+
+/** `resume` after `pause` has no plan today: the policy is asked about its targets as they are. */
+async function asTheyAre(
+  { touched }: DryRunContext,
+  { invoked, ports }: StepInvoked,
+  why: Refusal,
+): Promise<Changing | Refusal> {
+  const [object] = targetObjects(invoked);
+  if (object === undefined) return why;
+  const risks = touched.get(fullName(object));
+  if (why.code !== "already-so" && (risks === undefined || !fixableCodes.has(why.code))) return why;
+  const live = await readLive(ports.clusters, object);
+  if (isRefusal(live)) return live;
+  const call: Call = {
+    method: "PATCH",
+    path: "",
+    query: {},
+    contentType: "application/json",
+    body: null,
+    guard: "body-metadata",
+  };
+  const changes = [
+    { kind: "object", object, operation: "update", call, before: live.object, after: live.object } as const,
+  ];
+  return { changes, risks: [...(risks ?? []), ...riskFactsOf(changes)] };
+}
+
+async function dryRunUndo(context: DryRunContext, step: Step, done: Seen | undefined): Promise<Seen | Refusal> {
+  const plan = done?.plan ?? null;
+  // Nothing to take back today; on another day it reaches as far as the step does.
+  if (done?.step.asks?.verbKind === "change" && plan === null) {
+    const { reach, risks, asks } = done.step;
+    return { ...done, step: { ...step, reach, risks, asks, today: "" } };
+  }
+  if (done === undefined || plan === null || plan.undo.kind === "none" || plan.sensitive)
+    return refuse(
+      "bad-argument",
+      `The bot knows no way to take “${done?.step.says}” back.`,
+      "A runbook can name a command for it under “undo”.",
+    );
+  const changes = withObjects(plan.changes, ({ pods: _, shown: __, ...change }) => ({
+    ...{ ...change, before: change.after, after: change.before },
+    operation: change.operation === "create" ? "delete" : "update",
+  }));
+  const { says, invocation } = plan.undo;
+  const risks = [...plan.risks, ...riskFactsOf(changes), ...(await risksToday(context, invocation))];
+  return changing(context, { ...step, reach: done.step.reach, today: says }, { changes, risks }, invocation);
+}
+
+/** What only the undo's own verb knows, such as an autoscaler that takes over again. Most undos have no plan today. */
+async function risksToday({ planner, asking }: DryRunContext, undo: Invocation): Promise<readonly RiskFact[]> {
+  const found = await invokeStep(
+    planner,
+    { verb: undo.verb, typed: undo.args, cluster: null, namespace: null },
+    asking,
+  );
+  const plan = isRefusal(found) ? found : await planStep(planner.deps, found, { asking, digestKey: "rehearsal" });
+  return isRefusal(plan) ? [] : plan.risks;
+}
+
+type Changing = Pick<Plan, "changes" | "risks" | "alsoDecidedAs" | "typedObjects">;
+
+/** The policy is asked about the risks that the runbook permits as if the step had them. */
+function changing(
+  { planner }: DryRunContext,
+  step: Omit<ApprovedStep, "asks">,
+  plan: Changing,
+  { verb, args }: Invocation,
+): Seen {
+  const permitted = step.risks.map((kind): RiskFact => {
+    const says = `The runbook permits the risk ${kind} in step “${stepTitle(step)}”.`;
+    return { kind, level: "high", says, object: "", catalogued: true };
+  });
+  const risks = [...plan.risks, ...permitted];
+  const where = whereOf(planner.deps);
+  const about = aboutPlan({ changes: plan.changes, risks }, where);
+  const action = verbOf(planner.deps, verb) ?? { name: verb, kind: "change", params: {}, intent: "other" };
+  const implied = impliedByPlan(plan, { verb, args, intent: action.intent }, where.environmentOf);
+  const asks: StepQuestion = {
+    step: stepTitle(step),
+    verb,
+    verbKind: "change",
+    args,
+    ...about,
+    ...(implied.length === 0 ? {} : { implied }),
+  };
+  const others = alsoAsked({ action, invocation: { verb, args } }, plan, about);
+  const alsoAsks = others.map((one) => ({ ...one, step: asks.step, typed: verb }));
+  return {
+    step: { ...step, risks: about.risks.toSorted(), asks, ...(alsoAsks.length === 0 ? {} : { alsoAsks }) },
+    risks,
+    plan: null,
+  };
+}

@@ -1,0 +1,156 @@
+// Dry-runs a whole runbook or scheduled command, and builds the change that people approve.
+
+import { fullName } from "../../core/kube/kube.ts";
+import { enginesIn } from "../../core/ports/systems.ts";
+import type { Command, RunbookChange, Repeat, Step } from "../../core/records/planned-runbook.ts";
+import { runRunbookVerb } from "../../core/records/run.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import { fill } from "../../core/runbooks/fill.ts";
+import type { Runbook } from "../../core/runbooks/runbook.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
+import { commandText } from "../../dispatch/parse/command-text.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import { channelDefaults } from "../../dispatch/parse/default-scope.ts";
+import { spelledOut } from "../../dispatch/parse/respell.ts";
+import { stepCommand } from "../../dispatch/parse/step-command.ts";
+import { chosenRunbook, checkNoScopeFlags } from "./model/args.ts";
+import type { RunbookDryRun, TypedStep } from "./model/port.ts";
+import type { Planner } from "./plan-step.ts";
+import { invokeStep, planStep, withExactTargets } from "./plan-step.ts";
+import { contextAhead, dryRunSteps } from "./dry-run-steps.ts";
+import { stepsOf } from "./steps-of.ts";
+
+export async function dryRunRunbook(
+  planner: Planner,
+  { runbook, values }: Pick<RunbookChange, "values"> & { readonly runbook: Runbook },
+  asking: CommandContext,
+): Promise<RunbookDryRun | Refusal> {
+  const { name, version, digest, account, objectives } = runbook;
+  const steps = stepsOf({ runbook, values, verbs: planner.deps.verbs });
+  const seen = isRefusal(steps) ? steps : await dryRunSteps(planner, { steps, account }, asking);
+  if (isRefusal(seen)) return seen;
+  const named = { title: fill(runbook.title, values), runbook: { name, version, digest } };
+  return {
+    change: { kind: "procedure", ...named, values, account, objectives, steps: seen.steps, repeat: null },
+    risks: seen.risks,
+  };
+}
+
+export async function dryRunSchedule(planner: Planner, repeat: Repeat, asking: CommandContext): Promise<RunbookDryRun | Refusal> {
+  const { deps } = planner;
+  // Of other workloads than a query engine's, `resize` means `scale`: older policies may know only that verb.
+  const workers = enginesIn(deps.systems).map(({ engine }) => engine.workers.name);
+  const command = spelledOut(deps, repeat.command) ?? repeat.command;
+  const text = command.replace(/^(resize|scale) (\S+) to (?:(\d+)|zero)\b/i, (_, verb, it, to = 0) =>
+    verb.toLowerCase() === "resize" && workers.includes(it.split(/[:/]/).at(-1))
+      ? `resize ${it} to ${to}`
+      : `scale ${it} ${to}`,
+  );
+  const parsed = parse(text, deps.verbs);
+  if (isRefusal(parsed) || parsed.action.name !== runRunbookVerb || parsed.dryRun)
+    return dryRunScheduledCommand(planner, { ...repeat, command: text }, asking);
+  if (repeat.timing.backAtMinute !== null)
+    return refuse(
+      "bad-argument",
+      "A schedule can't take a whole runbook back.",
+      "Leave out “until”, and schedule a second runbook for the way back.",
+    );
+  const chosen = checkNoScopeFlags(parsed) ?? chosenRunbook(deps.inForce().runbooks, parsed.typed);
+  const seen = isRefusal(chosen) ? chosen : await dryRunRunbook(planner, chosen, asking);
+  return isRefusal(seen) ? seen : { ...seen, change: { ...seen.change, repeat } };
+}
+
+/** It has no runbook's name, so no rule that eases reviewed runbooks holds for it. */
+export async function dryRunCommands(
+  planner: Planner,
+  { title, steps: typed }: { readonly title: string; readonly steps: readonly TypedStep[] },
+  asking: CommandContext,
+): Promise<RunbookDryRun | Refusal> {
+  const account = planner.deps.inForce().schedules?.account;
+  if (account === undefined)
+    return refuse(
+      "not-a-member",
+      `“${title}” has no account to run as.`,
+      "The bot's admin must name one under schedules.account.",
+    );
+  const steps: Step[] = [];
+  for (const { command, cluster, ...step } of typed) {
+    const own = await asThePerson(planner, `${command} --cluster ${cluster}`, asking);
+    if (isRefusal(own)) return own;
+    steps.push({
+      ...step,
+      onFailure: "stop",
+      risks: [],
+      work: { kind: "command", command: own.command },
+      says: command,
+    });
+  }
+  const seen = await dryRunSteps(planner, { steps, account }, asking);
+  if (isRefusal(seen)) return seen;
+  const plain = { runbook: null, values: {}, objectives: {}, repeat: null };
+  return { change: { kind: "procedure", title, account, steps: seen.steps, ...plain }, risks: seen.risks };
+}
+
+/** As long as the verbs themselves follow a Job. */
+const timeoutMs = 6 * 3_600_000;
+
+async function dryRunScheduledCommand(planner: Planner, repeat: Repeat, asking: CommandContext): Promise<RunbookDryRun | Refusal> {
+  const account = planner.deps.inForce().schedules?.account;
+  if (account === undefined)
+    return refuse(
+      "not-a-member",
+      "Schedules have no account to run as.",
+      "The bot's admin must name one under schedules.account.",
+    );
+  const own = await asThePerson(planner, repeat.command, asking);
+  if (isRefusal(own)) return own;
+  const { command, text } = own;
+  const usual = { role: "step", timeoutMs, onFailure: "stop", risks: [] } as const;
+  const back: readonly Step[] = [
+    { ...usual, name: "wait", work: { kind: "until-back" }, says: "wait until it is time to go back" },
+    { ...usual, role: "finally", name: "back", work: { kind: "undo-of", position: 0 }, says: "put back what it found" },
+  ];
+  const first: Step = { ...usual, name: command.verb, work: { kind: "command", command }, says: text };
+  const steps = [first, ...(repeat.timing.backAtMinute === null ? [] : back)];
+  const seen = await dryRunSteps(planner, { steps, account }, asking);
+  if (isRefusal(seen)) return seen;
+  const plain = { kind: "procedure", runbook: null, values: {}, objectives: {} } as const;
+  return {
+    change: { ...plain, title: text, account, steps: seen.steps, repeat: { ...repeat, command: text } },
+    risks: seen.risks,
+  };
+}
+
+/** Tries the command as the person, so that nobody schedules what the cluster refuses them. */
+async function asThePerson(
+  planner: Planner,
+  text: string,
+  asking: CommandContext,
+): Promise<{ command: Command; text: string } | Refusal> {
+  const { deps } = planner;
+  const parsed = stepCommand(text, deps.verbs, "schedules");
+  if (isRefusal(parsed)) return parsed;
+  const { action, typed } = parsed;
+  const channel = checkEverAllowed(deps, action, asking.person) ?? (await deps.people.channel(asking.channelId));
+  if (isRefusal(channel)) return channel;
+  const here = channelDefaults(deps, asking.channelId, channel.name);
+  const said = {
+    verb: action.name,
+    typed,
+    cluster: parsed.cluster ?? here.cluster,
+    namespace: parsed.namespace ?? here.namespace,
+  };
+  const found = await invokeStep(planner, said, asking);
+  if (isRefusal(found)) return found;
+  const tried = await (action.kind === "read"
+    ? action.observe?.(found.ports, found.invoked.args, asking)
+    : planStep(deps, found, { asking: contextAhead(asking), digestKey: "rehearsal" }));
+  if (isRefusal(tried)) return tried;
+  const command = withExactTargets(said, found.invoked);
+  const named = Object.entries(found.invoked.targets).flatMap(([key, one]) =>
+    one.kind === "object" ? [[key, fullName(one.object)]] : [],
+  );
+  return { command, text: commandText(action, { ...command.typed, ...Object.fromEntries(named) }) };
+}

@@ -1,0 +1,72 @@
+// Runs the runbook steps that change nothing: waits, metrics, confirmations, gates and reads.
+
+import type { Command } from "../../core/records/planned-runbook.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { fill } from "../../core/runbooks/fill.ts";
+import type { Pause } from "../../core/runbooks/runbook.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
+import { readAs } from "../../dispatch/handle-read.ts";
+import { deadlineOf } from "./state-machine.ts";
+import { checkGateOpen } from "./gate.ts";
+import { readMetric } from "./metric.ts";
+import { invokeStep } from "./plan-step.ts";
+import type { StepContext, StepMove } from "./step-context.ts";
+import { afterRefusal, personOfStep, stepDone, stepFailed, valuesAt } from "./step-context.ts";
+
+export function runWaitStep({ now, run }: StepContext, until: number): StepMove {
+  return now >= until ? stepDone(`It waited ${durationText(now - run.turn.since)}.`) : { kind: "wait", until };
+}
+
+export function runConfirmStep({ run: { turn }, step, now }: StepContext, question: string): StepMove {
+  if (typeof turn.confirmedBy === "string") return stepDone(`${turn.confirmedBy} confirmed.`);
+  const deadline = deadlineOf(step, turn.since + step.timeoutMs);
+  if (now >= deadline.at) return stepFailed(`Nobody confirmed within ${durationText(step.timeoutMs)}.`);
+  return { kind: "wait", until: deadline.at, turn: { says: question, confirmedBy: null, deadline } };
+}
+
+const pollIntervalMs = 10_000;
+/** After a longer gap between readings, the metric's hold time starts again. */
+const maxGapMs = 60_000;
+
+export async function runMetricStep(at: StepContext, metric: Extract<Pause, { kind: "metric" }>): Promise<StepMove> {
+  const { handling, run, step, now } = at;
+  const person = await personOfStep(at);
+  const read = isRefusal(person) ? person : await readMetric(handling.deps, fill(metric, valuesAt(at)), person);
+  if (isRefusal(read)) return afterRefusal(at, read);
+  const { holds } = run.turn;
+  const since = holds !== undefined && now - holds.seenAt <= maxGapMs ? holds.since : now;
+  if (read.holds && now - since >= metric.forMs) return stepDone(read.says);
+  const deadline = deadlineOf(step, run.turn.since + metric.forMs + step.timeoutMs);
+  if (now >= deadline.at) return stepFailed(`The metric did not hold in time. ${read.says}`);
+  const until = Math.min(now + pollIntervalMs, deadline.at, read.holds ? since + metric.forMs : Infinity);
+  return {
+    kind: "wait",
+    until,
+    turn: { says: read.says, deadline, holds: read.holds ? { since, seenAt: now } : undefined },
+  };
+}
+
+/** null: the gate is open, and the step's own work begins. */
+export async function checkStepGate(at: StepContext, dataset: string): Promise<StepMove | null> {
+  const person = await personOfStep(at);
+  const closed = isRefusal(person) ? person : await checkGateOpen(at.handling.deps, person, dataset);
+  if (closed !== null) return afterRefusal(at, closed);
+  return at.step.work.kind === "wait" ? stepDone(`The gate of ${dataset} is open.`) : null;
+}
+
+export async function runReadStep(at: StepContext, command: Command): Promise<StepMove> {
+  const { handling, run, now } = at;
+  const person = await personOfStep(at);
+  if (isRefusal(person)) return afterRefusal(at, person);
+  const stepOf = at.procedure.repeat === null ? "runbook" : "schedule";
+  const channelId = (await privateIncidentOf(handling.deps.store, at.approved))?.room.channelId ?? run.channelId;
+  const asking = { person, requestedAt: now, channelId, stepOf, isShared: true } as const;
+  // A channel may have been shared with another company since.
+  const channel = await handling.deps.people.channel(channelId);
+  const found = isRefusal(channel) ? channel : await invokeStep(handling, command, asking);
+  const answer = isRefusal(found) ? found : await readAs(handling, { ...found, person, asking });
+  if (isRefusal(answer)) return afterRefusal(at, answer);
+  // Results are for whoever may list runs; the answer is for this channel.
+  return { kind: "end", result: { outcome: "done", says: "Its answer is in the thread." }, answer };
+}

@@ -1,0 +1,213 @@
+// Creates the request for a runbook step that changes something.
+// It is already approved, unless it goes beyond what people approved.
+
+import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
+import { isEnough } from "../../approvals/policy/steps.ts";
+import { meetingEach } from "../../approvals/policy/strictest.ts";
+import { stepTitle } from "../../changes/runbook.ts";
+import { newRequestId } from "../../core/ids.ts";
+import { numberAt } from "../../core/json/json.ts";
+import { fullName, labelsOf } from "../../core/kube/kube.ts";
+import type { Question, Requirement } from "../../core/policy/policy.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import { objectChanges } from "../../core/records/plan.ts";
+import type { Command } from "../../core/records/planned-runbook.ts";
+import { runLabel } from "../../core/records/planned-runbook.ts";
+import type { ParentRun } from "../../core/records/request.ts";
+import type { StepChanges } from "../../core/records/run.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Pause } from "../../core/runbooks/runbook.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { decideNow } from "../../dispatch/decide/decide-now.ts";
+import { denied } from "../../dispatch/decide/denied.ts";
+import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
+import { questionAbout } from "../../dispatch/plan/question.ts";
+import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
+import { reasonOutside } from "../../dispatch/privacy/messages.ts";
+import type { NewRequest } from "../../dispatch/request/create.ts";
+import { createRequest } from "../../dispatch/request/create.ts";
+import { haltKindOf, haltFor } from "../../dispatch/request/on-hold.ts";
+import { deadlineOf } from "./state-machine.ts";
+import { approvalStep } from "./model/step-verbs.ts";
+import type { StepInvoked } from "./plan-step.ts";
+import { invokeStep, planStep, reachOf } from "./plan-step.ts";
+import { storeRun } from "./store-run.ts";
+import type { StepContext, StepMove } from "./step-context.ts";
+import { afterRefusal, personOfStep, requesterAt, stepDone, stepFailed } from "./step-context.ts";
+
+interface Planned extends StepInvoked {
+  readonly plan: Plan;
+  readonly asking: CommandContext;
+  readonly digestKey: string;
+  readonly question: Question;
+  readonly incident: string | undefined;
+}
+
+/** What was to be taken away has gone by itself. */
+const gone: ReadonlySet<string> = new Set([
+  "delete: no-such-target",
+  "unsilence: no-such-target",
+  "unfreeze: no-such-freeze",
+]);
+
+/** `undone`: what the step that this one takes back has changed. */
+export async function runChangeStep(at: StepContext, command: Command, undone?: StepChanges): Promise<StepMove> {
+  const { handling, run, step, now } = at;
+  const { deps } = handling;
+  if (step.role === "step" && now >= Math.min(run.turn.since + step.timeoutMs, run.backAt ?? Infinity))
+    return stepFailed(`It could not start in time. ${run.turn.says === step.says ? "" : run.turn.says}`.trim());
+  const halted = await haltFor(deps.store, requesterAt(at));
+  const planned = halted === null ? await plannedNow(at, command) : haltedRefusal(haltKindOf(halted));
+  if (isRefusal(planned)) {
+    const isGone = undone !== undefined && gone.has(`${command.verb}: ${planned.code}`);
+    return planned.code === "already-so" || isGone ? stepDone(planned.message) : afterRefusal(at, planned);
+  }
+  const decision = await decideNow(deps, planned.question);
+  if (isRefusal(decision)) return afterRefusal(at, decision);
+  if (decision.kind === "deny") return afterRefusal(at, denied(decision, { verb: planned.question.verb }));
+  const beyond = await beyondApproval(at, planned, undone);
+  if (isRefusal(beyond)) return afterRefusal(at, beyond);
+  const met = at.approved.requirement;
+  const asked = decision.kind === "approvals" ? decision.requirement : null;
+  const why =
+    beyond ??
+    whyTakenOver(at, met ?? asked) ??
+    (isEnough(met, decision) ? null : "The policy now asks for more approvals.");
+  if (why === null) return open(at, planned, { ...decision, kind: "allow" }, null);
+  const requirement = met !== null && asked !== null ? meetingEach(met, asked) : (met ?? asked);
+  if (requirement === null) return stepFailed(`${why} Request the run again to accept that.`);
+  return open(at, planned, { ...decision, kind: "approvals", requirement }, why);
+}
+
+/** Whoever takes over may be the one who approved the run, so those votes don't cover their steps. */
+function whyTakenOver({ run }: StepContext, requirement: Requirement | null): string | null {
+  const by = run.takeover?.by ?? null;
+  return by === null || requirement === null ? null : `${by.name} took it over from ${run.requester.name}.`;
+}
+
+export async function runUndoStep(at: StepContext, position: number): Promise<StepMove> {
+  const [result] = await at.handling.deps.store.runs.results(at.run.id, position);
+  if (result?.changed === undefined || !at.run.standing.includes(position))
+    return stepDone("There is nothing to take back.");
+  const { undo } = result.changed;
+  if (undo === null) return stepFailed(`The bot knows no way to take “${result.name}” back.`);
+  return runChangeStep(at, { verb: undo.verb, typed: undo.args, cluster: null, namespace: null }, result.changed);
+}
+
+export async function runApprovalStep(at: StepContext, { count, from }: Extract<Pause, { kind: "approval" }>): Promise<StepMove> {
+  const { handling, run, step, approved } = at;
+  const typed = { title: `Go on with “${run.title}” at step “${stepTitle(step)}”` };
+  const planned = await plannedNow(at, { verb: approvalStep.name, typed, cluster: null, namespace: null });
+  if (isRefusal(planned)) return afterRefusal(at, planned);
+  const { defaults, digest: policy } = handling.deps.policy();
+  const requirement: Requirement = {
+    ...{
+      ...defaults,
+      vetoGroups: [],
+      tell: [],
+      reasonToAsk: { kind: "optional" },
+      reasonToApprove: { kind: "optional" },
+    },
+    // Votes are cast as they were for the run itself.
+    ...(approved.requirement ?? (handling.deps.config.identity === null ? {} : { assurance: "linked" })),
+    need: { kind: "votes", count, groups: from },
+    expiresInMs: step.timeoutMs,
+  };
+  const decision = { kind: "approvals", requirement, rules: [], because: [], policy } as const;
+  return open(at, planned, decision, "The runbook asks for an approval here.");
+}
+
+async function plannedNow(at: StepContext, command: Command): Promise<Planned | Refusal> {
+  const { handling, approved, procedure, run, now } = at;
+  const { deps } = handling;
+  const person = await personOfStep(at);
+  if (isRefusal(person)) return person;
+  const { reason } = approved;
+  const asking = {
+    person,
+    requestedAt: now,
+    channelId: run.channelId,
+    requestId: newRequestId(deps.random),
+    reason: reasonOutside(await privateIncidentOf(deps.store, approved), reason),
+  };
+  const found = await invokeStep(handling, command, asking);
+  if (isRefusal(found)) return found;
+  const digestKey = Buffer.from(deps.random(32)).toString("base64url");
+  const plan = await planStep(deps, found, { asking, digestKey });
+  if (isRefusal(plan)) return plan;
+  const asked = { person, now, dryRun: false, reason, runbook: procedure.runbook?.name };
+  // A schedule outlasts the incident in whose channel it was made.
+  const incident = procedure.repeat === null ? approved.incident : undefined;
+  const origin = { ...requestedIn(approved), incident, verb: command.verb };
+  const question = await withIncidents(deps, await questionAbout(deps, found.invoked, plan, asked), origin);
+  return isRefusal(question) ? question : { ...found, plan, asking, digestKey, question, incident };
+}
+
+/** Returns a sentence that says how the plan exceeds the approval, or null. */
+async function beyondApproval(
+  { step, run }: StepContext,
+  planned: Planned,
+  undone?: StepChanges,
+): Promise<string | null | Refusal> {
+  const { changes, risks } = planned.plan;
+  const objects = objectChanges(changes);
+  const reach =
+    undone === undefined || objects.length === 0
+      ? await reachOf(planned, changes)
+      : objects
+          .filter(
+            ({ object, before }) => !undone.uids.includes(object.uid) && labelsOf(before ?? {})[runLabel] !== run.id,
+          )
+          .map(({ object }) => fullName(object));
+  if (isRefusal(reach)) return reach;
+  const other = reach.find((one) => !step.reach.includes(one));
+  if (other !== undefined) return `It would change ${other}, which is not the one that was approved.`;
+  const isBackAfterHours = run.backAt !== null && !risks.some(({ kind }) => kind === "autoscaler-owns");
+  if (
+    isBackAfterHours &&
+    undone?.replicas !== undefined &&
+    undone.replicas !== numberAt(objects[0]?.before, 0, "spec", "replicas")
+  )
+    return "Somebody has changed its replicas since the schedule set them.";
+  // A service must not stay down because putting back what was there has a lesser risk. The policy is asked all the same.
+  // The undo of a rollback always goes to a revision that was rolled back.
+  const risk = risks.find(
+    ({ kind, level }) =>
+      !step.risks.includes(kind) && (undone === undefined || (level === "high" && kind !== "bad-revision")),
+  );
+  return risk === undefined ? null : `It has the risk ${risk.kind}, which was not approved.`;
+}
+
+/** The request and the run's reference to it are stored in one transaction, so no step is requested twice. */
+async function open(at: StepContext, planned: Planned, decision: NewRequest["decision"], why: string | null): Promise<StepMove> {
+  const { handling, approved, procedure, run, step, now } = at;
+  const { deps } = handling;
+  const under: ParentRun = {
+    ...{
+      request: approved.id,
+      run: run.id,
+      step: stepTitle(step),
+      account: procedure.account,
+      met: approved.requirement,
+    },
+    ...(procedure.runbook === null ? {} : { runbook: procedure.runbook.name }),
+    ...(why === null ? {} : { why }),
+  };
+  const asked = await createRequest(deps, {
+    ...{ ...planned, decision, reason: approved.reason, authors: [] },
+    askedIn: { channelId: run.channelId, ts: null },
+    incident: approved.incident,
+    deliveryKey: `step:${run.id}:${run.revision}`,
+    step: {
+      under,
+      claim: (tx, { id, plan, expiresAt }) => {
+        const says = why === null ? plan.title : `${why} ${id} waits to be approved.`;
+        const deadline = deadlineOf(step, why === null ? now + step.timeoutMs : expiresAt);
+        const turn = { ...run.turn, says, deadline, request: id, tries: run.turn.tries + 1 };
+        return storeRun(deps, tx, { ...run, turn: { ...turn, givenUpAt: undefined, needsTakeover: undefined } });
+      },
+    },
+  });
+  return isRefusal(asked) ? afterRefusal(at, asked) : { kind: "again" };
+}

@@ -1,0 +1,96 @@
+// The pure state machine of a runbook run: picks the next step after a result, and writes the final summary.
+
+import { stepTitle } from "../../changes/runbook.ts";
+import type { RunbookChange, Step } from "../../core/records/planned-runbook.ts";
+import type { Run, StepResult, RunInterruption, CurrentStep } from "../../core/records/run.ts";
+import { durationText } from "../../core/verbs/params.ts";
+
+const maxRecentResults = 6;
+
+type Procedure = Pick<RunbookChange, "steps" | "objectives">;
+
+export function afterResult(procedure: Procedure, run: Run, result: StepResult, now: number): Run {
+  const { position, name, role, outcome, says } = result;
+  const step = procedure.steps[position];
+  const hasFailed = outcome === "failed";
+  const takenBack = step?.work.kind === "undo-of" ? step.work.position : step?.of;
+  const standing = run.standing.filter((one) => hasFailed || one !== takenBack);
+  const stays = result.changed !== undefined && takenBack === undefined;
+  const trouble: RunInterruption = {
+    end: "failed",
+    says: `Step “${stepTitle(result)}” failed: ${says}`,
+    undoes: step?.onFailure === "undo",
+  };
+  const next: Run = {
+    ...run,
+    standing: stays ? [...standing, position] : standing,
+    recent: [...run.recent, { name, role, outcome, says }].slice(-maxRecentResults),
+    failed: hasFailed && (run.trouble === null || role !== "step") ? [...run.failed, stepTitle(result)] : run.failed,
+    trouble: run.trouble ?? (hasFailed && step?.onFailure !== "continue" ? trouble : null),
+    restoredTo: (hasFailed ? null : restoredToIn(result.output?.text ?? "")) ?? run.restoredTo,
+  };
+  return movedTo(procedure, result.mayGoOn === true ? withoutUndo(next) : next, position + 1, now);
+}
+
+/** An application must not start beside a restore that is still writing. */
+function withoutUndo(run: Run): Run {
+  if (run.trouble === null) return run;
+  const says = `${run.trouble.says} Its Job may still be running, so nothing more is undone.`;
+  return { ...run, trouble: { ...run.trouble, says, undoes: false } };
+}
+
+/** Moves the run to the first due step at or after `from`, or to its end. */
+export function movedTo(procedure: Procedure, run: Run, from: number, now: number): Run {
+  const position = procedure.steps.findIndex((step, at) => at >= from && isDue(step, run));
+  const step = procedure.steps[position];
+  if (step === undefined)
+    return { ...run, state: run.trouble?.end ?? "done", endedAt: now, says: endOf(procedure, run, now) };
+  const { name, role, says } = step;
+  return { ...run, state: "running", turn: { position, name, role, says, since: now, tries: 0 } };
+}
+
+function isDue({ role, of = -1 }: Step, { trouble, standing }: Run): boolean {
+  if (role === "step") return trouble === null;
+  return role === "finally" || (trouble?.undoes === true && standing.includes(of));
+}
+
+function endOf({ steps, objectives }: Procedure, run: Run, now: number): string {
+  const { trouble, failed, restoredTo, startedAt } = run;
+  if (trouble === null) {
+    const took = durationText(now - startedAt);
+    const done =
+      failed.length === 0
+        ? `All steps are done, in ${took}.`
+        : `It went on after ${listed(failed)} failed, and ended in ${took}.`;
+    if (restoredTo === null) return done;
+    return `${done} RPO ${against(startedAt - restoredTo, objectives.rpoMs)}. RTO ${against(now - startedAt, objectives.rtoMs)}.`;
+  }
+  const left = run.standing.flatMap((position) => (steps[position]?.role === "step" ? [steps[position].name] : []));
+  const others = failed.filter((name) => !trouble.says.startsWith(`Step “${name}”`));
+  const also = others.length === 0 ? "" : ` ${listed(others)} failed too.`;
+  return `${trouble.says}${also} ${left.length === 0 ? "Nothing is left to undo." : `Not undone: ${listed(left)}.`}`;
+}
+
+function listed(names: readonly string[]): string {
+  const shown = names.slice(0, 10).map((name) => `“${name}”`);
+  return shown.join(", ") + (names.length > shown.length ? ` and ${names.length - shown.length} more` : "");
+}
+
+function against(ms: number, objectiveMs: number | undefined): string {
+  if (objectiveMs === undefined) return durationText(ms);
+  return `${durationText(ms)}, ${ms <= objectiveMs ? "within" : "over"} its objective of ${durationText(objectiveMs)}`;
+}
+
+/** Only with its zone: the bot's own is not the Job's. */
+function restoredToIn(output: string): number | null {
+  return (
+    Date.parse(/^restored-to: *(\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d))\s*$/m.exec(output)?.[1] ?? "") || null
+  );
+}
+
+export function deadlineOf({ role, onFailure }: Step, at: number): NonNullable<CurrentStep["deadline"]> {
+  const next = { undo: "undoes its steps", stop: "stops", continue: "goes on" }[
+    role === "step" ? onFailure : "continue"
+  ];
+  return { at, next: `Then the step fails, and the run ${next}.` };
+}

@@ -1,0 +1,102 @@
+// The context and result types that all kinds of runbook step share, and how a step handles a refusal.
+
+import type { Message } from "../../core/messages/message.ts";
+import type { Person, PersonRef } from "../../core/person.ts";
+import type { ApprovedStep, RunbookChange } from "../../core/records/planned-runbook.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { Run, StepResult, CurrentStep } from "../../core/records/run.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
+import { builtInRunValues } from "../../core/runbooks/fill.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { requesterOf } from "../../dispatch/decide/requester.ts";
+import { isTransient } from "../../dispatch/execute/execute.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { deadlineOf } from "./state-machine.ts";
+
+export interface StepContext {
+  readonly handling: CommandDeps;
+  /** The request in which the runbook was approved. */
+  readonly approved: Request;
+  readonly procedure: RunbookChange;
+  readonly run: Run;
+  readonly step: ApprovedStep;
+  readonly now: number;
+}
+
+/** The same in each step. A schedule asks for each of its runs when that begins. */
+export function valuesAt({ run, approved, procedure }: StepContext): Readonly<Record<string, string>> {
+  return builtInRunValues(run.id, procedure.repeat === null ? approved.createdAt : run.startedAt);
+}
+
+export type Ended = Omit<StepResult, "position" | "name" | "role">;
+
+export type StepMove =
+  /** Nothing is to be done until then, unless a person or the step's request says so. */
+  | {
+      readonly kind: "wait";
+      readonly until: number;
+      readonly turn?: Partial<CurrentStep>;
+      readonly takeover?: NonNullable<Run["takeover"]>;
+    }
+  /** `answer` goes into the run's thread. */
+  | { readonly kind: "end"; readonly result: Ended; readonly answer?: Message }
+  /** Something was stored: the run is read again. */
+  | { readonly kind: "again" };
+
+export const stepDone = (says: string): StepMove => ({ kind: "end", result: { outcome: "done", says } });
+export const stepFailed = (says: string): StepMove => ({ kind: "end", result: { outcome: "failed", says } });
+
+/** Somebody stopped the run, and this step is no part of cleaning up. */
+export const isCalledOff = ({ run, step }: StepContext): boolean => run.trouble !== null && step.role === "step";
+
+const retryMs = 5_000;
+
+/** A transient refusal is retried until the step's deadline. A `finally` step retries for as long as it takes. */
+export function afterRefusal(at: StepContext, refusal: Refusal): StepMove {
+  const { run, step, now } = at;
+  const says = refusal.message;
+  if (step.role !== "step" && aboutThePerson.has(refusal.code)) return awaitTakeover(at, refusal);
+  if (!isTransient(refusal) && refusal.code !== "target-unreachable") return stepFailed(says);
+  // A gate may never open.
+  const deadline =
+    step.role === "finally" && isTransient(refusal) && refusal.code !== "gate-closed"
+      ? undefined
+      : deadlineOf(step, run.turn.since + step.timeoutMs);
+  if (deadline !== undefined && now >= deadline.at)
+    return stepFailed(`It could not start within ${durationText(step.timeoutMs)}. ${says}`);
+  return { kind: "wait", until: now + retryMs, turn: { says, deadline } };
+}
+
+/** Refusals that somebody else might not get. */
+const aboutThePerson: ReadonlySet<RefusalCode> = new Set([
+  "not-a-member",
+  "not-linked",
+  "denied-by-policy",
+  "no-rule",
+  "over-limit",
+  "unreachable-quorum",
+] as const);
+const takeoverMs = 7 * 86_400_000;
+/** The step goes on by itself when the person gets their rights back. */
+const recheckMs = 30_000;
+
+/** A service must not stay down because its requester has left. */
+function awaitTakeover(at: StepContext, { message }: Refusal): StepMove {
+  const { run, now } = at;
+  const takeover = run.takeover ?? { until: now + takeoverMs, by: null };
+  const refused = `The bot can't do this for ${requesterAt(at).name}: ${message}`;
+  if (now >= takeover.until) return stepFailed(`${refused} Nobody took it over.`);
+  const says = `${refused} Somebody else must take it over.`;
+  const deadline = deadlineOf(at.step, takeover.until);
+  return { kind: "wait", until: now + recheckMs, turn: { says, deadline, needsTakeover: true }, takeover };
+}
+
+type OfRun = Pick<StepContext, "approved"> & Partial<Pick<StepContext, "run">>;
+
+/** Whom the run acts for now. */
+export const requesterAt = ({ approved, run }: OfRun): PersonRef => run?.takeover?.by ?? approved.requester;
+
+export function personOfStep(at: OfRun & Pick<StepContext, "handling" | "procedure">): Promise<Person | Refusal> {
+  return requesterOf(at.handling.deps, { requester: requesterAt(at), under: at.procedure });
+}

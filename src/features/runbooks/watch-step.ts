@@ -1,0 +1,83 @@
+// Waits for a runbook step's request, cancels it at the deadline, and turns its end into the step's result.
+
+import { changedBeforeStart } from "../../approvals/lifecycle/progress.ts";
+import type { RequestId } from "../../core/ids.ts";
+import { effectChanges, objectChanges } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isOver } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { durationText } from "../../core/verbs/params.ts";
+import { stopWatching } from "../../dispatch/execute/verify.ts";
+import { transition } from "../../dispatch/request/transition.ts";
+import { outputOf } from "./output.ts";
+import type { StepContext, Ended, StepMove } from "./step-context.ts";
+import { isCalledOff, stepFailed } from "./step-context.ts";
+import { setsReplicas } from "./unknown-size.ts";
+
+/** After an outage a result may only need to be read back, and a cluster takes a moment to end a Job. */
+const graceMs = 30_000;
+const maxTries = 5;
+
+export async function watchStepRequest(at: StepContext, id: RequestId): Promise<StepMove> {
+  const { handling, run, step, now } = at;
+  const request = await handling.deps.store.requests.get(id);
+  if (request === null) return stepFailed(`Its request ${id} is no longer stored.`);
+  if (isOver(request)) return afterRequest(at, request);
+  // What is being written ends by itself: nothing more is sent for a step that was stopped or given up.
+  const isWriting = request.state === "executing";
+  if (isWriting && (isCalledOff(at) || now >= (run.turn.givenUpAt ?? Infinity)))
+    return { kind: "wait", until: now + 1_000 };
+  // An undo must not run beside the Job that it takes back.
+  const isJobRunning = request.state === "verifying" && hasJob(request);
+  if (isCalledOff(at) && !isJobRunning) return callOffStep(at, id, "The run was stopped.");
+  // A schedule starts nothing outside its hours.
+  const startBy = step.role === "step" && request.execution === null ? (run.backAt ?? Infinity) : Infinity;
+  if (now >= startBy) return callOffStep(at, id, "It had not started when it was time to go back.");
+  // Votes have the request's own deadline.
+  const until = (request.quorumAt ?? Infinity) + step.timeoutMs;
+  if (now < until) return { kind: "wait", until: Math.min(until, startBy) };
+  const { givenUpAt = now + graceMs } = run.turn;
+  if (now < givenUpAt) return { kind: "wait", until: givenUpAt, turn: { givenUpAt } };
+  return callOffStep(at, id, `It did not end within ${durationText(step.timeoutMs)}.`);
+}
+
+const hasJob = ({ plan }: Request): boolean => plan.goals.some(({ kind }) => kind === "complete");
+
+async function callOffStep({ handling }: StepContext, id: RequestId, says: string): Promise<StepMove> {
+  if (!isRefusal(await transition(handling.deps, id, { kind: "called-off", says })))
+    stopWatching(handling.watchers, id);
+  return { kind: "again" };
+}
+
+async function afterRequest(at: StepContext, request: Request): Promise<StepMove> {
+  const { id, plan, state, execution } = request;
+  const writes = (execution?.steps ?? []).filter((one) => one.state !== "refused" && one.state !== "not-started");
+  if (writes.length === 0 && isWorthAnotherTry(at, request))
+    return { kind: "wait", until: at.now, turn: { request: undefined } };
+  const undo = plan.undo.kind === "command" && !plan.sensitive ? plan.undo.invocation : null;
+  const uids = objectChanges(plan.changes).map(({ object }) => object.uid);
+  const size = setsReplicas(plan) ? { replicas: Number(request.invocation.args.replicas) } : {};
+  const output = writes.length === 0 ? null : await outputOf(at, plan);
+  const told = [...(output?.text ?? "").matchAll(/^result: *(.{1,300})/gm)].at(-1)?.[1];
+  const answers = effectChanges(plan.changes).length > 0 ? writes.map(({ says }) => says) : [];
+  const hasRun = state === "done" && request.alreadyDone === undefined;
+  const end = hasRun ? [...(told === undefined ? [plan.title] : []), ...answers] : [request.says];
+  const says = [...end, ...(told === undefined ? [] : [told])].map((one) => one.replace(/[^.!?]$/u, "$&.")).join(" ");
+  const result: Ended = {
+    ...{ outcome: state === "done" ? "done" : "failed", says, request: id },
+    ...(writes.length === 0 ? {} : { changed: { undo, uids, ...size } }),
+    ...(writes.length > 0 && (state === "unconfirmed" || state === "unknown") && hasJob(request)
+      ? { mayGoOn: true }
+      : {}),
+    ...(output === null ? {} : { output }),
+  };
+  return { kind: "end", result };
+}
+
+/** For a request that wrote nothing. It is never retried if a person refused it. */
+function isWorthAnotherTry({ run, step }: StepContext, { state, says, requirement }: Request): boolean {
+  if (state === "done" || run.turn.tries >= maxTries) return false;
+  // A way back is asked for again when its card expired, or its requester left meanwhile.
+  if (requirement !== null) return run.takeover !== undefined && state !== "denied" && state !== "cancelled";
+  return step.role === "finally" || state === "expired" || says === changedBeforeStart;
+}

@@ -1,0 +1,71 @@
+// `dataos run`, `pause`, `resume` and `stop`: control the runs of a workflow.
+
+import type { Undo } from "../../../core/records/plan.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import { scheduleOf } from "../cron.ts";
+import { isUnderWay } from "../watch.ts";
+import { type Runtime, readRuntime } from "../poros.ts";
+import { type Ref, refArgs, refFlags, refParams, refText, formatRefPhrase } from "../ref.ts";
+import { fingerprintOf } from "../resource.ts";
+import { isPaused, type RunAction, stateOf } from "../run-control.ts";
+import { system } from "../system.ts";
+import { byTheBot, type LoadedResource, loadResource, withCanonicalRef } from "./parts.ts";
+
+export const run = runControlVerb("run", "Run a workflow again, and follow the run to its end", "orders-nightly");
+export const pause = runControlVerb("pause", "Pause a workflow", "clicks-stream");
+export const resume = runControlVerb("resume", "Resume a paused workflow", "churn-features");
+export const stop = runControlVerb("stop", "Stop the run of a workflow", "clicks-stream");
+
+function runControlVerb(verb: RunAction, summary: string, example: string): AnyAction {
+  const wanted = { verb, only: ["workflow"] };
+  const action = system.change({
+    name: `dataos ${verb}`,
+    intent: verb === "stop" ? "other" : verb,
+    usableBy: ["agents", "runbooks", "schedules"],
+    stops: verb === "stop" || verb === "pause",
+    schema: 1,
+    summary,
+    params: refParams,
+    examples: [`dataos ${verb} -t workflow -w public -n ${example} because the source has changed`],
+    observe: async (dataos, args, asking) => {
+      const one = await loadResource(dataos, args, asking, wanted);
+      if (isRefusal(one)) return one;
+      const now = await readRuntime(dataos.api, one.ref);
+      if (isRefusal(now)) return now;
+      return (asking.isAhead ? null : checkRunState(verb, one, now)) ?? { ...one, now, longestRunMs: dataos.longestRunMs };
+    },
+    decide: ({ ref, live, now, longestRunMs }) => ({
+      title: `${verb.charAt(0).toUpperCase()}${verb.slice(1)} the DataOS ${formatRefPhrase(ref)}`,
+      ...{ effect: verb, on: refText(ref), input: {}, undo: undoOf(verb, ref) },
+      before: { ...stateOf(verb, now), fingerprint: fingerprintOf(live) },
+      notes: [byTheBot, ...(verb === "run" ? ["The jobs run as the users that the workflow names."] : [])],
+      ...(verb === "run" ? { plan: { verifyWithinMs: longestRunMs } } : { turn: "steering" }),
+    }),
+  });
+  return withCanonicalRef(wanted, action);
+}
+
+function checkRunState(verb: RunAction, { ref, live }: LoadedResource, now: Runtime): Refusal | null {
+  const [what, flags] = [`The ${formatRefPhrase(ref)}`, refFlags(ref)];
+  const look = `Details: \`/ops dataos runtime ${flags}\``;
+  if (verb === "resume") return isPaused(now) ? null : refuse("already-so", `${what} is not paused.`, look);
+  if (isPaused(now) && verb !== "stop")
+    return refuse(
+      verb === "run" ? "paused" : "already-so",
+      `${what} is paused.`,
+      `To go on: \`/ops dataos resume ${flags}\``,
+    );
+  // No "already-so": a runbook must not take somebody else's run for its own.
+  if (verb === "run")
+    return isUnderWay(now) ? refuse("bad-argument", `${what} is running now. Wait for its end.`, look) : null;
+  const hasWork = isUnderWay(now) || isPaused(now) || (verb === "pause" && scheduleOf(live) !== undefined);
+  return hasWork ? null : refuse("already-so", `${what} is not running.`, look);
+}
+
+function undoOf(verb: RunAction, ref: Ref): Undo {
+  if (verb === "run") return { kind: "none", because: "The bot can't take back what the jobs write." };
+  if (verb === "stop") return { kind: "none", because: "A stopped run can't go on. Only a new run can start." };
+  const [back, says] = verb === "pause" ? ["resume", "Resume it"] : ["pause", "Pause it again"];
+  return { kind: "command", invocation: { verb: `dataos ${back}`, args: refArgs(ref) }, says };
+}

@@ -1,0 +1,99 @@
+// Polls DataOS until a change or a run has finished. After a timeout, reports the last state that it saw.
+import { digestOf, shortDigest } from "../../core/json/digest.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import type { Effect } from "../../core/ports/effects.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { JsonApi } from "../https/json.ts";
+import { findResource, type Runtime, readRuntime } from "./poros.ts";
+import { type Ref, refFlags, formatRefPhrase } from "./ref.ts";
+import { runtimeOf, statusOf } from "./resource.ts";
+
+export type PollResult = GoalOutcome | ({ readonly kind: "waiting" } & Progress);
+
+export const waiting = (says: string, done = 0, total = 1): PollResult => ({ kind: "waiting", says, done, total });
+
+/** Soon at first, since most changes show at once; then as often as dataos-ctl refreshes. */
+const firstMs = 100;
+const slowestMs = 5_000;
+
+export function watchByPolling(see: () => Promise<PollResult>): NonNullable<Effect["follow"]> {
+  return async (signal, progress, { clock }) => {
+    let last = "nothing was asked";
+    for (let pauseMs = firstMs; !signal.aborted; pauseMs = Math.min(2 * pauseMs, slowestMs)) {
+      const seen = await see();
+      if (seen.kind !== "waiting") return seen;
+      if (seen.says !== last) progress({ done: seen.done, total: seen.total, says: seen.says });
+      last = seen.says;
+      await clock.wait(pauseMs, signal);
+    }
+    return { kind: "aborted", says: last };
+  };
+}
+
+interface Settling {
+  readonly isDone: (live: JsonObject | null) => boolean;
+  /** For a cluster: the number of replicas that must run. */
+  readonly replicas?: number | undefined;
+  readonly next: (() => Promise<PollResult>) | null;
+}
+
+export async function settled(api: JsonApi, ref: Ref, { isDone, replicas, next }: Settling): Promise<PollResult> {
+  const live = await findResource(api, ref);
+  if (isRefusal(live)) return waiting(live.message);
+  const what = `The ${formatRefPhrase(ref)}`;
+  if (!isDone(live)) return waiting(`${what} is ${live === null ? "not there" : "not as it was approved"}.`);
+  const status = statusOf(live);
+  if (status === "error")
+    return { kind: "failed", says: `${what} has the status error. Details: \`/ops dataos details ${refFlags(ref)}\`` };
+  if (status !== "active") return waiting(`${what} has the status ${status || "unknown"}.`);
+  if (next !== null) return next();
+  if (replicas === undefined) return { kind: "reached", says: `${what} is active, as it was approved.` };
+  const runtime = runtimeOf(live);
+  if (runtime === `running:${replicas}`) return { kind: "reached", says: `${what} runs ${replicasText(replicas)}.` };
+  return waiting(`${what} is set to ${replicasText(replicas)}, and its runtime is ${runtime || "unknown"}.`);
+}
+
+export const replicasText = (count: number): string => `${count} ${count === 1 ? "replica" : "replicas"}`;
+
+export const isUnderWay = ({ status }: Runtime): boolean => /^(running|inprogress|pending)/.test(status);
+
+/** Tells one run from the next: by its start, else by its pods. "" before the first. */
+export function runOf({ started, nodes }: Runtime): string {
+  const pods = nodes.map(({ pod }) => pod).sort();
+  return started || (pods.length === 0 ? "" : shortDigest(digestOf(pods)));
+}
+
+/** `earlier` identifies the previous run, whose result says nothing about this one. */
+export function runEnd(api: JsonApi, ref: Ref, earlier: string): () => Promise<PollResult> {
+  let ownStart = "";
+  return async () => {
+    const runtime = await readRuntime(api, ref);
+    if (isRefusal(runtime)) return waiting(runtime.message);
+    if ([earlier, ""].includes(runOf(runtime))) return waiting(`No new run of ${ref.name} has started.`);
+    // DataOS shows only the last run, and a later one's success is not this one's.
+    ownStart ||= runtime.started;
+    if ([ownStart, ""].includes(runtime.started)) return runStatus(ref, runtime);
+    const says = `Another run of ${ref.name} started before the end of this one was seen.`;
+    return { kind: "aborted", says: `${says} Details: \`/ops dataos runtime ${refFlags(ref)}\`` };
+  };
+}
+
+function runStatus(ref: Ref, { status, nodes }: Runtime): PollResult {
+  const run = `The run of ${ref.name}`;
+  if (status === "succeeded") return { kind: "reached", says: `${run} succeeded.` };
+  if (status === "stopped") return { kind: "failed", says: `${run} was stopped.` };
+  if (status === "failed" || status === "error") {
+    const node = nodes.find(({ phase }) => phase === "failed" || phase === "error");
+    return {
+      kind: "failed",
+      says: `${run} failed${node ? ` in the job ${node.job}` : ""}. Its log: \`/ops dataos log ${refFlags(ref)}\``,
+    };
+  }
+  const done = nodes.filter(({ phase }) => phase === "succeeded").length;
+  return waiting(
+    `${run} is ${status || "unknown"}: ${done} of ${nodes.length} nodes succeeded.`,
+    done,
+    Math.max(nodes.length, 1),
+  );
+}

@@ -1,0 +1,51 @@
+// Polls one attempt of a GitHub Actions run until it ends.
+// A run that can't be read, or does not end in time, is not confirmed.
+import type { GoalOutcome } from "../../core/ports/clusters.ts";
+import type { Effect } from "../../core/ports/effects.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Repository } from "./client.ts";
+import { hasFailed, type Run, type RunJob, readJobs } from "./runs.ts";
+import { showCommand } from "./params.ts";
+
+/** GitHub ends a job on its own runners after six hours. */
+export const watchTimeoutMs = 6 * 3_600_000;
+
+/** Two calls per poll make 360 an hour, of an installation's 5,000. */
+const slowestMs = 20_000;
+
+interface WatchOptions {
+  /** `says` is the recorded result of the sending. Returning an outcome ends the watch. */
+  readonly find: (says: string) => Promise<Run | GoalOutcome | Refusal>;
+  readonly wanted: "success" | "cancelled";
+}
+
+export function watchRun(repo: Repository, { find, wanted }: WatchOptions): NonNullable<Effect["follow"]> {
+  return async (signal, progress, { says, clock }) => {
+    let last = "GitHub was not asked.";
+    for (let waitMs = 500; !signal.aborted; waitMs = Math.min(2 * waitMs, slowestMs)) {
+      const run = await find(says);
+      if (isRefusal(run)) last = run.message;
+      else if ("kind" in run) return run;
+      else {
+        const read = await readJobs({ repo, run });
+        const jobs = isRefusal(read) ? [] : read;
+        if (run.isOver) return { kind: run.state === wanted ? "reached" : "failed", says: formatRunEnd(repo, run, jobs) };
+        const done = jobs.filter(({ isOver }) => isOver).length;
+        const now = `Run ${run.id} is ${run.state}${jobs.length === 0 ? "" : `: ${done} of ${jobs.length} jobs have ended`}.`;
+        if (now !== last) progress({ done, total: Math.max(jobs.length, 1), says: now });
+        last = now;
+      }
+      await clock.wait(waitMs, signal);
+    }
+    return { kind: "aborted", says: last };
+  };
+}
+
+/** The log stays off the card: the policy decides who reads it. */
+function formatRunEnd(repo: Repository, run: Run, jobs: readonly RunJob[]): string {
+  const ended = `Run ${run.id} ended: ${run.state}.`;
+  const job = jobs.find(hasFailed);
+  if (job === undefined) return ended;
+  const step = job.failedStep === null ? "" : ` at the step “${job.failedStep.name}”`;
+  return `${ended} Job “${job.name}” failed${step}. Its log: \`/ops ${showCommand(repo.name, run.id)}\``;
+}

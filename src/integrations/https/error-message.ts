@@ -1,0 +1,28 @@
+// Extracts a server's own error message from its response, as one redacted line.
+import { isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+
+/** Longer than any parser's message, shorter than a page. */
+const maxLength = 300;
+
+/** Where APIs put it: Prometheus and Alertmanager, PagerDuty, Elasticsearch, GitHub and Grafana, SCIM (RFC 7644) and RFC 9457. */
+const messagePaths = [["error"], ["error", "message"], ["error", "reason"], ["message"], ["detail"], ["title"]] as const;
+
+/** Returns "" if there is no message, or if the response is an HTML page. */
+export function serverErrorMessage(body: Json | null, text: string): string {
+  const words = isJsonObject(body)
+    ? (messagePaths.map((place) => textAt(body, ...place)).find((said) => said !== "") ?? fieldErrors(body))
+    : typeof body === "string"
+      ? body
+      : text;
+  // Redact before cutting: half a secret no longer matches its pattern.
+  const line = redact(words.replaceAll(/\s+/g, " ").trim().replace(/\.$/, ""));
+  if (line.startsWith("<")) return "";
+  return line.length > maxLength ? `${line.slice(0, maxLength)}…` : line;
+}
+
+/** Jira has a list of sentences, and one more for each field. */
+function fieldErrors(body: Json): string {
+  const fields = Object.keys(mapAt(body, "errors")).map((field) => `${field}: ${textAt(body, "errors", field)}`);
+  return [...listAt(body, "errorMessages").map((one) => textAt(one)), ...fields].join(" ");
+}

@@ -1,0 +1,61 @@
+// Checks a person's current read access, using cached reviews only while their RBAC rules are unchanged.
+import { digestOf } from "../../core/json/digest.ts";
+import { at, listAt } from "../../core/json/json.ts";
+import type { Access } from "../../core/kube/access.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Api } from "./api.ts";
+import type { Impersonation } from "./impersonate.ts";
+import type { Reviews, SubjectReviews } from "./reviews.ts";
+
+/** About as long as one command takes. */
+const maxAgeMs = 1_000;
+/** In a namespace without RoleBindings, a rules review returns only the cluster-wide rules. */
+const unusedNamespace = "countersign-nowhere";
+
+interface Known {
+  readonly at: number;
+  readonly reviews: Promise<SubjectReviews | null>;
+}
+
+/** One instance serves one command of one person. */
+export class CurrentAccess {
+  readonly #api: Api;
+  readonly #who: Impersonation;
+  readonly #reviews: Reviews;
+  readonly #clock: Clock;
+  readonly #known = new Map<string, Known>();
+
+  constructor(api: Api, who: Impersonation, reviews: Reviews, clock: Clock) {
+    this.#api = api;
+    this.#who = who;
+    this.#reviews = reviews;
+    this.#clock = clock;
+  }
+
+  /** Also false if the answer can't be determined. */
+  async allowed(access: Access): Promise<boolean> {
+    const place = access.namespace ?? unusedNamespace;
+    const now = this.#clock.now();
+    const known = this.#known.get(place);
+    const isNew = known !== undefined && now >= known.at && now - known.at < maxAgeMs;
+    const { reviews } = isNew ? known : { reviews: this.#look(place) };
+    if (!isNew) this.#known.set(place, { at: now, reviews });
+    return (await (await reviews)?.allowed(access)) === true;
+  }
+
+  /** The rules are only a cache key, and decide nothing. Returns null if they are incomplete: they cover only RBAC. */
+  async #look(namespace: string): Promise<SubjectReviews | null> {
+    const path = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";
+    const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectRulesReview", spec: { namespace } };
+    const answer = await this.#api.send({
+      ...{ method: "POST", path, contentType: "application/json", body: JSON.stringify(review) },
+      deadlineMs: this.#api.timing.callMs,
+    });
+    const body = this.#api.bodyOf(answer, path);
+    if (isRefusal(body) || at(body, "status", "incomplete") !== false) return null;
+    // They come in any order.
+    const rules = listAt(body, "status", "resourceRules").map((rule) => JSON.stringify(rule));
+    return this.#reviews.of(this.#who, digestOf(rules.toSorted()));
+  }
+}

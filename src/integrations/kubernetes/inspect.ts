@@ -1,0 +1,60 @@
+// Inspects one cluster for `doctor`: reachability, version, clock skew and the bot's permissions.
+import type { ClusterConfig } from "../../core/config/config.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { Access } from "../../core/kube/access.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { canI } from "./access.ts";
+import { Api, defaultTiming } from "./api.ts";
+import { connect } from "./connect.ts";
+import { ClusterHttp } from "./request.ts";
+
+export interface InspectedCluster {
+  readonly name: string;
+  /** The problem, or null if the cluster answers normally. */
+  readonly trouble: string | null;
+  /** "" while unknown. */
+  readonly version: string;
+  /** How far this machine's clock is ahead of the server's, in ms, to the second; null when it did not say. */
+  readonly aheadMs: number | null;
+  /** By SelfSubjectAccessReview; null when the cluster does not say. */
+  may(access: Access): Promise<boolean | null>;
+  close(): Promise<void>;
+}
+
+/** Never throws: a problem with the kubeconfig or the connection is returned in `trouble`. */
+export async function inspectCluster(
+  config: ClusterConfig,
+  by: { readonly clock: Clock; readonly version: string },
+): Promise<InspectedCluster> {
+  const nothing = {
+    name: config.name,
+    version: "",
+    aheadMs: null,
+    may: async () => null,
+    close: async () => undefined,
+  };
+  try {
+    const connection = await connect(config.access, config.publicServer);
+    const http = new ClusterHttp(connection, by.clock, by.version);
+    const api = new Api(config.name, http, defaultTiming);
+    const sentAt = by.clock.now();
+    const answer = await http.send({ method: "GET", path: "/version", deadlineMs: defaultTiming.callMs });
+    const seenAt = (sentAt + by.clock.now()) / 2;
+    const body = api.bodyOf(answer, "/version");
+    const date = answer.kind === "answer" ? Date.parse(answer.header("date")) : Number.NaN;
+    return {
+      name: config.name,
+      trouble: isRefusal(body) ? body.message : null,
+      version: isRefusal(body) ? "" : textAt(body, "gitVersion"),
+      aheadMs: Number.isNaN(date) ? null : seenAt - date,
+      async may(access) {
+        const allowed = await canI(api, null, access);
+        return isRefusal(allowed) ? null : allowed.allowed;
+      },
+      close: () => connection.close(),
+    };
+  } catch (error) {
+    return { ...nothing, trouble: error instanceof Error ? error.message : String(error) };
+  }
+}

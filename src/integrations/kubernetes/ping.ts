@@ -1,0 +1,22 @@
+// Pings a cluster's API server, because a quiet watch looks the same whether the server is idle or dead.
+import type { Clock } from "../../core/ports/clock.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Api } from "./api.ts";
+
+/** Frequent enough that stale data is not shown as current. Each ping is one small request. */
+const everyMs = 3_000;
+const withinMs = 2_000;
+
+/** Reports after each ping whether the server answered with any status, until the signal aborts. */
+export async function pingServer(
+  { api, clock }: { readonly api: Api; readonly clock: Clock },
+  answers: (isAnswering: boolean) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    const answer = await api.send({ method: "GET", path: "/version", deadlineMs: withinMs, signal });
+    if (signal.aborted) return;
+    answers(isRefusal(answer) || answer.kind === "answer");
+    await clock.wait(everyMs, signal);
+  }
+}

@@ -1,0 +1,78 @@
+// Filters recent changes down to the kinds and namespaces that the cluster lets a person list.
+import type { Access } from "../../../core/kube/access.ts";
+import type { ChangesQuery, RecentChange, SeenChanges } from "../../../core/ports/recent-changes.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { SubjectReviews } from "../reviews.ts";
+import { listAccess } from "../visibility.ts";
+
+interface Watched {
+  readonly resource: string;
+  readonly group: string;
+  readonly kinds: readonly string[];
+}
+
+/** What is watched for changes. */
+const watched: readonly Watched[] = [
+  { resource: "deployments", group: "apps", kinds: ["Deployment"] },
+  { resource: "statefulsets", group: "apps", kinds: ["StatefulSet"] },
+  { resource: "daemonsets", group: "apps", kinds: ["DaemonSet"] },
+  { resource: "configmaps", group: "", kinds: ["ConfigMap"] },
+  // Helm releases are read from Secrets, so seeing them needs permission to list Secrets.
+  { resource: "secrets", group: "", kinds: ["Secret", "HelmRelease"] },
+  { resource: "nodes", group: "", kinds: ["Node"] },
+];
+
+/** Removes what the person may not list. Refuses if the access review fails. */
+export async function visibleChanges(
+  reviews: SubjectReviews,
+  seen: SeenChanges,
+  { namespace, about }: ChangesQuery,
+): Promise<SeenChanges | Refusal> {
+  const asked = watched.filter(
+    ({ resource, kinds }) =>
+      (about === undefined || about.some((one) => kinds.includes(one.kind))) &&
+      (namespace === null || resource !== "nodes"),
+  );
+  const told = await Promise.all(
+    asked.map(async (one) => {
+      const own = seen.changes.filter(({ kind }) => one.kinds.includes(kind));
+      const changes = await visible(reviews, one, { namespace, changes: own });
+      return { resource: one.resource, changes };
+    }),
+  );
+  const changes: RecentChange[] = [];
+  const hidden: string[] = [];
+  for (const one of told) {
+    if (isRefusal(one.changes)) return one.changes;
+    changes.push(...one.changes.some);
+    if (!one.changes.isAll) hidden.push(one.resource);
+  }
+  return { ...seen, changes: changes.sort((a, b) => b.at - a.at), hidden };
+}
+
+interface Visible {
+  readonly some: readonly RecentChange[];
+  readonly isAll: boolean;
+}
+
+/** Reviews the whole scope first, then only the namespaces that have changes. */
+async function visible(
+  reviews: SubjectReviews,
+  { resource, group }: Watched,
+  { namespace, changes }: { readonly namespace: string | null; readonly changes: readonly RecentChange[] },
+): Promise<Visible | Refusal> {
+  const access = (place: string | null): Access => listAccess(resource, place, group);
+  const all = await reviews.allowed(access(namespace));
+  if (isRefusal(all)) return all;
+  if (all) return { some: changes, isAll: true };
+  if (namespace !== null || resource === "nodes") return { some: [], isAll: false };
+  const places = [...new Set(changes.map((one) => one.namespace))];
+  const allowed = new Set<string>();
+  for (const answer of await Promise.all(
+    places.map(async (place) => ({ place, may: await reviews.allowed(access(place)) })),
+  )) {
+    if (isRefusal(answer.may)) return answer.may;
+    if (answer.may) allowed.add(answer.place);
+  }
+  return { some: changes.filter((one) => allowed.has(one.namespace)), isAll: false };
+}

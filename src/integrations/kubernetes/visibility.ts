@@ -1,0 +1,115 @@
+// Works out which cached resources and namespaces a person may see, from what the cluster lets them list.
+
+import type { Access } from "../../core/kube/access.ts";
+import type { OverviewScope } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { SubjectReviews } from "./reviews.ts";
+
+/** Kind → plural, of what the caches hold in namespaces. */
+export const cachedKinds = {
+  Deployment: "deployments",
+  StatefulSet: "statefulsets",
+  DaemonSet: "daemonsets",
+  Pod: "pods",
+} as const;
+
+export type CachedResource = (typeof cachedKinds)[keyof typeof cachedKinds];
+export const cachedResources: readonly CachedResource[] = Object.values(cachedKinds);
+
+export interface CacheVisibility {
+  /** A cache key, equal for all people with the same visibility. */
+  readonly key: string;
+  readonly isAll: boolean;
+  readonly isNothing: boolean;
+  readonly nodes: boolean;
+  may(resource: CachedResource, namespace: string): boolean;
+}
+
+export const listAccess = (resource: string, namespace: string | null, group = ""): Access => ({
+  verb: "list",
+  group,
+  resource,
+  namespace,
+});
+
+const listed = (resource: CachedResource, namespace: string | null): Access =>
+  listAccess(resource, namespace, resource === "pods" ? "" : "apps");
+
+type Known = (access: Access) => boolean | null;
+
+/** Uses cached reviews, or returns the reviews that are missing. `namespaces` lists all that hold anything. */
+function visibilityOf(
+  known: Known,
+  scope: OverviewScope,
+  namespaces: () => readonly string[],
+): CacheVisibility | { readonly missing: readonly Access[] } {
+  const missing: Access[] = [];
+  const ask = (access: Access): boolean => {
+    const answer = known(access);
+    if (answer === null) missing.push(access);
+    return answer === true;
+  };
+  const everywhere = new Set<string>();
+  const allowed = new Set<string>();
+  const parts: string[] = [];
+  const wanted = scope.kind === "workload" ? [resourceOf(scope), "pods" as const] : cachedResources;
+  const places =
+    scope.kind === "cluster" ? null : [(scope.kind === "namespace" ? scope.namespace : scope.object.namespace) ?? ""];
+  for (const resource of wanted) {
+    // For one namespace, a cached cluster-wide permission saves a review. For the cluster, one review may be enough.
+    const all = places === null ? ask(listed(resource, null)) : known(listed(resource, null)) === true;
+    if (all) everywhere.add(resource);
+    else if (places !== null || !missing.some((one) => one.resource === resource))
+      for (const place of places ?? namespaces()) if (ask(listed(resource, place))) allowed.add(`${resource} ${place}`);
+  }
+  const nodes = scope.kind === "cluster" && ask(listAccess("nodes", null));
+  if (missing.length > 0) return { missing };
+  parts.push(...everywhere, ...allowed, ...(nodes ? ["nodes"] : []));
+  const isWhole = wanted.every(
+    (resource) => everywhere.has(resource) || (places?.every((place) => allowed.has(`${resource} ${place}`)) ?? false),
+  );
+  return {
+    key: parts.join("\n"),
+    isAll: isWhole && (nodes || scope.kind !== "cluster"),
+    isNothing: everywhere.size + allowed.size === 0,
+    nodes,
+    may: (resource, namespace) => everywhere.has(resource) || allowed.has(`${resource} ${namespace}`),
+  };
+}
+
+function resourceOf(scope: Extract<OverviewScope, { kind: "workload" }>): CachedResource {
+  const { kind } = scope.object.kind;
+  return kind in cachedKinds ? cachedKinds[kind as keyof typeof cachedKinds] : "deployments";
+}
+
+/** Uses cached reviews only. Returns null if one is missing. */
+export function cachedVisibility(
+  reviews: SubjectReviews,
+  scope: OverviewScope,
+  namespaces: () => readonly string[],
+): CacheVisibility | null {
+  const loadVisibility = visibilityOf((access) => reviews.known(access), scope, namespaces);
+  return "missing" in loadVisibility ? null : loadVisibility;
+}
+
+/** Requests the missing reviews: first cluster-wide, then for each namespace if that is denied. */
+export async function loadVisibility(
+  reviews: SubjectReviews,
+  scope: OverviewScope,
+  namespaces: () => readonly string[],
+): Promise<CacheVisibility | Refusal> {
+  // These answers stay valid until the function returns, even if the cache expires them.
+  const answers = new Map<string, boolean>();
+  const keyOf = ({ resource, namespace }: Access): string => `${resource} ${namespace}`;
+  while (true) {
+    const seen = visibilityOf((access) => answers.get(keyOf(access)) ?? reviews.known(access), scope, namespaces);
+    if (!("missing" in seen)) return seen;
+    const told = await Promise.all(
+      seen.missing.map(async (access) => ({ access, allowed: await reviews.allowed(access) })),
+    );
+    for (const { access, allowed } of told) {
+      if (isRefusal(allowed)) return allowed;
+      answers.set(keyOf(access), allowed);
+    }
+  }
+}

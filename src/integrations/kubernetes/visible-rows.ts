@@ -1,0 +1,57 @@
+// Filters the cached workloads and pods down to those that a person may list.
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Overview, PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
+import type { NamespaceRows } from "./namespace-rows.ts";
+import { PodCounter, type PodProblem, worstFirst } from "./pod-rows.ts";
+import { type CachedResource, cachedKinds, cachedResources, type CacheVisibility } from "./visibility.ts";
+
+export interface VisibleRows {
+  readonly rows: readonly WorkloadRow[];
+  readonly pods: PodCounts;
+  readonly troubles: readonly PodProblem[];
+}
+
+/** Runs in time linear in the number of namespaces: it reuses each namespace's cached rows and counts. */
+export function visibleRowsOf(namespaces: readonly NamespaceRows[], sight: CacheVisibility): VisibleRows {
+  const seen = namespaces.map((rows) => visibleInNamespace(rows, sight));
+  const pods = { total: 0, ready: 0, pending: 0, failed: 0 };
+  for (const one of seen) addPodCounts(pods, one.pods);
+  return {
+    rows: seen.flatMap((one) => one.rows),
+    pods,
+    troubles: seen.flatMap((one) => one.troubles).sort(worstFirst),
+  };
+}
+
+export function visibleWorkloadOverview(whole: Overview, object: ObjectRef, sight: CacheVisibility): Overview {
+  const namespace = object.namespace ?? "";
+  const seesPods = sight.may("pods", namespace);
+  return {
+    ...whole,
+    isPartial: true,
+    nodes: null,
+    workloads: whole.workloads.filter((row) => sight.may(resourceOf(row), namespace)),
+    pods: seesPods ? whole.pods : new PodCounter().counts(),
+    troubled: seesPods ? whole.troubled : [],
+  };
+}
+
+function visibleInNamespace(rows: NamespaceRows, sight: CacheVisibility): VisibleRows {
+  const seesPods = sight.may("pods", rows.name);
+  const hidden = cachedResources.filter((resource) => resource !== "pods" && !sight.may(resource, rows.name));
+  return {
+    rows: hidden.length === 0 ? rows.rows() : rows.rows().filter((row) => !hidden.includes(resourceOf(row))),
+    pods: seesPods ? rows.counts() : new PodCounter().counts(),
+    troubles: seesPods ? rows.troubles() : [],
+  };
+}
+
+const resourceOf = (row: WorkloadRow): CachedResource =>
+  cachedKinds[row.object.kind.kind as Exclude<keyof typeof cachedKinds, "Pod">];
+
+export function addPodCounts(sum: { -readonly [K in keyof PodCounts]: number }, counts: PodCounts): void {
+  sum.total += counts.total;
+  sum.ready += counts.ready;
+  sum.pending += counts.pending;
+  sum.failed += counts.failed;
+}

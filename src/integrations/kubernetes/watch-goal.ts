@@ -1,0 +1,189 @@
+// Watches one object until its goal, such as a finished rollout, is reached or fails, or the caller aborts.
+
+import { at, isJsonObject, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { collectionPath, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
+import type { WatchedGoal } from "../../core/records/plan.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { completionOf } from "../../kubernetes/completion.ts";
+import { judges } from "../../kubernetes/judges/index.ts";
+import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
+import type { Api } from "./api.ts";
+import type { BackOff } from "./back-off.ts";
+import { statusSentence } from "./refusals.ts";
+import { retryAfterMs } from "./retry-after.ts";
+import { type WatchEnd, watchOnce } from "./watch.ts";
+
+/** The state of the goal for the current object. `outcome` is null while the goal is pending. */
+type Judged = { readonly outcome: GoalOutcome | null; readonly progress: Progress };
+
+export interface WatchGoalParts {
+  readonly api: Api;
+  readonly clock: Clock;
+  readonly backOff: BackOff;
+  readonly signal: AbortSignal;
+  readonly progress: (step: Progress) => void;
+}
+
+/**
+ * Lists the one object and watches it from there, in a loop. An object with another uid counts as a failure. A
+ * `present` goal starts with a read that needs only the `get` permission. Also returns `aborted` if the server forbids
+ * the read. The caller's signal is the only deadline.
+ */
+export async function watchGoal(parts: WatchGoalParts, goal: WatchedGoal): Promise<GoalOutcome> {
+  const { path, query } = firstRequest(goal);
+  const told = { says: "" };
+  const judgeAndReport = (object: JsonObject | null): GoalOutcome | null => {
+    const { outcome, progress } = judge(goal, object);
+    if (progress.says !== told.says) parts.progress(progress);
+    told.says = progress.says;
+    return outcome;
+  };
+  while (!parts.signal.aborted) {
+    const ask = { method: "GET", path, query, deadlineMs: parts.api.timing.callMs, signal: parts.signal } as const;
+    const answer = await parts.api.send(ask);
+    if (isRefusal(answer)) return { kind: "aborted", says: `Can't watch the rollout: ${answer.message}` };
+    if (goal.kind === "present" && answer.kind === "answer" && answer.status === 404)
+      return judge(goal, null).outcome ?? resultUnknown;
+    if (answer.kind === "answer" && (answer.status === 403 || answer.status === 404 || answer.status === 400)) {
+      return { kind: "aborted", says: `Can't watch the rollout: ${statusSentence(answer, path)}` };
+    }
+    let waitMs = answer.kind === "answer" ? retryAfterMs(answer) : null;
+    if (answer.kind === "answer" && answer.status === 200) {
+      const found = goal.kind === "present" ? answer.body : listAt(answer.body, "items")[0];
+      const outcome = judgeAndReport(isJsonObject(found) ? { ...found, kind: goal.object.kind.kind } : null);
+      if (outcome !== null) return outcome;
+      const watched = await watchOn(parts, goal, textAt(answer.body, "metadata", "resourceVersion"), judgeAndReport);
+      if (watched.outcome !== null) return watched.outcome;
+      waitMs = watched.end.kind === "broken" ? watched.end.waitMs : null;
+    }
+    await parts.clock.wait(parts.backOff.next(waitMs), parts.signal);
+  }
+  return goal.kind === "status" && told.says !== "" ? { kind: "aborted", says: told.says } : resultUnknown;
+}
+
+const resultUnknown: GoalOutcome = { kind: "aborted", says: "The watch ended before the result was known." };
+
+function firstRequest({ kind, object }: WatchedGoal): {
+  readonly path: string;
+  readonly query: Readonly<Record<string, string>>;
+} {
+  if (kind === "present") return { path: pathOf(object), query: {} };
+  return {
+    path: collectionPath(object.kind, object.namespace),
+    query: { fieldSelector: `metadata.name=${object.name}` },
+  };
+}
+
+async function watchOn(
+  parts: WatchGoalParts,
+  goal: WatchedGoal,
+  version: string,
+  judgeAndReport: (object: JsonObject | null) => GoalOutcome | null,
+): Promise<{ readonly outcome: GoalOutcome | null; readonly end: WatchEnd }> {
+  const done = new AbortController();
+  let outcome: GoalOutcome | null = null;
+  const end = await watchOnce(parts.api, parts.clock, {
+    path: collectionPath(goal.object.kind, goal.object.namespace),
+    query: { fieldSelector: `metadata.name=${goal.object.name}`, resourceVersion: version, timeoutSeconds: "290" },
+    signal: AbortSignal.any([parts.signal, done.signal]),
+    opened: () => parts.backOff.reset(),
+    event: ({ type, object }) => {
+      if (outcome !== null || type === "BOOKMARK") return;
+      outcome = judgeAndReport(type === "DELETED" ? null : object);
+      if (outcome !== null) done.abort();
+    },
+  });
+  return { outcome, end };
+}
+
+function judge(goal: WatchedGoal, object: JsonObject | null): Judged {
+  const uid = goal.object.uid;
+  const isOther = object !== null && uid !== "" && textAt(object, "metadata", "uid") !== uid;
+  if (goal.kind === "gone") return judgeGone(goal.object, object === null || isOther);
+  if (object === null) return ended("failed", `${goal.object.name} was deleted.`);
+  if (isOther) return ended("failed", `${goal.object.name} was deleted and created again by somebody else.`);
+  switch (goal.kind) {
+    case "present":
+      return goal.object.kind.kind === "CustomResourceDefinition"
+        ? judgeDefinition(object)
+        : ended("reached", `${goal.object.name} exists.`);
+    case "replicas":
+      return judgeReplicas(object, goal.replicas);
+    case "status":
+      return judgeStatus(goal, object);
+    case "complete":
+      return judgeEnd(goal.object, object);
+    case "rollout": {
+      const status = rolloutStatus(object);
+      const progress = { done: status.done, total: status.total, says: status.says };
+      if (status.kind === "progressing") return { outcome: null, progress };
+      const kind = status.kind === "done" ? "reached" : status.kind === "failed" ? "failed" : "aborted";
+      return { outcome: { kind, says: status.says }, progress };
+    }
+  }
+}
+
+/** Its objects can be made once the API server has established it, which takes it some seconds. */
+function judgeDefinition(object: JsonObject): Judged {
+  const name = textAt(object, "metadata", "name");
+  const conditions = listAt(object, "status", "conditions");
+  const stands = (type: string, status: string) =>
+    conditions.find((one) => textAt(one, "type") === type && textAt(one, "status") === status);
+  if (stands("Established", "True") !== undefined) return ended("reached", `${name} is established.`);
+  const refused = stands("NamesAccepted", "False");
+  if (refused !== undefined) return ended("failed", `${name} is not served: ${textAt(refused, "message")}`);
+  return { outcome: null, progress: { done: 0, total: 1, says: `Waiting for ${name} to be established...` } };
+}
+
+function judgeStatus(goal: Extract<WatchedGoal, { kind: "status" }>, object: JsonObject): Judged {
+  const reader = judges.find(({ name }) => name === goal.judge);
+  if (reader === undefined) {
+    const says = `This version of the bot can't check “${goal.judge}”.`;
+    return { outcome: { kind: "aborted", says }, progress: { done: 0, total: 1, says } };
+  }
+  const { kind, ...progress } = reader.read(object, goal.expected);
+  return {
+    outcome: kind === "running" ? null : { kind: kind === "failed" ? "failed" : "reached", says: progress.says },
+    progress,
+  };
+}
+
+function judgeEnd(ref: ObjectRef, object: JsonObject): Judged {
+  const { kind, ...progress } = completionOf(ref.kind, object);
+  if (kind === "running") return { outcome: null, progress };
+  // Points to the log without quoting it: reading it needs permission, and it must stay out of the audit log.
+  const more =
+    ref.kind.kind === "Job" ? `Its log: \`/ops logs ${fullName(ref)}\`` : `Details: \`/ops describe ${fullName(ref)}\``;
+  const says = `${progress.says} ${more}`;
+  return { outcome: { kind: kind === "failed" ? "failed" : "reached", says }, progress };
+}
+
+function judgeGone(object: ObjectRef, isGone: boolean): Judged {
+  if (isGone) return ended("reached", `${object.name} is gone.`);
+  const says = `Waiting for ${object.name} to be deleted...`;
+  return { outcome: null, progress: { done: 0, total: 1, says } };
+}
+
+function judgeReplicas(object: JsonObject, wanted: number): Judged {
+  const specified = numberAt(object, 1, "spec", "replicas");
+  const ready = numberAt(object, 0, "status", "readyReplicas");
+  const running = numberAt(object, 0, "status", "replicas");
+  const says = `${ready} of ${wanted} replicas are ready`;
+  const progress = { done: Math.min(ready, wanted), total: wanted, says };
+  if (specified !== wanted) {
+    return {
+      outcome: { kind: "failed", says: `spec.replicas is ${specified}, not ${wanted}: somebody else set it.` },
+      progress,
+    };
+  }
+  const observed = at(object, "status", "observedGeneration");
+  const isObserved = typeof observed === "number" && observed >= numberAt(object, 0, "metadata", "generation");
+  if (!isObserved || ready !== wanted || running !== wanted) return { outcome: null, progress };
+  return { outcome: { kind: "reached", says }, progress };
+}
+
+function ended(kind: "reached" | "failed", says: string): Judged {
+  return { outcome: { kind, says }, progress: { done: kind === "reached" ? 1 : 0, total: 1, says } };
+}

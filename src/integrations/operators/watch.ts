@@ -1,0 +1,83 @@
+// Polls an operator until a command has finished.
+// A stored command is not a finished one, and an outcome that can't be seen is not confirmed.
+
+import type { GoalOutcome } from "../../core/ports/clusters.ts";
+import type { Effect } from "../../core/ports/effects.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { type Command, commandLifeMs, isUnderWay, type Run, type State } from "../../operator-kit/protocol.ts";
+import { type changeRegistry, idOf } from "./registry.ts";
+import { commandOn } from "./params.ts";
+
+export const watchTimeoutMs = 6 * 3_600_000;
+/** By then a command that has not arrived has expired. */
+export const silentForMs = commandLifeMs + 60_000;
+const slowestMs = 10_000;
+
+type Sent = Omit<Command, "expiresAt">;
+type Seen = GoalOutcome | { readonly kind: "going" | "silent"; readonly says: string };
+
+interface WatchOptions {
+  readonly state: () => Promise<State | Refusal>;
+  /** Frees the resource's name in the registry. */
+  readonly release: () => ReturnType<typeof changeRegistry>;
+}
+
+export function watchCommand(command: Sent, { state, release }: WatchOptions): NonNullable<Effect["follow"]> {
+  async function poll(): Promise<Seen> {
+    const now = await state();
+    if (isRefusal(now)) return { kind: "silent", says: now.message };
+    const seen = judge(command, now);
+    const isGone = now.status === "deleted" && (seen.kind === "reached" || seen.kind === "failed");
+    const freed = isGone ? await release() : null;
+    if (freed === null || (!isRefusal(freed) && freed.kind === "written")) return seen;
+    return { kind: "silent", says: `${seen.says} Its name is still in the registry.` };
+  }
+  return async (signal, progress, { clock }) => {
+    let last = "The operator was not asked.";
+    let heardAt = clock.now();
+    for (let waitMs = 100; !signal.aborted; waitMs = Math.min(2 * waitMs, slowestMs)) {
+      const { kind, says } = await poll();
+      if (kind !== "going" && kind !== "silent") return { kind, says };
+      if (kind === "going") heardAt = clock.now();
+      if (says !== last) progress({ done: 0, total: 1, says });
+      last = says;
+      if (clock.now() - heardAt > silentForMs) break;
+      await clock.wait(waitMs, signal);
+    }
+    return { kind: "aborted", says: `${last} Its state: \`/ops ${commandOn("get", command)}\`` };
+  };
+}
+
+function judge(command: Sent, { commands, status, run, doubt, generation }: State): Seen {
+  const id = idOf(command);
+  const { action, key } = command;
+  const received = commands.find((one) => one.key === key);
+  if (received === undefined)
+    return { kind: "silent", says: `The operator ${command.operator} has not received the command.` };
+  if (received.refused !== null)
+    return { kind: "failed", says: `The operator refused it: ${sentence(received.refused)}` };
+  if (action === "delete" && status === "deleted") return { kind: "reached", says: `${id} is deleted.` };
+  const isOwnRun = action === "apply" || action === "rerun" ? run?.key === key : generation === key;
+  if (run === null || !isOwnRun || (status === "deleted" && isUnderWay(run.runtime)))
+    return { kind: "aborted", says: `${id} was changed by another command before this one's end was seen.` };
+  if (doubt !== "")
+    return { kind: "silent", says: `${id} was last seen ${run.runtime}. Now unclear: ${sentence(doubt)}` };
+  if (isUnderWay(run.runtime) || action === "delete")
+    return { kind: "going", says: `${id} is ${run.runtime}.${formatRunDetails(run)}` };
+  if (run.runtime === "unknown") return { kind: "aborted", says: `The run of ${id} may have started.${formatRunDetails(run)}` };
+  const wanted = action === "stop" ? "stopped" : "succeeded";
+  const ended = action === "stop" && run.runtime !== wanted ? "ended before it was stopped" : "ended";
+  return {
+    kind: run.runtime === wanted ? "reached" : "failed",
+    says: `The run of ${id} ${ended}: ${run.runtime}.${formatRunDetails(run)}`,
+  };
+}
+
+const sentence = (text: string): string => `${oneLine(text, 400).replace(/\.$/, "")}.`;
+
+/** The run's metadata goes with its end to the card and the audit log. */
+function formatRunDetails({ says, metadata }: Run): string {
+  const pairs = Object.entries(metadata).map(([key, value]) => `${key}: ${value}`);
+  return `${says === "" ? "" : ` ${sentence(says)}`}${pairs.length === 0 ? "" : ` (${oneLine(pairs.join(", "), 600)})`}`;
+}

@@ -1,0 +1,66 @@
+// Calls the Prometheus HTTP API, and returns the data or turns the error into a refusal.
+import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { tooLarge } from "../https/get.ts";
+import type { JsonApi, JsonRequest } from "../https/json.ts";
+
+export interface ApiResult {
+  readonly data: Json;
+  /** The server's own warnings, such as a storage that did not answer. */
+  readonly warnings: readonly string[];
+}
+
+const maxQuotedLength = 40;
+
+export interface CallOptions {
+  readonly query: NonNullable<JsonRequest["query"]>;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly signal?: AbortSignal | undefined;
+}
+
+export async function callPrometheus(api: JsonApi, path: string, { query, headers, signal }: CallOptions): Promise<ApiResult | Refusal> {
+  const ofTime = signal === undefined ? {} : { signal };
+  const answer = await api.send({ method: "GET", path: `/api/v1/${path}`, query, headers, ...ofTime });
+  // 400: the query can't be read. 422: it can't be carried out.
+  if (answer.kind === "refused" && (answer.status === 400 || answer.status === 422) && typeof query.query === "string")
+    return wrongQuery(api, query.query, answer.says);
+  if (answer.kind === "refused") return answer.why.startsWith(tooLarge) ? tooMuch(api) : answer.refusal;
+  if (answer.kind === "answer" && answer.status === 404) return api.says(`it has no /api/v1/${path}`);
+  const data = answer.kind === "unknown" ? undefined : at(answer.body, "data");
+  if (answer.kind === "unknown" || data === undefined || textAt(answer.body, "status") !== "success")
+    return api.unreachable("its answer is not understood");
+  // VictoriaMetrics sets this when a part of its storage is unavailable.
+  const isPartial = isJsonObject(answer.body) && answer.body.isPartial === true;
+  const warnings = listAt(answer.body, "warnings").map(String);
+  return { data, warnings: isPartial ? [...warnings, "a part of its storage did not answer"] : warnings };
+}
+
+/** Quotes the server's error, and the part of the query that it names as line:column. */
+function wrongQuery(api: JsonApi, query: string, says = ""): Refusal {
+  const why = says.replace(/^invalid parameter "query": /, "");
+  const place = /^1:(\d+): /.exec(why)?.[1];
+  const from = Math.max(0, Number(place ?? 1) - 1);
+  const there = query.length > from ? `, here: ${query.slice(from, from + maxQuotedLength)}` : ", which is its end.";
+  const isTooFine = /points per timeseries|too many points/i.test(why);
+  return refuse(
+    "bad-argument",
+    `${api.system} can't answer this query: ${why || "it gives no reason"}.`,
+    isTooFine
+      ? "Give a longer --step or a shorter --since. Example: `/ops metrics up --since 1h --step 1m`"
+      : place === undefined
+        ? "Correct the query and type it again."
+        : `See character ${place} of the query${there}`,
+  );
+}
+
+const moreThanFits = "has more for it than can be shown.";
+
+export const isTooMuch = ({ message }: Refusal): boolean => message.endsWith(moreThanFits);
+
+function tooMuch(api: JsonApi): Refusal {
+  return refuse(
+    "bad-argument",
+    `${api.system} ${moreThanFits}`,
+    "Name labels, use sum(…) by (…), or give a longer --step. Example: `/ops metrics sum(up) by (job) --since 1h --step 5m`",
+  );
+}

@@ -1,0 +1,28 @@
+// Finds the labels that Prometheus series share, and names each series by the labels that differ.
+import type { Series } from "./series.ts";
+
+type Label = readonly [name: string, value: string];
+
+export interface SeriesLabels {
+  readonly shared: readonly Label[];
+  /** The only label in which they differ; null where there are none or several. */
+  readonly label: string | null;
+  /** "" where nothing tells them apart. */
+  nameOf(one: Series): string;
+}
+
+export function compareSeriesLabels(series: readonly Series[]): SeriesLabels {
+  const shared = Object.entries(series[0]?.labels ?? {}).filter(([name, value]) =>
+    series.every(({ labels }) => labels[name] === value),
+  );
+  const names = new Set(shared.map(([name]) => name));
+  const own = (one: Series) => Object.entries(one.labels).filter(([name]) => !names.has(name));
+  const different = new Set<string>();
+  for (const { labels } of series) for (const name of Object.keys(labels)) if (!names.has(name)) different.add(name);
+  const label = different.size === 1 ? ([...different][0] ?? null) : null;
+  return { shared, label, nameOf: (one) => (label === null ? labelText(own(one)) : (one.labels[label] ?? "")) };
+}
+
+export function labelText(labels: readonly Label[]): string {
+  return labels.map(([name, value]) => (name === "__name__" ? value : `${name}=${value}`)).join(", ");
+}

@@ -1,0 +1,87 @@
+// Batches lookups of Slack accounts: a few with users.info, many with users.list if that is cheaper.
+import type { Json } from "../../core/json/json.ts";
+import { at, listAt, textAt } from "../../core/json/json.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import type { Api } from "./clients.ts";
+import type { RetryingApi } from "./retrying-api.ts";
+
+/** As many as Slack gives at once: docs.slack.dev/reference/methods/users.list */
+const pageSize = 999;
+/** Slack allows five users.info calls (tier 4) for each users.list page (tier 2). */
+const lookupsPerPage = 5;
+/** Slack allows some twenty pages a minute, and other callers need some. */
+const maxPages = 15;
+/** Smaller batches are looked up one by one. */
+const minBatch = 25;
+
+export interface UserBatcher {
+  /** The account as Slack gives it. Throws Slack's errors. */
+  ask(userId: string): Promise<Json>;
+}
+
+type Waiting = ReadonlyMap<string, PromiseWithResolvers<Json>>;
+
+export interface UserBatcherSettings {
+  readonly api: RetryingApi;
+  readonly clock: Clock;
+  /** Called for every account on a page, with the time of the request. */
+  readonly learnt: (userId: string, user: Json, askedAt: number) => void;
+}
+
+export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): UserBatcher {
+  let waiting = new Map<string, PromiseWithResolvers<Json>>();
+  /** The number of pages in the whole directory, as far as is known. */
+  let pagesOfAll = 0;
+
+  async function askOne(by: Api, userId: string, answer: PromiseWithResolvers<Json>): Promise<void> {
+    try {
+      answer.resolve(at(await by.call("users.info", { user: userId }), "user") ?? null);
+    } catch (error) {
+      answer.reject(error);
+    }
+  }
+
+  /** Resolves the lookups of the users on the pages, and adds their ids to `found`. */
+  async function readPages(asked: Waiting, found: Set<string>, most: number): Promise<void> {
+    let cursor = "";
+    for (let page = 1; page <= most && found.size < asked.size; page += 1) {
+      const askedAt = clock.now();
+      const answer = await api.call("users.list", { limit: pageSize, ...(cursor === "" ? {} : { cursor }) });
+      for (const user of listAt(answer, "members")) {
+        const userId = textAt(user, "id");
+        learnt(userId, user, askedAt);
+        if (asked.has(userId)) found.add(userId);
+        asked.get(userId)?.resolve(user);
+      }
+      cursor = textAt(answer, "response_metadata", "next_cursor");
+      pagesOfAll = Math.max(pagesOfAll, cursor === "" ? page : page + 1);
+      if (cursor === "") return;
+    }
+  }
+
+  async function askAll(asked: Waiting): Promise<void> {
+    const most = asked.size < minBatch ? 0 : Math.min(maxPages, Math.floor(asked.size / lookupsPerPage));
+    const found = new Set<string>();
+    // Where pages fail, the rest is asked for one by one, and fails by itself.
+    if (pagesOfAll <= most) await readPages(asked, found, most).catch(() => undefined);
+    const by = asked.size < minBatch ? api : api.ofMany;
+    await Promise.all([...asked].map(([userId, answer]) => (found.has(userId) ? null : askOne(by, userId, answer))));
+  }
+
+  return {
+    ask: (userId) => {
+      const known = waiting.get(userId);
+      if (known !== undefined) return known.promise;
+      const answer = Promise.withResolvers<Json>();
+      if (waiting.size === 0)
+        // The lookups for a whole group all arrive in one turn of the event loop.
+        setImmediate(() => {
+          const asked = waiting;
+          waiting = new Map();
+          void askAll(asked);
+        });
+      waiting.set(userId, answer);
+      return answer.promise;
+    },
+  };
+}

@@ -1,0 +1,54 @@
+// Tracks the outbox messages in flight and the paused channels, and decides which messages may start.
+import type { OutboxRow } from "../../../core/records/outbox.ts";
+import { sendableAt, queueKeyOf, nextMessages, type OutgoingMessage } from "./batch.ts";
+
+/** More would only wait for the channel's rate limit. */
+const maxPerChannel = 8;
+
+export class InFlight {
+  readonly #underWay = new Map<string, OutboxRow>();
+  readonly #resting = new Map<string, number>();
+
+  /** Pauses the channel until then. Its rows are not even read meanwhile. */
+  rest(channelId: string, until: number): void {
+    this.#resting.set(channelId, until);
+  }
+
+  resting(now: number): readonly string[] {
+    for (const [channelId, until] of this.#resting) if (until <= now) this.#resting.delete(channelId);
+    return [...this.#resting.keys()];
+  }
+
+  /** Returns the due messages that may start. `stands` says whether a key's message is already in Slack. */
+  free(rows: readonly OutboxRow[], now: number, stands: (key: string) => boolean): readonly OutgoingMessage[] {
+    const coming = new Set([...rows, ...this.#underWay.values()].map(({ key }) => key));
+    const room = new Map<string, number>();
+    for (const { to } of this.#underWay.values()) room.set(to.channelId, this.#room(room, to.channelId) - 1);
+    return nextMessages(rows).filter((sending) => {
+      const { to } = sending.row;
+      if (this.#underWay.has(queueKeyOf(sending.row)) || sendableAt(sending) > now) return false;
+      // The thread's first message is still to be sent. The reply is considered again after it.
+      const starter = to.thread !== null && "key" in to.thread ? to.thread.key : null;
+      if (starter !== null && coming.has(starter) && !stands(starter)) return false;
+      const left = this.#room(room, to.channelId);
+      if (left <= 0) return false;
+      room.set(to.channelId, left - 1);
+      return true;
+    });
+  }
+
+  #room(room: ReadonlyMap<string, number>, channelId: string): number {
+    return room.get(channelId) ?? maxPerChannel;
+  }
+
+  /** Resolves as the work does. Until then, nothing else in its queue starts. */
+  async follow<T>(row: OutboxRow, work: Promise<T>): Promise<T> {
+    const line = queueKeyOf(row);
+    this.#underWay.set(line, row);
+    try {
+      return await work;
+    } finally {
+      this.#underWay.delete(line);
+    }
+  }
+}

@@ -1,0 +1,34 @@
+// Caches the Slack location of sent messages, because threads and cards are looked up often.
+import type { SentMessage } from "../../../core/records/outbox.ts";
+
+const maxKeys = 1_000;
+
+export interface SentCache {
+  /** Returns the cached entry, or reads it. A message that was never sent is read each time. */
+  sent(key: string): Promise<SentMessage | null>;
+  /** Whether the cache knows that it was sent. */
+  has(key: string): boolean;
+  learn(sent: SentMessage): void;
+  /** Clears the cache, because another process may have sent messages. */
+  forget(): void;
+}
+
+export function makeSentCache(read: (key: string) => Promise<SentMessage | null>): SentCache {
+  const known = new Map<string, SentMessage>();
+  const learn = (sent: SentMessage): void => {
+    known.delete(sent.key);
+    // The longest untouched goes first.
+    if (known.size >= maxKeys) known.delete(known.keys().next().value ?? sent.key);
+    known.set(sent.key, sent);
+  };
+  return {
+    learn,
+    has: (key) => known.has(key),
+    forget: () => known.clear(),
+    async sent(key) {
+      const found = known.get(key) ?? (await read(key));
+      if (found !== null) learn(found);
+      return found;
+    },
+  };
+}

@@ -1,0 +1,42 @@
+// The context that every handler of incoming Slack payloads receives.
+import type { Picture } from "../../../core/messages/picture.ts";
+import type { Clock } from "../../../core/ports/clock.ts";
+import type { Log } from "../../../core/ports/log.ts";
+import type { Surface } from "../../../core/ports/surface.ts";
+import type { Clients } from "../clients.ts";
+import type { FileAccess } from "../files.ts";
+import type { SlackWorkspace } from "../workspace.ts";
+import type { OwnPosts } from "../own-posts.ts";
+import type { ReplyPriority } from "../priority.ts";
+import type { Responded } from "../respond.ts";
+import type { Seen } from "../seen.ts";
+import type { BackgroundTasks } from "../background-tasks.ts";
+
+export interface SlackContext {
+  /** Aborts at shutdown, when slow answers can no longer be sent. The people waiting are notified. */
+  readonly leaving: AbortSignal;
+  readonly surface: Surface;
+  readonly clients: Clients;
+  readonly home: SlackWorkspace;
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly files: FileAccess;
+  /** The slash command without its slash. */
+  readonly command: string;
+  readonly ownPosts: OwnPosts;
+  readonly peopleFirst: ReplyPriority;
+  /** The direct message channel with a person. */
+  directChannel(userId: string): Promise<string>;
+  /** A plot as PNG. Rejects when it can't be drawn. */
+  draw(picture: Picture): Promise<Uint8Array>;
+  /** Posts to a response_url, within a few seconds. */
+  respond(url: string, body: Readonly<Record<string, unknown>>): Promise<Responded>;
+}
+
+export type Ack = (response?: Record<string, unknown>) => Promise<void>;
+
+export interface InboundService {
+  readonly talk: SlackContext;
+  readonly seen: Seen;
+  readonly works: BackgroundTasks;
+}

@@ -1,0 +1,51 @@
+// Limits how long a command may take, and defines the refusals for a timeout, a shutdown and overload.
+
+import type { Reply } from "../../../core/ports/surface.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { within } from "../within.ts";
+import { type Question, sendTransientNotice } from "./say.ts";
+import { namingSlowSources } from "./still-waiting.ts";
+import type { SlackContext } from "./context.ts";
+
+/** Returns the reply, or a refusal after a minute or at shutdown, so that the person always gets an answer. */
+export async function withReplyTimeout(talk: SlackContext, reply: Promise<Reply>): Promise<Reply> {
+  const left = Promise.withResolvers<Reply>();
+  const leave = (): void => left.resolve({ kind: "refusal", refusal: stopped });
+  if (talk.leaving.aborted) leave();
+  talk.leaving.addEventListener("abort", leave);
+  try {
+    const late = (): Reply => ({ kind: "refusal", refusal: tooSlow });
+    return await Promise.race([within(talk.clock, answerMs, reply, late), left.promise]);
+  } finally {
+    talk.leaving.removeEventListener("abort", leave);
+  }
+}
+
+/** Like `withReplyTimeout`, and meanwhile tells the person which source is slow. */
+export function askWithTimeout(talk: SlackContext, question: Question, ask: () => Promise<Reply>): Promise<Reply> {
+  return namingSlowSources(
+    talk.clock,
+    (line) => sendTransientNotice(talk, line, question),
+    () => withReplyTimeout(talk, ask()),
+  );
+}
+
+const answerMs = 60_000;
+
+const tooSlow: Refusal = refuse(
+  "busy",
+  "The command did not finish within a minute.",
+  "Check `/ops approvals` for your request before you try again.",
+);
+
+const stopped: Refusal = refuse(
+  "busy",
+  "The bot was stopped before the command finished.",
+  "Check `/ops approvals` for your request before you try again.",
+);
+
+export const overloadRefusal: Refusal = refuse(
+  "busy",
+  "The bot has too many commands at once.",
+  "Nothing was done. Try again in a few seconds.",
+);

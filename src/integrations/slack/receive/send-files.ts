@@ -1,0 +1,49 @@
+// Sends the files of an answer after it. If Slack rejects a file, its text is posted in parts.
+
+import type { Attachment } from "../../../core/messages/message.ts";
+import type { Origin } from "../../../core/ports/surface.ts";
+import { failureOf, failureText } from "../failure.ts";
+import { type FileDestination, shareFileOnce, uploadOf } from "../files.ts";
+import { directChannelOf, directMessageRetryMs, retryOptionsOf, postOnce } from "../post.ts";
+import { fileAsText } from "../render/file-as-text.ts";
+import { type Fitted, fit, messageBudget } from "../render/fit.ts";
+import { sayNotDrawn } from "./not-drawn.ts";
+import type { SlackContext } from "./context.ts";
+
+/** Somebody is waiting for the file. After this time its text is posted in parts. */
+const fileMs = 20_000;
+
+type Place = FileDestination & Pick<Origin, "deliveryKey">;
+
+/** Files of an answer for one person go into the direct messages with that person. */
+export async function sendFiles(talk: SlackContext, fitted: Pick<Fitted, "attachments">, origin: Origin): Promise<void> {
+  if (fitted.attachments.length === 0) return;
+  const { account, deliveryKey } = origin;
+  const channelId = await directChannelOf(talk, account.userId);
+  await shareFiles(talk, fitted, { channelId, threadTs: null, deliveryKey });
+}
+
+/** Throws when not even the parts could be posted. */
+export async function shareFiles(talk: SlackContext, fitted: Pick<Fitted, "attachments">, place: Place): Promise<void> {
+  for (const file of fitted.attachments) {
+    const upload = await uploadOf(talk, file);
+    if (upload.isNotDrawn === true) {
+      await sayNotDrawn(talk, file, place);
+      continue;
+    }
+    try {
+      await shareFileOnce(talk.clients.outbox, upload, { ...place, patience: retryOptionsOf(talk, fileMs, "a file") });
+    } catch (error) {
+      const why = failureText(failureOf(error));
+      talk.log.warn("slack rejected a file: sending its text in parts", { file: file.name, why });
+      await sayInParts(talk, file, { ...place, why });
+    }
+  }
+}
+
+async function sayInParts(talk: SlackContext, file: Attachment, place: Place & { readonly why: string }): Promise<void> {
+  for (const [index, part] of fileAsText(file, place.why).entries()) {
+    const key = `answer:${place.deliveryKey}:${file.name}:${index}`;
+    await postOnce(talk, fit(part, messageBudget), { ...place, key, forMs: directMessageRetryMs });
+  }
+}

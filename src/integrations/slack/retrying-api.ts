@@ -1,0 +1,52 @@
+// Wraps the Slack API for directory lookups: after a rate limit, calls of that method wait and are then paced.
+import type { Clock } from "../../core/ports/clock.ts";
+import type { Api } from "./clients.ts";
+import { failureOf } from "./failure.ts";
+import { retrySlackCall } from "./retry.ts";
+import type { Method } from "./scopes.ts";
+import { makeRateLimitQueue, type RateLimitQueue } from "./rate-limit-queue.ts";
+
+/** Calls a minute, by the tier on each method's page; what is not here is asked as often as Slack's widest tier allows. */
+const perMinute: Partial<Readonly<Record<Method, number>>> = {
+  "conversations.info": 50,
+  "conversations.list": 20,
+  "usergroups.list": 20,
+  "users.conversations": 50,
+  "users.info": 100,
+  "users.list": 20,
+};
+const widestTier = 100;
+
+export interface RetryingApi extends Api {
+  /** For calls that are part of a large batch. Single calls go first. */
+  readonly ofMany: Api;
+}
+
+/** Only for methods that change nothing. Throws the last failure as soon as the answer would take longer than `forMs`. */
+export function retryingApi(api: Api, { clock, forMs }: { readonly clock: Clock; readonly forMs: number }): RetryingApi {
+  const queues = new Map<Method, RateLimitQueue>();
+
+  function queueOf(method: Method): RateLimitQueue {
+    const known = queues.get(method) ?? makeRateLimitQueue(clock, 60_000 / (perMinute[method] ?? widestTier));
+    queues.set(method, known);
+    return known;
+  }
+
+  function asking(isOfMany: boolean): Api["call"] {
+    return (method, args) => {
+      const until = clock.now() + forMs;
+      return retrySlackCall({ clock, forMs, unclearTries: 1 }, async () => {
+        await queueOf(method).take({ isOfMany, until });
+        try {
+          return await api.call(method, args);
+        } catch (error) {
+          const failure = failureOf(error);
+          if (failure.kind === "rate-limited") queueOf(method).slowDown(failure.afterMs);
+          throw error;
+        }
+      });
+    };
+  }
+
+  return { call: asking(false), ofMany: { call: asking(true) } };
+}

@@ -1,0 +1,109 @@
+// Opens and closes one Socket Mode connection to Slack, and reports when it ends or is about to.
+
+import { type App, SocketModeReceiver } from "@slack/bolt";
+import { mapAt } from "../../core/json/json.ts";
+import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import type { Log } from "../../core/ports/log.ts";
+import { webOptions } from "./clients.ts";
+import { failureOf, failureText, isTokenFailure } from "./failure.ts";
+import { slackLogger } from "./logger.ts";
+import { ignoreStalls, pongWithinMs } from "./pong-timeout.ts";
+import { within } from "./within.ts";
+
+export interface SlackSocketSettings {
+  readonly appToken: string;
+  readonly apiUrl?: string;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+export interface SlackSocket {
+  readonly receiver: SocketModeReceiver;
+  /** The socket is gone. */
+  readonly lost: Promise<void>;
+  /** Resolves with the reason when Slack announces that it will close the socket. The socket works until then. */
+  readonly leaving: Promise<string>;
+  /** The app's socket count over all processes, this one included, from Slack's hello; null before that. */
+  readonly appSockets: () => number | null;
+}
+
+export type Opened =
+  | { readonly kind: "open"; readonly line: SlackSocket }
+  | { readonly kind: "later"; readonly afterMs: number | null }
+  | { readonly kind: "end"; readonly code: string };
+
+const helloMs = 10_000;
+
+export async function openSlackSocket(settings: SlackSocketSettings, app: App | null): Promise<Opened> {
+  const { clock, log } = settings;
+  const receiver = new SocketModeReceiver({
+    appToken: settings.appToken,
+    logger: slackLogger(log),
+    clientPingTimeout: pongWithinMs,
+    autoReconnectEnabled: false,
+    installerOptions: { clientOptions: { ...webOptions(settings), timeout: 5_000, retryConfig: { retries: 0 } } },
+  });
+  if (app !== null) receiver.init(app);
+  const socket = watch(receiver, log);
+  let goodbye: string | null = null;
+  void socket.leaving.then((reason) => {
+    goodbye = reason;
+  });
+  const opening = receiver.start().then(
+    (): Opened => ({ kind: "open", line: socket }),
+    (error: unknown): Opened => {
+      const failure = failureOf(error);
+      const why = error === undefined ? (goodbye ?? "closed before hello") : failureText(failure);
+      log.warn("Slack socket closed or refused", { why });
+      if (failure.kind === "refused" && isTokenFailure(failure.code)) return { kind: "end", code: failure.code };
+      return { kind: "later", afterMs: failure.kind === "rate-limited" ? Math.min(failure.afterMs, 60_000) : null };
+    },
+  );
+  const opened = await within(clock, helloMs, opening, (): Opened => ({ kind: "later", afterMs: null }));
+  if (opened.kind !== "open") closeSlackSocket(socket, log);
+  return opened;
+}
+
+/**
+ * Hides Slack's disconnect notice from the SDK, which would close the socket at once. That would lose the payloads that
+ * Slack still sends, and the acknowledgements of earlier ones.
+ */
+function watch(receiver: SocketModeReceiver, log: Log): SlackSocket {
+  const { client } = receiver;
+  const lost = Promise.withResolvers<void>();
+  const leaving = Promise.withResolvers<string>();
+  client.on("disconnected", () => lost.resolve());
+  client.once("connected", () => client.websocket && ignoreStalls(client.websocket));
+  const own = client.listeners("ws_message");
+  client.removeAllListeners("ws_message");
+  let appSockets: number | null = null;
+  client.on("ws_message", (data: unknown, isBinary: unknown) => {
+    const overLimit = typeof data === "string" ? checkJsonLimits(data) : null;
+    if (overLimit !== null) return log.warn("a message of Slack was dropped", { problem: overLimit.problem });
+    const said = typeof data === "string" && data.length < 4_096 ? aboutSockets(data) : null;
+    if (said?.kind === "goodbye") return leaving.resolve(said.reason);
+    if (said?.kind === "hello") appSockets = said.count;
+    for (const listener of own) listener.call(client, data, isBinary);
+  });
+  return { receiver, lost: lost.promise, leaving: leaving.promise, appSockets: () => appSockets };
+}
+
+type AboutSockets =
+  | { readonly kind: "hello"; readonly count: number | null }
+  | { readonly kind: "goodbye"; readonly reason: string };
+
+/** docs.slack.dev/apis/events-api/using-socket-mode */
+function aboutSockets(text: string): AboutSockets | null {
+  const { type, reason, num_connections: count } = mapAt(tryJson(text));
+  if (type === "hello") return { kind: "hello", count: typeof count === "number" ? count : null };
+  if (type !== "disconnect") return null;
+  return { kind: "goodbye", reason: typeof reason === "string" ? reason : "no reason" };
+}
+
+/** Closing resolves only when the peer closes too: nobody waits for it. */
+export function closeSlackSocket(socket: SlackSocket, log: Log): void {
+  socket.receiver.client.disconnect().catch((error: unknown) => {
+    log.debug("closing a socket to Slack failed", { error: error instanceof Error ? error : null });
+  });
+}

@@ -1,0 +1,43 @@
+// The error for an unreadable manifest, with the line and path of the problem.
+import { type Refusal, refuse } from "../../core/refusal.ts";
+
+export type Path = readonly (string | number)[];
+
+export interface SourceLocation {
+  readonly line: number;
+  readonly path: Path;
+}
+
+/** Thrown to stop parsing from any depth. It is not returned, because a manifest may itself have `kind: refusal`. */
+export class Unreadable extends Error {
+  readonly refusal: Refusal;
+  /** The line where parsing failed for an unknown reason; null if the refusal gives the reason. */
+  readonly lostAt: number | null;
+  constructor(refusal: Refusal, lostAt: number | null = null) {
+    super(refusal.message);
+    this.refusal = refusal;
+    this.lostAt = lostAt;
+  }
+}
+
+export function formatLocation({ line, path }: SourceLocation): string {
+  return path.length === 0 ? `Line ${line}` : `Line ${line}, ${pathText(path)},`;
+}
+
+export function pathText(path: Path): string {
+  return path.map((step, index) => (typeof step === "number" ? `[${step}]` : index === 0 ? step : `.${step}`)).join("");
+}
+
+export function unreadable(spot: SourceLocation, says: string, hint: string): Unreadable {
+  return new Unreadable(refuse("bad-yaml", `${formatLocation(spot)} cannot be read: ${says}.`, hint));
+}
+
+/** An error of which only the location is known. The lines around it may show the cause. */
+export function unexplainedError(spot: SourceLocation, says: string, hint = "Correct that line and send it again."): Unreadable {
+  return new Unreadable(unreadable(spot, says, hint).refusal, spot.line);
+}
+
+export function overLimit(spot: SourceLocation, says: string): Unreadable {
+  const message = `${formatLocation(spot)} is over the limit: ${says}.`;
+  return new Unreadable(refuse("manifest-too-large", message, "Send less in one request."));
+}

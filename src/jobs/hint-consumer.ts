@@ -1,0 +1,78 @@
+// Consumes queue hints and claims their jobs in batches. Each hint stays active as long as its job runs.
+import type { JobsOptions } from "../core/ports/jobs.ts";
+import type { JobPool } from "./pools.ts";
+import type { Hint } from "./queue.ts";
+import type { JobRunner } from "./runner.ts";
+
+/** The allowed clock skew between processes. A hint that is due later is dropped; the sweep finds its job. */
+const maxEarlyMs = 10_000;
+
+interface Waiting {
+  readonly id: string;
+  readonly begun: (ended: Promise<void> | undefined) => void;
+}
+
+export class HintConsumer {
+  readonly #options: Pick<JobsOptions, "clock" | "log">;
+  readonly #work: JobRunner;
+  readonly #waiting = new Map<JobPool, Waiting[]>();
+  /** Pools with a claim in progress. Hints that arrive meanwhile form the next claim. */
+  readonly #claiming = new Set<JobPool>();
+  /** Pools that got a hint while no worker slot was free. */
+  readonly #missed = new Set<JobPool>();
+
+  constructor(options: Pick<JobsOptions, "clock" | "log">, work: JobRunner) {
+    this.#options = options;
+    this.#work = work;
+  }
+
+  /** Never rejects: if a hint comes to nothing, the sweep finds its job. */
+  async take(pool: JobPool, { id, dueAt }: Hint): Promise<void> {
+    const early = dueAt - this.#options.clock.now();
+    if (early > maxEarlyMs) return;
+    if (early > 0) await this.#options.clock.wait(early, this.#work.signal);
+    if (this.#work.has(id) || this.#work.signal.aborted) return;
+    if (this.#work.room(pool) <= 0) this.#missed.add(pool);
+    else await (await this.#begun(pool, id))?.ended;
+  }
+
+  /** Whether a hint was dropped for lack of a free slot since the last call. */
+  hasMissed(pool: JobPool): boolean {
+    return this.#missed.delete(pool);
+  }
+
+  async #begun(pool: JobPool, id: string): Promise<{ readonly ended: Promise<void> } | undefined> {
+    return new Promise((resolve) => {
+      const one = { id, begun: (ended: Promise<void> | undefined) => resolve(ended && { ended }) };
+      const waiting = this.#waiting.get(pool);
+      if (waiting !== undefined) {
+        waiting.push(one);
+        return;
+      }
+      this.#waiting.set(pool, [one]);
+      if (!this.#claiming.has(pool)) setImmediate(() => void this.#claimAll(pool));
+    });
+  }
+
+  async #claimAll(pool: JobPool): Promise<void> {
+    if (this.#claiming.has(pool)) return;
+    this.#claiming.add(pool);
+    while (this.#waiting.has(pool)) await this.#claim(pool);
+    this.#claiming.delete(pool);
+  }
+
+  async #claim(pool: JobPool): Promise<void> {
+    const waiting = this.#waiting.get(pool) ?? [];
+    this.#waiting.delete(pool);
+    let begun: ReadonlyMap<string, Promise<void>> = new Map();
+    try {
+      begun = await this.#work.begin(
+        pool,
+        waiting.map(({ id }) => id),
+      );
+    } catch (error) {
+      this.#options.log.warn("jobs could not be claimed", { error: error instanceof Error ? error : String(error) });
+    }
+    for (const { id, begun: tell } of waiting) tell(begun.get(id));
+  }
+}

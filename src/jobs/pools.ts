@@ -1,0 +1,49 @@
+// Assigns each kind of job to a pool with its own concurrency limit.
+// So a thousand reminders delay no execution and no end of access.
+import type { JobLimits } from "../core/ports/jobs.ts";
+import type { JobKind } from "../core/ports/store.ts";
+
+export const jobPools = ["executions", "recoveries", "ends", "people"] as const;
+export type JobPool = (typeof jobPools)[number];
+
+const poolOfKind: Readonly<Record<JobKind, JobPool>> = {
+  execute: "executions",
+  // Separate from executions, which may be waiting for the very target that must be recovered.
+  recover: "recoveries",
+  "grant-end": "ends",
+  timed: "ends",
+  "stop-sync": "ends",
+  "freeze-over": "ends",
+  "grant-warn": "people",
+  "follow-up": "people",
+  duplicates: "people",
+  "look-over": "people",
+  expire: "people",
+  remind: "people",
+  digest: "people",
+  review: "people",
+  window: "people",
+  campaign: "people",
+  tell: "people",
+  mark: "people",
+  deployments: "people",
+  callback: "people",
+  report: "people",
+  run: "people",
+  schedule: "people",
+  incident: "people",
+  "check-alerts": "people",
+  prune: "people",
+};
+
+export function jobPoolOf(kind: JobKind): JobPool {
+  return poolOfKind[kind];
+}
+
+export function kindsOf(pool: JobPool): readonly JobKind[] {
+  return (Object.keys(poolOfKind) as JobKind[]).filter((kind) => poolOfKind[kind] === pool);
+}
+
+export function concurrencyOf(pool: JobPool, limits: JobLimits): number {
+  return limits[pool];
+}

@@ -1,0 +1,39 @@
+// Runs one job's handler, and works out whether and when the job runs again.
+import type { JobsOptions } from "../core/ports/jobs.ts";
+import type { JobRetry, QueuedJob } from "../core/ports/store.ts";
+
+const firstRetryMs = 1_000;
+const lastRetryMs = 60_000;
+
+/** Pure. One second after the first failure, then doubling up to a minute. */
+export function backOffMs(failures: number): number {
+  return Math.min(lastRetryMs, firstRetryMs * 2 ** Math.min(failures - 1, 16));
+}
+
+export interface Signals {
+  /** Aborts this job: the bot stops, or another process took it over. */
+  readonly job: AbortSignal;
+  /** The bot stops. */
+  readonly stop: AbortSignal;
+}
+
+/** null: done. Never rejects. */
+export async function runJob(
+  { handlers, clock, log }: JobsOptions,
+  job: QueuedJob,
+  signals: Signals,
+): Promise<JobRetry | null> {
+  // An interrupted job has not failed: the next process runs it at once.
+  const untouched = { at: job.dueAt, failures: job.failures };
+  if (signals.stop.aborted) return untouched;
+  try {
+    const again = await handlers[job.kind](job, signals.job);
+    return again === undefined ? null : { at: again.againAt, failures: 0 };
+  } catch (error) {
+    if (signals.stop.aborted) return untouched;
+    const failures = job.failures + 1;
+    const fault = error instanceof Error ? error : String(error);
+    log.warn("job failed: retrying later", { job: job.id, request: job.request, failures, error: fault });
+    return { at: clock.now() + backOffMs(failures), failures };
+  }
+}

@@ -1,0 +1,193 @@
+// Claims jobs from the store by compare-and-set, runs them, and renews the claims. No job runs twice at once.
+import type { JobsOptions, JobsStatus } from "../core/ports/jobs.ts";
+import type { JobReads, QueuedJob, Tx } from "../core/ports/store.ts";
+import { FinishedJobs } from "./finished-jobs.ts";
+import { concurrencyOf, kindsOf, type JobPool, jobPools } from "./pools.ts";
+import { runJob } from "./run-job.ts";
+import { WaitNotifier } from "./wait-notifier.ts";
+import { type TargetOrder, orderByTarget } from "./target-order.ts";
+
+/** A claim that is not renewed expires after this. A dead process's jobs wait this long for another one. */
+export const leaseMs = 30_000;
+const renewEveryMs = 10_000;
+/** The maximum number of stored executions that are read to order them by target. */
+const maxInLine = 5_000;
+
+interface RunningJob {
+  readonly lane: JobPool;
+  readonly abort: AbortController;
+  readonly ended: Promise<void>;
+  /** The handler has ended, and only its row is still being removed. */
+  isOver: boolean;
+}
+
+export class JobRunner {
+  readonly #options: JobsOptions;
+  readonly #ended: (pool: JobPool) => void;
+  readonly #stopping = new AbortController();
+  readonly #hands = new Map<string, RunningJob>();
+  /** Claims that the store has not answered yet. */
+  readonly #asked = new Map<string, JobPool>();
+  readonly #queueing: WaitNotifier;
+  readonly #ends: FinishedJobs;
+  readonly #renewing: Promise<void>;
+
+  /** `ended` is called each time a job frees its slot. */
+  constructor(options: JobsOptions, ended: (pool: JobPool) => void) {
+    this.#options = options;
+    this.#ended = ended;
+    this.#queueing = new WaitNotifier(options);
+    this.#ends = new FinishedJobs(options, this.#stopping.signal);
+    this.#renewing = this.#renew();
+  }
+
+  get signal(): AbortSignal {
+    return this.#stopping.signal;
+  }
+
+  /** How many more may be begun now. */
+  room(pool: JobPool): number {
+    const used = [...this.#hands.values(), ...[...this.#asked.values()].map((asked) => ({ lane: asked }))];
+    return concurrencyOf(pool, this.#options.limits) - used.filter((one) => one.lane === pool).length;
+  }
+
+  has(id: string): boolean {
+    return this.#hands.has(id) || this.#asked.has(id);
+  }
+
+  /**
+   * The pool's jobs that are due by `by`. Executions that must wait for another are left out, and their wait is
+   * reported.
+   */
+  async standing(pool: JobPool, by: number, limit: number): Promise<readonly QueuedJob[]> {
+    const { store, clock } = this.#options;
+    if (pool !== "executions") return this.#seen(await store.jobs.standing({ kinds: kindsOf(pool), by, limit }));
+    const jobs = this.#seen(await store.jobs.standing({ kinds: kindsOf(pool), by, limit: maxInLine }));
+    const { blocked } = this.#turns(jobs);
+    this.#queueing.tell(blocked);
+    const waiting = new Set(blocked.map(({ job }) => job.id));
+    return jobs.filter(({ id, dueAt }) => dueAt > clock.now() || !waiting.has(id));
+  }
+
+  /** Executions that wait for another could not be started, so they do not count as late. */
+  async counted(): Promise<JobsStatus> {
+    const { store, clock } = this.#options;
+    const now = clock.now();
+    const { all, due } = await store.jobs.counts(now);
+    const executions = this.#seen(
+      await store.jobs.standing({ kinds: kindsOf("executions"), by: now, limit: maxInLine }),
+    );
+    const kinds = jobPools.filter((pool) => pool !== "executions").flatMap(kindsOf);
+    const others = this.#seen(await store.jobs.standing({ kinds, by: now, limit: this.#hands.size + 100 }));
+    const free = others.filter(({ id, claim }) => !this.has(id) && (claim === null || claim.until <= now));
+    const waiting = [...free, ...this.#turns(executions).go].map(({ dueAt }) => dueAt);
+    return { all, due, running: this.#hands.size, oldestDueAt: waiting.length === 0 ? null : Math.min(...waiting) };
+  }
+
+  /**
+   * Claims and starts as many of these jobs as have a slot and may run now. Resolves to the started ones, each with a
+   * promise of its end. Throws if the store does not answer; the next poll finds those jobs again.
+   */
+  async begin(pool: JobPool, ids: readonly string[]): Promise<ReadonlyMap<string, Promise<void>>> {
+    const chosen = [...new Set(ids)].filter((id) => !this.has(id)).slice(0, Math.max(0, this.room(pool)));
+    if (chosen.length === 0 || this.#stopping.signal.aborted) return new Map();
+    for (const id of chosen) this.#asked.set(id, pool);
+    try {
+      const { store, runner } = this.#options;
+      const claim = await store.transact((tx) => this.#claim(tx, pool, chosen));
+      const claimed = await store.jobs.claimed(chosen, { by: runner, until: claim.until });
+      return new Map(claimed.map((job) => [job.id, this.#start(pool, job)]));
+    } finally {
+      for (const id of chosen) this.#asked.delete(id);
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort();
+    for (const { abort } of this.#hands.values()) abort.abort();
+    while (this.#hands.size > 0 || this.#asked.size > 0) {
+      await Promise.all([...this.#hands.values()].map(({ ended }) => ended));
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    await Promise.all([this.#renewing, this.#queueing.settle()]);
+  }
+
+  async #claim(tx: Tx, pool: JobPool, ids: readonly string[]): Promise<{ readonly until: number }> {
+    const { clock, runner } = this.#options;
+    const mine = pool === "executions" ? await this.#inTurn(tx.jobs, ids) : ids;
+    const now = clock.now();
+    await tx.jobs.claim(mine, { by: runner, until: now + leaseMs, now });
+    return { until: now + leaseMs };
+  }
+
+  /**
+   * Runs inside the claiming transaction, so no other claim comes between and no target or cluster limit is exceeded.
+   */
+  async #inTurn(reads: JobReads, ids: readonly string[]): Promise<readonly string[]> {
+    const by = this.#options.clock.now();
+    const standing = await reads.standing({ kinds: kindsOf("executions"), by, limit: maxInLine });
+    const wanted = new Set(ids);
+    const { go, blocked } = this.#turns(this.#seen(standing, wanted));
+    this.#queueing.tell(blocked);
+    return go.map(({ id }) => id).filter((id) => wanted.has(id));
+  }
+
+  /**
+   * Clears this process's claims on jobs that it is not running: the store went down between the commit and its answer.
+   * Other processes must wait for such a claim to expire, but this one need not.
+   */
+  #seen(jobs: readonly QueuedJob[], asking: ReadonlySet<string> = new Set()): readonly QueuedJob[] {
+    const { runner } = this.#options;
+    const isInHand = (id: string): boolean => this.#hands.has(id) || (this.#asked.has(id) && !asking.has(id));
+    return jobs.map((job) => (job.claim?.by === runner && !isInHand(job.id) ? { ...job, claim: null } : job));
+  }
+
+  #turns(standing: readonly QueuedJob[]): TargetOrder {
+    const { clock, limits } = this.#options;
+    return orderByTarget(standing, { now: clock.now(), perCluster: limits.executionsPerCluster });
+  }
+
+  #start(pool: JobPool, job: QueuedJob): Promise<void> {
+    const abort = new AbortController();
+    if (this.#stopping.signal.aborted) abort.abort();
+    const signals = { job: abort.signal, stop: this.#stopping.signal };
+    const run = runJob(this.#options, job, signals);
+    const noted = run.then((again) => {
+      const hand = this.#hands.get(job.id);
+      if (hand !== undefined) hand.isOver = true;
+      return this.#ends.put(job.id, again);
+    });
+    const ended = noted.then(() => {
+      this.#hands.delete(job.id);
+      this.#ended(pool);
+    });
+    this.#hands.set(job.id, { lane: pool, abort, ended, isOver: false });
+    return ended;
+  }
+
+  /** Renews the claims, and aborts jobs whose claim was lost because this process stalled too long. */
+  async #renew(): Promise<void> {
+    const { clock, log, store, runner } = this.#options;
+    const { signal } = this.#stopping;
+    while (!signal.aborted) {
+      await clock.wait(renewEveryMs, signal);
+      const ids = [...this.#hands.keys()];
+      if (ids.length === 0 || signal.aborted) continue;
+      try {
+        const until = clock.now() + leaseMs;
+        const kept = new Set(await store.transact((tx) => tx.jobs.renew(ids, { by: runner, until })));
+        for (const id of ids) if (!kept.has(id)) this.#lost(id);
+      } catch (error) {
+        log.warn("claims could not be renewed", { error: error instanceof Error ? error : String(error) });
+      }
+    }
+  }
+
+  #lost(id: string): void {
+    const hand = this.#hands.get(id);
+    // It ended meanwhile: its row is gone, perhaps in the transaction just before this one.
+    if (hand === undefined || hand.isOver) return;
+    this.#options.log.warn("job was taken over by another process", { job: id });
+    hand.abort.abort();
+  }
+}

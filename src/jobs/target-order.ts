@@ -1,0 +1,88 @@
+// Decides which executions may start: one at a time per target, in queue order, and a limited number per cluster.
+import type { JobWaitReason } from "../core/ports/jobs.ts";
+import type { QueuedJob } from "../core/ports/store.ts";
+
+export interface TargetOrder {
+  readonly go: readonly QueuedJob[];
+  readonly blocked: readonly { readonly job: QueuedJob; readonly behind: JobWaitReason }[];
+}
+
+/**
+ * Pure. A job waits for running jobs and for due jobs ahead of it. It does not wait for a postponed job, which is
+ * blocked by something else (such as a freeze that the later job may pass).
+ */
+export function orderByTarget(
+  standing: readonly QueuedJob[],
+  { now, perCluster }: { readonly now: number; readonly perCluster: number },
+): TargetOrder {
+  const isUnderWay = ({ claim }: QueuedJob): boolean => claim !== null && claim.until > now;
+  const taken = new TakenTargets();
+  const busy = new Map<string, number>();
+  const count = (job: QueuedJob): void => {
+    for (const cluster of clustersOf(job)) busy.set(cluster, (busy.get(cluster) ?? 0) + 1);
+  };
+  for (const job of standing.filter(isUnderWay)) {
+    taken.add(job, true);
+    count(job);
+  }
+  const go: QueuedJob[] = [];
+  const blocked: { job: QueuedJob; behind: JobWaitReason }[] = [];
+  const waiting = standing.filter((job) => !isUnderWay(job) && job.dueAt <= now).toSorted(byQueuePosition);
+  for (const job of waiting) {
+    const before = taken.before(job);
+    const full = [...clustersOf(job)].find((cluster) => (busy.get(cluster) ?? 0) >= perCluster);
+    if (before !== null) blocked.push({ job, behind: { kind: "job", ...before } });
+    else if (full !== undefined)
+      blocked.push({ job, behind: { kind: "cluster", cluster: full, underWay: busy.get(full) ?? 0 } });
+    else {
+      go.push(job);
+      count(job);
+    }
+    taken.add(job, false);
+  }
+  return { go, blocked };
+}
+
+function byQueuePosition(one: QueuedJob, other: QueuedJob): number {
+  return one.since - other.since || (one.id < other.id ? -1 : 1);
+}
+
+/** A key `cluster:namespace/…` names a cluster; settings and memberships name none. */
+function clustersOf({ targets = [] }: QueuedJob): ReadonlySet<string> {
+  return new Set(targets.flatMap((key) => /^([^\s:/]+):/.exec(key)?.[1] ?? []));
+}
+
+interface Taker {
+  readonly before: QueuedJob;
+  readonly isUnderWay: boolean;
+}
+
+/** Keys nest as locks do: `a:shop` conflicts with `a:shop/deployment/checkout` and not with `a:shopping`. */
+class TakenTargets {
+  readonly #at = new Map<string, Taker>();
+  /** The job that holds a key below each prefix. */
+  readonly #below = new Map<string, Taker>();
+
+  add(before: QueuedJob, isUnderWay: boolean): void {
+    for (const key of before.targets ?? []) {
+      const taker = { before, isUnderWay };
+      for (const above of parentKeys(key)) if (!this.#below.has(above)) this.#below.set(above, taker);
+      if (!this.#at.has(key)) this.#at.set(key, taker);
+    }
+  }
+
+  before({ targets = [] }: QueuedJob): Taker | null {
+    for (const key of targets) {
+      const found = [key, ...parentKeys(key)].map((one) => this.#at.get(one)).find((taker) => taker !== undefined);
+      const taker = found ?? this.#below.get(key);
+      if (taker !== undefined) return taker;
+    }
+    return null;
+  }
+}
+
+/** `a:shop/deployment/checkout` → `a:shop/deployment`, `a:shop`. */
+function parentKeys(key: string): readonly string[] {
+  const parts = key.split("/");
+  return parts.slice(1).map((_, index) => parts.slice(0, index + 1).join("/"));
+}

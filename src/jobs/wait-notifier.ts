@@ -1,0 +1,48 @@
+// Reports what blocked jobs wait for: once for each job and cause, and without delaying other work.
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { JobWaitReason, JobsOptions } from "../core/ports/jobs.ts";
+import type { TargetOrder } from "./target-order.ts";
+
+/** Jobs further back than this are not reported again when the job ahead of them changes. */
+const firstInLine = 50;
+const maxRemembered = 10_000;
+
+export class WaitNotifier {
+  readonly #options: Pick<JobsOptions, "waits" | "log">;
+  readonly #told = new Map<string, string>();
+  /** The order is computed inside a transaction, and reporting it needs a transaction of its own. */
+  readonly #outside = AsyncLocalStorage.snapshot();
+  #telling: Promise<void> = Promise.resolve();
+
+  constructor(options: Pick<JobsOptions, "waits" | "log">) {
+    this.#options = options;
+  }
+
+  tell(blocked: TargetOrder["blocked"]): void {
+    const { waits, log } = this.#options;
+    if (waits === undefined) return;
+    for (const [index, { job, behind }] of blocked.entries()) {
+      const what = textOf(behind);
+      const before = this.#told.get(job.id);
+      if (before === what || (before !== undefined && index >= firstInLine)) continue;
+      if (this.#told.size >= maxRemembered) this.#told.clear();
+      this.#told.set(job.id, what);
+      this.#telling = this.#telling
+        .then(() => this.#outside(() => waits(job, behind)))
+        .catch((error: unknown) =>
+          log.warn("could not show what a job waits for", {
+            job: job.id,
+            error: error instanceof Error ? error : String(error),
+          }),
+        );
+    }
+  }
+
+  settle(): Promise<void> {
+    return this.#telling;
+  }
+}
+
+function textOf(behind: JobWaitReason): string {
+  return behind.kind === "job" ? `${behind.before.id} ${behind.isUnderWay}` : `${behind.cluster} ${behind.underWay}`;
+}

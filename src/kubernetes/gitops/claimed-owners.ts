@@ -1,0 +1,65 @@
+// Reads which GitOps app, Helm release or controller an object names as its owner.
+// Anybody can copy a label, so only the app's own list of objects is proof.
+
+import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { appKinds } from "../../core/kube/gitops-app.ts";
+import { type Locator, labelsOf } from "../../core/kube/kube.ts";
+
+export interface Claim {
+  readonly kind: keyof typeof appKinds;
+  /** null: Argo CD's own namespace, which the object does not name. */
+  readonly namespace: string | null;
+  readonly name: string;
+}
+
+export function claimsOf(object: JsonObject, { kind, namespace, name }: Locator): readonly Claim[] {
+  const labels = labelsOf(object);
+  const tracking = textAt(object, "metadata", "annotations", "argocd.argoproj.io/tracking-id");
+  const [app = ""] = tracking.split(":");
+  // ReplicaSets inherit the annotation. Cluster-scoped objects get the app's destination as their namespace.
+  const isOwn =
+    tracking.startsWith(`${app}:${kind.group}/${kind.kind}:${namespace === null ? "" : `${namespace}/`}`) &&
+    tracking.endsWith(`/${name}`);
+  const [first = "", second] = (isOwn ? app : (labels["argocd.argoproj.io/instance"] ?? "")).split("_");
+  const flux = (["kustomization", "helmRelease"] as const).map((one) => ({
+    kind: one,
+    namespace: labels[`${appKinds[one].group}/namespace`] ?? namespace,
+    name: labels[`${appKinds[one].group}/name`] ?? "",
+  }));
+  const argo: Claim = { kind: "argo", namespace: second === undefined ? null : first, name: second ?? first };
+  return [argo, ...flux].filter((one) => isName(one.name) && (one.namespace === null || isName(one.namespace)));
+}
+
+/** These names become parts of paths and commands. */
+export const isName = (text: string): boolean => /^[a-z0-9][a-z0-9.-]{0,252}$/.test(text);
+
+export function helmReleaseOf(object: JsonObject): { readonly name: string; readonly namespace: string } | null {
+  const said = (key: string) => textAt(object, "metadata", "annotations", `meta.helm.sh/release-${key}`);
+  const release = { name: said("name"), namespace: said("namespace") };
+  return isName(release.name) && isName(release.namespace) ? release : null;
+}
+
+export const controllerOf = (object: JsonObject): Json | undefined =>
+  listAt(object, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
+
+/** For the card. What an operator would do is not known, so this is never a refusal. */
+export function controllerNotes(object: JsonObject, operation: "update" | "delete"): readonly string[] {
+  const parent = controllerOf(object);
+  if (parent === undefined) return [];
+  const may = operation === "delete" ? "create it again" : "overwrite this change";
+  const name = textAt(object, "metadata", "name");
+  return [`${textAt(parent, "kind")} ${textAt(parent, "name")} controls ${name} and may ${may}.`];
+}
+
+/** When the manager last wrote the object; null if another manager of the pod template has written since. */
+export function templateWrittenAt(object: JsonObject, manager: string): string | null {
+  const entries = listAt(object, "metadata", "managedFields").filter(
+    (one) => at(one, "fieldsV1", "f:spec", "f:template") !== undefined,
+  );
+  const latest =
+    entries
+      .map((one) => textAt(one, "time"))
+      .sort()
+      .at(-1) ?? null;
+  return entries.every((one) => textAt(one, "manager") === manager || textAt(one, "time") !== latest) ? latest : null;
+}

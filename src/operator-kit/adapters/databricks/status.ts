@@ -1,0 +1,80 @@
+// Reads the status of a Databricks job run. A finished run is also judged by its tasks.
+import { type Json, numberAt, textAt } from "../../../core/json/json.ts";
+import type { Handle, Observed, Refused, Unknown } from "../../operator.ts";
+import { anotherRun, observed, unknown, unknownState } from "../common/answers.ts";
+import { readAllPages } from "../common/pages.ts";
+import type { Ask } from "../common/platform.ts";
+import { runStatusOf } from "./states.ts";
+
+export const title = "Databricks";
+
+interface Workspace {
+  readonly ask: Ask;
+  readonly host: string;
+  readonly signal: AbortSignal;
+}
+
+/** A condition or a switch left these tasks out: the job was designed so. */
+const leftOut = ["EXCLUDED", "DISABLED", "SKIPPED"];
+
+export async function readStatus(workspace: Workspace, handle: Handle): Promise<Observed | Refused | Unknown> {
+  const { ask, host, signal } = workspace;
+  const [jobId, runId] = [numberAt(handle, 0, "jobId"), numberAt(handle, 0, "runId")];
+  const page = (token: string) =>
+    ask({
+      method: "GET",
+      path: "/runs/get",
+      query: { run_id: `${runId}`, ...(token && { page_token: token }) },
+      signal,
+    });
+  const reply = await page("");
+  if (reply.kind !== "answer") return reply;
+  const run = reply.body;
+  if (run.run_id !== runId || run.job_id !== jobId) return anotherRun(title, runId);
+  const { state, runtime, message } = runStatusOf(run);
+  if (runtime === undefined) return unknownState(title, state);
+  const facts = {
+    ...{ runId, state, job: run.run_name, page: `${host}/jobs/${jobId}/runs/${runId}` },
+    ...{ startedAt: timeOf(run, "start_time"), endedAt: timeOf(run, "end_time") },
+  };
+  if (runtime !== "succeeded" && runtime !== "failed") return observed(runtime, message, facts);
+
+  const says = runtime === "failed" ? message || `The run ended as ${state}.` : message;
+  const tasks = await readAllPages({
+    what: `the tasks of run ${runId}`,
+    list: "tasks",
+    next: "next_page_token",
+    first: run,
+    page,
+  });
+  if (tasks.kind !== "all")
+    return runtime === "failed" ? observed(runtime, says, facts) : unknown(`${title} reports success. ${tasks.says}`);
+  const task = failedOf(tasks.items);
+  if (task === undefined) return observed(runtime, says, facts);
+  const why = `${textAt(task, "task_key")} failed: ${await errorOf(workspace, task)}`;
+  return observed("failed", runtime === "failed" ? `Task ${why}` : `${title} reports success, but task ${why}`, facts);
+}
+
+/** Each retry of a task is listed. The task that caused the failure comes before those that waited for it. */
+function failedOf(tasks: readonly Json[]): Json | undefined {
+  const inOrder = tasks.toSorted((a, b) => numberAt(a, 0, "attempt_number") - numberAt(b, 0, "attempt_number"));
+  const failed = [...new Map(inOrder.map((task) => [textAt(task, "task_key"), task])).values()].filter((task) => {
+    const { runtime, state } = runStatusOf(task);
+    return runtime === "failed" && !leftOut.includes(state);
+  });
+  return failed.find((task) => runStatusOf(task).state !== "UPSTREAM_FAILED") ?? failed[0];
+}
+
+/** A task's own message is mostly "Workload failed, see run output for details". */
+async function errorOf({ ask, signal }: Workspace, task: Json): Promise<string> {
+  const query = { run_id: `${numberAt(task, 0, "run_id")}` };
+  const output = await ask({ method: "GET", path: "/runs/get-output", query, signal });
+  const { message, state } = runStatusOf(task);
+  return (output.kind === "answer" && textAt(output.body, "error")) || message || state;
+}
+
+/** Databricks writes 0 for "not yet". */
+function timeOf(run: Json, key: string): string | undefined {
+  const time = new Date(numberAt(run, 0, key));
+  return time.getTime() > 0 ? time.toISOString() : undefined;
+}

@@ -1,0 +1,28 @@
+// The transaction interface that the store's queries use, and that each database backend implements.
+import type { Database } from "./dialect.ts";
+import type { Statement } from "./worker-messages.ts";
+
+export interface Transaction {
+  /** For the store's `committed` listener, and for clearing its cache of delegations. */
+  readonly wrote: { audit: number; jobs: number; outbox: number; delegations: number };
+  /** Queries whose answer is needed; they see everything that the transaction wrote before. */
+  readonly database: Database;
+  /** A write whose answer nobody needs; `mustChange` of the statement holds all the same. */
+  later(...statements: readonly Statement[]): void;
+  /** The log's head as this transaction sees it. */
+  readHead(): Promise<AuditHead>;
+  moveHead(head: AuditHead): void;
+}
+
+export interface Writes {
+  /** Durable when it resolves; when `work` throws, nothing of it stays and the error is passed on. */
+  transact<T>(work: (transaction: Transaction) => Promise<T>): Promise<T>;
+  /** Resolves when what was begun before is committed or has failed. */
+  settle(): Promise<void>;
+}
+
+/** How many records there are, and the newest one's hash; "" of an empty log. */
+export interface AuditHead {
+  readonly size: number;
+  readonly hash: string;
+}

@@ -1,0 +1,154 @@
+// Encrypts the secret parts of a sensitive request, and erases them once it has ended and no follow-up is due.
+import { createCipheriv, createDecipheriv } from "node:crypto";
+import type { RandomBytes } from "../core/ids.ts";
+import type { Json } from "../core/json/json.ts";
+import type { PreviewedChange, Shown } from "../core/records/object-change.ts";
+import type { EffectChange, Invocation, PlannedChange, Undo } from "../core/records/plan.ts";
+import { awaitsFollowUp, isOver, type Request } from "../core/records/request.ts";
+
+/** What leaves the request's JSON when its plan is sensitive. */
+interface Secrets {
+  readonly invocation: Invocation;
+  readonly undo: Undo;
+  readonly followUp: Invocation | null;
+  /** One per change of the plan, in order; null for changes of settings. */
+  readonly changes: readonly (OfObject | OfEffect | null)[];
+}
+
+interface OfObject extends Shown {
+  readonly body: Json;
+  readonly shown?: Shown;
+}
+
+type OfEffect = Pick<EffectChange, "input" | "before" | "unshown">;
+
+export interface EncryptedRequest {
+  readonly body: Request;
+  /** `as-stored`: a value that could not be decrypted stays as it is, in case its key is restored. */
+  readonly secret: { readonly sealed: string } | "as-stored" | null;
+}
+
+export interface Encryptor {
+  readonly key: Uint8Array;
+  readonly random: RandomBytes;
+}
+
+/**
+ * Splits a request into its clear part and the encrypted rest (null if nothing is secret). After its end, the manifest,
+ * the calls' bodies and all Secret objects are erased. What the card showed of other objects stays, as history.
+ */
+export function encryptRequest(request: Request, sealer: Encryptor): EncryptedRequest {
+  if (!request.plan.sensitive) return { body: request, secret: null };
+  const isErased = isOver(request) && !awaitsFollowUp(request);
+  if (request.isUnreadable === true) return { body: readable(request), secret: isErased ? null : "as-stored" };
+  const secrets: Secrets = {
+    invocation: request.invocation,
+    undo: request.plan.undo,
+    followUp: request.plan.followUp,
+    changes: request.plan.changes.map(valuesIn),
+  };
+  const plan = withoutValues(request.plan, isErased ? isSecret : () => true);
+  const body = { ...request, invocation: withoutArgs(request.invocation), plan };
+  return { body, secret: isErased ? null : { sealed: encrypt(request.id, JSON.stringify(secrets), sealer) } };
+}
+
+/** Restores the whole request. Erased values come back empty. So do undecryptable ones, and `isUnreadable` is set. */
+export function decryptRequest(body: Request, secret: string | null, key: Uint8Array): Request {
+  if (secret === null) return body;
+  const text = decrypt(body.id, secret, key);
+  if (text === null) return { ...body, isUnreadable: true };
+  const secrets = JSON.parse(text) as Secrets;
+  const { undo, followUp } = secrets;
+  const changes = body.plan.changes.map((change, index): PlannedChange => {
+    const values = secrets.changes[index] ?? null;
+    return values === null ? change : withValues(change, values);
+  });
+  return { ...body, invocation: secrets.invocation, plan: { ...body.plan, undo, followUp, changes } };
+}
+
+function valuesIn(change: PlannedChange): Secrets["changes"][number] {
+  switch (change.kind) {
+    case "object":
+      return { body: change.call.body, before: change.before, after: change.after, ...shownIn(change) };
+    case "effect":
+      return { input: change.input, before: change.before, ...(change.unshown && { unshown: change.unshown }) };
+    case "release":
+    case "setting":
+    case "procedure":
+      return null;
+  }
+}
+
+function withValues(change: PlannedChange, values: OfObject | OfEffect): PlannedChange {
+  if (change.kind === "effect" && "input" in values) return { ...change, ...values };
+  if (change.kind !== "object" || !("body" in values)) return change;
+  const { body, before, after } = values;
+  return { ...change, call: { ...change.call, body }, before, after, ...shownIn(values) };
+}
+
+function readable({ isUnreadable: _, ...request }: Request): Request {
+  return request;
+}
+
+function withoutArgs(invocation: Invocation): Invocation {
+  return { ...invocation, args: {} };
+}
+
+function shownIn({ shown }: { readonly shown?: Shown }): { readonly shown?: Shown } {
+  return shown === undefined ? {} : { shown };
+}
+
+function isSecret(change: PreviewedChange): boolean {
+  const { kind, group } = change.object.kind;
+  return kind === "Secret" && group === "";
+}
+
+function withoutValues(plan: Request["plan"], hides: (change: PreviewedChange) => boolean): Request["plan"] {
+  const undo =
+    plan.undo.kind === "command" ? { ...plan.undo, invocation: withoutArgs(plan.undo.invocation) } : plan.undo;
+  const changes = plan.changes.map((change): PlannedChange => {
+    if (change.kind === "effect") return { ...change, input: {}, before: null, ...(change.unshown && { unshown: {} }) };
+    if (change.kind !== "object") return change;
+    // What people could see is what may stay in the clear.
+    const { shown, ...rest } = change;
+    const kept = hides(change) ? { before: null, after: null } : shown;
+    return { ...rest, call: { ...change.call, body: null }, ...kept };
+  });
+  const followUp = plan.followUp === null ? null : withoutArgs(plan.followUp);
+  return { ...plan, undo, followUp, changes };
+}
+
+const nonceBytes = 12;
+const tagBytes = 16;
+
+/** `of` is the associated data: the result decrypts only with the same value. */
+export function encrypt(of: string, text: string, { key, random }: Encryptor): string {
+  const nonce = random(nonceBytes);
+  const cipher = createCipheriv("aes-256-gcm", key, nonce, { authTagLength: tagBytes });
+  cipher.setAAD(Buffer.from(of));
+  return Buffer.concat([nonce, cipher.update(text, "utf8"), cipher.final(), cipher.getAuthTag()]).toString("base64");
+}
+
+/** Uses hexadecimal, so that a search of a dump for token prefixes never matches by chance. */
+export function encryptHex(of: string, text: string, sealer: Encryptor): string {
+  return Buffer.from(encrypt(of, text, sealer), "base64").toString("hex");
+}
+
+export function decryptHex(of: string, sealed: string, key: Uint8Array): string | null {
+  return decrypt(of, Buffer.from(sealed, "hex").toString("base64"), key);
+}
+
+/** Returns null if the associated data or the key does not match. */
+export function decrypt(of: string, sealed: string, key: Uint8Array): string | null {
+  const bytes = Buffer.from(sealed, "base64");
+  const end = bytes.length - tagBytes;
+  if (end < nonceBytes) return null;
+  const decipher = createDecipheriv("aes-256-gcm", key, bytes.subarray(0, nonceBytes), { authTagLength: tagBytes });
+  decipher.setAAD(Buffer.from(of));
+  decipher.setAuthTag(bytes.subarray(end));
+  try {
+    return `${decipher.update(bytes.subarray(nonceBytes, end), undefined, "utf8")}${decipher.final("utf8")}`;
+  } catch {
+    return null;
+  }
+}

@@ -1,0 +1,98 @@
+// Stores the fingerprint of the key that encrypts requests, so that a different key is noticed at start-up.
+import { createHash } from "node:crypto";
+import {
+  acceptedKeys,
+  acceptKeysFile,
+  acceptKeysLine,
+  type KeyLocation,
+  mustHaveKeys,
+  putBackText,
+  formatAcceptanceMismatch,
+} from "../core/files/lost-keys.ts";
+import type { RandomBytes } from "../core/ids.ts";
+import type { Log } from "../core/ports/log.ts";
+import { tokenOf } from "./grant-tokens.ts";
+import { requestsKey } from "./keys.ts";
+import type { Statement, StatementResult } from "./worker-messages.ts";
+import { decrypt, decryptHex } from "./encryption.ts";
+
+export interface KeyContext extends KeyLocation {
+  readonly random: RandomBytes;
+  readonly log: Log;
+}
+
+export type Send = (statements: readonly Statement[]) => Promise<readonly StatementResult[]>;
+
+const page = 100;
+
+/**
+ * Returns the key. A store without a fingerprint creates a key or adopts the existing file. The fingerprint is saved
+ * only once the key decrypts all waiting values, so that the right key can still be restored. Throws if the key differs
+ * or is lost, unless a person accepted a new one.
+ */
+export async function keyOfStore(send: Send, place: KeyContext): Promise<Uint8Array> {
+  const { directory, random, log } = place;
+  const known = await fingerprintIn(send);
+  if (known !== null) mustHaveKeys(place, ["requests.key"]);
+  const key = requestsKey(directory, random);
+  const mine = fingerprintOf(key);
+  if (known === mine) return key;
+  const isAccepted = acceptedKeys(directory).includes("requests.key");
+  if (known === null && !isAccepted && (await tryDecrypting(send, key)).has(false)) {
+    log.warn("requests.key can't decrypt some waiting requests: they were encrypted with another key", {
+      directory,
+    });
+    return key;
+  }
+  // If replicas initialize a database together, the first one's key wins.
+  const otherwise = isAccepted ? "DO UPDATE SET value = excluded.value" : "DO NOTHING";
+  const sql = `INSERT INTO settings (name, value) VALUES ('requests-key', ?) ON CONFLICT (name) ${otherwise}`;
+  await send([{ sql, params: [mine] }]);
+  if ((await fingerprintIn(send)) === mine) return key;
+  const isOfTwo = (await tryDecrypting(send, key)).has(true);
+  throw new Error(`${anotherKeyText(place)} ${isOfTwo ? twoKeysText(place) : putBackText(place, ["requests.key"])}`);
+}
+
+function twoKeysText(of: KeyLocation): string {
+  const accept = `write “${acceptKeysLine(["requests.key"])}” into ${acceptKeysFile(of.directory)} and restart the bot`;
+  return `The store has values of two keys. To keep this key, ${accept}; values encrypted with the other key are then lost. To keep the other key, restore its file.${formatAcceptanceMismatch(of, ["requests.key"])}`;
+}
+
+export function anotherKeyText({ directory }: Pick<KeyLocation, "directory">): string {
+  return `${directory}/keys/requests.key is not the key that this store was written with.`;
+}
+
+/** As it stands in the setting `requests-key`: JSON. */
+export function fingerprintOf(key: Uint8Array): string {
+  return JSON.stringify(createHash("sha256").update("countersign requests.key\n").update(key).digest("hex"));
+}
+
+async function fingerprintIn(send: Send): Promise<string | null> {
+  const [read] = await send([{ sql: "SELECT value FROM settings WHERE name = 'requests-key'", params: [] }]);
+  const value = read?.rows[0]?.value;
+  return typeof value === "string" ? value : null;
+}
+
+/** Tries the key on the encrypted requests and tokens: holds true if any decrypts, and false if any does not. */
+async function tryDecrypting(send: Send, key: Uint8Array): Promise<ReadonlySet<boolean>> {
+  const seen = new Set<boolean>();
+  for (const { sql, opens } of encryptedRows)
+    for (let after: string | null = ""; after !== null && seen.size < 2; ) {
+      const [read]: readonly StatementResult[] = await send([{ sql, params: [after, page] }]);
+      const rows = (read?.rows ?? []).map(({ id, sealed }) => ({ id: String(id), sealed: String(sealed) }));
+      for (const { id, sealed } of rows) seen.add(opens(id, sealed, key));
+      after = rows.length < page ? null : (rows.at(-1)?.id ?? null);
+    }
+  return seen;
+}
+
+const encryptedRows = [
+  {
+    sql: "SELECT id, secret AS sealed FROM requests WHERE secret IS NOT NULL AND id > ? ORDER BY id LIMIT ?",
+    opens: (id: string, sealed: string, key: Uint8Array) => decrypt(id, sealed, key) !== null,
+  },
+  {
+    sql: "SELECT request AS id, sealed FROM grant_tokens WHERE request > ? ORDER BY request LIMIT ?",
+    opens: (id: string, sealed: string, key: Uint8Array) => decryptHex(tokenOf(id), sealed, key) !== null,
+  },
+];

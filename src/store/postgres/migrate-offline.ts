@@ -1,0 +1,26 @@
+// Lists and applies PostgreSQL migrations without opening a store, for the command line.
+import type { Migration } from "../migrate.ts";
+import { migrations } from "../migrations/index.ts";
+import { tablesIn } from "./dialect.ts";
+import { migrateOn, pendingOn } from "./migrate.ts";
+import { rightsMissing } from "./open.ts";
+import { withOwnConnection, type PostgresOptions } from "./single-connection.ts";
+
+type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
+
+/**
+ * The pending migrations, in PostgreSQL's SQL; changes nothing. Throws if a newer version has migrated the database.
+ */
+export async function pendingMigrations(options: Options): Promise<readonly Migration[]> {
+  const pending = await withOwnConnection(options, (client) => pendingOn(client, migrations));
+  return pending.map(({ name, statements }) => ({ name, statements: statements.map(tablesIn) }));
+}
+
+/** The names of what was applied. Doing it twice does nothing more. */
+export function migrateDatabase(options: Options, now: number): Promise<readonly string[]> {
+  return withOwnConnection(options, (client) =>
+    migrateOn(client, migrations, now).catch((error: unknown) => {
+      throw rightsMissing(error, options.settings.address) ?? error;
+    }),
+  );
+}

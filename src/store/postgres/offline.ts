@@ -1,0 +1,109 @@
+// Reads a PostgreSQL database without opening a store: the audit log's lines and any table's rows, page by page.
+import type { Client } from "pg";
+import type { StoredTable } from "../offline.ts";
+import type { Row, SqlValue } from "../worker-messages.ts";
+import type { AuditHead } from "../backend.ts";
+import { command, send } from "./send.ts";
+import { withOwnConnection, type PostgresOptions } from "./single-connection.ts";
+
+const pageRows = 1_000;
+
+type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
+
+/**
+ * Yields the log's lines up to its end at the time of reading, so a pruning made meanwhile is included. Uses one
+ * connection per page, so that a slow reader holds no transaction open.
+ */
+export async function* storedLinesOn(options: Options): AsyncGenerator<string> {
+  for (let after = -1; ; ) {
+    const page = await withOwnConnection(options, (client) => pageOn(client, after));
+    if (page.lines.length === 0) return;
+    yield* page.lines;
+    after = page.last;
+  }
+}
+
+/** Whether a bot has ever written into the database. */
+export function hasLog(options: Options): Promise<boolean> {
+  return withOwnConnection(options, async (client) => {
+    const [found] = await send(client, [command("SELECT to_regclass('audit')::text AS name")]);
+    return typeof found?.rows[0]?.name === "string";
+  });
+}
+
+/** As `storedHead` of a data directory. */
+export async function storedHeadOn(options: Options): Promise<AuditHead | null> {
+  const row = await withOwnConnection(options, (client) => rowIn(client, "audit_head", headSql));
+  return row === null || row.size === 0 ? null : { size: Number(row.size), hash: String(row.hash) };
+}
+
+const headSql = "SELECT size, hash FROM audit_head WHERE id = 1";
+
+/** As `hasRequests` of a data directory. */
+export async function hasRequestsOn(options: Options): Promise<boolean> {
+  return (await withOwnConnection(options, (client) => rowIn(client, "requests", "SELECT id FROM requests LIMIT 1"))) !== null;
+}
+
+/** Whether the database's audit log contains that head. */
+export async function holdsRecord(options: Options, { size, hash }: AuditHead): Promise<boolean> {
+  const sql = "SELECT line FROM audit WHERE seq = ?";
+  const row = await withOwnConnection(options, (client) => rowIn(client, "audit", sql, [size - 1]));
+  return String(row?.line).includes(`"hash":"${hash}"`);
+}
+
+/** As `storedSetting` of a data directory. */
+export async function storedSettingOn(options: Options, name: string): Promise<string | null> {
+  const row = await withOwnConnection(options, (client) =>
+    rowIn(client, "settings", "SELECT value FROM settings WHERE name = ?", [name]),
+  );
+  return row === null ? null : String(row.value);
+}
+
+async function rowIn(
+  client: Client,
+  table: string,
+  sql: string,
+  params: readonly SqlValue[] = [],
+): Promise<Row | null> {
+  const [found] = await send(client, [{ sql: "SELECT to_regclass(?)::text AS name", params: [table] }]);
+  if (typeof found?.rows[0]?.name !== "string") return null;
+  const [read] = await send(client, [{ sql, params }]);
+  return read?.rows[0] ?? null;
+}
+
+interface PageOfLines {
+  readonly lines: readonly string[];
+  readonly last: number;
+}
+
+async function pageOn(client: Client, after: number): Promise<PageOfLines> {
+  const sql = "SELECT seq, line FROM audit WHERE seq > ? ORDER BY seq LIMIT ?";
+  const [read] = await send(client, [{ sql, params: [after, pageRows] }]);
+  const rows = read?.rows ?? [];
+  return { lines: rows.map(({ line }) => String(line)), last: Number(rows.at(-1)?.seq ?? after) };
+}
+
+/** The log's lines as this connection's transaction sees them. */
+export async function* linesOn(client: Client): AsyncGenerator<string> {
+  const audit = { name: "audit", columns: ["line"], keys: ["seq"] };
+  for await (const row of rowsOn(client, audit)) yield String(row.line);
+}
+
+/** By a cursor of the transaction under way, in the order of the table's key. */
+export async function* rowsOn(
+  client: Client,
+  table: Pick<StoredTable, "name" | "columns" | "keys">,
+): AsyncGenerator<Row> {
+  const list = table.columns.map((column) => `"${column}"`).join(", ");
+  const order = table.keys.map((key) => `"${key}"`).join(", ");
+  await send(client, [command(`DECLARE reading CURSOR FOR SELECT ${list} FROM ${table.name} ORDER BY ${order}`)]);
+  try {
+    for (;;) {
+      const [page] = await send(client, [command(`FETCH ${pageRows} FROM reading`)]);
+      if (page === undefined || page.rows.length === 0) return;
+      yield* page.rows;
+    }
+  } finally {
+    await send(client, [command("CLOSE reading")]);
+  }
+}

@@ -1,0 +1,170 @@
+// Tests that each cause of blocked changes is reported the same everywhere, and that its runbook fixes it.
+import assert from "node:assert/strict";
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type TestContext, test } from "node:test";
+import { reloadableConfig } from "../../demo/bot.ts";
+import type { Bot } from "../../src/app/bot.ts";
+import { startBot } from "../../src/app/start-bot.ts";
+import { writeAcceptFile, waitUntilAccepted } from "../support/accept-audit-log.ts";
+import { breakStore, fixStore } from "../support/failing-store.ts";
+import { JumpClock } from "../support/jump-clock.ts";
+import { assertClearedEverywhere, captureLog, type Line, assertReportedEverywhere } from "../support/blocked-changes.ts";
+import { approve, requestChange, requestAndComplete, oneApproval, sendCommand } from "../support/chat.ts";
+import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
+
+interface Here {
+  readonly town: TestEnv;
+  readonly bot: Bot;
+  readonly clock: JumpClock;
+  readonly lines: readonly Line[];
+}
+
+async function start(t: TestContext): Promise<Here> {
+  const clock = new JumpClock();
+  const { log, lines } = captureLog();
+  const town = await startTestEnv(t, { config: oneApproval });
+  const bot = await town.startBot({ clock, log });
+  while ((await fetch(`http://127.0.0.1:${bot.operationsPort}/readyz`)).status !== 200);
+  return { town, bot, clock, lines };
+}
+
+/** Time runs, so that the bot looks at its parts. */
+function hurry(t: TestContext, clock: JumpClock, stepMs = 1_000): void {
+  const hand = setInterval(() => clock.jump(stepMs), 50);
+  t.after(() => clearInterval(hand));
+}
+
+async function refusedWith({ town }: Here, says: string): Promise<void> {
+  const answer = await sendCommand(town, ana, "restart checkout because it hangs");
+  assert.ok(answer.includes(says), `${says}\n${answer}`);
+}
+
+test("a full disk under the store", async (t) => {
+  const here = await start(t);
+  hurry(t, here.clock);
+  t.after(fixStore);
+  breakStore("full");
+  await sendCommand(here.town, ana, "restart checkout because it hangs");
+  const says = await assertReportedEverywhere(here, "store");
+  assert.match(says, /can't use its database \(.*disk is full/);
+  await refusedWith(here, says);
+  // The runbook: make room.
+  fixStore();
+  await assertClearedEverywhere(here, "store");
+});
+
+test("a second place that takes no checkpoints", async (t) => {
+  const here = await start(t);
+  const checkpoints = join(here.town.directory, "checkpoints");
+  hurry(t, here.clock, 5_000);
+  while (!existsSync(checkpoints)) await new Promise((resolve) => setImmediate(resolve));
+  renameSync(checkpoints, `${checkpoints}.away`);
+  writeFileSync(checkpoints, "a file where the directory was");
+  await sendCommand(here.town, ana, "restart checkout because there is something to sign");
+  const says = await assertReportedEverywhere(here, "checkpoints");
+  assert.match(
+    says,
+    /no checkpoint was saved for five minutes \(the checkpoint directory .* can't be (read|written): it is not a directory/,
+  );
+  await refusedWith(here, says);
+  assert.match(await sendCommand(here.town, ana, "status checkout"), /Checkpoints are not kept/);
+  // The runbook: the directory is there again, and writable.
+  rmSync(checkpoints);
+  mkdirSync(checkpoints);
+  renameSync(`${checkpoints}.away`, checkpoints);
+  await assertClearedEverywhere(here, "checkpoints");
+});
+
+test("a clock before the bot's own record", async (t) => {
+  const { town } = await start(t);
+  await town.stopBot();
+  const clock = new JumpClock();
+  clock.jump(-3_600_000);
+  const { log, lines } = captureLog();
+  const here = { town, clock, lines, bot: await town.startBot({ clock, log }) };
+  const says = await assertReportedEverywhere(here, "clock");
+  assert.match(says, /is 3[56]\d\d s behind the newest audit log entry/);
+  await refusedWith(here, "s behind the newest audit log entry");
+  // The runbook: the clock is set right.
+  clock.jump(3_600_000);
+  await assertClearedEverywhere(here, "clock");
+});
+
+test("a halt", async (t) => {
+  const here = await start(t);
+  hurry(t, here.clock);
+  await sendCommand(here.town, ana, "halt because the bot loops");
+  const says = await assertReportedEverywhere(here, "halt");
+  assert.match(says, /ana halted them: the bot loops/);
+  // The runbook: somebody asks for the end, and somebody else countersigns it.
+  await approve(here.town, ben, await requestChange(here.town, ana, "unhalt because it is mended"));
+  await assertClearedEverywhere(here, "halt");
+});
+
+test("a cluster that does not answer", async (t) => {
+  const here = await start(t);
+  hurry(t, here.clock);
+  await here.town.cluster.stop();
+  const says = await assertReportedEverywhere(here, "cluster:production");
+  assert.match(says, /out of date\. Changes there are refused/);
+});
+
+test("a restored backup", async (t) => {
+  const { town, bot } = await start(t);
+  const data = join(town.directory, "data");
+  await bot.stop();
+  cpSync(data, `${data}.backup`, { recursive: true, filter: (path) => !path.endsWith(".sock") });
+  const clock = new JumpClock();
+  const between = await town.startBot({ clock });
+  await sendCommand(town, ana, "restart checkout because it hangs");
+  await between.stop();
+  rmSync(data, { recursive: true });
+  renameSync(`${data}.backup`, data);
+  const { log, lines } = captureLog();
+  const here = { town, clock, lines, bot: await town.startBot({ clock, log }) };
+  const says = await assertReportedEverywhere(here, "record");
+  assert.match(says, /the audit log is shorter than its last signed checkpoint \(\d+ entries\)/);
+  await refusedWith(here, says);
+  // The runbook: a person accepts it by the line that the refusal names.
+  writeAcceptFile(town, await sendCommand(town, ana, "restart checkout because it hangs"));
+  await waitUntilAccepted(town, clock);
+  await assertClearedEverywhere(here, "record");
+});
+
+test("accepted settings that hold only after a restart", async (t) => {
+  const { log, lines } = captureLog();
+  const town = await startTestEnv(t, { config: oneApproval, podReadyMs: 4_000 });
+  const bot = await town.startBot({ log });
+  await requestAndComplete(town, ana, "restart production:shop/search because it hangs", /is written and being checked/);
+  const text = readFileSync(town.configFile, "utf8");
+  writeFileSync(town.configFile, text.replace("environment: production", "environment: staging"));
+  await approve(town, ben, await requestChange(town, ana, "policy apply because it is for tests now"));
+  const says = await assertReportedEverywhere({ town, bot, lines }, "restart");
+  assert.match(says, /restarted to apply new settings \(clusters\[0\]\.environment/);
+  // The runbook: it starts anew by itself once nothing runs.
+  const starts = () => lines.filter(({ message }) => message === "countersign is listening").length;
+  while (starts() < 2) await new Promise((resolve) => setTimeout(resolve, 20));
+  assert.match(await sendCommand(town, ana, "can-i restart production:shop/cart"), /Yes, after approval/);
+});
+
+test("in HTTP mode, a proxy in front of the bot that is gone", async (t) => {
+  const clock = new JumpClock();
+  const { log, lines } = captureLog();
+  const town = await startTestEnv(t, { config: oneApproval });
+  const { botToken, signingSecret, apiUrl } = town.slack;
+  const secrets = { botToken, appToken: null, signingSecret, apiUrl };
+  const bot = await startBot({ ...reloadableConfig(town.configFile), clock, log, secrets });
+  t.after(() => bot.stop());
+  const requestUrl = `http://127.0.0.1:${bot.port}/slack/events`;
+  town.slack.setApp({ requestUrl });
+  await requestChange(town, ana, "restart checkout because it hangs");
+  town.slack.setApp({ requestUrl: "http://127.0.0.1:9/slack/events" });
+  hurry(t, clock);
+  const here = { town, bot, lines };
+  assert.match(await assertReportedEverywhere(here, "inbound"), /Slack sends the bot no requests/);
+  // The runbook: what is in front of the bot passes Slack's requests on again.
+  town.slack.setApp({ requestUrl });
+  await sendCommand(town, ana, "whoami");
+  await assertClearedEverywhere(here, "inbound");
+});

@@ -1,0 +1,108 @@
+// Tests an incident's times and powers, and how alerts are parsed.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { incidents } from "../../../src/config/sections/incidents.ts";
+import { readSetting } from "../../../src/core/config/settings.ts";
+import { firedAlert } from "../../../src/core/records/alert.ts";
+import { readDelivery } from "../../../src/features/incidents/alert-webhook.ts";
+import { withWorst, worstOf } from "../../../src/features/incidents/model/alerts.ts";
+import { escalationDue, reminderDue, responseDue } from "../../../src/features/incidents/model/due.ts";
+import { actOn } from "../../../src/features/incidents/model/lifecycle.ts";
+import { mergeSteps } from "../../../src/features/incidents/model/merge.ts";
+import { openIncident } from "../../../src/features/incidents/model/open.ts";
+
+const minuteMs = 60_000;
+const config = { ...readSetting(incidents, {}), timeZone: "Europe/Berlin" };
+const by = { human: "ana", userId: "U0ANA0001", name: "ana" };
+const occasion = { by, now: 0, config };
+const service = { cluster: "production", namespace: "shop", name: "checkout" };
+const opened = (id = "inc-1") =>
+  openIncident(id, { title: "checkout fails", service, announcedIn: "C1" }, occasion).incident;
+const after = (...acts) => acts.reduce((incident, act) => actOn(incident, act, occasion).incident, opened());
+const p0 = { kind: "severity", severity: "P0" };
+const alertOf = (labels) => firedAlert({ labels, annotations: {}, since: 0 }, []);
+
+test("response times are 5 minutes, 15 minutes, 2 hours and the next business day, also when the clocks change", () => {
+  const friday = Date.parse("2026-10-23T15:00Z");
+  assert.deepEqual(
+    ["P0", "P1", "P2"].map((one) => (responseDue(friday, one, config) - friday) / minuteMs),
+    [5, 15, 120],
+  );
+  assert.equal(responseDue(friday, "P3", config), Date.parse("2026-10-26T09:00+01:00"));
+});
+
+test("a lead ends the escalation, and a worse severity brings it forward", () => {
+  const called = { escalation: { steps: 1, at: 0 } };
+  assert.equal(escalationDue({ ...opened(), ...called }, config), 120 * minuteMs);
+  assert.equal(escalationDue({ ...after(p0), ...called }, config), 5 * minuteMs);
+  assert.equal(escalationDue({ ...after({ kind: "role", role: "lead", to: by }), ...called }, config), null);
+});
+
+test("Guarantee (incidents): A reminder repeats only after a change or a day, and never after the end", () => {
+  const reminded = { ...after(p0), remindedAt: 30 * minuteMs };
+  assert.equal(reminderDue(after(p0), config), 30 * minuteMs);
+  assert.equal(reminderDue(reminded, config), (30 + 24 * 60) * minuteMs);
+  assert.equal(reminderDue({ ...reminded, changedAt: 31 * minuteMs }, config), 60 * minuteMs);
+  assert.equal(reminderDue(after({ kind: "resolve", text: "" }), config), null);
+});
+
+test("Guarantee (incidents): A severity's powers do not pass to another service, another incident or a reopening", () => {
+  assert.equal(after(p0).severityBy.kind, "person");
+  const moved = [
+    after(p0, { kind: "service", service: { ...service, name: "vault" } }),
+    after(p0, { kind: "resolve", text: "" }, { kind: "reopen", text: "" }),
+    mergeSteps(after(p0), opened("inc-2"), occasion)[1].incident,
+  ];
+  for (const { severity, severityBy } of moved) assert.deepEqual([severity, severityBy.kind], ["P0", "proposed"]);
+});
+
+test("an alert raises a proposed severity, and neither lowers it nor overrules a person", () => {
+  const rated = (severity) => worstOf([alertOf({ alertname: "constructor", severity })], config, {});
+  assert.deepEqual(
+    ["Critical", "p0", "info", "odd"].map((one) => withWorst(opened(), rated(one), 0).incident.severity),
+    ["P1", "P0", "P2", "P2"],
+  );
+  assert.equal(withWorst(after({ kind: "severity", severity: "P3" }), rated("P0"), 0).incident.severity, "P3");
+});
+
+test("the workload of an alert is not its exporter", () => {
+  const exported = { service: "kps-kube-state-metrics", job: "kube-state-metrics" };
+  for (const [labels, workload] of [
+    [{ ...exported, deployment: "checkout", pod: "kps-kube-state-metrics-5d9c7b6f4-x2x7k" }, "checkout"],
+    [{ ...exported, pod: "checkout-api-7d9c7b6f45-x2x7k" }, "checkout-api"],
+    [{ ...exported, pod: "postgres-0" }, "postgres"],
+    [{ job: "node-exporter", instance: "10.0.0.1:9100" }, null],
+    [{ service: "Checkout" }, "checkout"],
+    [{ service: "checkout --share" }, null],
+  ])
+    assert.equal(alertOf(labels).workload, workload);
+});
+
+test("one alert has one key however it is written, and a wrong delivery is named", async () => {
+  const keyOf = async (labels, startsAt, before = "") =>
+    (await readDelivery(before + JSON.stringify({ alerts: [{ status: "firing", labels, startsAt }] }), []))[0].key;
+  assert.equal(
+    await keyOf({ a: "1", b: "2" }, "2026-12-24T14:02:00.123456789+01:00"),
+    await keyOf({ b: "2", a: "1" }, "2026-12-24T13:02:00.123Z", "\uFEFF"),
+  );
+  assert.match(await readDelivery("{"), /not JSON/);
+  assert.match(await readDelivery("null"), /no list/);
+  assert.match(
+    await readDelivery('{"alerts":[{"status":"firing","startsAt":"2026-12-24 14:02"}]}'),
+    /alerts\[0\] has no startsAt/,
+  );
+  assert.match(await readDelivery(JSON.stringify({ alerts: Array(20_001).fill({}) })), /the limit is 20000/);
+  assert.equal(await readDelivery(`[${"{},".repeat(800_000)}`), "the body has more than 1,500,000 JSON values");
+  const labels = Object.fromEntries(Array.from({ length: 1_001 }, (_, index) => [`l${index}`, "x"]));
+  const crowded = { status: "firing", startsAt: "2026-12-24T14:02:00Z", labels };
+  assert.equal(await readDelivery(JSON.stringify({ alerts: [crowded] })), "alerts[0] has more than 1000 labels");
+});
+
+test("naming the service calls its own on-call at once, and nobody twice", () => {
+  const escalation = [{ namespaces: ["data"], schedules: ["dba"] }, { schedules: ["primary"] }];
+  const later = { by, now: minuteMs, config: { ...config, escalation } };
+  const called = { ...opened(), escalation: { steps: 1, at: 0 } };
+  const dueIn = (namespace: string) =>
+    escalationDue(actOn(called, { kind: "service", service: { ...service, namespace } }, later).incident, later.config);
+  assert.deepEqual([dueIn("data"), dueIn("web")], [minuteMs, 120 * minuteMs]);
+});

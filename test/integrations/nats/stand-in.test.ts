@@ -1,6 +1,0 @@
-// Runs the broker contract on the in-memory broker.
-import { systemClock } from "../../../src/core/time/system-clock.ts";
-import { brokerInMemory } from "../../../src/integrations/nats/stand-in.ts";
-import { brokerContract } from "../../contracts/broker.ts";
-
-brokerContract("the broker in memory", brokerInMemory({ ...systemClock, wait: () => systemClock.wait(1) }));

@@ -1,0 +1,45 @@
+// Tests that commands in the bot's messages are written as people can type them where they read them.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { code, message } from "../../../src/core/messages/message.ts";
+import { refuse } from "../../../src/core/refusal.ts";
+import { commandsIn, sentence } from "../../../src/core/verbs/command-text.ts";
+import { withCommandPrefix, messageAs, commandPrefix } from "../../../src/integrations/slack/command-prefix.ts";
+import { fakeSurface } from "../../support/slack-harness.ts";
+
+const refusal = refuse("no-such-target", "“/ops x” is not found.", "List them: `/ops get pods -n shop`");
+const origin = {
+  account: { teamId: "T1", enterpriseId: null, userId: "U1" },
+  channelId: "C1",
+  surface: "slash",
+  deliveryKey: "k",
+} as const;
+
+test("a command in backticks is code, and a test can read it", () => {
+  assert.deepEqual(sentence(refusal.hint), ["List them: ", code("/ops get pods -n shop"), ""]);
+  assert.deepEqual(commandsIn(refusal.hint), ["get pods -n shop"]);
+});
+
+test("a slash command of another name, and a thread, where Slack takes no slash command", async () => {
+  const surface = fakeSurface({ command: async () => ({ kind: "refusal", refusal }) });
+  const hintOf = async (command: string, threadTs: string | null) => {
+    const reply = await withCommandPrefix(surface, command).command({
+      origin: { ...origin, threadTs },
+      text: "",
+      document: null,
+    });
+    assert.equal(reply.kind, "refusal");
+    return reply.kind === "refusal" ? `${reply.refusal.message} ${reply.refusal.hint}` : "";
+  };
+  assert.equal(await hintOf("/ops", null), "“/ops x” is not found. List them: `/ops get pods -n shop`");
+  assert.equal(await hintOf("/deploy", null), "“/ops x” is not found. List them: `/deploy get pods -n shop`");
+  assert.equal(await hintOf("/deploy", "1.2"), "“/ops x” is not found. List them: `!get pods -n shop`");
+});
+
+test("code in a message follows too; what needs no change stays the same message", () => {
+  const said = message("Type", [{ kind: "text", text: ["Type ", code("/ops unhalt"), " of /ops things"] }]);
+  assert.equal(messageAs(said, commandPrefix("ops", null)), said);
+  assert.deepEqual(messageAs(said, commandPrefix("ops", "1.2")).parts, [
+    { kind: "text", text: ["Type ", code("!unhalt"), " of /ops things"] },
+  ]);
+});

@@ -1,0 +1,177 @@
+// Opens the demo data that a past release saved, with the current program and the clock set to when it stopped.
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { delimiter, join } from "node:path";
+import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
+import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens } from "../../demo/cluster/seed/demo.ts";
+import { dataProgram } from "../../demo/quality/programs.ts";
+import type { AppChange } from "../../demo/slack/local-slack.ts";
+import { startDemoSystems } from "../../demo/systems.ts";
+import { scenarioOf } from "../../demo/outage.ts";
+import type { Bot, BotOptions } from "../../src/app/bot.ts";
+import type { Config } from "../../src/core/config/config.ts";
+import { JumpClock } from "../support/jump-clock.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { scriptedProvider } from "../support/scripted-provider.ts";
+import { type Teardown, identitySecrets, startBotEnv, type TestEnv } from "../support/test-env.ts";
+import type { Release } from "./releases.ts";
+
+/** Where the release's demo ran: its paths stand in its configuration, and in what was accepted of it. */
+const stoodIn = "/var/lib/countersign-demo/.countersign";
+const clusterEveryMs = 10;
+/** Living through each CronJob and crash loop of a week would take the cluster minutes. */
+const longestStepMs = 60_000;
+const fakeHelm = join(import.meta.dirname, "../support/fake-helm.ts");
+
+export interface SavedDemo extends TestEnv {
+  /** Of the bot, the cluster and Slack alike. */
+  readonly clock: JumpClock;
+  /** What today's program is started with. */
+  readonly options: Pick<BotOptions, "clock" | "over" | "openProviders" | "openBroker" | "pace" | "secrets">;
+  open(): Promise<void>;
+  /** Of the bot that was opened last. */
+  port(): number | null;
+}
+
+export interface SavedDemoOptions {
+  readonly databaseUrl?: string;
+  /** The `helm` program. Default: the fake. */
+  readonly helm?: string;
+}
+
+/** Everything of the release's data directory in one of its own; the bot is not started yet. */
+export async function openSavedDemo(t: Teardown, release: Release, options: SavedDemoOptions = {}): Promise<SavedDemo> {
+  const { databaseUrl = null } = options;
+  const above = mkdtempSync(join(tmpdir(), "countersign-"));
+  execFileSync("tar", ["-xzf", join(release.directory, "demo.tar.gz"), "-C", above]);
+  const directory = join(above, ".countersign");
+  const clock = new JumpClock();
+  clock.jump(stoppedAt(directory) - clock.now());
+  const { cluster, stop } = await followingCluster(directory, clock);
+  const systems = await startDemoSystems(
+    () => scenarioOf(cluster.objects),
+    () => clock.now(),
+  );
+  const kubeconfig = join(directory, "kubeconfig");
+  cluster.kubeconfig(DEMO_BOT, kubeconfig);
+  const restorePath = putHelmOnPath(above, options.helm);
+  const ends: (() => Promise<void>)[] = [];
+  t.after(async () => {
+    for (const end of ends) await end();
+    restorePath();
+    await systems.stop();
+    await stop();
+    rmSync(above, { recursive: true, force: true });
+  });
+  const ending: Teardown = { after: (work) => void ends.push(work) };
+  const place = await startBotEnv(ending, {
+    directory,
+    kubeconfig,
+    context: "production",
+    databaseUrl,
+    config: () => configOf(directory),
+    slack: { dataFile: join(directory, "slack.json"), clock: { now: () => clock.now(), after: later } },
+  });
+  const over = (accepted: Config): Config => ({
+    ...accepted,
+    clusters: accepted.clusters.map((one) => ({
+      ...one,
+      access: { kind: "kubeconfig", file: kubeconfig, context: "production" },
+    })),
+  });
+  const openProviders: BotOptions["openProviders"] = async ({ config: { provider } }) => ({
+    slack: scriptedProvider("https://slack.com", "Slack"),
+    company: scriptedProvider(provider.issuer, provider.title),
+  });
+  // The Slack app is the one that was made with the release's manifest.
+  place.slack.setApp(appOf(release.json("manifest.json")));
+  const { botToken, appToken, apiUrl } = place.slack;
+  const { named, openBroker } = systems;
+  const secrets = { botToken, appToken, apiUrl, signingSecret: null, identity: identitySecrets, named, databaseUrl };
+  const started = { clock, over, openProviders, openBroker, pace: noRateLimit, secrets };
+  let bot: Bot | null = null;
+  const open = async (): Promise<void> => {
+    bot = await place.startBot(started);
+  };
+  return { ...place, cluster, clock, options: started, open, port: () => bot?.port ?? null };
+}
+
+/** The demo writes its cluster last, and tar keeps that time to the second. */
+function stoppedAt(directory: string): number {
+  return Math.floor(statSync(join(directory, "cluster.json")).mtimeMs) + 1_000;
+}
+
+/** The bot looks for it on this process's PATH, and runs it with an environment that has none. */
+function putHelmOnPath(directory: string, program: string | undefined): () => void {
+  const command = program === undefined ? [process.execPath, fakeHelm] : [program];
+  const script = `#!/bin/sh\nexec ${command.map((word) => `'${word}'`).join(" ")} "$@"\n`;
+  writeFileSync(join(directory, "helm"), script, { mode: 0o700 });
+  const entry = `${directory}${delimiter}`;
+  process.env.PATH = `${entry}${process.env.PATH}`;
+  return () => {
+    process.env.PATH = process.env.PATH?.replace(entry, "");
+  };
+}
+
+interface Manifest {
+  readonly features: {
+    readonly shortcuts: readonly {
+      readonly name: string;
+      readonly type: "message" | "global";
+      readonly callback_id: string;
+    }[];
+  };
+  readonly oauth_config: { readonly scopes: { readonly bot: readonly string[] } };
+  readonly settings: { readonly event_subscriptions: { readonly bot_events: readonly string[] } };
+}
+
+function appOf({ features, oauth_config: { scopes }, settings }: Manifest): AppChange {
+  const shortcuts = features.shortcuts.map(({ name, type, callback_id }) => ({ name, type, callbackId: callback_id }));
+  return { scopes: scopes.bot, events: settings.event_subscriptions.bot_events, shortcuts };
+}
+
+/** With the rights that people gave it then. Its time follows the clock, but not through long jumps. */
+async function followingCluster(
+  directory: string,
+  clock: JumpClock,
+): Promise<{ readonly cluster: SampleCluster; stop(): Promise<void> }> {
+  // Not where it was: the directory goes before the cluster, which is kept once more at its end.
+  const dataFile = join(directory, "..", "cluster.json");
+  renameSync(join(directory, "cluster.json"), dataFile);
+  const startMs = clock.now();
+  const cluster = await startSampleCluster({
+    name: "production",
+    dataFile,
+    clock: { kind: "stepped", startMs },
+    tokens: demoTokens((user) => `token-of-${user}`),
+    brokenImages: DEMO_BROKEN_IMAGES,
+    program: dataProgram,
+    podReadyMs: 50,
+  });
+  let at = startMs;
+  const following = setInterval(() => {
+    const now = clock.now();
+    cluster.advance(Math.min(now - at, longestStepMs));
+    at = now;
+  }, clusterEveryMs);
+  const stop = async (): Promise<void> => {
+    clearInterval(following);
+    await cluster.stop();
+  };
+  return { cluster, stop };
+}
+
+/** What its owner changes who moves it to another directory and another port; people type faster here than they may. */
+function configOf(directory: string): string {
+  return `${readFileSync(join(directory, "countersign.yaml"), "utf8")}limits:\n  commandsPerMinute: 1000\n  votesPerMinute: 1000\n`
+    .replace(`dataDirectory: "${stoodIn}`, `dataDirectory: "${directory}`)
+    .replace(`checkpoints: "${stoodIn}`, `checkpoints: "${directory}`)
+    .replace(/^http:\n {2}port: [0-9]+$/m, "http:\n  port: 0");
+}
+
+function later(delayMs: number, run: () => void): () => void {
+  const timer = setTimeout(run, delayMs);
+  timer.unref();
+  return () => clearTimeout(timer);
+}

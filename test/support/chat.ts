@@ -1,0 +1,93 @@
+// Scenario helpers that type a command, read the bot's reply, and approve the resulting request.
+
+import type { Message } from "../../demo/slack/records.ts";
+import { longPause } from "./pause.ts";
+import { ben, type BotEnv } from "./test-env.ts";
+
+/** The text of a message, blocks included, escapes undone enough to be read. */
+export function messageText(message: Pick<Message, "text" | "blocks">): string {
+  return [message.text, ...textsIn(message.blocks)].join("\n");
+}
+
+function textsIn(value: unknown): readonly string[] {
+  if (typeof value === "string") return [value];
+  if (Array.isArray(value)) return value.flatMap(textsIn);
+  if (typeof value !== "object" || value === null) return [];
+  return Object.entries(value).flatMap(([key, inner]) =>
+    ["type", "action_id", "block_id", "style", "value"].includes(key) ? [] : textsIn(inner),
+  );
+}
+
+/** Types `/ops text` and gives what only this person is answered. */
+export async function sendCommand(town: BotEnv, user: string, text: string): Promise<string> {
+  const { slack } = town;
+  const before = slack.ephemerals(user).length;
+  await slack.as(user).command("#general", "/ops", text);
+  const answer = await slack.waitUntil(() => slack.ephemerals(user)[before], `an answer to ${text}`, 60_000);
+  return messageText(answer);
+}
+
+/** As a person does who is told that something is still under way: typed again until it is over. */
+export async function sendCommandUntilSettled(town: BotEnv, user: string, text: string, stillUnderWay: RegExp): Promise<string> {
+  const patient = Date.now() + 60_000;
+  let answer = await sendCommand(town, user, text);
+  for (; stillUnderWay.test(answer) && Date.now() < patient; answer = await sendCommand(town, user, text)) await longPause();
+  return answer;
+}
+
+export function requestIn(answer: string): string {
+  const id = /r-[0-9a-z]{7}/.exec(answer)?.[0];
+  if (id === undefined) throw new Error(`no request in: ${answer}`);
+  return id;
+}
+
+/** Asks for a change; the card that people vote on. */
+export async function requestChange(town: BotEnv, user: string, text: string): Promise<Message> {
+  return cardOf(town, requestIn(await sendCommand(town, user, text)));
+}
+
+export function cardOf(town: BotEnv, id: string): Promise<Message> {
+  // A replica of the first release may post it, in its own words.
+  return town.card(
+    (card) => saysOf(id, "waits to be approved")(card) || card.text.includes(`${id} waits to be countersigned`),
+  );
+}
+
+/** Whether this is what a message's first line says of a request. */
+export function saysOf(id: string, state: string): (message: Pick<Message, "text">) => boolean {
+  return ({ text }) => text.endsWith(` ${state} (${id})`);
+}
+
+export const idOf = (card: Message): string => requestIn(card.text);
+
+/** The card once its first line says so. */
+export async function waitForCardText(town: BotEnv, card: Message, says: RegExp): Promise<string> {
+  const current = () => town.slack.messages(card.channel).find((one) => one.ts === card.ts);
+  const found = await town.slack.waitUntil(
+    () => (says.test(current()?.text ?? "") ? current() : undefined),
+    `${idOf(card)} ${says.source}; it says ${current()?.text}`,
+    60_000,
+  );
+  return messageText(found);
+}
+
+/** Votes and closes the form, as a hand would before the next vote. */
+export async function approve(town: BotEnv, user: string, card: Message): Promise<void> {
+  await town.vote(user, card, "approve");
+  while (town.slack.modalsOf(user).length > 0) await town.slack.as(user).closeModal();
+}
+
+/** Asked by one, countersigned by another, carried out to its end. */
+export async function requestAndComplete(
+  town: BotEnv,
+  user: string,
+  text: string,
+  end = /is done and verified/,
+): Promise<string> {
+  const card = await requestChange(town, user, text);
+  await approve(town, ben, card);
+  return waitForCardText(town, card, end);
+}
+
+/** One countersigner is enough, so that a scenario is about something else than votes. */
+export const oneApproval = (config: string): string => config.replace("count: 2", "count: 1");
