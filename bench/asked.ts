@@ -1,6 +1,6 @@
 // Parses the benchmark command line: which benchmarks run, in which mode, and where results are saved.
 import { parseArgs } from "node:util";
-import { type Benchmark, benchmarkNamed, benchmarks, type BenchOptions, soak } from "./benchmark.ts";
+import { type Benchmark, type BenchOptions, benchmarkNamed, benchmarks, soak } from "./benchmark.ts";
 
 export interface BenchArgs {
   readonly chosen: readonly Benchmark[];

@@ -16,7 +16,7 @@ import { atLeast, atMost, type Figure } from "./figure.ts";
 import { sampleEvent } from "./sample-event.ts";
 import { executing } from "./sample-request.ts";
 import { median, medianRatio, percentile } from "./statistics.ts";
-import { openBenchStore, openBenchDispatch } from "./support/dispatch.ts";
+import { openBenchDispatch, openBenchStore } from "./support/dispatch.ts";
 import { inTemporaryDirectory } from "./temporary.ts";
 
 export async function measure(pace: BenchOptions): Promise<readonly Figure[]> {

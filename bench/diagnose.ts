@@ -4,7 +4,7 @@ import type { BenchOptions } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
 import { median, medianRatio } from "./statistics.ts";
-import type { DiagnoseResult, DiagnoseQuery } from "./support/diagnose.ts";
+import type { DiagnoseQuery, DiagnoseResult } from "./support/diagnose.ts";
 import { type Part, startPart } from "./support/start-part.ts";
 import { inTemporaryDirectory } from "./temporary.ts";
 
@@ -39,11 +39,13 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
     const label = ["-l", "app.kubernetes.io/name=checkout"];
     const questions = [
       {
-        ...{ name: "workload", workload: `${failing}/checkout` },
+        name: "workload",
+        workload: `${failing}/checkout`,
         lists: [...ofWorkload.map((kind) => ["get", kind, "-n", failing, ...label]), ...inTeam],
       },
       {
-        ...{ name: "cluster", workload: null },
+        name: "cluster",
+        workload: null,
         lists: [...ofCluster.map((kind) => ["get", kind, "-A"]), ["get", "nodes"], ...inTeam],
       },
     ];
@@ -84,7 +86,7 @@ interface Question {
 type Counted = DiagnoseResult & { readonly calls: number };
 type Ask = (who: readonly string[]) => Promise<Counted>;
 
-function askerOf(workload: string | null, bot: Part, server: Part): Ask {
+function requesterOfCase(workload: string | null, bot: Part, server: Part): Ask {
   return async (who) => {
     await new Promise((resolve) => setTimeout(resolve, apartMs));
     await server.ask("calls");
@@ -97,7 +99,7 @@ function askerOf(workload: string | null, bot: Part, server: Part): Ask {
 }
 
 async function figuresOf({ name, workload, listing, rounds }: Question, bot: Part, server: Part) {
-  const ask = askerOf(workload, bot, server);
+  const ask = requesterOfCase(workload, bot, server);
   const of = `diagnose.${name}`;
   return [...(await tenAgainstOne(of, ask, rounds)), ...(await againstKubectl(of, ask, { listing, rounds }))];
 }
@@ -114,13 +116,11 @@ async function tenAgainstOne(of: string, ask: Ask, rounds: number): Promise<read
     ten.push(await ask(people));
   }
   const against = (key: "calls" | "cpuMs") => ({
-    ...{
-      value: medianRatio(
-        ten.map((each) => each[key]),
-        one.map((each) => each[key]),
-      ),
-      unit: "ratio",
-    },
+    value: medianRatio(
+      ten.map((each) => each[key]),
+      one.map((each) => each[key]),
+    ),
+    unit: "ratio",
     bound: atMost(3),
   });
   const calls = median(one.map((each) => each.calls));

@@ -88,9 +88,16 @@ export function measured(shape: Shape): Promise<Measured> {
     const kubeconfig = join(directory, "kubeconfig");
     const cluster = await startPart("change-cluster.ts", { detail: { kubeconfig, lanes } });
     const world = await startPart("change-world.ts", { detail: { lanes, limits: "off" } });
-    const { apiUrl, botToken, appToken, askers } = world.ready as unknown as WorldSays;
+    const { apiUrl, botToken, appToken, requesters } = world.ready as unknown as WorldSays;
     const replicas = await startReplicas(shape.replicas, {
-      ...{ directory, kubeconfig, askers, apiUrl, botToken, appToken, databaseUrl: server.url, paced: false },
+      directory,
+      kubeconfig,
+      requesters,
+      apiUrl,
+      botToken,
+      appToken,
+      databaseUrl: server.url,
+      paced: false,
     });
     try {
       await world.ask("connected", shape.replicas);
@@ -106,7 +113,7 @@ interface WorldSays {
   readonly apiUrl: string;
   readonly botToken: string;
   readonly appToken: string;
-  readonly askers: readonly string[];
+  readonly requesters: readonly string[];
 }
 
 interface Going {

@@ -16,7 +16,9 @@ import { inTemporaryDirectory } from "./temporary.ts";
 
 /** 300 ConfigMaps of 10 kB. */
 const objects = Array.from({ length: 300 }, (_, index) => ({
-  ...{ apiVersion: "v1", kind: "ConfigMap", metadata: { name: `part-${index}` } },
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata: { name: `part-${index}` },
   data: { rules: Array.from({ length: 100 }, (_, line) => `rule ${index}.${line}`.padEnd(100, " allow")).join("") },
 }));
 

@@ -13,7 +13,14 @@ import type { BenchOptions } from "./benchmark.ts";
 import { timeDecidingVote } from "./decide.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { median, medianRatio } from "./statistics.ts";
-import { accountOf, requesterIds, configIn, type BenchDispatch, openBenchDispatch, silent } from "./support/dispatch.ts";
+import {
+  accountOf,
+  type BenchDispatch,
+  configIn,
+  openBenchDispatch,
+  requesterIds,
+  silent,
+} from "./support/dispatch.ts";
 import { sampleCluster } from "./support/sample-cluster.ts";
 import { inTemporaryDirectory } from "./temporary.ts";
 
@@ -22,8 +29,12 @@ export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
     const kubeconfig = join(directory, "kubeconfig");
     const cluster = await sampleCluster(kubeconfig);
     const clusters = await openClusters({
-      ...{ clusters: configIn(directory, kubeconfig).clusters, clock: systemClock, random: randomBytes },
-      ...{ log: silent, version: "bench", secretTagKey: randomBytes(32) },
+      clusters: configIn(directory, kubeconfig).clusters,
+      clock: systemClock,
+      random: randomBytes,
+      log: silent,
+      version: "bench",
+      secretTagKey: randomBytes(32),
     });
     clusters.start();
     await clusters.whenWarm();
@@ -58,7 +69,10 @@ export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
         },
       ];
     };
-    const figures = [...(await compared("status", requesterIds.length, askStatus)), ...(await compared("vote", 2, timeDecidingVote))];
+    const figures = [
+      ...(await compared("status", requesterIds.length, askStatus)),
+      ...(await compared("vote", 2, timeDecidingVote)),
+    ];
     await Promise.all([none.close(), sixty.close(), clusters.close()]);
     await cluster.stop();
     return figures;

@@ -136,14 +136,23 @@ async function oursOn(queue: QueueSource, open: (options: Opening) => Promise<St
   let jobs: Jobs | null = null;
   const random = (size: number): Uint8Array => randomBytes(size);
   const store = await open({
-    ...{ clock: systemClock, random, log, seal: hashRecord },
+    clock: systemClock,
+    random,
+    log,
+    seal: hashRecord,
     committed: ({ put }) => jobs?.nudge(put),
   });
   const handlers = new Proxy({} as Record<JobKind, () => Promise<undefined>>, {
     get: () => async () => counted.one(),
   });
   const started = startQueuedJobs({
-    ...{ store, clock: systemClock, log, handlers, queue, runner: "bench", isAlone: true },
+    store,
+    clock: systemClock,
+    log,
+    handlers,
+    queue,
+    runner: "bench",
+    isAlone: true,
     limits: { executions: 8, executionsPerCluster: 8, recoveries: 4, ends: 4, people: together },
   });
   jobs = started;

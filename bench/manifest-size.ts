@@ -104,8 +104,11 @@ function figuresOf(name: string, took: ReturnType<typeof times>): readonly Figur
   return [
     ...sizes.map((size) => ({ name: `manifest-size.${name}.${size}`, value: median(took[size]), unit: "ms/file" })),
     {
-      ...{ name: `manifest-size.${name}.against`, value: medianRatio(took[100], took[10]), unit: "ratio" },
-      ...{ bound: atMost(2), decides: true },
+      name: `manifest-size.${name}.against`,
+      value: medianRatio(took[100], took[10]),
+      unit: "ratio",
+      bound: atMost(2),
+      decides: true,
     },
   ];
 }

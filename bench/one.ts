@@ -1,5 +1,5 @@
 // Runs one benchmark in a child process and sends its figures or its error to the parent.
-import { benchmarkNamed, type BenchOptions } from "./benchmark.ts";
+import { type BenchOptions, benchmarkNamed } from "./benchmark.ts";
 
 const [name = "", pace = "{}"] = process.argv.slice(2);
 // The parts that it started end with it, whichever of them still run.

@@ -61,11 +61,11 @@ async function stage(count: number, ending: Ending) {
   ending.push(operators.stop, broker.close, () => connection.close());
   const instance = { name: "operators", key: "operators", title: "Operators", clusters: [], clusterScope: emptyScope };
   const systems = { ...noSystems, instances: () => [{ ...instance, port: { broker, title: "Operators" } }] };
-  const [args, asking] = [{ workspace: "public" }, {} as CommandContext];
+  const [args, commandContext] = [{ workspace: "public" }, {} as CommandContext];
   /** From the registry to the finished table. */
   async function ours(): Promise<void> {
-    const facts = await getResource.observe?.({ systems }, args, asking);
-    const answer = isRefusal(facts) ? facts : getResource.answer?.(facts, args, asking);
+    const facts = await getResource.observe?.({ systems }, args, commandContext);
+    const answer = isRefusal(facts) ? facts : getResource.answer?.(facts, args, commandContext);
     const [table] = answer === undefined || isRefusal(answer) ? [] : answer.parts;
     const rows = table?.kind === "table" ? table.rows : [];
     if (rows.length !== 20 * count || rows.some((row) => row[5] !== "succeeded")) throw new Error("rows are missing");

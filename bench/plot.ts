@@ -26,7 +26,10 @@ export function svgOf(plot: Plot): string {
     xAxis: { type: "category", data: [...plot.categories], axisLabel: { interval: "auto", hideOverlap: true } },
     yAxis: { type: plot.logarithmic === true ? "log" : "value", name: plot.unit, nameGap: 14 },
     series: plot.series.map(({ name, values }, index) => ({
-      ...{ name, type: plot.kind, data: [...values], showSymbol: plot.categories.length < 40 },
+      name,
+      type: plot.kind,
+      data: [...values],
+      showSymbol: plot.categories.length < 40,
       label: {
         show: plot.kind === "bar",
         position: "top",

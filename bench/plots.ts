@@ -36,7 +36,10 @@ function madeOf(plot: Planned["plot"], figures: readonly Figure[]): Plot | null 
 }
 
 const bars = (title: string, unit: string, named: Readonly<Record<string, number>>): Plot => ({
-  ...{ title, unit, kind: "bar", categories: Object.keys(named) },
+  title,
+  unit,
+  kind: "bar",
+  categories: Object.keys(named),
   series: [{ name: unit, values: Object.values(named) }],
 });
 
@@ -44,7 +47,9 @@ const planned: readonly Planned[] = [
   {
     file: "http-command.svg",
     plot: (value) => ({
-      ...{ title: "CPU of a signed /ops status in HTTP mode", unit: "µs a request", kind: "bar" },
+      title: "CPU of a signed /ops status in HTTP mode",
+      unit: "µs a request",
+      kind: "bar",
       categories: ["200 a second", "500 a second"],
       series: [
         { name: "Countersign", values: [200, 500].map((rate) => value(`http-command.${rate}.countersign.cpu`)) },
@@ -71,7 +76,9 @@ const planned: readonly Planned[] = [
           ["vote", "approvals"].map((what) => value(`growth.${on}.${what}.${size}`)),
         );
       return {
-        ...{ title: "Latency as the store grows", unit: "ms", kind: "bar" },
+        title: "Latency as the store grows",
+        unit: "ms",
+        kind: "bar",
         categories: ["vote, embedded", "approvals, embedded", "vote, PostgreSQL", "approvals, PostgreSQL"],
         series: [
           { name: "a store that has just begun", values: of("empty") },
@@ -83,7 +90,9 @@ const planned: readonly Planned[] = [
   {
     file: "end-to-end.svg",
     plot: (value) => ({
-      ...{ title: "What one change costs, from the request to its verified end", unit: "ms of CPU", kind: "bar" },
+      title: "What one change costs, from the request to its verified end",
+      unit: "ms of CPU",
+      kind: "bar",
       categories: ["one replica", "two replicas"],
       series: [
         { name: "the bot", values: ["one", "two"].map((name) => value(`end-to-end.${name}.cpu`)) },
@@ -103,7 +112,9 @@ const planned: readonly Planned[] = [
   {
     file: "job-rate.svg",
     plot: (value) => ({
-      ...{ title: "Jobs put and done, a hundred at once", unit: "jobs a second", kind: "bar" },
+      title: "Jobs put and done, a hundred at once",
+      unit: "jobs a second",
+      kind: "bar",
       categories: ["Redis", "PostgreSQL"],
       series: [
         { name: "BullMQ alone", values: ["redis", "postgres"].map((on) => value(`job-rate.${on}.bullmq-alone`)) },
@@ -117,7 +128,9 @@ const planned: readonly Planned[] = [
       value("soak.heap-growth");
       const heap = figures.filter(({ name }) => /^soak[.]minute-\d+[.]heap$/.test(name)).map((one) => one.value);
       return {
-        ...{ title: "Alive after collection, at fifty commands a second", unit: "MB", kind: "line" },
+        title: "Alive after collection, at fifty commands a second",
+        unit: "MB",
+        kind: "line",
         categories: heap.map((_, index) => `${index + 1} min`),
         series: [{ name: "heap", values: heap }],
       };

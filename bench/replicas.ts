@@ -8,7 +8,7 @@ import { type Part, type PartOptions, startPart } from "./support/start-part.ts"
 export interface ReplicasOptions extends Omit<ReplicaOptions, "configFile"> {
   readonly directory: string;
   readonly kubeconfig: string;
-  readonly askers: readonly string[];
+  readonly requesters: readonly string[];
   readonly execArgv?: PartOptions["execArgv"];
 }
 
@@ -20,13 +20,13 @@ export async function startReplicas(count: number, options: ReplicasOptions): Pr
 }
 
 function startReplica(index: number, options: ReplicasOptions): Promise<Part> {
-  const { directory, kubeconfig, askers, execArgv, ...rest } = options;
+  const { directory, kubeconfig, requesters, execArgv, ...rest } = options;
   const own = join(directory, `replica-${index}`);
   mkdirSync(join(own, "data"), { recursive: true });
   if (index > 0) cpSync(join(directory, "replica-0", "data", "keys"), join(own, "data", "keys"), { recursive: true });
   const configFile = join(own, "countersign.yaml");
   // All that is asked for goes to one cluster here: by default only a few changes would be carried out at once.
-  const config = `${benchConfig({ directory: own, kubeconfig, users: askers })}jobs: { executions: 50, executionsPerCluster: 50 }\n`;
+  const config = `${benchConfig({ directory: own, kubeconfig, users: requesters })}jobs: { executions: 50, executionsPerCluster: 50 }\n`;
   // The second place of the checkpoints is one for all.
   writeFileSync(configFile, config.replace(`${own}/checkpoints`, `${directory}/checkpoints`));
   return startPart("replica.ts", { detail: { ...rest, configFile }, ...(execArgv === undefined ? {} : { execArgv }) });

@@ -3,7 +3,7 @@ import { fork } from "node:child_process";
 import { join } from "node:path";
 import { parseBenchArgs } from "./asked.ts";
 import type { BenchOptions } from "./benchmark.ts";
-import { type Figure, isMet, formatFigure } from "./figure.ts";
+import { type Figure, formatFigure, isMet } from "./figure.ts";
 import { machine } from "./machine.ts";
 import { writePlots } from "./plots.ts";
 import { saveResults } from "./results.ts";

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { at } from "../demo/cluster/json.ts";
 import { deployment } from "../demo/cluster/seed/workload.ts";
 import { waitUntilAllSent } from "../test/faults/history/idle.ts";
+import { approve, idOf, messageText, requestIn, saysOf, sendCommand } from "../test/support/chat.ts";
 import { grantAccountRights, withRunbooks } from "../test/support/runbooks.ts";
 import { shop } from "../test/support/scenario-steps.ts";
-import { approve, idOf, requestIn, saysOf, sendCommand, messageText } from "../test/support/chat.ts";
 import { ana, ben, slackViolationsOf, startTestEnv, type TestEnv } from "../test/support/test-env.ts";
 import type { BenchOptions } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
@@ -28,19 +28,19 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
   const runbooks = [whole / 10, whole, maxSteps].map((steps) => [`steps-${steps}`, runbookOf(steps, whole)]);
   const ends: (() => Promise<void>)[] = [];
   const config = withRunbooks(Object.fromEntries(runbooks), [free]);
-  const town = await startTestEnv({ after: (end) => void ends.push(end) }, { config });
+  const testEnv = await startTestEnv({ after: (end) => void ends.push(end) }, { config });
   try {
-    grantAccountRights(town);
-    const bot = await botIn(town);
+    grantAccountRights(testEnv);
+    const bot = await botIn(testEnv);
     ends.unshift(bot.stop);
     // Code is compiled.
-    await compared(town, bot, whole / 10);
-    const small = await compared(town, bot, whole / 10);
-    const large = await compared(town, bot, whole);
-    if (quick) await showLongest(town, whole);
-    assert.deepEqual(slackViolationsOf(town.slack), []);
+    await compared(testEnv, bot, whole / 10);
+    const small = await compared(testEnv, bot, whole / 10);
+    const large = await compared(testEnv, bot, whole);
+    if (quick) await showLongest(testEnv, whole);
+    assert.deepEqual(slackViolationsOf(testEnv.slack), []);
     await bot.stop();
-    const bytes = (await town.records()).map((record) => Buffer.byteLength(JSON.stringify(record)));
+    const bytes = (await testEnv.records()).map((record) => Buffer.byteLength(JSON.stringify(record)));
     return [
       ...Object.entries({ tenth: small, whole: large }).flatMap(([size, { steps, run, typed, ratio }]) => [
         { name: `runbook.${size}.size`, value: steps, unit: "steps" },
@@ -76,14 +76,14 @@ async function botIn({ slack, configFile }: TestEnv): Promise<Part> {
   return bot;
 }
 
-async function compared(town: TestEnv, bot: Part, steps: number) {
+async function compared(testEnv: TestEnv, bot: Part, steps: number) {
   const cpuMsOf = async (work: typeof byRunbook): Promise<number> => {
-    await putApps(town, steps);
+    await putApps(testEnv, steps);
     const before = await bot.usage();
-    await work(town, steps);
-    await waitUntilAllSent(town);
+    await work(testEnv, steps);
+    await waitUntilAllSent(testEnv);
     for (const name of appsOf(steps))
-      assert.equal(at(town.cluster.objects.get(shop(name)), "spec", "paused"), true, name);
+      assert.equal(at(testEnv.cluster.objects.get(shop(name)), "spec", "paused"), true, name);
     return ((await bot.usage()).cpuMicros - before.cpuMicros) / 1_000 / steps;
   };
   const run = await cpuMsOf(byRunbook);
@@ -97,26 +97,26 @@ async function cardFor({ slack }: TestEnv, steps: number) {
   return slack.waitForMessage(({ text }) => text.includes(`“steps-${steps}” waits to be approved`), timeoutMs);
 }
 
-async function byRunbook(town: TestEnv, steps: number): Promise<void> {
-  const card = await cardFor(town, steps);
-  await approve(town, ben, card);
+async function byRunbook(testEnv: TestEnv, steps: number): Promise<void> {
+  const card = await cardFor(testEnv, steps);
+  await approve(testEnv, ben, card);
   const hasEnded = ({ text }: { text: string }) =>
     / (is done and verified|failed) /.test(text) && text.includes(idOf(card));
-  const end = await town.slack.waitForMessage(hasEnded, timeoutMs);
+  const end = await testEnv.slack.waitForMessage(hasEnded, timeoutMs);
   assert.match(messageText(end), /All steps are done/);
 }
 
-async function oneByOne(town: TestEnv, steps: number): Promise<void> {
+async function oneByOne(testEnv: TestEnv, steps: number): Promise<void> {
   for (const name of appsOf(steps)) {
-    const id = requestIn(await sendCommand(town, ana, `pause shop/${name}`));
-    await town.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000);
+    const id = requestIn(await sendCommand(testEnv, ana, `pause shop/${name}`));
+    await testEnv.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000);
   }
 }
 
 /** Where it is not run, its card, form and audit line are held to Slack's limits all the same. */
-async function showLongest(town: TestEnv, apps: number): Promise<void> {
-  await putApps(town, apps);
-  await town.press(ben, await cardFor(town, maxSteps), "open-approve");
-  await town.slack.waitForModal(ben);
-  await waitUntilAllSent(town);
+async function showLongest(testEnv: TestEnv, apps: number): Promise<void> {
+  await putApps(testEnv, apps);
+  await testEnv.press(ben, await cardFor(testEnv, maxSteps), "open-approve");
+  await testEnv.slack.waitForModal(ben);
+  await waitUntilAllSent(testEnv);
 }

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Store, Tx } from "../src/core/ports/store.ts";
 import { defaultFeederTimes } from "../src/jobs/feeder.ts";
-import { kindsOf, jobPoolOf } from "../src/jobs/pools.ts";
+import { jobPoolOf, kindsOf } from "../src/jobs/pools.ts";
 import { reached } from "../test/postgres/fresh.ts";
 import { startServer } from "../test/postgres/server.ts";
 import type { BenchOptions } from "./benchmark.ts";
@@ -145,8 +145,16 @@ async function putSchedule(tx: Tx, index: number): Promise<void> {
   const nextAt = Date.now() + dayMs - index * 1_000;
   await tx.requests.insert(request);
   await tx.schedules.put({
-    ...{ id, requester, command, title: command, channelId: askedIn.channelId, missed: "skip", except: null },
-    ...{ nextAt, endsAt: nextAt + 30 * dayMs, count: 0 },
+    id,
+    requester,
+    command,
+    title: command,
+    channelId: askedIn.channelId,
+    missed: "skip",
+    except: null,
+    nextAt,
+    endsAt: nextAt + 30 * dayMs,
+    count: 0,
     timing: { cron: "0 2 * * *", zone: "UTC", backAtMinute: null, words: "daily at 02:00 UTC" },
   });
   await tx.jobs.put({ id: `schedule:${id}`, kind: "schedule", request: id, dueAt: nextAt });

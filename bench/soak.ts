@@ -18,8 +18,18 @@ const counted = 2 / 3;
 /** Looking around, planning, and asking for what then waits. */
 const texts = [
   ...Array.from({ length: 20 }, () => "status"),
-  ...["status shop", "status checkout", "approvals", "get pods -n shop", "describe checkout", "events checkout"],
-  ...["scale cart 3 --dry-run", "restart cart --dry-run", "history checkout", "help scale", "why r-0000000", "grants"],
+  "status shop",
+  "status checkout",
+  "approvals",
+  "get pods -n shop",
+  "describe checkout",
+  "events checkout",
+  "scale cart 3 --dry-run",
+  "restart cart --dry-run",
+  "history checkout",
+  "help scale",
+  "why r-0000000",
+  "grants",
 ] as const;
 const asksEvery = 500;
 
@@ -81,7 +91,9 @@ function figuresOf(samples: readonly Sample[], latencies: readonly number[]): re
   const kinds = Object.entries(end.at(-1)?.kinds ?? {});
   return [
     ...samples.map(({ heapBytes }, index) => ({
-      ...{ name: `soak.minute-${String(index + 1).padStart(2, "0")}.heap`, value: heapBytes / 1_000_000, unit: "MB" },
+      name: `soak.minute-${String(index + 1).padStart(2, "0")}.heap`,
+      value: heapBytes / 1_000_000,
+      unit: "MB",
     })),
     { name: "soak.answer-p99", value: percentile(latencies, 0.99), unit: "ms" },
     ...kinds.map(([kind, count]) => ({ name: `soak.open.${kind}`, value: count, unit: "open" })),

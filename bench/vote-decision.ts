@@ -15,7 +15,10 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
     const took = { few: [] as number[], many: [] as number[] };
     const votes = quick ? 60 : 300;
     for (let index = 0; index < votes + 20; index += 1) {
-      const times = { few: await timeDecidingVote(few, 20_000 + index), many: await timeDecidingVote(many, 20_000 + index) };
+      const times = {
+        few: await timeDecidingVote(few, 20_000 + index),
+        many: await timeDecidingVote(many, 20_000 + index),
+      };
       if (index < 20) continue;
       took.few.push(times.few);
       took.many.push(times.many);

@@ -38,7 +38,10 @@ export interface DemoBotOptions {
   readonly log: Log;
 }
 
-export function startConfigured({ file }: Configured, { slack, identity, named, ...more }: DemoBotOptions): Promise<Bot> {
+export function startConfigured(
+  { file }: Configured,
+  { slack, identity, named, ...more }: DemoBotOptions,
+): Promise<Bot> {
   const { botToken, appToken, apiUrl } = slack;
   return startBot({
     ...reloadableConfig(file),

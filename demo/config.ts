@@ -7,13 +7,7 @@ import { drillRule } from "./drills.ts";
 import { incidentSections } from "./incidents.ts";
 import { runbookRule, runbookSections } from "./runbooks.ts";
 import { addressesIn, freeAddresses, movedTo, type SignInAddresses } from "./sign-in/addresses.ts";
-import {
-  accessSection,
-  agentsSection,
-  identitySection,
-  impersonationLines,
-  stepUpRule,
-} from "./sign-in/section.ts";
+import { accessSection, agentsSection, identitySection, impersonationLines, stepUpRule } from "./sign-in/section.ts";
 import { demoPrices } from "./spark/seed.ts";
 import { systemSections, systemsRule } from "./systems.ts";
 

@@ -7,7 +7,6 @@ import { resourceOf } from "../src/core/config/agent-oauth.ts";
 import type { Log } from "../src/core/ports/log.ts";
 import { acceptOwnChange, configText } from "./accept.ts";
 import { loadConfigured, startConfigured } from "./bot.ts";
-import { lockDirectory } from "./directory-lock.ts";
 import { type SampleCluster, startSampleCluster } from "./cluster/cluster.ts";
 import { botRights, DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "./cluster/seed/demo.ts";
 import { helmSample } from "./cluster/seed/helm.ts";
@@ -16,9 +15,11 @@ import { DEMO_REAPER, signInRights } from "./cluster/seed/rights.ts";
 import { seedRollouts } from "./cluster/seed/rollouts.ts";
 import { seedStorefront } from "./cluster/seed/storefront.ts";
 import { type DemoCluster, ensureConfig } from "./config.ts";
+import { lockDirectory } from "./directory-lock.ts";
 import { appRights } from "./gitops/seed.ts";
 import { seedApps, startControllers } from "./gitops/start.ts";
 import { agentGreeting, demoGreeting, signInGreeting } from "./greeting.ts";
+import { scenarioOf } from "./outage.ts";
 import { dataProgram } from "./quality/programs.ts";
 import { seedQuality } from "./quality/seed.ts";
 import { startDemoReaper } from "./reaper.ts";
@@ -30,7 +31,6 @@ import { startDemoSignIn } from "./sign-in/start.ts";
 import { startLocalSlack } from "./slack/start.ts";
 import { seedSpark } from "./spark/seed.ts";
 import { startDemoSystems } from "./systems.ts";
-import { scenarioOf } from "./outage.ts";
 import { welcomeText } from "./welcome.ts";
 
 export interface DemoOptions {

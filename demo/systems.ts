@@ -8,8 +8,8 @@ import { githubIssues } from "../src/integrations/github-issues/index.ts";
 import { systems } from "../src/integrations/index.ts";
 import { openNats } from "../src/integrations/nats/broker.ts";
 import { queryEngine } from "../src/integrations/query-engine/index.ts";
-import { isOverHttps, isOverNats, type ListedSystem } from "../src/integrations/system/over-nats.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../src/integrations/system/fake.ts";
+import { isOverHttps, isOverNats, type ListedSystem } from "../src/integrations/system/over-nats.ts";
 import { callerRule, demoCaller } from "./caller.ts";
 
 export interface DemoSystems {

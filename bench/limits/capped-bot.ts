@@ -23,12 +23,8 @@ export interface CappedBot {
 /** Without the second flag V8 sizes the young generation by the machine's memory, outside the first cap. */
 const heapCap = ["--max-old-space-size=384", "--max-semi-space-size=16"];
 
-export async function startCappedBot(
-  program: string,
-  around: Services,
-  mode: "socket" | "http",
-): Promise<CappedBot> {
-  const { slack, configFile, baseUrl } = around.town;
+export async function startCappedBot(program: string, around: Services, mode: "socket" | "http"): Promise<CappedBot> {
+  const { slack, configFile, baseUrl } = around.testEnv;
   const ofMode = mode === "http" ? { SLACK_SIGNING_SECRET: slack.signingSecret } : { SLACK_APP_TOKEN: slack.appToken };
   const child = fork(program, ["start", "--config", configFile], {
     execArgv: [...heapCap, "--import", new URL("probe.mjs", import.meta.url).href],
@@ -51,7 +47,7 @@ export async function startCappedBot(
     );
   await Promise.race([died, until({ what: "the bot listens", withinMs: 60_000, everyMs: 100 }, listens)]);
   if (mode === "socket")
-    await Promise.race([died, slack.waitForConnections(1).then(() => sendCommand(around.town, ana, "status"))]);
+    await Promise.race([died, slack.waitForConnections(1).then(() => sendCommand(around.testEnv, ana, "status"))]);
   return {
     died,
     async usage() {

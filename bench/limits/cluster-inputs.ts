@@ -10,7 +10,7 @@ function release(name: string, values: string, expected: RegExp): Inputs[string]
     const text = `{"name":"${name}","namespace":"web","version":1,"manifest":"","config":${values}}`;
     const data = { release: btoa(gzipSync(text).toString("base64")) };
     const secret = { ...revisionSecret({ name, revision: 1, status: "deployed", objects: [] }), data };
-    for (const object of [...helmSample(), secret]) around.town.cluster.objects.put(object);
+    for (const object of [...helmSample(), secret]) around.testEnv.cluster.objects.put(object);
     return command(around, `helm values ${name} -n web`, expected);
   };
 }
@@ -37,7 +37,7 @@ function events(fields: number, expected: RegExp): Inputs[string] {
       reason: "Pulled",
     }));
     const body = JSON.stringify({ kind: "EventList", metadata: {}, items });
-    around.town.cluster.failNext({ path: "/api/v1/namespaces/shop/events" }, { status: 200, body });
+    around.testEnv.cluster.failNext({ path: "/api/v1/namespaces/shop/events" }, { status: 200, body });
     return command(around, "events -n shop", expected);
   };
 }
@@ -49,7 +49,7 @@ export const clusterInputs: Inputs = {
 
 function validation(name: string, log: string, expected: RegExp): Inputs[string] {
   return (around: Services) => {
-    const { objects } = around.town.cluster;
+    const { objects } = around.testEnv.cluster;
     const labels = { "countersign.dev/quality": "dbt" };
     const workload = {
       namespace: "shop",

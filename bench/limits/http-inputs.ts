@@ -3,30 +3,21 @@ import { createHmac } from "node:crypto";
 import { signatureOf } from "../../demo/slack/http-transport.ts";
 import { alertOn, webhookToken } from "../../test/support/incidents.ts";
 import { ana } from "../../test/support/test-env.ts";
-import {
-  command,
-  emptyMaps,
-  expect,
-  githubSecret,
-  type Inputs,
-  nested,
-  type Services,
-  times,
-} from "./services.ts";
+import { command, emptyMaps, expect, githubSecret, type Inputs, nested, type Services, times } from "./services.ts";
 
 /** The status and the text of the answer. */
 async function post(
-  { town }: Services,
+  { testEnv }: Services,
   path: string,
   sent: { body: string | Blob; headers?: object },
 ): Promise<string> {
   const headers = { "content-type": "application/json", ...sent.headers };
-  const answer = await fetch(`${town.baseUrl}${path}`, { method: "POST", headers, body: sent.body });
+  const answer = await fetch(`${testEnv.baseUrl}${path}`, { method: "POST", headers, body: sent.body });
   return `${answer.status} ${await answer.text()}`;
 }
 
 function mcp(around: Services, body: string | Blob): Promise<string> {
-  const headers = { authorization: `Bearer ${around.town.tokenFor(ana)}`, "mcp-protocol-version": "2025-11-25" };
+  const headers = { authorization: `Bearer ${around.testEnv.tokenFor(ana)}`, "mcp-protocol-version": "2025-11-25" };
   return post(around, "/mcp", { body, headers: { ...headers, accept: "application/json, text/event-stream" } });
 }
 
@@ -49,7 +40,7 @@ export const mcpInputs: Inputs = {
 
 function slack(around: Services, body: string): Promise<string> {
   const timestamp = String(Math.floor(Date.now() / 1_000));
-  const signature = signatureOf(around.town.slack.signingSecret, timestamp, body);
+  const signature = signatureOf(around.testEnv.slack.signingSecret, timestamp, body);
   const headers = { "x-slack-request-timestamp": timestamp, "x-slack-signature": signature };
   return post(around, "/slack/events", { body, headers });
 }

@@ -8,13 +8,13 @@ import { acceptFile, acceptLine } from "../../src/app/policy.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { startNats } from "../../test/integrations/nats/server.ts";
 import { type AgentTestEnv, startAgentTestEnv } from "../../test/support/agents.ts";
+import { sendCommand } from "../../test/support/chat.ts";
 import { webhookToken, withIncidents } from "../../test/support/incidents.ts";
 import { grantAccountRights } from "../../test/support/runbooks.ts";
-import { sendCommand } from "../../test/support/chat.ts";
 import { ana } from "../../test/support/test-env.ts";
 
 export interface Services {
-  readonly town: AgentTestEnv;
+  readonly testEnv: AgentTestEnv;
   readonly secrets: Readonly<Record<string, string>>;
   /** What Prometheus and Loki answer to a query, and what the pod of the validation has logged. */
   readonly served: { answer: (url: URL) => string; log: string };
@@ -30,8 +30,8 @@ export function expect(answer: string, expected: RegExp): void {
   if (!expected.test(answer)) throw new Error(`expected ${expected}, got: ${answer.slice(0, 600)}`);
 }
 
-export const command = async ({ town }: Services, text: string, expected: RegExp): Promise<void> =>
-  expect(await sendCommand(town, ana, text), expected);
+export const command = async ({ testEnv }: Services, text: string, expected: RegExp): Promise<void> =>
+  expect(await sendCommand(testEnv, ana, text), expected);
 
 export const emptyMaps = (count: number): string => `[${"{},".repeat(count - 1)}{}]`;
 export const nested = (depth: number): string => "[".repeat(depth) + "]".repeat(depth);
@@ -50,14 +50,14 @@ export async function startServices(): Promise<Services> {
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.after(() => void server.close().closeAllConnections());
   const nats = await startNats(t, "Debian's");
-  const town = await startAgentTestEnv(t, {
+  const testEnv = await startAgentTestEnv(t, {
     program: (pod) =>
       pod.metadata.name.startsWith("orders-") ? { exitCode: 0, lines: served.log.split("\n") } : undefined,
   });
-  await town.stopBot();
-  grantAccountRights(town);
+  await testEnv.stopBot();
+  grantAccountRights(testEnv);
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const text = readFileSync(town.configFile, "utf8").replace("http:\n", "http:\n  admissionWebhook: true\n");
+  const text = readFileSync(testEnv.configFile, "utf8").replace("http:\n", "http:\n  admissionWebhook: true\n");
   const appKey = generateKeyPairSync("rsa", { modulusLength: 2_048 }).privateKey.export({
     type: "pkcs8",
     format: "pem",
@@ -68,12 +68,12 @@ export async function startServices(): Promise<Services> {
     GITHUB_SECRET: githubSecret,
   };
   return {
-    town,
+    testEnv,
     served,
     secrets: { ...secrets, WEBHOOK_TOKEN: webhookToken, GITHUB_KEY: String(appKey) },
     configure(teams) {
-      writeFileSync(town.configFile, withSystems(text, { url, natsUrl: nats.url, teams }));
-      const config = readConfig(town.configFile);
+      writeFileSync(testEnv.configFile, withSystems(text, { url, natsUrl: nats.url, teams }));
+      const config = readConfig(testEnv.configFile);
       writeFileSync(acceptFile(config), `${acceptLine(config.policy.digest)}\n`);
     },
     async stop() {

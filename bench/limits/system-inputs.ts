@@ -42,7 +42,7 @@ export const systemInputs: Inputs = {
 
 /** One type for each list of fields. */
 function operator(name: string, fields: readonly (readonly JsonObject[])[], expected: RegExp): Inputs[string] {
-  return async ({ town: { slack } }) => {
+  return async ({ testEnv: { slack } }) => {
     const resources = fields.map((all, type) => ({
       name: `type${type}`,
       natsApi: natsApiOf(name, `type${type}`),

@@ -20,13 +20,13 @@ await servePart(async () => {
     secretTagKey: randomBytes(32),
   });
   await clusters.get("production")?.kinds();
-  const [args, asking] = [{ target: { kind: "everything" } } as const, {} as CommandContext];
+  const [args, commandContext] = [{ target: { kind: "everything" } } as const, {} as CommandContext];
   return {
     facts: {},
     answers: {
       async apps() {
-        const facts = await apps.observe({ clusters, clock: systemClock }, args, asking);
-        return JSON.stringify(isRefusal(facts) ? facts : apps.answer(facts, args, asking));
+        const facts = await apps.observe({ clusters, clock: systemClock }, args, commandContext);
+        return JSON.stringify(isRefusal(facts) ? facts : apps.answer(facts, args, commandContext));
       },
     },
     stop: () => clusters.close(),

@@ -5,7 +5,7 @@ import { makeDispatch } from "../../src/app/dispatch.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { ackBody } from "../../src/integrations/slack/receive/answer.ts";
-import { accountOf, requesterIds, configIn, openBenchDispatch, silent } from "./dispatch.ts";
+import { accountOf, configIn, openBenchDispatch, requesterIds, silent } from "./dispatch.ts";
 import { detailOf, servePart } from "./serve-part.ts";
 
 export interface StatusClientOptions {

@@ -12,7 +12,10 @@ export interface BenchConfig {
 
 export function benchConfig({ directory, kubeconfig, more = {}, users }: BenchConfig): string {
   const clusters = Object.entries({ production: kubeconfig, ...more }).map(([name, file]) => ({
-    ...{ name, environment: "production", kubeconfig: file, context: "production" },
+    name,
+    environment: "production",
+    kubeconfig: file,
+    context: "production",
   }));
   return demoConfig(directory, clusters)
     .replace(/members: \[.*\]/, `members: [${users.join(", ")}]`)

@@ -76,7 +76,7 @@ function seed(objects: ObjectAccess): void {
   for (const name of ["node-1", "node-2", "node-3"]) objects.delete({ kind: "Node", name });
   objects.put(namespace("team-00", {}));
   const put = (name: string, image: string, replicas: number): void => {
-    const of = { ...{ namespace: "team-00", name, image, replicas, cpu: "10m" }, env: { LOG_LEVEL: "info" } };
+    const of = { namespace: "team-00", name, image, replicas, cpu: "10m", env: { LOG_LEVEL: "info" } };
     objects.put(service(of));
     objects.put(deployment(of));
   };

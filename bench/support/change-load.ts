@@ -34,7 +34,7 @@ export const deploymentOf = ({ index }: Pick<LoadTeam, "index">): string => `lan
 const waits = "waits to be approved";
 const isDone = /is done and verified/;
 const isLost = /failed|not confirmed|was denied|expired|must look/;
-const patienceMs = 120_000;
+const waitLimitMs = 120_000;
 
 export function makeLoad(slack: LocalSlack, channels: readonly string[]) {
   const cards = expectations<string, Message>();
@@ -119,7 +119,7 @@ function expectations<K, T>() {
     },
     next: (key: K, wanted: (value: T) => boolean): Promise<T> =>
       new Promise((resolve, reject) => {
-        const timer = setTimeout(() => reject(new Error(`nothing came for ${String(key)}`)), patienceMs);
+        const timer = setTimeout(() => reject(new Error(`nothing came for ${String(key)}`)), waitLimitMs);
         const found = (value: T): void => {
           clearTimeout(timer);
           resolve(value);

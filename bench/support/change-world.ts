@@ -22,7 +22,9 @@ await servePart(async () => {
     return channel({ id: `C0TEAM${number}`, name: `team-${number}`, members: [...ids, ...bot] });
   });
   const slack = await startLocalSlack({
-    ...{ port: 0, limits, users: [...defaultUsers, ...users] },
+    port: 0,
+    limits,
+    users: [...defaultUsers, ...users],
     channels: [...defaultChannels.map((one) => ({ ...one, members: [...one.members, ...ids] })), ...teams],
     usergroups: defaultUsergroups.map((group) => {
       if (group.id === "S0PAYLEAD") return { ...group, users: crowd.map(({ voters }) => voters[0]) };
@@ -35,7 +37,7 @@ await servePart(async () => {
   );
   const { apiUrl, botToken, appToken, signingSecret } = slack;
   return {
-    facts: { apiUrl, botToken, appToken, signingSecret, askers: crowd.map(({ asker }) => asker) },
+    facts: { apiUrl, botToken, appToken, signingSecret, requesters: crowd.map(({ asker }) => asker) },
     answers: {
       connected: (detail) => slack.waitForConnections(Number(detail)),
       play: (detail) => play(detail as Round),

@@ -18,7 +18,10 @@ await servePart(async () => {
     clusters: [
       { name: asClusterName("production"), environment: "production", access, isDefault: true, unstablePaths: [] },
     ],
-    ...{ clock: systemClock, random: randomBytes, version: "0.0.0", secretTagKey: randomBytes(32) },
+    clock: systemClock,
+    random: randomBytes,
+    version: "0.0.0",
+    secretTagKey: randomBytes(32),
     log: { debug() {}, info() {}, warn() {}, error() {} },
   });
   const checks = { denies: () => null, risksOf: () => [], memory: async () => null };

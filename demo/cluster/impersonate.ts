@@ -1,7 +1,7 @@
 // Reads the impersonation headers and checks whether the caller may impersonate that user.
 import type { IncomingMessage } from "node:http";
 import type { User } from "./authenticate.ts";
-import type { ResourceAttributes, Authorizer } from "./authorize.ts";
+import type { Authorizer, ResourceAttributes } from "./authorize.ts";
 import { type ApiError, badRequest, forbidden } from "./status.ts";
 
 const AUTHENTICATED = "system:authenticated";

@@ -13,7 +13,11 @@ export interface SavedCluster {
 const FORMAT = "countersign-sample-cluster/v1";
 const SETTLE_MS = 500;
 
-export const savedClusterOf = (storage: Storage, ids: number): SavedCluster => ({ format: FORMAT, ids, state: storage.snapshot() });
+export const savedClusterOf = (storage: Storage, ids: number): SavedCluster => ({
+  format: FORMAT,
+  ids,
+  state: storage.snapshot(),
+});
 
 /** What the file holds; undefined when there is none. Throws when it is not ours. */
 export function readSavedCluster(path: string): SavedCluster | undefined {

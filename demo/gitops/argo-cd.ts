@@ -4,7 +4,7 @@
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { checkSyncWindows } from "../../src/kubernetes/gitops/sync-windows.ts";
-import { type Commit, marked, timestamp, type GitOpsContext } from "./context.ts";
+import { type Commit, type GitOpsContext, marked, timestamp } from "./context.ts";
 
 export async function argoRound(world: GitOpsContext, namespace: string): Promise<void> {
   const path = `/apis/argoproj.io/v1alpha1/namespaces/${namespace}/applications`;

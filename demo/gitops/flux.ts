@@ -3,7 +3,7 @@
 
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { readDuration } from "../../src/core/verbs/params.ts";
-import { type Commit, marked, timestamp, type GitOpsContext } from "./context.ts";
+import { type Commit, type GitOpsContext, marked, timestamp } from "./context.ts";
 
 const group = "kustomize.toolkit.fluxcd.io";
 
@@ -24,7 +24,11 @@ const ready = (status: string, reason: string, message: string) => ({
   lastTransitionTime: timestamp(),
 });
 
-async function reconcile(world: GitOpsContext, app: JsonObject, { revision, deployment }: Commit): Promise<JsonObject | null> {
+async function reconcile(
+  world: GitOpsContext,
+  app: JsonObject,
+  { revision, deployment }: Commit,
+): Promise<JsonObject | null> {
   const handled = {
     observedGeneration: numberAt(app, 1, "metadata", "generation"),
     lastHandledReconcileAt: textAt(app, "metadata", "annotations", "reconcile.fluxcd.io/requestedAt"),

@@ -34,11 +34,9 @@ export function definition(group: string, version: string, kind: string): JsonOb
   const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
   const subresources = kind.startsWith("App") ? {} : { status: {} };
   return {
-    ...{
-      apiVersion: "apiextensions.k8s.io/v1",
-      kind: "CustomResourceDefinition",
-      metadata: { name: `${names.plural}.${group}` },
-    },
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${names.plural}.${group}` },
     spec: {
       group,
       scope: "Namespaced",

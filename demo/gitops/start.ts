@@ -3,9 +3,9 @@ import { join } from "node:path";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { SampleCluster } from "../cluster/cluster.ts";
 import { argoRound } from "./argo-cd.ts";
+import { openGitOpsContext } from "./context.ts";
 import { fluxRound } from "./flux.ts";
 import { appsNamespace, definitions, repository, sampleApps, surroundings } from "./seed.ts";
-import { openGitOpsContext } from "./context.ts";
 
 /** Enough for the sample apps to reach their last commit. */
 const firstRounds = 6;

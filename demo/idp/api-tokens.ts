@@ -52,6 +52,9 @@ function next({ issuer, key, refreshTokens, now, newSecret }: ApiParts, family: 
   refreshTokens.set(family.newest, family);
   return {
     access_token: key.sign({ ...claims, iat: seconds, exp: seconds + ACCESS_SECONDS }, "at+jwt"),
-    ...{ token_type: "Bearer", expires_in: ACCESS_SECONDS, scope, refresh_token: family.newest },
+    token_type: "Bearer",
+    expires_in: ACCESS_SECONDS,
+    scope,
+    refresh_token: family.newest,
   };
 }

@@ -18,9 +18,13 @@ export function register({ clients, newSecret, now }: TokenParts, text: string):
   clients.push({ clientId, clientSecret: null, redirectUris, name });
   // Section 3.2.1: what was asked for and is not offered is replaced, and the answer says by what.
   const body = {
-    ...{ client_id: clientId, client_id_issued_at: Math.floor(now() / 1000), client_name: name },
-    ...{ redirect_uris: redirectUris, token_endpoint_auth_method: "none" },
-    ...{ grant_types: ["authorization_code", "refresh_token"], response_types: ["code"] },
+    client_id: clientId,
+    client_id_issued_at: Math.floor(now() / 1000),
+    client_name: name,
+    redirect_uris: redirectUris,
+    token_endpoint_auth_method: "none",
+    grant_types: ["authorization_code", "refresh_token"],
+    response_types: ["code"],
   };
   return { status: 201, body };
 }

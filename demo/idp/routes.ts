@@ -125,8 +125,13 @@ interface Pressed {
   readonly isKey: boolean;
 }
 
-async function press(inside: IdpContext, { visit: id, isKey }: Pressed, { request, response }: Exchange): Promise<void> {
-  if (!isFromHere(request, inside.issuer)) return sendErrorPage(response, 403, "This button works only on its own page");
+async function press(
+  inside: IdpContext,
+  { visit: id, isKey }: Pressed,
+  { request, response }: Exchange,
+): Promise<void> {
+  if (!isFromHere(request, inside.issuer))
+    return sendErrorPage(response, 403, "This button works only on its own page");
   const form = await formOf(request);
   const browser = cookieOf(request, COOKIE);
   const visit = inside.browsers.visit(id, browser);

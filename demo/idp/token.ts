@@ -59,7 +59,9 @@ export function exchange(parts: TokenParts, form: URLSearchParams, authorization
 function tokensOf(parts: TokenParts, { request: { api, client, scopes }, person }: Grant) {
   if (api === null) return { access_token: parts.newSecret(), token_type: "Bearer", expires_in: TOKEN_SECONDS };
   return apiTokens(parts, {
-    ...{ subject: person.subject, clientId: client.clientId, resource: api.resource },
+    subject: person.subject,
+    clientId: client.clientId,
+    resource: api.resource,
     scopes: scopes.filter((scope) => Object.hasOwn(api.scopes, scope)),
   });
 }

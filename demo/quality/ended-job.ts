@@ -20,21 +20,22 @@ export function putEndedJob(objects: ObjectAccess, cron: KubeObject, startMs: nu
   };
   const end = exitCode === 0 ? { type: "Complete", reason: "CompletionsReached" } : failed;
   const job = objects.put({
-    ...{
-      apiVersion: "batch/v1",
-      kind: "Job",
-      metadata: { name, namespace, ownerReferences: [controllerReference(cron)] },
-    },
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name, namespace, ownerReferences: [controllerReference(cron)] },
     spec: { ...spec, backoffLimit: 0 },
     status: {
       ...(exitCode === 0 ? { succeeded: 1, completionTime: finishedAt } : { failed: 1 }),
-      ...{ startTime: startedAt, conditions: [{ ...end, status: "True", lastTransitionTime: finishedAt }] },
+      startTime: startedAt,
+      conditions: [{ ...end, status: "True", lastTransitionTime: finishedAt }],
     },
   });
   const template = asObject(at(job, "spec", "template"));
   const nodeName = asString(at(asObjects([...objects.list("Node")]).at(-1), "metadata", "name"));
   const pod = objects.put({
-    ...{ apiVersion: "v1", kind: "Pod", spec: { ...asObject(template.spec), nodeName } },
+    apiVersion: "v1",
+    kind: "Pod",
+    spec: { ...asObject(template.spec), nodeName },
     metadata: {
       ...asObject(template.metadata),
       name: `${name}-7xk2p`,
@@ -45,9 +46,13 @@ export function putEndedJob(objects: ObjectAccess, cron: KubeObject, startMs: nu
   const ending = { reason: exitCode === 0 ? "Completed" : "Error", exitCode, startedAt, finishedAt } as const;
   const where = { kind: "Pod", namespace, name: pod.metadata.name };
   const status = podStatus({
-    ...{ pod, life: { state: { kind: "terminated", end: ending }, last: undefined, restarts: 0 } },
+    pod,
+    life: { state: { kind: "terminated", end: ending }, last: undefined, restarts: 0 },
     phase: exitCode === 0 ? "Succeeded" : "Failed",
-    ...{ hostIp: "172.18.0.2", podIp: "10.244.0.9", startTime: startedAt, time: finishedAt },
+    hostIp: "172.18.0.2",
+    podIp: "10.244.0.9",
+    startTime: startedAt,
+    time: finishedAt,
   });
   objects.editStatus(where, status, "kubelet");
   objects.backdate(where, startMs);

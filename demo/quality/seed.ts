@@ -25,7 +25,9 @@ function scheduled(name: string, schedule: string, labels: Record<string, string
 function readers(where: string, subjects: readonly (readonly [kind: string, name: string])[]): JsonObject {
   const apiGroup = "rbac.authorization.k8s.io";
   return {
-    ...{ apiVersion: `${apiGroup}/v1`, kind: "RoleBinding", metadata: { name: "data-readers", namespace: where } },
+    apiVersion: `${apiGroup}/v1`,
+    kind: "RoleBinding",
+    metadata: { name: "data-readers", namespace: where },
     roleRef: { apiGroup, kind: "ClusterRole", name: "acme:reader" },
     subjects: subjects.map(([kind, name]) => ({ apiGroup, kind, name })),
   };

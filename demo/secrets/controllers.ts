@@ -38,7 +38,11 @@ export function tlsSecret(metadata: JsonObject, hosts: readonly string[], from: 
 }
 
 /** pkg/controller/certificates: `issuing` acts on the condition, and `readiness` reads the Secret afterwards. */
-export function certManager(certificate: JsonObject, secret: JsonObject | null, outside: ControllerInputs): Writes | null {
+export function certManager(
+  certificate: JsonObject,
+  secret: JsonObject | null,
+  outside: ControllerInputs,
+): Writes | null {
   if (has(certificate, "Issuing", "True")) return issuing(certificate, outside);
   if (secret === null) return null;
   const held = new X509Certificate(atob(textAt(secret, "data", "tls.crt")));

@@ -1,7 +1,7 @@
 // The namespace portal: a Certificate, a plain TLS Secret, and an ExternalSecret that a Deployment reads.
 import { type JsonObject, textAt } from "../../src/core/json/json.ts";
 import type { ObjectAccess } from "../cluster/objects.ts";
-import { certManager, externalSecrets, type ControllerInputs, tlsSecret } from "./controllers.ts";
+import { type ControllerInputs, certManager, externalSecrets, tlsSecret } from "./controllers.ts";
 
 const namespace = "portal";
 const dayMs = 86_400_000;

@@ -1,9 +1,9 @@
 // Delivers payloads to the app as Slack does: commands once with a three-second timeout, events with retries.
 import type { Clock } from "./clock.ts";
-import { ACK_MS, type Answer, type Envelope, type Transport, type Retry } from "./transport.ts";
 import type { Log } from "./log.ts";
 import { objOf, textOf } from "./read.ts";
 import type { Obj } from "./records.ts";
+import { ACK_MS, type Answer, type Envelope, type Retry, type Transport } from "./transport.ts";
 
 /** Event retries: at once, after one minute, after five. Source: docs.slack.dev/apis/events-api#retries. */
 const RETRY_AFTER_MS = [0, 60_000, 300_000] as const;
@@ -18,7 +18,11 @@ export interface Delivery {
   readonly stop: () => void;
 }
 
-export function makeDelivery(parts: { readonly clock: Clock; readonly log: Log; readonly line: () => Transport }): Delivery {
+export function makeDelivery(parts: {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly line: () => Transport;
+}): Delivery {
   const { clock, log } = parts;
   let copies = 1;
   let stopped = false;

@@ -35,8 +35,11 @@ function announce(inside: SlackContext, name: string, event: Obj, channel?: Chan
     event_time: Math.floor(inside.clock.now() / 1000),
     authorizations: [
       {
-        ...{ enterprise_id: inside.enterprise?.id ?? null, team_id: TEAM.id },
-        ...{ user_id: BOT_USER, is_bot: true, is_enterprise_install: false },
+        enterprise_id: inside.enterprise?.id ?? null,
+        team_id: TEAM.id,
+        user_id: BOT_USER,
+        is_bot: true,
+        is_enterprise_install: false,
       },
     ],
     is_ext_shared_channel: channel?.extShared ?? false,

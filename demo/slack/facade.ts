@@ -1,13 +1,13 @@
 // Builds the public `LocalSlack` object from the internal context.
 
-import type { HttpTransport } from "./http-transport.ts";
 import type { AppSettings, SlackContext } from "./context.ts";
-import type { Transport } from "./transport.ts";
+import type { HttpTransport } from "./http-transport.ts";
 import type { AppChange, LocalSlack } from "./local-slack.ts";
 import { post } from "./messages.ts";
 import { personOf } from "./persons.ts";
 import type { Channel, Obj, ViewRecord } from "./records.ts";
 import { BOT_USER, TEAM } from "./seed.ts";
+import type { Transport } from "./transport.ts";
 
 const WAIT_MS = 30_000;
 

@@ -1,8 +1,8 @@
 // Stores the local Slack's files: uploads by users or the app, and downloads with a token.
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { SlackContext } from "./context.ts";
 import { applyFaultAfter, applyFaultBefore } from "./fault-effects.ts";
 import { readBody, sendText } from "./http.ts";
-import type { SlackContext } from "./context.ts";
 import type { StoredFile } from "./records.ts";
 import { BOT_USER } from "./seed.ts";
 
@@ -123,7 +123,8 @@ export function serveDownload(inside: SlackContext, request: IncomingMessage, re
     sendText(response, 404, "File not found");
     return;
   }
-  if (!applyFaultAfter(fault, exchange, Buffer.from(file.contentBase64, "base64").toString())) sendBytes(response, file);
+  if (!applyFaultAfter(fault, exchange, Buffer.from(file.contentBase64, "base64").toString()))
+    sendBytes(response, file);
 }
 
 export function sendBytes(response: ServerResponse, file: StoredFile): void {

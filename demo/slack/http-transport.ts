@@ -2,9 +2,9 @@
 import { createHmac } from "node:crypto";
 import type { Clock } from "./clock.ts";
 import type { AppSettings } from "./context.ts";
-import { ACK_MS, type Answer, type Envelope, type Transport, type Retry } from "./transport.ts";
 import { isObj, parseJson } from "./read.ts";
 import type { Obj } from "./records.ts";
+import { ACK_MS, type Answer, type Envelope, type Retry, type Transport } from "./transport.ts";
 
 interface Request {
   readonly body: string;

@@ -1,8 +1,8 @@
 // Posts, edits, deletes and reacts to messages, and sends the app the events that Slack would send.
 
 import { fillIds } from "./block-ids.ts";
-import { fileShared, messageChanged, messageDeleted, messagePosted, reactionAdded } from "./events.ts";
 import type { SlackContext } from "./context.ts";
+import { fileShared, messageChanged, messageDeleted, messagePosted, reactionAdded } from "./events.ts";
 import type { Message, Obj } from "./records.ts";
 import { SLACKBOT } from "./seed.ts";
 

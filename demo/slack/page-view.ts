@@ -1,9 +1,9 @@
 // Builds one user's view of the page: the initial state, then a stream of changes.
 
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { SlackContext } from "./context.ts";
 import { sendText } from "./http.ts";
 import type { Change } from "./hub.ts";
-import type { SlackContext } from "./context.ts";
 import { isHome, isModal, knownBlocks } from "./page-blocks.ts";
 import type { PageChannel, PageEvent, PageFile, PageMessage, PageState, PageUser } from "./page-protocol.ts";
 import { textOf } from "./read.ts";

@@ -2,9 +2,9 @@
 // Source: docs.slack.dev/interactivity/handling-user-interaction.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { readContent } from "./content.ts";
+import type { SlackContext } from "./context.ts";
 import { applyFaultAfter, applyFaultBefore } from "./fault-effects.ts";
 import { readBody, sendJson } from "./http.ts";
-import type { SlackContext } from "./context.ts";
 import { edit, post, remove } from "./messages.ts";
 import { objOf, parseJson, textOf } from "./read.ts";
 import type { Obj } from "./records.ts";

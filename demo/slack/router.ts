@@ -1,8 +1,8 @@
 // Routes each HTTP request of the local Slack to its handler.
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { SlackContext } from "./context.ts";
 import { serveDownload } from "./files.ts";
 import { sendJson, sendText } from "./http.ts";
-import type { SlackContext } from "./context.ts";
 import { servePage } from "./page.ts";
 import type { PageTexts } from "./page-view.ts";
 import { serveResponseUrl } from "./response-urls.ts";

@@ -4,10 +4,10 @@ import type { Duplex } from "node:stream";
 import { type WebSocket, WebSocketServer } from "ws";
 import type { Clock } from "./clock.ts";
 import type { Hub } from "./hub.ts";
-import { ACK_MS, type Answer, type Transport } from "./transport.ts";
 import type { Log } from "./log.ts";
 import { isObj, objOf, parseJson, textOf } from "./read.ts";
 import { APP_ID } from "./seed.ts";
+import { ACK_MS, type Answer, type Transport } from "./transport.ts";
 
 const MAX_CONNECTIONS = 10;
 const PING_MS = 10_000;

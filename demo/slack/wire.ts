@@ -18,7 +18,12 @@ export function userJson(user: User, enterprise?: Enterprise): Obj {
     ...(user.id === BOT_USER && { bot_id: BOT_ID, api_app_id: APP_ID }),
   };
   const common = {
-    ...{ id: user.id, team_id: user.teamId, name: user.name, deleted: user.deleted, profile, updated: 0 },
+    id: user.id,
+    team_id: user.teamId,
+    name: user.name,
+    deleted: user.deleted,
+    profile,
+    updated: 0,
     ...(enterprise !== undefined && !user.isStranger && { enterprise_user: enterpriseUser(user, enterprise) }),
   };
   if (user.deleted) return { ...common, is_bot: user.isBot, is_app_user: false };

@@ -40,9 +40,11 @@ function podOf(
     limits: { memory: `${limit}Mi` },
   };
   return {
-    ...{ apiVersion: "v1", kind: "Pod" },
+    apiVersion: "v1",
+    kind: "Pod",
     metadata: {
-      ...{ name, namespace: textAt(app, "metadata", "namespace") },
+      name,
+      namespace: textAt(app, "metadata", "namespace"),
       labels: { [appLabel]: textAt(app, "metadata", "name"), "spark-role": role },
       ownerReferences: [
         {
@@ -111,7 +113,8 @@ export function ended(seen: Observed): Step | null {
   const errorMessage = `driver container failed with ExitCode: ${end.exitCode}, Reason: ${end.reason}`;
   return {
     status: {
-      ...{ ...mapAt(app, "status"), terminationTime: apiTime(now) },
+      ...mapAt(app, "status"),
+      terminationTime: apiTime(now),
       applicationState: isShort ? { state: "FAILING", errorMessage } : { state: "SUCCEEDING" },
       executorState: Object.fromEntries(all.map(({ pod }) => [pod, isShort ? "FAILED" : "COMPLETED"])),
     },

@@ -66,7 +66,8 @@ function next(seen: Observed): Step | null {
 function submission(seen: Observed): Step {
   const { app, id, now } = seen;
   const status = {
-    ...{ submissionID: id, lastSubmissionAttemptTime: apiTime(now) },
+    submissionID: id,
+    lastSubmissionAttemptTime: apiTime(now),
     driverInfo: { podName: `${textAt(app, "metadata", "name")}-driver` },
     submissionAttempts: numberAt(app, 0, "status", "submissionAttempts") + 1,
   };

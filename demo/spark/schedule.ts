@@ -21,7 +21,9 @@ export function scheduleStep(
   const { name = "", namespace = "", uid = "" } = mapAt(schedule, "metadata");
   const apiVersion = textAt(schedule, "apiVersion");
   const metadata = {
-    ...{ name: `${name}-${now}000000`, namespace, labels: { "sparkoperator.k8s.io/scheduled-app-name": name } },
+    name: `${name}-${now}000000`,
+    namespace,
+    labels: { "sparkoperator.k8s.io/scheduled-app-name": name },
     ownerReferences: [{ apiVersion, kind: "ScheduledSparkApplication", name, uid, blockOwnerDeletion: true }],
   };
   return {

@@ -11,7 +11,8 @@ const definition = (kind: string, shortName: string): JsonObject => ({
   kind: "CustomResourceDefinition",
   metadata: { name: `${kind.toLowerCase()}s.${group}` },
   spec: {
-    ...{ group, scope: "Namespaced" },
+    group,
+    scope: "Namespaced",
     names: { kind, singular: kind.toLowerCase(), plural: `${kind.toLowerCase()}s`, shortNames: [shortName] },
     versions: [{ name: "v1beta2", served: true, storage: true, schema, subresources: { status: {} } }],
   },
@@ -23,7 +24,10 @@ export const sparkDefinitions = [
 ];
 
 const specOf = (name: string, needs: string): JsonObject => ({
-  ...{ type: "Python", mode: "cluster", sparkVersion: "4.0.1", image: "registry.example/data/spark-jobs:v3.8.0" },
+  type: "Python",
+  mode: "cluster",
+  sparkVersion: "4.0.1",
+  image: "registry.example/data/spark-jobs:v3.8.0",
   mainApplicationFile: `local:///opt/jobs/${name}.py`,
   sparkConf: { "spark.demo.needs": needs },
   driver: { cores: 1, memory: "2g", serviceAccount: "spark" },

@@ -18,7 +18,10 @@ const keysOf = ({ config }: AppContext): StatementKeys => statementKeys(requests
 export function openStatements(base: AppContext, { accountOf }: Pick<Statements, "accountOf">): Statements {
   const { sign, jwks } = keysOf(base);
   return {
-    ...{ accountOf, callBack, sign, jwks },
+    accountOf,
+    callBack,
+    sign,
+    jwks,
     settings: () => sectionIn(serviceSection, base.inForce().file),
     accountsOfGithub(login) {
       const all = listAt(base.inForce().file, pipelineSystem).flatMap((one) => Object.entries(mapAt(one, "people")));
@@ -31,10 +34,16 @@ export function openStatements(base: AppContext, { accountOf }: Pick<Statements,
 
 const callBack: Statements["callBack"] = async (caller, { url, jws }, signal) => {
   const got = await call(new URL(url), {
-    ...{ method: "POST", headers: { "content-type": "application/jwt" }, body: jws, signal },
+    method: "POST",
+    headers: { "content-type": "application/jwt" },
+    body: jws,
+    signal,
     // Short, because callbacks share their workers with reminders. Only the response's status is read.
-    ...{ timeoutMs: 5_000, maxBytes: 1_024, keepsEnd: true },
-    ...{ privateAddresses: caller.allowPrivateNetwork, ...trustOf(caller) },
+    timeoutMs: 5_000,
+    maxBytes: 1_024,
+    keepsEnd: true,
+    privateAddresses: caller.allowPrivateNetwork,
+    ...trustOf(caller),
   });
   if (got.kind !== "answer") return got.why;
   return got.status < 300 ? null : `it answered ${got.status}`;

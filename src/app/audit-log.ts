@@ -3,10 +3,10 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { fileAcceptance } from "../audit/acceptance.ts";
 import { hashRecord } from "../audit/chain.ts";
+import { type CheckpointStore, directoryCheckpointStore } from "../audit/checkpoint-store.ts";
 import { Checkpointer } from "../audit/checkpointer.ts";
 import type { Signer } from "../audit/note.ts";
 import { openSigner, setPublicHalfAside } from "../audit/signer.ts";
-import { directoryCheckpointStore, type CheckpointStore } from "../audit/checkpoint-store.ts";
 import {
   acceptedKeys,
   firstKeys,
@@ -20,8 +20,8 @@ import { code, message } from "../core/messages/message.ts";
 import type { Store } from "../core/ports/store.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { plainEvent } from "../dispatch/audit-events.ts";
-import { hasRequests } from "../store/offline.ts";
 import { loadOrCreateKey } from "../store/keys.ts";
+import { hasRequests } from "../store/offline.ts";
 import { openStore } from "../store/open.ts";
 import type { AuditLoss } from "../store/store-on.ts";
 import type { AppContext } from "./base.ts";
@@ -36,15 +36,22 @@ export interface OpenedAuditLog {
 }
 
 /** Throws if the history is in another store, or if a key that this store was written with is lost. */
-export async function openAuditLog({ config, clock, log, bell, closing, database }: AppContext): Promise<OpenedAuditLog> {
+export async function openAuditLog({
+  config,
+  clock,
+  log,
+  notifier,
+  closing,
+  database,
+}: AppContext): Promise<OpenedAuditLog> {
   const directory = config.dataDirectory;
   const folder = join(directory, "keys");
   if ((await headOfRightStore({ config, database, log })) !== null) {
     const isAsked = await (database === null ? hasRequests(directory) : database.hasRequests());
     mustHaveKeys({ directory, isShared: database !== null }, isAsked ? keyNames : firstKeys);
   }
-  const wentBack = (loss: AuditLoss): void => bell.ring({ audit: 0, loss });
-  const how = { directory, clock, random: randomBytes, seal: hashRecord, committed: bell.ring, wentBack };
+  const wentBack = (loss: AuditLoss): void => notifier.ring({ audit: 0, loss });
+  const how = { directory, clock, random: randomBytes, seal: hashRecord, committed: notifier.ring, wentBack };
   const store = await (database === null ? openStore({ ...how, log }) : database.open(how));
   closing.add(() => store.close());
   const newestAt = (await store.audit.head())?.at ?? 0;
@@ -72,11 +79,11 @@ export async function startCheckpoints(
   { store, signer, witness }: OpenedAuditLog,
   channel: string,
 ): Promise<Checkpointer> {
-  const { config, clock, log, bell, closing } = base;
+  const { config, clock, log, notifier, closing } = base;
   const acceptance = fileAcceptance({ file: join(config.dataDirectory, "accept-log"), witness, clock });
   const tell = (note: string, size: number): Promise<void> => postCheckpoint(store, channel, { note, size });
   const checkpointer = new Checkpointer({ store, signer, witness, acceptance, clock, log, tell });
-  bell.listen(({ audit, loss }) => {
+  notifier.listen(({ audit, loss }) => {
     if (loss !== undefined) checkpointer.doubt(loss);
     if (audit > 0) checkpointer.appended(audit);
   });

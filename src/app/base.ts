@@ -40,7 +40,7 @@ export interface AppContext {
   /** An id of this process, unique among all that ever use the store. */
   readonly runner: string;
   readonly closing: Closing;
-  readonly bell: WriteNotifier;
+  readonly notifier: WriteNotifier;
   readonly knownOf: (directory: People) => People;
   /** In place of the providers that the configuration names. */
   readonly openProviders?: OpenProviders;

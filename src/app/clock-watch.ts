@@ -71,7 +71,10 @@ function behindRefusal(behindMs: number): Refusal | null {
   );
 }
 
-async function postClockNotice({ store, clock, channelId, told }: ClockWatchOptions, refusal: Refusal | null): Promise<void> {
+async function postClockNotice(
+  { store, clock, channelId, told }: ClockWatchOptions,
+  refusal: Refusal | null,
+): Promise<void> {
   const text =
     refusal === null ? "The clock is right again: changes are allowed." : `${refusal.message} ${refusal.hint}`;
   const icon = refusal === null ? "ok" : "stop";

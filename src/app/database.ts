@@ -20,14 +20,21 @@ export function databaseOptions(
   const { urlEnv, caFile, connections, connectTimeoutMs, statementTimeoutMs, lockTimeoutMs } = database;
   const address = addressIn(url, urlEnv, caFile);
   const settings = {
-    ...{ address, connections, connectWithinMs: connectTimeoutMs, answerWithinMs: statementTimeoutMs },
-    ...{ lockWithinMs: lockTimeoutMs, idleWithinMs: database.idleInTransactionTimeoutMs },
+    address,
+    connections,
+    connectWithinMs: connectTimeoutMs,
+    answerWithinMs: statementTimeoutMs,
+    lockWithinMs: lockTimeoutMs,
+    idleWithinMs: database.idleInTransactionTimeoutMs,
   };
   return { settings, name: urlEnv };
 }
 
 /** The options of the job queue, which has its own schema in the same database; null without a database. */
-export function queueDatabase({ config, secrets }: Pick<AppContext, "config" | "secrets">): PostgresQueueOptions | null {
+export function queueDatabase({
+  config,
+  secrets,
+}: Pick<AppContext, "config" | "secrets">): PostgresQueueOptions | null {
   const options = databaseOptions(config, secrets.databaseUrl ?? null);
   return options === null ? null : queueDatabaseOf(options);
 }

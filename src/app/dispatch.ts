@@ -3,7 +3,7 @@
 import type { HandedOver } from "../changes/grants/hand-over.ts";
 import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
-import type { JobWaitReason, JobHandler, JobHandlers } from "../core/ports/jobs.ts";
+import type { JobHandler, JobHandlers, JobWaitReason } from "../core/ports/jobs.ts";
 import type { Job } from "../core/ports/store.ts";
 import type { JobKind } from "../core/ports/stored-jobs.ts";
 import { allJobKinds } from "../core/ports/stored-jobs.ts";
@@ -13,17 +13,18 @@ import type { StepUpProof } from "../core/records/request.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
+import { plainEvent } from "../dispatch/audit-events.ts";
 import { reportCredential } from "../dispatch/credentials.ts";
 import type { Deps } from "../dispatch/deps.ts";
 import { recordFreezeEnd } from "../dispatch/emergencies/freezes.ts";
 import { reviewDue } from "../dispatch/emergencies/reviews.ts";
 import { endDuplicates } from "../dispatch/execute/already-done.ts";
-import { execute } from "../dispatch/execute/execute.ts";
 import type { JobOutcome } from "../dispatch/execute/context.ts";
+import { execute } from "../dispatch/execute/execute.ts";
 import { requestFollowUp } from "../dispatch/execute/follow-up.ts";
-import { mustLeaveAfterGrace } from "../dispatch/execute/shutdown.ts";
 import { markChange } from "../dispatch/execute/mark-change.ts";
 import { recover } from "../dispatch/execute/recover.ts";
+import { mustLeaveAfterGrace } from "../dispatch/execute/shutdown.ts";
 import { handOverWatchers } from "../dispatch/execute/verify.ts";
 import { reportQueued } from "../dispatch/execute/waits.ts";
 import { guard } from "../dispatch/guard.ts";
@@ -34,13 +35,12 @@ import { cachingParser } from "../dispatch/parse/parse-cache.ts";
 import { handleCardButton } from "../dispatch/press.ts";
 import { personRate } from "../dispatch/rate.ts";
 import { makeReadLog } from "../dispatch/read-log.ts";
-import { plainEvent } from "../dispatch/audit-events.ts";
-import { adoptPosted, recordPostedCard, sweepCards } from "../dispatch/request/posted-cards.ts";
-import { notifyDueApprovers } from "../dispatch/request/notify-approvers.ts";
 import { updateDigests } from "../dispatch/request/digest.ts";
 import { renderHome } from "../dispatch/request/home.ts";
 import { endWithoutGroups } from "../dispatch/request/lost-groups.ts";
+import { notifyDueApprovers } from "../dispatch/request/notify-approvers.ts";
 import { notifyOthers } from "../dispatch/request/notify-others.ts";
+import { adoptPosted, recordPostedCard, sweepCards } from "../dispatch/request/posted-cards.ts";
 import { transition } from "../dispatch/request/transition.ts";
 import { stopSync } from "../dispatch/syncs/stop.ts";
 import { advanceTemporaryChange } from "../dispatch/temporary/job.ts";
@@ -215,8 +215,10 @@ function jobHandlers(handling: CommandDeps): Dispatch["jobs"] {
     done.kind === "later" ? { againAt: done.at } : undefined;
   return {
     ...featureJobs(handling),
-    execute: async ({ request }, signal) => outcome(await execute(handling, request, mustLeaveAfterGrace(signal, deps.clock))),
-    recover: async ({ request }, signal) => outcome(await recover(handling, request, mustLeaveAfterGrace(signal, deps.clock))),
+    execute: async ({ request }, signal) =>
+      outcome(await execute(handling, request, mustLeaveAfterGrace(signal, deps.clock))),
+    recover: async ({ request }, signal) =>
+      outcome(await recover(handling, request, mustLeaveAfterGrace(signal, deps.clock))),
     expire: async (job) => {
       await transition(deps, job.request, { kind: "tick" });
       return undefined;

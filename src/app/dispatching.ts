@@ -13,19 +13,19 @@ import { delegationThings, effectThings, freezeThings, haltThings } from "../dis
 import { peopleWithOnCall } from "../identity/on-call/on-call-people.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
 import { findCredentials } from "../integrations/secretlint/find.ts";
-import { permalink } from "../integrations/slack/workspace.ts";
 import { slackIncidentChannels } from "../integrations/slack/channels/open.ts";
+import { permalink } from "../integrations/slack/workspace.ts";
 import { manifestLimits } from "../integrations/yaml/limits.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
 import { setDiffTagKey } from "../kubernetes/redact-diff.ts";
 import { loadOrCreateKey } from "../store/keys.ts";
 import { openStatements } from "./approval-service.ts";
 import type { AppContext } from "./base.ts";
+import { changesFileStore } from "./changes-file.ts";
 import { clusterNamesIn } from "./cluster-names.ts";
 import { type Dispatch, makeDispatch } from "./dispatch.ts";
 import { features } from "./features.ts";
 import type { OpenedIdentity } from "./identity.ts";
-import { changesFileStore } from "./changes-file.ts";
 import type { LiveSystems } from "./live.ts";
 import type { Opening } from "./opened.ts";
 import type { ReplicaSync } from "./replica-sync.ts";
@@ -40,14 +40,19 @@ export async function openDispatch(
     readonly checkChangesAllowed: () => Refusal | null;
   },
 ): Promise<{ readonly dispatch: Dispatch; readonly clusters: OpenClusters }> {
-  const { config, clock, log, version, closing, bell, inForce } = base;
+  const { config, clock, log, version, closing, notifier, inForce } = base;
   const { record, workspace, identity, checkpointer, policy, options } = opened;
   const { operations, following, accepted, checkChangesAllowed } = opened;
   const random = randomBytes;
   const secretTagKey = loadOrCreateKey(config.dataDirectory, "secret-tags.key", random);
   setDiffTagKey(secretTagKey);
   const clusters = await openClusters({
-    ...{ clusters: config.clusters, clock, random, log, version, secretTagKey },
+    clusters: config.clusters,
+    clock,
+    random,
+    log,
+    version,
+    secretTagKey,
     searchPath: process.env.PATH,
     keptChanges: changesFileStore(config.dataDirectory),
   });
@@ -61,9 +66,21 @@ export async function openDispatch(
   closing.add(() => manifests.close());
   const dispatch: Dispatch = makeDispatch(
     {
-      ...{ store: record.store, clock, random, log, manifests, config, inForce, policy: rules, verbs, features },
+      store: record.store,
+      clock,
+      random,
+      log,
+      manifests,
+      config,
+      inForce,
+      policy: rules,
+      verbs,
+      features,
       clusters: operations.tracedClusters(clusters),
-      ...{ people: base.knownOf(people), onCall, identity: identity.identity, channels: workspace.channels },
+      people: base.knownOf(people),
+      onCall,
+      identity: identity.identity,
+      channels: workspace.channels,
       temporary: [
         () => haltThings(record),
         () => delegationThings({ store: record.store, clock }),
@@ -76,7 +93,7 @@ export async function openDispatch(
       rooms: slackIncidentChannels(workspace.reached),
       freezesNow,
       runner: base.runner,
-      nudge: () => bell.ring({ audit: 0 }),
+      nudge: () => notifier.ring({ audit: 0 }),
       clusterNamesOf: options.clusterNamesOf ?? clusterNamesIn(config),
       accessTargets,
       systems,

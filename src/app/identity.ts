@@ -46,7 +46,7 @@ export async function openIdentity(
   workspace: Workspace,
   ends: () => SignInActions,
 ): Promise<OpenedIdentity> {
-  const { config, clock, log, bell } = base;
+  const { config, clock, log, notifier } = base;
   const settings = config.identity;
   const book = makeLinkCache(await store.links.all(), settings?.provider.issuer ?? null);
   const accountOf = (subject: Subject): string | null => book.ofSubject(subject)?.account.userId ?? null;
@@ -57,10 +57,16 @@ export async function openIdentity(
   const ages = settings ?? withoutSignIn;
   const people = linkedPeople(workspace.people, { book, groups, clock, ...ages });
   const deps: LinkDeps = {
-    ...{ store, clock, log, people, book, groups, random: randomBytes },
+    store,
+    clock,
+    log,
+    people,
+    book,
+    groups,
+    random: randomBytes,
     channels: workspace.channels,
     directChannel: workspace.directChannel,
-    nudge: () => bell.ring({ audit: 0 }),
+    nudge: () => notifier.ring({ audit: 0 }),
   };
   const options = { groupMaxAgeMs: ages.groupMaxAgeMs, direct: (person: Person) => directGroups(workspace, person) };
   if (settings === null) {

@@ -39,13 +39,19 @@ export interface StartJobs {
 }
 
 export function startJobs(base: AppContext, { store, handlers, waits, queue, isAlone }: StartJobs): Jobs {
-  const { config, clock, log, runner, closing, bell } = base;
+  const { config, clock, log, runner, closing, notifier } = base;
   const options = {
-    ...{ store, clock, log, runner, handlers, waits },
-    ...{ limits: config.jobs.limits, isAlone },
+    store,
+    clock,
+    log,
+    runner,
+    handlers,
+    waits,
+    limits: config.jobs.limits,
+    isAlone,
   };
   const jobs = queue === null ? startEmbeddedJobs(options) : startQueuedJobs({ ...options, queue });
   closing.add(() => jobs.stop());
-  bell.listen(({ put = [] }) => jobs.nudge(put));
+  notifier.listen(({ put = [] }) => jobs.nudge(put));
   return jobs;
 }

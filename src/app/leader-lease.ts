@@ -35,8 +35,8 @@ export function holdLeaderLease(
     const until = clock.now() + leaseMs;
     const isMine = await store.transact((tx) => tx.leases.take(name, until));
     const before = current();
-    if (isMine && before === null) log.info("leader lease acquired", { office: name });
-    if (!isMine && held !== null) log.warn("leader lease lost to another replica", { office: name });
+    if (isMine && before === null) log.info("leader lease acquired", { leaderLease: name });
+    if (!isMine && held !== null) log.warn("leader lease lost to another replica", { leaderLease: name });
     isAnothers = !isMine;
     held = isMine ? { since: before?.since ?? clock.now(), until } : null;
   };

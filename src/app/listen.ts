@@ -7,10 +7,10 @@ import type { HttpHandler } from "../core/http/route.ts";
 import { hasGithubWebhook } from "../core/policy/policy-sections.ts";
 import type { Health } from "../core/ports/health.ts";
 import { approvalService } from "../core/records/statement.ts";
+import type { OpenedAuditLog } from "./audit-log.ts";
 import type { AppContext } from "./base.ts";
 import { stoppedBy } from "./operations/ready.ts";
 import type { Pruning } from "./pruning.ts";
-import type { OpenedAuditLog } from "./audit-log.ts";
 import { controlPath, listenForControl, type Prunable } from "./server/control.ts";
 import { serveWeb } from "./server/serve.ts";
 

@@ -47,7 +47,8 @@ export function openConfigured(
   return {
     systems: opened,
     onCall: openOnCall(config.onCall, (name) => called(name).find(({ shifts }) => shifts !== null)?.shifts ?? null, {
-      ...{ clock, log },
+      clock,
+      log,
     }),
     accessTargets: accessTargets ?? {
       get: (name) => called(name).find(({ members }) => members !== null)?.members ?? null,

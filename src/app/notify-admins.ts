@@ -4,11 +4,11 @@ import { componentName } from "../core/ports/health.ts";
 import type { Store, Tx } from "../core/ports/store.ts";
 import { StoreUnavailable } from "../core/ports/store.ts";
 import { isRefusal } from "../core/refusal.ts";
-import { retrySlackCall } from "../integrations/slack/retry.ts";
 import { postDirectly } from "../integrations/slack/outbox/direct.ts";
+import { retrySlackCall } from "../integrations/slack/retry.ts";
 import type { AppContext } from "./base.ts";
-import type { HealthEvent } from "./health/transitions.ts";
 import { healthMessage } from "./health/render.ts";
+import type { HealthEvent } from "./health/transitions.ts";
 import type { Workspace } from "./slack.ts";
 
 type Notify = (news: readonly HealthEvent[]) => Promise<void>;
@@ -18,14 +18,14 @@ const dedupeMs = 120_000;
 
 /** Throws when the configured channel is not there. */
 export async function adminNotifier(
-  base: Pick<AppContext, "config" | "clock" | "bell">,
+  base: Pick<AppContext, "config" | "clock" | "notifier">,
   { store, workspace }: { readonly store: Store; readonly workspace: Workspace },
 ): Promise<Notify> {
   const channelId = await channelOf(base, workspace);
   return async (news) => {
     try {
       await store.transact((tx) => put(tx, news, { channelId, now: base.clock.now() }));
-      base.bell.ring({ audit: 0 });
+      base.notifier.ring({ audit: 0 });
     } catch (error) {
       if (!(error instanceof StoreUnavailable)) throw error;
       await postDirectly(workspace.reached, channelId, healthMessage(news));

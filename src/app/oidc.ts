@@ -10,8 +10,15 @@ export const openOidcProviders: OpenProviders = async ({ config, secrets, slack,
   return {
     company: openProvider(
       settingsOf({
-        ...{ title, issuer, clientId, scopes, groupsClaim, claims },
-        ...{ asksUserinfo, algorithm: signingAlgorithm, clientSecret: secrets.providerClientSecret },
+        title,
+        issuer,
+        clientId,
+        scopes,
+        groupsClaim,
+        claims,
+        asksUserinfo,
+        algorithm: signingAlgorithm,
+        clientSecret: secrets.providerClientSecret,
         allowsLoopbackHttp: config.allowHttpLoopback,
       }),
       clock,

@@ -16,17 +16,17 @@ export interface OpenableIn {
   readonly clock: Clock;
   readonly log: Log;
   /** Fakes that replace configured systems. */
-  readonly standIns: { readonly targets?: AccessTargets | undefined; readonly providers: boolean };
+  readonly fakes: { readonly targets?: AccessTargets | undefined; readonly providers: boolean };
 }
 
 /** Returns what is missing (a variable, a kubeconfig, a context), or null. Makes no network call. */
 export async function checkOpenable(
   config: Config,
-  { secrets, clock, log, standIns }: OpenableIn,
+  { secrets, clock, log, fakes }: OpenableIn,
 ): Promise<string | null> {
   try {
-    openConfigured(config, { secrets, clock, log, accessTargets: standIns.targets });
-    if (!standIns.providers && config.identity !== null) identitySecrets(config.identity, secrets);
+    openConfigured(config, { secrets, clock, log, accessTargets: fakes.targets });
+    if (!fakes.providers && config.identity !== null) identitySecrets(config.identity, secrets);
     webhookToken(config, secrets);
     checkedCallers(config, secrets);
     for (const cluster of config.clusters) await (await connect(cluster.access)).close();

@@ -1,8 +1,8 @@
 // Wires up the bot's own monitoring: health checks, readiness and metrics on their own port, and tracing.
 import { hostname } from "node:os";
 import type { Checkpointer } from "../audit/checkpointer.ts";
-import type { WebResponse } from "../core/http/route.ts";
 import type { ChangeBlockers } from "../core/components.ts";
+import type { WebResponse } from "../core/http/route.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import type { Health } from "../core/ports/health.ts";
@@ -17,7 +17,7 @@ import type { OpenedSystems } from "../integrations/system/open.ts";
 import type { AppContext } from "./base.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { freeSpace } from "./free-space.ts";
-import { probesOf, type ProbeSources } from "./health/probes.ts";
+import { type ProbeSources, probesOf } from "./health/probes.ts";
 import { systemsProbe } from "./health/systems.ts";
 import { afterInbound, afterPost, initialTraffic, type Traffic } from "./health/traffic.ts";
 import { type HealthWatch, watchHealth } from "./health/watch.ts";
@@ -25,11 +25,11 @@ import { measuredStore, type StoreWatch } from "./metrics/measured-store.ts";
 import { measuredSurface } from "./metrics/measured-surface.ts";
 import { type Metrics, makeMetrics } from "./metrics/registry.ts";
 import { type Sources, scrape } from "./metrics/scrape.ts";
+import { adminNotifier } from "./notify-admins.ts";
 import { type Answers, listenForOperations } from "./operations/listen.ts";
 import { healthPath } from "./operations/messages.ts";
-import { readiness, type ReadinessState } from "./operations/ready.ts";
+import { type ReadinessState, readiness } from "./operations/ready.ts";
 import type { Workspace } from "./slack.ts";
-import { adminNotifier } from "./notify-admins.ts";
 import { type OpenTracing, openTracing } from "./tracing/open.ts";
 import { tracedClusters, tracedJob, tracedSurface } from "./tracing/traced.ts";
 
@@ -94,7 +94,9 @@ export async function openOperations(base: AppContext): Promise<Operations> {
     "/metrics": () => metricsNow(metrics, sources),
   };
   const listening = listenForOperations({
-    ...{ host: config.operations.host, port: config.operations.port, log },
+    host: config.operations.host,
+    port: config.operations.port,
+    log,
     compileCache: process.env.NODE_COMPILE_CACHE,
     answers,
   });
@@ -207,7 +209,9 @@ function sourcesOf({ clock, config, log }: AppContext, parts: Served, { health, 
   const listensSince = clock.now();
   let lostBefore = 0;
   return {
-    ...{ clock, store, health },
+    clock,
+    store,
+    health,
     traffic: () => last.traffic,
     jobs: () => jobs.standing(),
     vouched: () => checkpointer.vouched(),
@@ -233,7 +237,9 @@ function probesFor(
 ) {
   const isAlone = connection.mode === "http" && database === null;
   const watched: ProbeSources = {
-    ...{ store, clock, refusing },
+    store,
+    clock,
+    refusing,
     lastCommitFailed: () => last.commitFailed,
     queue: () => jobs.queue(),
     oldestDueJob: async () => (await jobs.standing()).oldestDueAt,

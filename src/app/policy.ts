@@ -1,7 +1,12 @@
 // Keeps the last approved policy and settings in force, whatever the configuration file says.
 import { readFile, rename } from "node:fs/promises";
 import { join } from "node:path";
-import { completeApprovedParts, isIncomplete, isSamePolicy, normalizeApprovedParts } from "../config/approved-sections.ts";
+import {
+  completeApprovedParts,
+  isIncomplete,
+  isSamePolicy,
+  normalizeApprovedParts,
+} from "../config/approved-sections.ts";
 import { isConfigErrors, type LoadContext, withPolicy } from "../config/load.ts";
 import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
@@ -137,7 +142,9 @@ async function completeAccepted(tx: Tx, settings: AcceptedPolicySettings, accept
   const whole = { ...accepted, source: completeApprovedParts(accepted.source, settings.config.file) };
   const { policy } = withAccepted(settings, whole);
   const details = {
-    ...{ policy: policy.digest, before: accepted.digest, rules: policy.rules.length },
+    policy: policy.digest,
+    before: accepted.digest,
+    rules: policy.rules.length,
     by: "an upgrade: clusters, identity, access and limits, which are countersigned from now on, as the file has them",
   };
   await appendAudit(tx, plainEvent("policy.loaded", { actor: null, details }), settings.auditChannel);
@@ -165,7 +172,10 @@ function acceptHint(file: Config): string {
 }
 
 function recoveryHint({ config: file }: AcceptedPolicySettings, accepted: Config): string | null {
-  const sections = differingSections(normalizeApprovedParts(accepted.policySource), normalizeApprovedParts(file.policySource));
+  const sections = differingSections(
+    normalizeApprovedParts(accepted.policySource),
+    normalizeApprovedParts(file.policySource),
+  );
   if (sections.length === 0) return null;
   return `The configuration file differs from the accepted settings in ${sections.join(", ")}. The accepted ones stay in force. ${acceptHint(file)}`;
 }

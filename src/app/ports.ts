@@ -3,9 +3,9 @@
 import { unreadable } from "../approvals/lifecycle/unreadable.ts";
 import { explain } from "../approvals/policy/explain.ts";
 import { mayEverUse } from "../approvals/policy/may-ever.ts";
-import { opensAt, formatOpensAt } from "../approvals/policy/opens-at.ts";
-import { formatApprovalDemands } from "../approvals/quorum/may-vote.ts";
+import { formatOpensAt, opensAt } from "../approvals/policy/opens-at.ts";
 import { formatInitialNeed, formatNeed } from "../approvals/quorum/format-need.ts";
+import { formatApprovalDemands } from "../approvals/quorum/may-vote.ts";
 import { isJsonObject, numberAt, textAt } from "../core/json/json.ts";
 import { roleOf } from "../core/kube/role.ts";
 import type { Decision } from "../core/policy/policy.ts";
@@ -16,9 +16,9 @@ import { isApprovedWithRun, isOver, type Request } from "../core/records/request
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { decideAgain } from "../dispatch/decide/decide-again.ts";
 import { decideNow } from "../dispatch/decide/decide-now.ts";
+import { missingApprovalsOf, possibleApprovers } from "../dispatch/decide/eligibility.ts";
 import { readableClusters } from "../dispatch/decide/readable-clusters.ts";
 import { readableSystems } from "../dispatch/decide/readable-systems.ts";
-import { possibleApprovers, missingApprovalsOf } from "../dispatch/decide/eligibility.ts";
 import { typedIn, withIncidents } from "../dispatch/decide/with-incidents.ts";
 import type { Deps } from "../dispatch/deps.ts";
 import { breakGlassPort } from "../dispatch/emergencies/break-glass.ts";
@@ -75,11 +75,12 @@ export function actionPorts(handling: CommandDeps): PortsFor {
 function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView {
   const { deps } = planner;
   return {
-    async suppose(command, person, asking) {
-      const planned = asking === undefined ? null : await plannedQuestion(planner, command, { ...asking, person });
+    async simulate(command, person, commandContext) {
+      const planned =
+        commandContext === undefined ? null : await plannedQuestion(planner, command, { ...commandContext, person });
       const question = planned ?? (await simulateLive(deps, command, person));
       if (isRefusal(question)) return question;
-      if (asking !== undefined) return withIncidents(deps, question, typedIn(asking, command.verb));
+      if (commandContext !== undefined) return withIncidents(deps, question, typedIn(commandContext, command.verb));
       // Another verb asks, for a part of its own answer.
       const { typed: _, ...part } = question;
       return withIncidents(deps, part);
@@ -91,7 +92,8 @@ function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView
       return opens === null ? null : formatOpensAt(opens, question.now);
     },
     eligibleApproversFor: (requirement, concerned) => possibleApprovers(deps.people, requirement, concerned),
-    mayEver: (verb, verbKind, person) => mayEverUse(deps.policy(), verb, verbKind, person, deps.verbs.get(verb)?.system),
+    mayEver: (verb, verbKind, person) =>
+      mayEverUse(deps.policy(), verb, verbKind, person, deps.verbs.get(verb)?.system),
   };
 }
 

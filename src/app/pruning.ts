@@ -9,8 +9,8 @@ import type { Refusal } from "../core/refusal.ts";
 import { refuse } from "../core/refusal.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
-import type { AppContext } from "./base.ts";
 import type { OpenedAuditLog } from "./audit-log.ts";
+import type { AppContext } from "./base.ts";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -27,13 +27,20 @@ export interface OpenPruning {
   readonly checkChangesAllowed: () => Refusal | null;
 }
 
-export function openPruning(base: AppContext, { record, checkpointer, auditChannel, checkChangesAllowed }: OpenPruning): Pruning {
-  const { clock, log, inForce, bell } = base;
+export function openPruning(
+  base: AppContext,
+  { record, checkpointer, auditChannel, checkChangesAllowed }: OpenPruning,
+): Pruning {
+  const { clock, log, inForce, notifier } = base;
   const { store, signer } = record;
   const freezesNow = freezesInStore(store, clock);
   const startedAt = clock.now();
   const pruner = new Pruner({
-    ...{ store, checkpointer, signer, clock, log },
+    store,
+    checkpointer,
+    signer,
+    clock,
+    log,
     append: (tx, event) => appendAudit(tx, event, auditChannel),
     retention: () => inForce().retention,
     policyDigest: () => inForce().policy.digest,
@@ -49,7 +56,7 @@ export function openPruning(base: AppContext, { record, checkpointer, auditChann
         return { againAt: startedAt + hourMs };
       }
       const done = await pruner.prune(signal);
-      bell.ring({ audit: 0 });
+      notifier.ring({ audit: 0 });
       const level = inForce().retention === null ? "debug" : "info";
       if (done.kind === "kept") log[level]("pruning skipped", { why: done.why });
       else

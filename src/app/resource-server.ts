@@ -18,7 +18,9 @@ import { settingsOf } from "../integrations/oidc/settings.ts";
 import type { AppContext } from "./base.ts";
 import { identitySecrets } from "./identity.ts";
 
-type Means = Pick<AppContext, "inForce" | "clock" | "log"> & { readonly secrets: Parameters<typeof identitySecrets>[1] };
+type Means = Pick<AppContext, "inForce" | "clock" | "log"> & {
+  readonly secrets: Parameters<typeof identitySecrets>[1];
+};
 
 const off = plain(404, "Agents are not enabled: the bot's configuration has no section “agents”.\n");
 
@@ -40,7 +42,8 @@ export function openResourceServer(base: Means): ResourceServer {
   };
   return {
     routes: metadataPaths.map((path) => ({ method: "GET", path, answer: () => whereOn(metadataOf) })),
-    bearerOf: async (headers, query = new URLSearchParams()) => whereOn((at) => authenticateBearer(at, { headers, query })),
+    bearerOf: async (headers, query = new URLSearchParams()) =>
+      whereOn((at) => authenticateBearer(at, { headers, query })),
     lacksScope: (scope) => whereOn((at) => insufficientScope(at, scope)),
   };
 }

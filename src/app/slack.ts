@@ -3,7 +3,7 @@ import { restrictingGroups } from "../approvals/policy/restricting-groups.ts";
 import { groupsBelow } from "../core/policy/groups.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { openPictures, type Pictures } from "../integrations/pictures/open.ts";
-import { type SlackSession, openSlackSession, type SlackSettings } from "../integrations/slack/connect.ts";
+import { openSlackSession, type SlackSession, type SlackSettings } from "../integrations/slack/connect.ts";
 import { directChannels } from "../integrations/slack/direct-channels.ts";
 import { type Directory, makeDirectory } from "../integrations/slack/directory.ts";
 import { untilAnswered, type WaitListener } from "../integrations/slack/until-answered.ts";

@@ -2,9 +2,9 @@
 
 import { randomBytes } from "node:crypto";
 import { isConfigErrors } from "../config/load.ts";
+import { type ChangeBlockers, firstRefusal } from "../core/components.ts";
 import type { Config } from "../core/config/config.ts";
 import { type HttpHandler, makeRouter } from "../core/http/route.ts";
-import { firstRefusal, type ChangeBlockers } from "../core/components.ts";
 import type { People } from "../core/ports/people.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { Refusal } from "../core/refusal.ts";
@@ -12,31 +12,31 @@ import { localClock } from "../core/time/system-clock.ts";
 import { guardedStore } from "../dispatch/privacy/guarded-store.ts";
 import { connectSlack } from "../integrations/slack/connect.ts";
 import { slackPath } from "../integrations/slack/http-receiver.ts";
+import { openAuditLog, recordStart, recordStop, startCheckpoints } from "./audit-log.ts";
 import { type AppContext, makeWriteNotifier } from "./base.ts";
 import type { Bot, BotOptions } from "./bot.ts";
 import { jumpRefusal, watchTheClock } from "./clock-watch.ts";
 import { makeClosing } from "./closing.ts";
-import { clockRefusal, queueDatabase, connectConfiguredDatabase } from "./database.ts";
+import { clockRefusal, connectConfiguredDatabase, queueDatabase } from "./database.ts";
 import type { Dispatch } from "./dispatch.ts";
 import { openDispatch } from "./dispatching.ts";
 import { features } from "./features.ts";
 import { openIdentity } from "./identity.ts";
 import { queueSource } from "./jobs.ts";
-import { runWithRestarts, type BotRun } from "./restart-loop.ts";
 import { listenForCommandLine, serveRoutes } from "./listen.ts";
 import { openLiveSystems } from "./live.ts";
 import { loadContext } from "./load-context.ts";
 import { checkOpenable } from "./openable.ts";
 import type { Opening, RunOptions } from "./opened.ts";
 import { openOperations } from "./operations.ts";
-import { startReplicaSync, noReplicaSync } from "./replica-sync.ts";
-import { type AcceptedPolicySettings, openPolicy, type AcceptedPolicy } from "./policy.ts";
+import { type AcceptedPolicy, type AcceptedPolicySettings, openPolicy } from "./policy.ts";
 import { openPruning, schedulePruning } from "./pruning.ts";
-import { openAuditLog, recordStart, recordStop, startCheckpoints } from "./audit-log.ts";
+import { noReplicaSync, startReplicaSync } from "./replica-sync.ts";
 import { openResourceServer } from "./resource-server.ts";
-import { takeSocketSlot } from "./socket-slot.ts";
+import { type BotRun, runWithRestarts } from "./restart-loop.ts";
 import { admissionRoutes } from "./server/admission-webhook.ts";
 import { openWorkspace } from "./slack.ts";
+import { takeSocketSlot } from "./socket-slot.ts";
 import { steadyClock } from "./steady-clock.ts";
 import { readVersion } from "./version.ts";
 import { makePendingRestart } from "./when-idle.ts";
@@ -77,14 +77,21 @@ async function openRun(options: RunOptions): Promise<BotRun> {
     return options.clock === undefined ? jumpRefusal(steady.skewMs()) : null;
   };
   const base: AppContext = {
-    ...{ config, secrets, log, clock, wrongClock, database, closing, knownOf },
+    config,
+    secrets,
+    log,
+    clock,
+    wrongClock,
+    database,
+    closing,
+    knownOf,
     inForce: () => {
       if (acceptedPolicy === null) throw new Error("nothing is decided before it is known what was accepted");
       return over(acceptedPolicy.config());
     },
     version: readVersion(),
     runner: `${process.pid}-${randomBytes(6).toString("hex")}`,
-    bell: makeWriteNotifier(),
+    notifier: makeWriteNotifier(),
     ...(openProviders === undefined ? {} : { openProviders }),
   };
   try {
@@ -95,10 +102,12 @@ async function openRun(options: RunOptions): Promise<BotRun> {
     const { audit } = workspace.channels;
     const checkpointer = await startCheckpoints(base, record, audit);
     const commandLine = await listenForCommandLine(base, record, { checkpointer, health: operations.health });
-    const told = (): void => base.bell.ring({ audit: 0 });
+    const told = (): void => base.notifier.ring({ audit: 0 });
     const clockWatch = watchTheClock({ ...base, ...record, channelId: audit, told });
     closing.add(() => clockWatch.stop());
-    acceptedPolicy = await openPolicy(acceptedPolicySettings(base, options, { store: record.store, auditChannel: audit }));
+    acceptedPolicy = await openPolicy(
+      acceptedPolicySettings(base, options, { store: record.store, auditChannel: audit }),
+    );
     const ruled = { ...base, config: base.inForce() };
     await recordStart(ruled, record.store, audit);
     const parts = { options, record, workspace, operations, checkpointer, clockWatch, commandLine };
@@ -116,18 +125,22 @@ function withRecoveryHint(error: unknown, recoveryHint: string | null): unknown 
 }
 
 function acceptedPolicySettings(
-  { clock, bell, config, secrets, log }: AppContext,
+  { clock, notifier, config, secrets, log }: AppContext,
   { reread, accessTargets, openProviders }: RunOptions,
   { store, auditChannel }: { readonly store: Store; readonly auditChannel: string },
 ): AcceptedPolicySettings {
   return {
-    ...{ store, config, reread, auditChannel, log },
+    store,
+    config,
+    reread,
+    auditChannel,
+    log,
     now: () => clock.now(),
     context: loadContext,
-    told: () => bell.ring({ audit: 0 }),
+    told: () => notifier.ring({ audit: 0 }),
     unopenable: (offered) => {
-      const standIns = { targets: accessTargets, providers: openProviders !== undefined };
-      return checkOpenable(offered, { secrets, clock, log, standIns });
+      const fakes = { targets: accessTargets, providers: openProviders !== undefined };
+      return checkOpenable(offered, { secrets, clock, log, fakes });
     },
   };
 }
@@ -141,7 +154,10 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
     return ends;
   });
   const liveSystems = openLiveSystems({
-    ...{ inForce: base.inForce, secrets: base.secrets, clock: base.clock, log: base.log },
+    inForce: base.inForce,
+    secrets: base.secrets,
+    clock: base.clock,
+    log: base.log,
     accountOf: identity.accountOf,
     accessTargets: opening.options.accessTargets,
     openBroker: opening.options.openBroker,
@@ -159,7 +175,8 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
     if (policy.restartRefusal() !== null) start.whenIdle();
   };
   const again = { links: identity.readLinks, settings: accepted };
-  const others = base.database === null ? noReplicaSync : await startReplicaSync({ ...base, store: record.store, again });
+  const others =
+    base.database === null ? noReplicaSync : await startReplicaSync({ ...base, store: record.store, again });
   base.closing.add(() => others.stop());
   const refusing: ChangeBlockers = {
     record: () => checkpointer.logRefusal(),
@@ -174,7 +191,12 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
   ends = dispatch;
   await dispatch.start();
   base.closing.add(() => dispatch.stop());
-  const pruning = openPruning(base, { record, checkpointer, auditChannel: workspace.channels.audit, checkChangesAllowed });
+  const pruning = openPruning(base, {
+    record,
+    checkpointer,
+    auditChannel: workspace.channels.audit,
+    checkChangesAllowed,
+  });
   opening.commandLine.setPruning(pruning);
   await schedulePruning(base, record.store);
   await configureFeatures();
@@ -223,12 +245,15 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
   const ofSlack = connection.mode === "socket" ? [] : [slackPath];
   return {
     paths: [...new Set([...[...routes, ...endpoints].map(({ path }) => path), ...ofSlack, ...operations.paths])],
-    ...{
-      port,
-      operationsPort,
-      ended: slot === null ? connection.ended : Promise.race([connection.ended, slot.lost]),
-      anew: start.anew,
-    },
-    ...{ handOverKubeconfig, queue: () => jobs.queue(), reload: () => policy.look(), stop, leave },
+
+    port,
+    operationsPort,
+    ended: slot === null ? connection.ended : Promise.race([connection.ended, slot.lost]),
+    anew: start.anew,
+    handOverKubeconfig,
+    queue: () => jobs.queue(),
+    reload: () => policy.look(),
+    stop,
+    leave,
   };
 }

@@ -2,10 +2,10 @@
 // The bot never starts empty while its history is elsewhere or still to be migrated.
 import type { Config } from "../core/config/config.ts";
 import type { Log } from "../core/ports/log.ts";
-import { hasStore, storedHead } from "../store/offline.ts";
-import { markMoved, movedFile, movedTo } from "../store/moved.ts";
-import type { ConnectedDatabase } from "../store/postgres/open.ts";
 import type { AuditHead } from "../store/backend.ts";
+import { markMoved, movedFile, movedTo } from "../store/moved.ts";
+import { hasStore, storedHead } from "../store/offline.ts";
+import type { ConnectedDatabase } from "../store/postgres/open.ts";
 
 export interface Stores {
   readonly config: Pick<Config, "dataDirectory" | "database">;
@@ -64,4 +64,5 @@ function emptyText(directory: string, moved: string, where: string): string {
   return `The store of ${directory} is in ${moved}, but the database ${where} is empty: set the address of the right one. ${startEmptyHint}`;
 }
 
-const startEmptyHint = "To start with an empty store, set dataDirectory and audit.checkpoints to two empty directories.";
+const startEmptyHint =
+  "To start with an empty store, set dataDirectory and audit.checkpoints to two empty directories.";

@@ -24,7 +24,10 @@ export interface PendingRestart {
   whenIdle(): void;
 }
 
-export function makePendingRestart({ clock, log, closing }: AppContext, store: Pick<Store, "requests">): PendingRestart {
+export function makePendingRestart(
+  { clock, log, closing }: AppContext,
+  store: Pick<Store, "requests">,
+): PendingRestart {
   const stopped = new AbortController();
   closing.add(async () => stopped.abort());
   const { promise, resolve } = Promise.withResolvers<void>();

@@ -23,7 +23,7 @@ export function startWorkers(
   },
 ): Jobs {
   const { record, workspace, dispatch, operations, queue, pruning, pace } = opened;
-  const { clock, log, closing, bell, database } = base;
+  const { clock, log, closing, notifier, database } = base;
   const { store } = record;
   const lease = database === null ? permanentLease(clock) : holdLeaderLease("outbox", { store, clock, log });
   closing.add(() => lease.stop());
@@ -45,7 +45,7 @@ export function startWorkers(
   };
   const outbox = startOutbox(workspace.reached, marks, lease, pace);
   closing.add(() => outbox.stop());
-  bell.listen(() => outbox.nudge());
+  notifier.listen(() => outbox.nudge());
   const handlers = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job };
   return startJobs(base, { store, handlers, waits: dispatch.waits, queue, isAlone: database === null });
 }

@@ -28,7 +28,14 @@ export function recordOf(event: AuditEvent, previous: ChainHead, at: number): Au
 export function hashRecord(event: AuditEvent, previous: ChainHead, at: number): HashedRecord {
   const { code, outcome, actor, request, version, digest, channel, details } = event;
   const unhashed = {
-    ...{ code, outcome, actor, request, version, digest, channel, details },
+    code,
+    outcome,
+    actor,
+    request,
+    version,
+    digest,
+    channel,
+    details,
     seq: previous.size,
     at,
     previous: previous.size === 0 ? chainStart : (previous.hash as Digest),

@@ -6,13 +6,13 @@ import type { Store } from "../core/ports/store.ts";
 import type { AuditEvent } from "../core/records/audit.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import type { Acceptance } from "./acceptance.ts";
+import { cachedTreeJson, parseCachedTree } from "./cached-tree.ts";
 import { signCheckpoint } from "./checkpoint.ts";
-import { type ContinuityInput, type LogMismatch, findCheckpoint, isLogMismatch } from "./continuity.ts";
-import { parseCachedTree, cachedTreeJson } from "./cached-tree.ts";
+import type { CheckpointStore } from "./checkpoint-store.ts";
+import { type ContinuityInput, findCheckpoint, isLogMismatch, type LogMismatch } from "./continuity.ts";
 import { LogTree } from "./log-tree.ts";
 import type { Signer } from "./note.ts";
 import { retryingLog } from "./retrying-log.ts";
-import type { CheckpointStore } from "./checkpoint-store.ts";
 
 export interface CheckpointerOptions {
   readonly store: Store;
@@ -232,7 +232,7 @@ export class Checkpointer {
       if (why !== null) return { kind: "altered", why };
       finding = await this.#compare(outside);
     }
-    const lost = this.#whyLost();
+    const lost = this.#lostReason();
     if (finding !== null) return finding;
     if (lost !== null) return { kind: "forked", why: lost, isBehind: true };
     // Checked after the key: a log signed with another key may go on, with its prunings, once a person accepts it.
@@ -258,7 +258,7 @@ export class Checkpointer {
   }
 
   /** Only this process knows of lost records that no checkpoint covered. An acceptance on any replica clears it. */
-  #whyLost(): string | null {
+  #lostReason(): string | null {
     if (this.#loss !== null && this.#tree.acceptedAt >= this.#loss.size) this.#loss = null;
     return this.#loss?.why ?? null;
   }

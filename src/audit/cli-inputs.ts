@@ -80,7 +80,8 @@ export class Inputs {
 
   async verifier(): Promise<Verifier> {
     const key = this.#flags.key ?? this.#defaults.key;
-    if (key === null) throw new AuditUsageError("no public key: use --key VKEY, or --key FILE with a file that holds it");
+    if (key === null)
+      throw new AuditUsageError("no public key: use --key VKEY, or --key FILE with a file that holds it");
     const verifier = await verifierFrom(key);
     if (verifier === null) throw new AuditUsageError(`--key ${key} is neither a vkey nor a file with one`);
     return verifier;

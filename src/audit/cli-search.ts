@@ -8,7 +8,7 @@ import type { AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { readDuration } from "../core/verbs/params.ts";
 import type { CliResult } from "./cli-inputs.ts";
-import { type Flags, type Inputs, AuditUsageError } from "./cli-inputs.ts";
+import { AuditUsageError, type Flags, type Inputs } from "./cli-inputs.ts";
 import { searchRecords } from "./sentences/search.ts";
 import { type Lines, verifyLog } from "./verify.ts";
 

@@ -4,7 +4,7 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { parseRequestId } from "../core/ids.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
-import { type AuditCliDefaults, type CliResult, type Flags, Inputs, AuditUsageError, options } from "./cli-inputs.ts";
+import { type AuditCliDefaults, AuditUsageError, type CliResult, type Flags, Inputs, options } from "./cli-inputs.ts";
 import { searchLines } from "./cli-search.ts";
 import { checkTlogProof } from "./proof.ts";
 import { proveRequest } from "./prove.ts";
@@ -123,7 +123,8 @@ async function prove(
 }
 
 async function checkProof(inputs: Inputs, [proof, record]: readonly string[]): Promise<CliResult> {
-  if (proof === undefined || record === undefined) throw new AuditUsageError("check-proof needs two files: PROOF and RECORD");
+  if (proof === undefined || record === undefined)
+    throw new AuditUsageError("check-proof needs two files: PROOF and RECORD");
   const line = (await readFile(record, "utf8")).replace(/\n$/, "");
   const checked = checkTlogProof(await readFile(proof, "utf8"), line, await inputs.verifier());
   if (checked.kind === "not-proved") return { output: `Not proved: ${checked.why}.\n`, exitCode: 1 };

@@ -26,7 +26,12 @@ export interface ContinuityInput {
 }
 
 /** The checkpoint that the log continues; null where nothing was signed yet. */
-export async function findCheckpoint({ tree, signer, keyId, note }: ContinuityInput): Promise<Checkpoint | null | LogMismatch> {
+export async function findCheckpoint({
+  tree,
+  signer,
+  keyId,
+  note,
+}: ContinuityInput): Promise<Checkpoint | null | LogMismatch> {
   const mine = `${signer.name}+${signer.id}`;
   if (keyId !== null && keyId !== mine)
     return { kind: "forked", why: `the audit log was signed with key ${String(keyId)}, but the bot's key is ${mine}` };
@@ -43,7 +48,7 @@ export async function findCheckpoint({ tree, signer, keyId, note }: ContinuityIn
     const why = `the last checkpoint in the external checkpoint store is invalid: ${opened.why}`;
     return { kind: isOthers ? "another" : "forked", why };
   }
-  const why = await whyForked(tree, opened.checkpoint);
+  const why = await describeFork(tree, opened.checkpoint);
   if (why === null) return opened.checkpoint;
   if (why instanceof Altered) return { kind: "altered", why: why.message };
   return { kind: keyId === null || tree.size === 0 ? "another" : "forked", why, isBehind: true };
@@ -53,7 +58,7 @@ export function isLogMismatch(found: Checkpoint | null | LogMismatch): found is 
   return found !== null && "why" in found;
 }
 
-async function whyForked(tree: LogTree["tree"], outside: Checkpoint): Promise<string | Altered | null> {
+async function describeFork(tree: LogTree["tree"], outside: Checkpoint): Promise<string | Altered | null> {
   if (outside.size > tree.size)
     return `the audit log is shorter than its last signed checkpoint (${outside.size} entries)`;
   try {

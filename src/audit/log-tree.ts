@@ -3,9 +3,9 @@
 import type { Store, StoredLine } from "../core/ports/store.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
 import { Altered, BlockTree, blockRecords, type ReadLeaves } from "./block-tree.ts";
+import { type CachedTree, sizeOf } from "./cached-tree.ts";
 import { chainStart } from "./chain.ts";
 import { entryOf, firstPosition, type LogPosition, positionAfter, prunedLeaf } from "./entry.ts";
-import { type CachedTree, sizeOf } from "./cached-tree.ts";
 import type { Verifier } from "./note.ts";
 import { Coverage } from "./pruning/coverage.ts";
 import { leafHash } from "./tree.ts";

@@ -24,7 +24,9 @@ export function openSigner({ folder, random, signedBy = null }: SignerFiles): Si
   // exists, a new key would differ from the one that verifiers know.
   const make = existsSync(open) ? missing : newKey;
   const privateKey = createPrivateKey(readOrCreateFile(secret, { mode: 0o600, make }));
-  const listed = parseVkey(readOrCreateFile(open, { mode: 0o644, make: () => vkeyFor(privateKey, { random, signedBy }) }));
+  const listed = parseVkey(
+    readOrCreateFile(open, { mode: 0o644, make: () => vkeyFor(privateKey, { random, signedBy }) }),
+  );
   if (listed === null || !isKeyName(listed.name)) throw new Error(`${open} is not a vkey: restore it from the backup`);
   if (!createPublicKey(privateKey).equals(listed.publicKey)) {
     throw new Error(`${open} is not the public key of ${secret}: restore both from the same backup`);

@@ -138,7 +138,7 @@ class Walk {
     const tail = size - this.#vouched;
     const { length } = this.#anchors;
     const vouch = length === 1 ? "1 signed checkpoint covers them" : `${length} signed checkpoints cover them`;
-    const says = pruned === 0 ? `${size} entries are intact, and ${vouch}.` : this.#prunedWords(size, pruned, vouch);
+    const says = pruned === 0 ? `${size} entries are intact, and ${vouch}.` : this.#formatPruned(size, pruned, vouch);
     const open =
       tail === 0
         ? ""
@@ -146,7 +146,7 @@ class Walk {
     return { ...this.#bad(null, `${says}${open}`), ok: true, pruned };
   }
 
-  #prunedWords(size: number, pruned: number, vouch: string): string {
+  #formatPruned(size: number, pruned: number, vouch: string): string {
     const by = this.#coverage.prunings.map(({ seq }) => seq);
     const under =
       by.length === 1 ? `by entry ${by[0]}` : `by ${by.length} recorded prunings, the last in entry ${by.at(-1)}`;

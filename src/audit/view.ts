@@ -1,11 +1,11 @@
 // Gives verbs read-only access to the audit log: search and verify.
 import type { AuditView } from "../core/ports/requests.ts";
 import type { Store } from "../core/ports/store.ts";
+import type { CheckpointStore } from "./checkpoint-store.ts";
 import { exportLines } from "./export.ts";
 import type { Verifier } from "./note.ts";
 import { searchRecords } from "./sentences/search.ts";
 import { verifyLog } from "./verify.ts";
-import type { CheckpointStore } from "./checkpoint-store.ts";
 
 export function auditView(of: {
   readonly store: Pick<Store, "audit">;

@@ -10,9 +10,9 @@ import { tagOf } from "../kubernetes/redact.ts";
 import { redactSide } from "../kubernetes/redact-diff.ts";
 import { textDiff } from "../kubernetes/text-diff.ts";
 import type { EffectView } from "./change-view.ts";
+import { briefValue, valueText } from "./format.ts";
 import { membershipView } from "./membership.ts";
 import { statementView } from "./statement.ts";
-import { briefValue, valueText } from "./format.ts";
 
 /** The key of an outside system in `Identities`, next to those of the clusters. */
 export const systemKey = (system: string): string => `system/${system}`;
@@ -26,7 +26,12 @@ export function effectView(change: EffectChange): EffectView {
   const sides = () => ({ input: redactSide(name, input), before: redactSide(name, before) });
   const lines = (formatValue: typeof valueText) => linesOf(sides(), formatValue);
   return {
-    ...{ name, exactName: name, recorded: name, typed: on, sends: name, holdsSecrets: false },
+    name,
+    exactName: name,
+    recorded: name,
+    typed: on,
+    sends: name,
+    holdsSecrets: false,
     // Changes to the same thing in a system run one at a time.
     lock: `system ${system}/${on}${turn === undefined ? "" : ` ${turn}`}`,
     reached: `${name} is as it was approved`,
@@ -64,7 +69,10 @@ export function effectView(change: EffectChange): EffectView {
 }
 
 /** Lists each value that is sent with its old value, then the other known old values. */
-function linesOf({ input, before }: Pick<EffectChange, "input" | "before">, formatValue: typeof valueText): readonly string[] {
+function linesOf(
+  { input, before }: Pick<EffectChange, "input" | "before">,
+  formatValue: typeof valueText,
+): readonly string[] {
   const was = isJsonObject(before) ? before : {};
   const sent = Object.entries(input).map(([key, value]) => {
     const old = was[key];

@@ -14,7 +14,12 @@ export function membershipView(change: HeldMembership & MembershipTransition): E
   const becomes = before === after ? "stays" : after ? "becomes" : "is no longer";
   const says = `${member.name} ${becomes} a member of ${role} on ${target}.`;
   return {
-    ...{ name, exactName: name, recorded: name, lock: name, typed: role, holdsSecrets: false },
+    name,
+    exactName: name,
+    recorded: name,
+    lock: name,
+    typed: role,
+    holdsSecrets: false,
     sends: `${after ? "add" : "remove"} ${name}`,
     reached: `${member.name} is ${after ? "a" : "not a"} member of ${role} on ${target}`,
     card: () => ({ kind: "lines", title: line, lines: [] }),

@@ -6,7 +6,7 @@ import type { ObjectRef } from "../core/kube/kube.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { boundContent } from "./bound-fields.ts";
-import type { Identities, DigestContext } from "./change-view.ts";
+import type { DigestContext, Identities } from "./change-view.ts";
 
 export function objectContent(change: PreviewedChange, under: DigestContext): Json {
   const { call } = change;
@@ -56,12 +56,15 @@ export function holdsSecrets(change: PreviewedChange): boolean {
 function bodyWithHashedSecrets(change: PreviewedChange, key: string): Json {
   const { body } = change.call;
   if (!holdsSecrets(change) || !isJsonObject(body)) return body;
-  const hashValues = (values: Json | undefined): JsonObject => (isJsonObject(values) ? hmacJsonValues(values, key) : {});
+  const hashValues = (values: Json | undefined): JsonObject =>
+    isJsonObject(values) ? hmacJsonValues(values, key) : {};
   return { ...body, data: hashValues(body.data), stringData: hashValues(body.stringData) };
 }
 
 function hmacJsonValues(values: JsonObject, key: string): JsonObject {
-  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, hmacValue(JSON.stringify(value), key)]));
+  return Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [name, hmacValue(JSON.stringify(value), key)]),
+  );
 }
 
 export function hmacTextValues(values: Readonly<Record<string, string>>, key: string): JsonObject {

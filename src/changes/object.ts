@@ -4,10 +4,10 @@ import type { PreviewedChange } from "../core/records/object-change.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { sidesOf } from "../kubernetes/omitted-zeros.ts";
 import { exactDiff } from "../kubernetes/text-diff.ts";
-import type { ChangeView, ChangeCardContent } from "./change-view.ts";
+import type { ChangeCardContent, ChangeView } from "./change-view.ts";
+import { briefValue, operationLabelOf, valueText } from "./format.ts";
 import { holdsSecrets, objectContent } from "./object-content.ts";
 import { placesOfChange } from "./object-places.ts";
-import { briefValue, operationLabelOf, valueText } from "./format.ts";
 
 export function objectView(change: PreviewedChange): ChangeView {
   const { object, operation, call } = change;
@@ -22,7 +22,12 @@ export function objectView(change: PreviewedChange): ChangeView {
     return exactDiff(name, before, after);
   };
   return {
-    ...{ name, exactName, recorded: name, lock: name, typed: object.name, diff },
+    name,
+    exactName,
+    recorded: name,
+    lock: name,
+    typed: object.name,
+    diff,
     card: () => cardOf(change, exactName),
     text: () => diff() || `${name}: no visible field changes`,
     json: () => ({

@@ -6,8 +6,8 @@ import type { PreviewedChange } from "../core/records/object-change.ts";
 import { shownOf } from "../core/records/plan.ts";
 import { visible } from "../core/text/visible.ts";
 import type { ChangeView } from "./change-view.ts";
-import { objectView } from "./object.ts";
 import { operationLabelOf } from "./format.ts";
+import { objectView } from "./object.ts";
 
 export function releaseView(change: ReleaseChange): ChangeView {
   const { cluster, namespace, action, from, base, set, fingerprint, objects, hooks } = change;
@@ -20,7 +20,14 @@ export function releaseView(change: ReleaseChange): ChangeView {
     ...objects.flatMap(objectLines),
   ];
   return {
-    ...{ name, exactName, recorded: name, lock: name, typed: change.name, holdsSecrets: false, diff, lines },
+    name,
+    exactName,
+    recorded: name,
+    lock: name,
+    typed: change.name,
+    holdsSecrets: false,
+    diff,
+    lines,
     card: () => ({ kind: "lines", title: exactName, lines: lines() }),
     text: () => `${exactName}\n${diff()}`,
     json: () => ({

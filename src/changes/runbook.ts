@@ -6,7 +6,7 @@ import type { Part, Text } from "../core/messages/message.ts";
 import { time } from "../core/messages/message.ts";
 import { plainTime } from "../core/messages/plain-text.ts";
 import type { Place } from "../core/policy/policy.ts";
-import type { ApprovedStep, RunbookChange, Repeat, Step } from "../core/records/planned-runbook.ts";
+import type { ApprovedStep, Repeat, RunbookChange, Step } from "../core/records/planned-runbook.ts";
 import { visible } from "../core/text/visible.ts";
 import { durationText } from "../core/verbs/params.ts";
 import { redactManifest, redactSide } from "../kubernetes/redact-diff.ts";
@@ -24,14 +24,12 @@ export function runbookChangeView(change: RunbookChange): ChangeView {
   const shown = () => withoutSecrets(change);
   const text = () => [...headLines(shown()), ...shown().steps.flatMap(stepInFull), ""].join("\n");
   return {
-    ...{
-      name,
-      exactName: name,
-      recorded: name,
-      lock: name,
-      typed: runbook?.name ?? (repeat === null ? "runbook" : "schedule"),
-      holdsSecrets: false,
-    },
+    name,
+    exactName: name,
+    recorded: name,
+    lock: name,
+    typed: runbook?.name ?? (repeat === null ? "runbook" : "schedule"),
+    holdsSecrets: false,
     card: () => ({ kind: "parts", parts: runbookCardParts(shown()) }),
     diff: text,
     text,
@@ -113,7 +111,8 @@ function stepInFull(step: ApprovedStep, position: number): readonly string[] {
 function runbookCardParts({ steps, values, account, runbook, repeat }: RunbookChange): readonly Part[] {
   const given = Object.entries(values).map(([name, value]) => visible(`${name}=${value}`));
   const version = runbook === null ? "" : `Runbook ${runbook.name}, version ${visible(runbook.version)}. `;
-  const more = steps.length > maxStepsShown ? `${steps.length - maxStepsShown} more steps are in the attached file. ` : "";
+  const more =
+    steps.length > maxStepsShown ? `${steps.length - maxStepsShown} more steps are in the attached file. ` : "";
   return [
     { kind: "code", text: [...given, ...steps.slice(0, maxStepsShown).flatMap(stepLines)].join("\n") },
     ...(repeat === null ? [] : [{ kind: "text", text: repeatText(repeat, repeat.times) } as const]),

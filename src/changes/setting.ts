@@ -17,7 +17,11 @@ export function settingView(change: SettingChange): ChangeView {
   const name = `setting ${setting}`;
   const isSwitch = isHalt(setting);
   return {
-    ...{ name, exactName: name, recorded: setting, typed: item ?? setting, holdsSecrets: false },
+    name,
+    exactName: name,
+    recorded: setting,
+    typed: item ?? setting,
+    holdsSecrets: false,
     lock: ["setting", setting, ...(item === undefined ? [] : [item])].join("/"),
     card: () => ({ kind: "parts", parts: partsOf(change) }),
     diff: () => (isSwitch ? "" : settingDiff(change)),

@@ -31,7 +31,10 @@ export function statementView({ input }: EffectChange): Partial<EffectView> {
     ...(digest === digestOf(parameters) ? [] : [{ kind: "text", icon: "warn", text: [ownDigest] } as const]),
   ];
   return {
-    ...{ name, exactName: name, recorded: name, sends: name },
+    name,
+    exactName: name,
+    recorded: name,
+    sends: name,
     card: () => ({ kind: "parts", parts }),
     diff: () => [`# ${name}, digest ${digest}`, ...lines.map((line) => `+ ${line}`), ""].join("\n"),
   };

@@ -4,8 +4,8 @@ import type { PlannedChange } from "../core/records/plan.ts";
 import type { ChangeView } from "./change-view.ts";
 import { effectView } from "./effect.ts";
 import { objectView } from "./object.ts";
-import { runbookChangeView } from "./runbook.ts";
 import { releaseView } from "./release.ts";
+import { runbookChangeView } from "./runbook.ts";
 import { settingView } from "./setting.ts";
 
 export function changeView(change: PlannedChange): ChangeView {

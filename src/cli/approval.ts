@@ -1,6 +1,7 @@
 // `countersign approval`: runs the subcommands `ask` and `verify`, with which pipelines use the approval service.
-import type { CliRun } from "./commands.ts";
+
 import { UsageError } from "./args.ts";
+import type { CliRun } from "./commands.ts";
 
 export const approval: CliRun = async ([word, ...rest], env) => {
   if (word === "ask") return (await import("./approval/ask.ts")).ask(rest, env);

@@ -4,8 +4,8 @@ import { linesOf } from "../audit/files.ts";
 import { type RefusedRecords, type Shipment, ship } from "../audit/shipping.ts";
 import type { Lines } from "../audit/verify.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
-import { openSink } from "./audit-sinks.ts";
 import { UsageError } from "./args.ts";
+import { openSink } from "./audit-sinks.ts";
 
 const options = {
   to: { type: "string" },

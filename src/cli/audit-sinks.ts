@@ -42,7 +42,8 @@ function s3Sink(url: URL, ca: string | null, env: NodeJS.ProcessEnv): LogSink {
       secret: needed(env, "AWS_SECRET_ACCESS_KEY"),
       sessionToken: env.AWS_SESSION_TOKEN || null,
     },
-    ...{ ca, clock: systemClock },
+    ca,
+    clock: systemClock,
   };
   const padded = (seq: number): string => String(seq).padStart(12, "0");
   return {

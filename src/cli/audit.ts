@@ -1,21 +1,21 @@
 // `countersign audit`: reads the audit log from the running bot, else from the store, else from the named files.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { movedText, checkRightStore } from "../app/store-check.ts";
 import { findBot, type RunningBot } from "../app/server/control-client.ts";
+import { checkRightStore, movedText } from "../app/store-check.ts";
 import { auditCommand } from "../audit/cli.ts";
 import type { AuditCliDefaults } from "../audit/cli-inputs.ts";
 import { linesIn } from "../audit/files.ts";
 import type { Config } from "../core/config/config.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
-import { hasStore, isInUse, isSnapshot, storedLines } from "../store/offline.ts";
 import { movedTo } from "../store/moved.ts";
+import { hasStore, isInUse, isSnapshot, storedLines } from "../store/offline.ts";
 import { hasLog, storedHeadOn, storedLinesOn } from "../store/postgres/offline.ts";
+import { takeOption, UsageError } from "./args.ts";
 import { exportTo } from "./audit-export-to.ts";
 import type { CliRun } from "./commands.ts";
 import { type NamedDatabase, namedDatabase } from "./database.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { takeOption, UsageError } from "./args.ts";
 
 export const audit: CliRun = async (argv, env) => {
   const { value: named, rest } = takeOption(argv, "--config");

@@ -9,12 +9,12 @@ import { invoke } from "../dispatch/parse/invoke.ts";
 import { parse } from "../dispatch/parse/parse.ts";
 import { systems } from "../integrations/index.ts";
 import { openSystems } from "../integrations/system/open.ts";
+import { quoted, takeOption, takeSwitch } from "./args.ts";
 import { withClusters } from "./clusters.ts";
 import type { CliRun } from "./commands.ts";
 import { diagnosisJson, diagnosisLines } from "./diagnosis-text.ts";
 import { printRefusal } from "./output.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { quoted, takeOption, takeSwitch } from "./args.ts";
 
 export const diagnose: CliRun = async (argv, env) => {
   const json = takeSwitch(argv, "--json");

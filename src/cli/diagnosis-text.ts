@@ -18,7 +18,10 @@ export function diagnosisJson({ cluster, diagnosis }: DiagnosisResult): JsonObje
   return {
     version,
     cluster,
-    ...{ target: target === null ? null : { ...target }, state, at: moment(at), since: moment(since) },
+    target: target === null ? null : { ...target },
+    state,
+    at: moment(at),
+    since: moment(since),
     causes: causes.map((cause) => causeJson(cause, cluster)),
     risks: risks.map((risk) => causeJson(risk, cluster)),
     unaffected,
@@ -28,7 +31,12 @@ export function diagnosisJson({ cluster, diagnosis }: DiagnosisResult): JsonObje
 
 function causeJson({ cause, object, on, since, says, weight, evidence, explains, next }: Ranked, cluster: string) {
   return {
-    ...{ cause, object: { ...object }, on: { ...on }, since: moment(since), says, weight },
+    cause,
+    object: { ...object },
+    on: { ...on },
+    since: moment(since),
+    says,
+    weight,
     evidence: evidence.map((one) => ({ says: one.says, weight: one.weight })),
     explains: explains.map((one) => ({ cause: one.cause, object: { ...one.object }, says: one.says })),
     next: next.map((one) => nextJson(one, cluster)),

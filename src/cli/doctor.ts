@@ -11,16 +11,17 @@ import { systemClock } from "../core/time/system-clock.ts";
 import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
 import { makeClients } from "../integrations/slack/clients.ts";
 import { makeDirectory } from "../integrations/slack/directory.ts";
-import { type SlackProbeResult, probeSlack } from "../integrations/slack/probe.ts";
-import { fetchWorkspace } from "../integrations/slack/workspace.ts";
-import { retryingApi } from "../integrations/slack/retrying-api.ts";
 import { memoizedApi } from "../integrations/slack/memoized-api.ts";
+import { probeSlack, type SlackProbeResult } from "../integrations/slack/probe.ts";
+import { retryingApi } from "../integrations/slack/retrying-api.ts";
+import { fetchWorkspace } from "../integrations/slack/workspace.ts";
 import type { CliRun } from "./commands.ts";
 import { type NamedDatabase, namedDatabase } from "./database.ts";
 import { checkAccepted } from "./doctor/accepted.ts";
 import { checkAccounts } from "./doctor/accounts.ts";
 import { checkAgentTokens } from "./doctor/agent-tokens.ts";
 import { checkArchive } from "./doctor/archive.ts";
+import { checkAuditLog } from "./doctor/audit-log.ts";
 import { checkCallers } from "./doctor/callers.ts";
 import { checkChanges } from "./doctor/changes.ts";
 import { checkChannels } from "./doctor/channels.ts";
@@ -28,7 +29,7 @@ import { checkCheckpoints } from "./doctor/checkpoints.ts";
 import { checkClocks } from "./doctor/clocks.ts";
 import { checkClusters } from "./doctor/clusters.ts";
 import { checkDatabase } from "./doctor/database.ts";
-import { type Check, type Finding, fail, ok, type CheckContext, type Slack, warn } from "./doctor/finding.ts";
+import { type Check, type CheckContext, type Finding, fail, ok, type Slack, warn } from "./doctor/finding.ts";
 import { checkGrantEnds } from "./doctor/grant-ends.ts";
 import { checkGroups } from "./doctor/groups.ts";
 import { checkHelm } from "./doctor/helm.ts";
@@ -37,7 +38,6 @@ import { checkImpersonation } from "./doctor/impersonation.ts";
 import { checkKeys } from "./doctor/keys.ts";
 import { checkPublicServers } from "./doctor/public-servers.ts";
 import { checkQueue } from "./doctor/queue.ts";
-import { checkAuditLog } from "./doctor/audit-log.ts";
 import { checkRights } from "./doctor/rights.ts";
 import { checkScopes } from "./doctor/scopes.ts";
 import { checkStore } from "./doctor/store.ts";
@@ -88,8 +88,8 @@ function checkConfigFile(file: string, report: Report): Config | null {
     return config;
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
-    const mend = "Copy countersign.example.yaml to countersign.yaml and edit it, or use --config FILE.";
-    report([fail(what, isMissing ? `${file} not found.` : says(error), mend)]);
+    const fix = "Copy countersign.example.yaml to countersign.yaml and edit it, or use --config FILE.";
+    report([fail(what, isMissing ? `${file} not found.` : says(error), fix)]);
     return null;
   }
 }
@@ -143,7 +143,12 @@ async function runChecks(
   const { database, findings } = databaseFor(config, by.env);
   by.tell(findings);
   const context: CheckContext = {
-    ...{ config, slack, clusters, bot, database, env: by.env },
+    config,
+    slack,
+    clusters,
+    bot,
+    database,
+    env: by.env,
     secrets: { named: (name) => by.env[name] },
   };
   try {
@@ -191,7 +196,12 @@ async function slackOf(config: Config, auth: SlackProbeResult, env: NodeJS.Proce
   const groupMaxAgeMs = () => config.limits.slackGroupCacheTtlMs;
   const directory = (groups: Config["policy"]["groups"]) =>
     makeDirectory({
-      ...{ api, home, clock: systemClock, log, groups: () => groups, groupMaxAgeMs },
+      api,
+      home,
+      clock: systemClock,
+      log,
+      groups: () => groups,
+      groupMaxAgeMs,
       restricting: () => new Set(groups.map((group) => group.name)),
     });
   return { auth, open: { api, directory } };
@@ -201,9 +211,9 @@ const plural = (count: number, one: string): string => `${count} ${one}${count =
 
 const marks = { ok: "ok  ", warn: "warn", fail: "FAIL" } as const;
 
-function lineOf({ level, what, saw, mend }: Finding): string {
+function lineOf({ level, what, saw, fix }: Finding): string {
   const first = `${marks[level]}  ${what}: ${saw}\n`;
-  return mend === "" ? first : `${first}      → ${mend}\n`;
+  return fix === "" ? first : `${first}      → ${fix}\n`;
 }
 
 /** Redacts the environment's secrets, whichever check put them into a message. */

@@ -3,14 +3,14 @@
 import { type AgentScope, agentScopes, resourceOf } from "../core/config/agent-oauth.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { type NativeClient, openNativeClient, type Tokens } from "../integrations/oidc/native-client.ts";
-import { fetchSignInSettings, originOf, printable, type SignInSettings, ActionableError } from "./agent/bot-client.ts";
+import { ActionableError, fetchSignInSettings, originOf, printable, type SignInSettings } from "./agent/bot-client.ts";
 import { post } from "./agent/exchange.ts";
-import { withLoginLock, clientOf, storedTokensOf, loginFile, loginsFolder, writeLogin } from "./agent/logins.ts";
 import { errorFromResponse } from "./agent/http-errors.ts";
+import { clientOf, loginFile, loginsFolder, storedTokensOf, withLoginLock, writeLogin } from "./agent/logins.ts";
 import { withPlainErrors } from "./agent/plain-errors.ts";
 import { openRedirectListener } from "./agent/redirect-listener.ts";
-import type { CliRun } from "./commands.ts";
 import { UsageError } from "./args.ts";
+import type { CliRun } from "./commands.ts";
 
 const say = (text: string): void => void process.stdout.write(`${text}\n`);
 
@@ -90,7 +90,9 @@ export function grantedScopes(
   const names = (scope: AgentScope) => [offer.scopes[scope], offer.scopes[scope].slice(offer.scopePrefix.length)];
   const may = agentScopes.filter((scope) => names(scope).some((name) => given.includes(name)));
   if (may.length === 0)
-    throw new ActionableError(`The provider did not grant the scope ${offer.scopes.read}. Ask its admin to allow it for you.`);
+    throw new ActionableError(
+      `The provider did not grant the scope ${offer.scopes.read}. Ask its admin to allow it for you.`,
+    );
   if (may.every((scope) => asked.includes(scope))) return may;
   throw new ActionableError(
     `You asked to read only, but the provider also granted ${offer.scopes.propose}, so the token was not kept. Use --client-id with a client that may only read.`,

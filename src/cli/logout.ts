@@ -2,11 +2,19 @@
 import { parseArgs } from "node:util";
 import { openNativeClient } from "../integrations/oidc/native-client.ts";
 import { ProviderFailure } from "../integrations/oidc/native-errors.ts";
-import { originOf, ActionableError } from "./agent/bot-client.ts";
-import { withLoginLock, clientOf, type Login, loginsFolder, onlyOrigin, readLogin, removeLogin } from "./agent/logins.ts";
+import { ActionableError, originOf } from "./agent/bot-client.ts";
+import {
+  clientOf,
+  type Login,
+  loginsFolder,
+  onlyOrigin,
+  readLogin,
+  removeLogin,
+  withLoginLock,
+} from "./agent/logins.ts";
 import { withPlainErrors } from "./agent/plain-errors.ts";
-import type { CliRun } from "./commands.ts";
 import { UsageError } from "./args.ts";
+import type { CliRun } from "./commands.ts";
 
 const atProvider = "To end the sign-in there, remove this client's access on your account's page at the provider.";
 
@@ -16,7 +24,8 @@ export const logout: CliRun = withPlainErrors(async (argv, env) => {
   const address = positionals[0] ?? env.COUNTERSIGN_URL;
   const folder = loginsFolder(env);
   const origin = address ? originOf(address) : await onlyOrigin(folder, "logout");
-  const says = origin === null ? "You are not signed in." : await withLoginLock(folder, origin, () => signOut(folder, origin));
+  const says =
+    origin === null ? "You are not signed in." : await withLoginLock(folder, origin, () => signOut(folder, origin));
   const still = env.COUNTERSIGN_TOKEN ? "COUNTERSIGN_TOKEN is set, and countersign mcp still uses it.\n" : "";
   process.stdout.write(`${says}\n${still}`);
   return 0;
@@ -28,7 +37,9 @@ async function signOut(folder: string, origin: string): Promise<string> {
     const login = await readLogin(folder, origin);
     if (login === null) return `You are not signed in at ${origin}.`;
     const deleted = `You are signed out of ${origin}.`;
-    return (await revokeTokens(login)) ? deleted : `${deleted} The provider offers no way to revoke tokens. ${atProvider}`;
+    return (await revokeTokens(login))
+      ? deleted
+      : `${deleted} The provider offers no way to revoke tokens. ${atProvider}`;
   } catch (error) {
     if (!(error instanceof ProviderFailure || error instanceof ActionableError)) throw error;
     const why = error instanceof ActionableError ? "Their file could not be read." : error.message;

@@ -3,9 +3,9 @@ import { parseArgs } from "node:util";
 import { StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 import { credentialsOf } from "./agent/credentials.ts";
 import { relay } from "./agent/relay.ts";
+import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
-import { UsageError } from "./args.ts";
 
 export const mcp: CliRun = async (argv, env) => {
   const { positionals } = parseArgs({ args: [...argv], allowPositionals: true, strict: true });

@@ -8,10 +8,10 @@ import type { Adapter } from "../operator-kit/adapter.ts";
 import { adapters } from "../operator-kit/adapters/index.ts";
 import { manifestOf, type ServeOptions, serveOperator } from "../operator-kit/index.ts";
 import { sampleAdapter } from "../operator-kit/sample.ts";
+import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
-import { UsageError } from "./args.ts";
 
 export const operator: CliRun = async ([word = "", wanted, ...others], env) => {
   const all = [...adapters, sampleAdapter(systemClock.now)];

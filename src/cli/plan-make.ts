@@ -22,8 +22,8 @@ import { preparePlan } from "../dispatch/plan/prepare.ts";
 import { questionAbout } from "../dispatch/plan/question.ts";
 import { manifestLimits } from "../integrations/yaml/limits.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
-import { withClusters } from "./clusters.ts";
 import { UsageError } from "./args.ts";
+import { withClusters } from "./clusters.ts";
 
 export interface PlanInput {
   readonly parsed: Parsed;
@@ -77,7 +77,7 @@ async function planned(
   const plan = await preparePlan({ config, effects: noEffects }, ports as Partial<Ports> as Ports, {
     action: parsed.action,
     args: invoked.args,
-    asking: { person, requestedAt: now, channelId: "", reason: parsed.reason },
+    commandContext: { person, requestedAt: now, channelId: "", reason: parsed.reason },
     digestKey: "plan",
   });
   if (isRefusal(plan)) return plan;

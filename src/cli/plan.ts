@@ -4,6 +4,7 @@ import { verbs } from "../commands/index.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { redact, redactJson } from "../core/secrets/secrets.ts";
 import { parse } from "../dispatch/parse/parse.ts";
+import { quoted, takeOption, takeSwitch } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { readInput } from "./input.ts";
 import { printRefusal } from "./output.ts";
@@ -11,7 +12,6 @@ import { asPlanJson } from "./plan-json.ts";
 import { makePlan } from "./plan-make.ts";
 import { planLines } from "./plan-text.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { quoted, takeOption, takeSwitch } from "./args.ts";
 
 export const plan: CliRun = async (argv, env) => {
   const json = takeSwitch(argv, "--json");

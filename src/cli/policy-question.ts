@@ -43,7 +43,11 @@ function namedIn({ verb, args }: SimulatedRequest): { readonly userId: string } 
 export function casesContext(config: Config): CasesContext {
   const facts = policyFacts(config, verbNames);
   return {
-    ...{ policy: config.policy, clusters: config.clusters, verbs: verbNames.verbs, readCommand, targetsOf },
+    policy: config.policy,
+    clusters: config.clusters,
+    verbs: verbNames.verbs,
+    readCommand,
+    targetsOf,
     check: (given) => simulationProblems(given, facts),
   };
 }

@@ -1,7 +1,7 @@
 // `countersign policy replay`: decides the audit log's requests again under a file's policy and prints differences.
 
 import { findBot } from "../app/server/control-client.ts";
-import { type Replay, type Replayed, PolicyReplayer } from "../approvals/simulate/replay.ts";
+import { PolicyReplayer, type Replay, type Replayed } from "../approvals/simulate/replay.ts";
 import { prunedSeq } from "../audit/entry.ts";
 import { linesIn, linesOf } from "../audit/files.ts";
 import type { Config } from "../core/config/config.ts";
@@ -10,9 +10,9 @@ import { isRefusal } from "../core/refusal.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { readDuration } from "../core/verbs/params.ts";
+import { UsageError } from "./args.ts";
 import { readStoredAuditLines } from "./audit.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { UsageError } from "./args.ts";
 
 const options = { config: { type: "string" }, log: { type: "string" }, since: { type: "string" } } as const;
 

@@ -9,10 +9,10 @@ import { readLimited } from "../core/files/read-limited.ts";
 import type { PolicyCase } from "../core/policy/policy-case.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { visible } from "../core/text/visible.ts";
+import { UsageError } from "./args.ts";
 import { casesContext, questionFor } from "./policy-question.ts";
 import { loadCases } from "./policy-tests/cases.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { UsageError } from "./args.ts";
 
 /** Exit status 1 when a case differs, or a file cannot be read. Throws for a configuration that is wrong. */
 export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {

@@ -1,10 +1,10 @@
 // `countersign policy why`: asks the policy one question, given by flags, and prints the tree of its reasons.
 
 import { explain } from "../approvals/policy/explain.ts";
-import { opensAt, formatOpensAt } from "../approvals/policy/opens-at.ts";
+import { formatOpensAt, opensAt } from "../approvals/policy/opens-at.ts";
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import type { Problem } from "../config/problem.ts";
-import { withSuggestion, suggestion } from "../config/suggestion.ts";
+import { suggestion, withSuggestion } from "../config/suggestion.ts";
 import type { Config } from "../core/config/config.ts";
 import { assurances } from "../core/person.ts";
 import type { SimulatedRequest } from "../core/policy/policy-case.ts";
@@ -14,11 +14,11 @@ import { severities } from "../core/records/incident.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { visible } from "../core/text/visible.ts";
 import { systemClock } from "../core/time/system-clock.ts";
+import { UsageError } from "./args.ts";
 import { casesContext, questionFor } from "./policy-question.ts";
 import { readGiven } from "./policy-tests/given.ts";
 import type { GivenPerson, Given as Written } from "./policy-tests/schema.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { UsageError } from "./args.ts";
 
 const options = {
   config: { type: "string" },

@@ -42,14 +42,12 @@ export function enforcementOf(config: Config, { name: cluster }: ClusterConfig, 
   if (namespaces.includes("kube-system"))
     throw new UsageError("kube-system can't be enforced: the cluster's own upgrades write there. Leave it out.");
   return {
-    ...{
-      cluster,
-      namespaces,
-      command: config.command,
-      listed: words.listed,
-      exempt: splitList(words.exempt),
-      onlyWarns: words.warn === true,
-    },
+    cluster,
+    namespaces,
+    command: config.command,
+    listed: words.listed,
+    exempt: splitList(words.exempt),
+    onlyWarns: words.warn === true,
     accounts: writingAccounts(config).map(({ user }) => user),
     webhook: webhookOf(config, cluster, words),
   };

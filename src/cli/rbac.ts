@@ -14,10 +14,10 @@ import { type BotAccount, type ListedKind, type RbacInput, rbacObjects } from ".
 import { accountObjects } from "../kubernetes/rbac-accounts.ts";
 import { constrainsImpersonation } from "../kubernetes/server-version.ts";
 import { exactYaml } from "../kubernetes/yaml-text.ts";
+import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { enforcementHeading, enforcementOf, enforceOptions } from "./rbac-enforce.ts";
 import { configFile, readConfig } from "./settings.ts";
-import { UsageError } from "./args.ts";
 
 const options = {
   ...enforceOptions,

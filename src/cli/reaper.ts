@@ -12,10 +12,10 @@ import { readDuration } from "../core/verbs/params.ts";
 import { type Reaper, reapOnce, startReaper } from "../features/access/reaper/reap.ts";
 import { connect } from "../integrations/kubernetes/connect.ts";
 import { GrantObjects } from "../integrations/kubernetes/grant-objects.ts";
+import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
-import { UsageError } from "./args.ts";
 
 const options = {
   kubeconfig: { type: "string" },

@@ -1,11 +1,11 @@
 // Runs one CLI command: finds it, loads its module, and turns any error into a message and an exit status.
 
 import { readVersion } from "../app/version.ts";
+import { UsageError } from "./args.ts";
 import { type CliCommand, findCommand, helpText } from "./commands.ts";
 import { flushLog, openLog } from "./log.ts";
 import { problem } from "./output.ts";
 import { killIfWriteHangs } from "./standard-error.ts";
-import { UsageError } from "./args.ts";
 
 export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
   const [word, ...rest] = argv;

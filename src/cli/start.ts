@@ -7,10 +7,10 @@ import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { slackExitCode } from "../integrations/slack/connect.ts";
 import type { CliRun } from "./commands.ts";
-import { faultExitCode, waitForUncaughtError } from "./uncaught-errors.ts";
 import { openLog } from "./log.ts";
 import { configFile, readConfig, readConfigFile, readDatabaseUrl, readSecrets } from "./settings.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
+import { faultExitCode, waitForUncaughtError } from "./uncaught-errors.ts";
 
 /** After a fault parts may hang for ever: the stop is tried this long. */
 const stopWithinMs = 10_000;

@@ -15,10 +15,10 @@ export const help = defineRead({
   examples: ["help", "help rollback", "help set image"],
   params: { verb: optionalRest({ usage: "COMMAND", summary: "one command, or a topic" }) },
   needs: ["catalogue", "policy", "identity"],
-  observe: async ({ catalogue, policy, identity }, _args, asking) =>
+  observe: async ({ catalogue, policy, identity }, _args, commandContext) =>
     catalogue.verbs.filter(({ name, kind }) => {
       const isOfUse = !isReplaced(name) && (identity.provider !== null || !ofSignIn.includes(name));
-      return isOfUse && policy.mayEver(name, kind, asking.person);
+      return isOfUse && policy.mayEver(name, kind, commandContext.person);
     }),
   answer: (verbs, args) => {
     if (args.verb === undefined) return overview(verbs);

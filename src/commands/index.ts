@@ -9,7 +9,7 @@ import { access } from "./access/index.ts";
 import { accessReviewVerbs } from "./access-reviews/index.ts";
 import { backupVerbs } from "./backups/index.ts";
 import { checkVerbs } from "./checks/index.ts";
-import { requestMarks, type Marks, releaseMarks, withMarks } from "./cluster/changes/plot-marks.ts";
+import { type Marks, releaseMarks, requestMarks, withMarks } from "./cluster/changes/plot-marks.ts";
 import { cluster } from "./cluster/index.ts";
 import { drillVerbs } from "./drills/index.ts";
 import { emergencies } from "./emergencies/index.ts";
@@ -17,7 +17,6 @@ import { gitOpsVerbs } from "./gitops/index.ts";
 import { helmVerbs } from "./helm/index.ts";
 import { help } from "./help.ts";
 import { incidentVerbs } from "./incidents/index.ts";
-import { withUniqueVerbNames, type VerbGroup } from "./unique-names.ts";
 import { people } from "./people/index.ts";
 import { qualityVerbs } from "./quality/index.ts";
 import { queryClusterVerbs } from "./query-clusters/index.ts";
@@ -28,6 +27,7 @@ import { runbookVerbs } from "./runbooks/index.ts";
 import { secretVerbs } from "./secrets/index.ts";
 import { sparkVerbs } from "./spark/index.ts";
 import { trafficVerbs } from "./traffic/index.ts";
+import { type VerbGroup, withUniqueVerbNames } from "./unique-names.ts";
 import { upgradeVerbs } from "./upgrades/index.ts";
 
 /** The port through which a built-in verb queries external systems. */
@@ -61,8 +61,18 @@ export const verbGroups: readonly VerbGroup[] = withUniqueVerbNames([
   gitOpsVerbs,
   secretVerbs,
   trafficVerbs,
-  ...[incidentVerbs, drillVerbs, runbookVerbs, backupVerbs, checkVerbs, requests, access, emergencies, people, auditVerbs],
-  ...[upgradeVerbs, accessReviewVerbs],
+  incidentVerbs,
+  drillVerbs,
+  runbookVerbs,
+  backupVerbs,
+  checkVerbs,
+  requests,
+  access,
+  emergencies,
+  people,
+  auditVerbs,
+  upgradeVerbs,
+  accessReviewVerbs,
   helmVerbs,
   queryClusterVerbs,
   sparkVerbs,

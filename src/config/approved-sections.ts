@@ -9,8 +9,20 @@ import { normalizeSettings, withNewNames } from "./walk-schema.ts";
 
 /** Whole sections of the file. */
 const wholeSections: readonly string[] = [
-  ...["clusters", "groups", "accounts", "reports", "onCall", "policy", "access", "breakglass", "identity", "retention"],
-  ...["runbooks", "schedules", "incidents", "agents"],
+  "clusters",
+  "groups",
+  "accounts",
+  "reports",
+  "onCall",
+  "policy",
+  "access",
+  "breakglass",
+  "identity",
+  "retention",
+  "runbooks",
+  "schedules",
+  "incidents",
+  "agents",
 ];
 
 /** The keys of `limits` that need approval: those that decide whose groups count, and the longest delegation. */
@@ -41,7 +53,9 @@ export function isIncomplete(parts: JsonObject): boolean {
 export function completeApprovedParts(parts: JsonObject, file: JsonObject): JsonObject {
   if (!isIncomplete(parts)) return parts;
   const own = ["groups", "onCall", "policy", "breakglass", "accounts", "reports", "runbooks", "schedules", "incidents"];
-  const leftOpen = Object.entries(partsNeedingApproval(file)).filter(([name]) => !own.includes(name) && name !== "agents");
+  const leftOpen = Object.entries(partsNeedingApproval(file)).filter(
+    ([name]) => !own.includes(name) && name !== "agents",
+  );
   return { ...Object.fromEntries(leftOpen), ...parts };
 }
 
@@ -53,7 +67,10 @@ export function normalizeApprovedParts(parts: JsonObject, more: readonly Section
 
 export function isSamePolicy(one: Config, other: Config): boolean {
   if (one.policy.digest === other.policy.digest) return true;
-  return canonicalJson(normalizeApprovedParts(one.policySource)) === canonicalJson(normalizeApprovedParts(other.policySource));
+  return (
+    canonicalJson(normalizeApprovedParts(one.policySource)) ===
+    canonicalJson(normalizeApprovedParts(other.policySource))
+  );
 }
 
 function limitsIn(file: JsonObject, needApproval: boolean): JsonObject {

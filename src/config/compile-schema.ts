@@ -1,8 +1,8 @@
 // Compiles a JSON Schema into an ajv validation function.
 import { Ajv2020, type Options, type ValidateFunction } from "ajv/dist/2020.js";
 import type { Schema } from "../core/config/settings.ts";
-import { linearRegExp } from "./linear-reg-exp.ts";
 import { deduplicateSchema } from "./deduplicate-schema.ts";
+import { linearRegExp } from "./linear-reg-exp.ts";
 
 const options: Options = {
   allErrors: true,

@@ -2,7 +2,7 @@
 import { isMap, isPair, isScalar, isSeq, LineCounter, type Node, parseDocument } from "yaml";
 import type { Json } from "../core/json/json.ts";
 import { withoutSecretsOf } from "../core/secrets/secrets.ts";
-import { type TextDecodeProblem, decodeText } from "../core/text/decode-text.ts";
+import { decodeText, type TextDecodeProblem } from "../core/text/decode-text.ts";
 import { causeNear, type YamlMistake } from "../core/text/yaml-causes.ts";
 import type { Path, Problem } from "./problem.ts";
 

@@ -59,8 +59,11 @@ export const tokenEnv = (description: string, example: string) =>
 
 export const weekdayList = s.kind(
   {
-    ...{ type: ["array", "string"], items: { type: "string", enum: weekdays }, minItems: 1 },
-    ...{ pattern: `^(${weekdays.join("|")})$`, examples: ["fri"] },
+    type: ["array", "string"],
+    items: { type: "string", enum: weekdays },
+    minItems: 1,
+    pattern: `^(${weekdays.join("|")})$`,
+    examples: ["fri"],
   },
   (written) => [written].flat().map((one) => weekdayNumber(String(one))),
 );
@@ -92,7 +95,9 @@ export function weeklyWindow({ timeZone, ...hours }: Weekly, usual: string): Wee
 
 export const reason = s.kind(
   {
-    ...{ type: ["string", "object"], if: { type: "object" }, else: { enum: ["optional", "required"] } },
+    type: ["string", "object"],
+    if: { type: "object" },
+    else: { enum: ["optional", "required"] },
     additionalProperties: false,
     properties: {
       pattern: s.text("RE2 syntax. The reason must contain a match."),

@@ -5,7 +5,6 @@ import type { Section } from "../core/config/settings.ts";
 import { at, type Json, type JsonObject, mapAt } from "../core/json/json.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { TraitsByVerb } from "../core/verbs/verb-traits.ts";
-import { checkShape } from "./validate.ts";
 import { completeApprovedParts, withApprovedParts } from "./approved-sections.ts";
 import { crossSectionProblems } from "./cross-checks.ts";
 import { parseConfigText } from "./document.ts";
@@ -19,6 +18,7 @@ import { runbookProblems, type StepCommand } from "./sections/runbooks/checks.ts
 import { yamlPitfallProblems } from "./sections/runbooks/value-checks.ts";
 import { withSuggestion } from "./suggestion.ts";
 import { configOf } from "./typed.ts";
+import { checkShape } from "./validate.ts";
 import { pathIn, problemsIn, withNewNames } from "./walk-schema.ts";
 
 /** The names that rules can refer to. A list that is absent is not checked. */
@@ -92,7 +92,16 @@ interface Analysis {
 
 function analyzeConfig(
   file: JsonObject,
-  { check, checkReportCommand, checkChecklistCommand, stepCommand, checkUnambiguous, sections, traits = {}, ...knownNames }: LoadContext,
+  {
+    check,
+    checkReportCommand,
+    checkChecklistCommand,
+    stepCommand,
+    checkUnambiguous,
+    sections,
+    traits = {},
+    ...knownNames
+  }: LoadContext,
 ): Analysis {
   const read = configOf(file, sections);
   const config = { ...read, policy: { ...read.policy, verbs: traits } };
@@ -105,9 +114,9 @@ function analyzeConfig(
   );
   const ambiguous = (command: string) =>
     checkUnambiguous?.(command, (system) => [at(file, system) ?? []].flat().length > 0) ?? null;
-  const plain = (whyNot: LoadContext["checkReportCommand"]) => (command: string) => {
+  const plain = (checkAllowed: LoadContext["checkReportCommand"]) => (command: string) => {
     const refusal = ambiguous(command);
-    return refusal === null ? (whyNot?.(command) ?? null) : `${refusal.message} ${refusal.hint}`;
+    return refusal === null ? (checkAllowed?.(command) ?? null) : `${refusal.message} ${refusal.hint}`;
   };
   return {
     config,

@@ -21,7 +21,10 @@ export function withPlaceholders(value: Json, problems: readonly Problem[]): Jso
 }
 
 /** Returns the problems that are not about a replaced rule. */
-export function problemsOutsidePlaceholders(problems: readonly Problem[], setAside: readonly Problem[]): readonly Problem[] {
+export function problemsOutsidePlaceholders(
+  problems: readonly Problem[],
+  setAside: readonly Problem[],
+): readonly Problem[] {
   const places = new Set(setAside.map(({ path }) => pathText(path.slice(0, 3))));
   return problems.filter(({ path }) => !places.has(pathText(path.slice(0, 3))));
 }

@@ -54,7 +54,11 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   audit: s.object("The audit log.", ["checkpoints"], {
     checkpoints: s.file("A directory outside the data directory, for every signed checkpoint."),
   }),
-  ...{ retention, limits, jobs, http, operations },
+  retention,
+  limits,
+  jobs,
+  http,
+  operations,
 });
 
 /** Returns the schema with the given sections from outside this folder added. */

@@ -36,7 +36,16 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
     [...access.targets, ...listAt(file, "dataos").map((server) => ({ claim: textAt(server, "claim") || "sub" }))],
   );
   return {
-    ...{ file, policySource, command, dataDirectory, channels, audit, http, limits, clusters, access },
+    file,
+    policySource,
+    command,
+    dataDirectory,
+    channels,
+    audit,
+    http,
+    limits,
+    clusters,
+    access,
     policy: { ...policy, digest: digestOfAll(policy.digest, withOldNames(configSchemaWith(more), policySource)) },
     agents: read.agents ?? null,
     onCall: onCallConfig(read.onCall),

@@ -3,7 +3,7 @@ import type { ErrorObject, ValidateFunction } from "ajv";
 import type { Section } from "../core/config/settings.ts";
 import type { Json, JsonObject } from "../core/json/json.ts";
 import { configValidator } from "./config-validator.ts";
-import { type Path, type Problem, formatConfigValue } from "./problem.ts";
+import { formatConfigValue, type Path, type Problem } from "./problem.ts";
 import { configSchemaWith } from "./schema.ts";
 import { suggestion } from "./suggestion.ts";
 import { duplicateKeyProblems, withNewNames } from "./walk-schema.ts";
@@ -49,7 +49,11 @@ function problemOf(error: ErrorObject): Problem {
       return { path, says: `${came} is not possible here; ${suggestion(given, known)}`, came };
     }
     case "type":
-      return { path, says: `${came} is ${formatValueKind(error.data)}, but ${formatTypes(params.type)} is needed.`, came };
+      return {
+        path,
+        says: `${came} is ${formatValueKind(error.data)}, but ${formatTypes(params.type)} is needed.`,
+        came,
+      };
     case "pattern":
       return { path, says: `${came} does not have the right form; ${formatExpectedForm(error)}`, came };
     case "minItems":

@@ -104,7 +104,10 @@ export function normalizeSettings(schema: Schema, written: Json): Json {
   if (!isJsonObject(inner)) return inner;
   const said = Object.entries(inner).filter(([key, part]) => {
     const defaultValue = properties[key]?.default;
-    return defaultValue === undefined || canonicalJson(part) !== canonicalJson(normalizeSettings(properties[key] ?? {}, defaultValue));
+    return (
+      defaultValue === undefined ||
+      canonicalJson(part) !== canonicalJson(normalizeSettings(properties[key] ?? {}, defaultValue))
+    );
   });
   return Object.fromEntries(said);
 }

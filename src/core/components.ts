@@ -34,40 +34,76 @@ export const componentCatalog: Readonly<Record<ComponentKind, ComponentInfo>> = 
     isReportedInAuditChannel: true,
     alert: "CountersignClockWrong",
   },
-  restart: { ...downDefaults, title: "Accepted settings", state: "wait for a restart", alert: "CountersignRestartNeeded" },
+  restart: {
+    ...downDefaults,
+    title: "Accepted settings",
+    state: "wait for a restart",
+    alert: "CountersignRestartNeeded",
+  },
   halt: {
     // A person's decision, and no fault.
-    ...{ ...downDefaults, title: "All changes", state: "are halted", unready: false, isReportedInAuditChannel: true },
+    ...downDefaults,
+    title: "All changes",
+    state: "are halted",
+    unready: false,
+    isReportedInAuditChannel: true,
     alert: "CountersignHalted",
   },
   "halt-agents": {
-    ...{ ...downDefaults, title: "Agents", state: "are halted", stops: false, unready: false, isReportedInAuditChannel: true },
+    ...downDefaults,
+    title: "Agents",
+    state: "are halted",
+    stops: false,
+    unready: false,
+    isReportedInAuditChannel: true,
     alert: "CountersignHalted",
   },
   slack: { ...downDefaults, title: "The connection to Slack", blinks: true, alert: "CountersignSlackAway" },
   token: { ...downDefaults, title: "The bot's token for Slack", state: "is refused", alert: "CountersignSlackAway" },
   inbound: {
     // A replica that gets no requests because it is not ready could never become ready again.
-    ...{ ...downDefaults, title: "The way from Slack to the bot", unready: false },
+    ...downDefaults,
+    title: "The way from Slack to the bot",
+    unready: false,
     alert: "CountersignSlackAway",
   },
-  cluster: { ...downDefaults, title: "Cluster", state: "is unreachable", blinks: true, alert: "CountersignClusterAway" },
+  cluster: {
+    ...downDefaults,
+    title: "Cluster",
+    state: "is unreachable",
+    blinks: true,
+    alert: "CountersignClusterAway",
+  },
   jobs: { ...downDefaults, title: "Jobs", state: "are late", stops: false, alert: "CountersignJobsLate" },
-  messages: { ...downDefaults, title: "Sending to Slack", state: "is late", stops: false, alert: "CountersignMessagesLate" },
+  messages: {
+    ...downDefaults,
+    title: "Sending to Slack",
+    state: "is late",
+    stops: false,
+    alert: "CountersignMessagesLate",
+  },
   systems: {
     // Only the commands that need such a system fail, and their refusals say so.
-    ...{ ...downDefaults, title: "Outside systems", state: "do not all answer", stops: false, unready: false },
+    ...downDefaults,
+    title: "Outside systems",
+    state: "do not all answer",
+    stops: false,
+    unready: false,
     alert: "CountersignSystemAway",
   },
   queue: {
     // Without the queue, jobs run from the store, so no replica may be taken out of service.
-    ...{ ...downDefaults, title: "The queue between replicas", stops: false, unready: false },
+    ...downDefaults,
+    title: "The queue between replicas",
+    stops: false,
+    unready: false,
     alert: "CountersignJobsLate",
   },
 };
 
 /** Returns the link to the component's runbook. */
-export const componentRunbookLink = (kind: ComponentKind): string => `docs/operate/alerts.md#${componentCatalog[kind].alert.toLowerCase()}`;
+export const componentRunbookLink = (kind: ComponentKind): string =>
+  `docs/operate/alerts.md#${componentCatalog[kind].alert.toLowerCase()}`;
 
 /** For each component, a check that returns why it blocks all changes, or null. */
 export type ChangeBlockers = Readonly<

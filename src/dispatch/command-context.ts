@@ -9,7 +9,7 @@ import type { CommandContext } from "../core/verbs/context.ts";
 import type { Deps } from "./deps.ts";
 import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
-import { incidentForCommand, isAnsweredToAll, type IncidentLookup } from "./privacy/channel-incident.ts";
+import { type IncidentLookup, incidentForCommand, isAnsweredToAll } from "./privacy/channel-incident.ts";
 import { privateRefusal } from "./privacy/messages.ts";
 
 export async function commandContextOf(

@@ -7,11 +7,11 @@ import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.
 import { redact } from "../core/secrets/secrets.ts";
 import { escapedText } from "../core/verbs/command-text.ts";
 import { appendAudit } from "./append-audit.ts";
+import { plainEvent } from "./audit-events.ts";
 import type { Deps } from "./deps.ts";
 import { isFirst } from "./once.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { plainText } from "./parse/tokens.ts";
-import { plainEvent } from "./audit-events.ts";
 
 /** Ask this before answering a command that was not understood: that answer would quote its words. */
 export function credentialInCommand(

@@ -11,10 +11,10 @@ import type { Person } from "../core/person.ts";
 import type { Question } from "../core/policy/question.ts";
 import type { GoalOutcome } from "../core/ports/clusters.ts";
 import type { Effect, EffectSystem } from "../core/ports/effects.ts";
+import type { ChatEvent } from "../core/ports/incident-channels.ts";
 import type { Ports } from "../core/ports/index.ts";
 import type { JobHandler } from "../core/ports/jobs.ts";
 import type { AccountOf, ResourceServer } from "../core/ports/resource-server.ts";
-import type { ChatEvent } from "../core/ports/incident-channels.ts";
 import type { Tx } from "../core/ports/store.ts";
 import type { JobKind } from "../core/ports/stored-jobs.ts";
 import type { TemporaryThing } from "../core/records/access.ts";
@@ -26,7 +26,15 @@ import type { TemporaryChange } from "../core/records/temporary-change.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
-import type { ExecutionContext, CutShort, CommandDeps, ChangeStep, PortsFor, Stepped, ResolvedCommand } from "./handling.ts";
+import type {
+  ChangeStep,
+  CommandDeps,
+  CutShort,
+  ExecutionContext,
+  PortsFor,
+  ResolvedCommand,
+  Stepped,
+} from "./handling.ts";
 
 type Done = Promise<void>;
 
@@ -70,7 +78,11 @@ export interface Feature {
   readonly beforeChange?: (acting: ExecutionContext, request: Request, next: NextChange) => Promise<CutShort | null>;
   /** Executes a kind of change that the kernel can't. A change without an executor fails. */
   readonly changes?: {
-    readonly procedure?: (acting: ExecutionContext, request: Request, one: ChangeStep<RunbookChange>) => Promise<Stepped | CutShort>;
+    readonly procedure?: (
+      acting: ExecutionContext,
+      request: Request,
+      one: ChangeStep<RunbookChange>,
+    ) => Promise<Stepped | CutShort>;
   };
   /** Returns the effect that makes this change in an outside system, or null where the change is not this feature's. */
   readonly effect?: (deps: Deps, id: RequestId, change: EffectChange) => Effect | Refusal | null;
@@ -80,7 +92,7 @@ export interface Feature {
   readonly goals?: { readonly [K in keyof FeatureGoals]?: GoalWatcher<FeatureGoals[K]> };
   /** Asked when all goals are reached. A refusal leaves the request unconfirmed; a function runs in the transaction that ends it. */
   readonly confirm?: (deps: Deps, request: Request) => Promise<Refusal | InTransition | null>;
-  readonly timed?: TimedHooks;
+  readonly timed?: TemporaryChangeHooks;
 
   /** Can replace the answer of a read. */
   readonly afterRead?: (deps: Deps, read: ResolvedCommand, answer: Message | Refusal) => Promise<Message | Refusal>;
@@ -150,7 +162,7 @@ export type GoalWatcher<G> = (
 ) => Promise<GoalOutcome>;
 
 /** Hooks into temporary changes. The kernel undoes each one at its end, whatever these do. */
-export interface TimedHooks {
+export interface TemporaryChangeHooks {
   /** Runs at each poll before the change's end, and can end it early. */
   readonly onPoll?: (deps: Deps, tx: Tx, timed: TemporaryChange) => Done;
   /** Takes the place of the kernel's watch until the change ends. Returns null where the change is not this feature's. */

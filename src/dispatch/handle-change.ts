@@ -11,9 +11,11 @@ import { changesOnlySettings, type Plan, settingChanges } from "../core/records/
 import type { Request } from "../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
 import { appendAudit } from "./append-audit.ts";
+import { plainEvent } from "./audit-events.ts";
 import { policyWithFreezes } from "./decide/decide-now.ts";
 import { missingApprovalsOf } from "./decide/eligibility.ts";
 import { typedIn, withIncidents } from "./decide/with-incidents.ts";
+import { deniedCommand } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { commandText } from "./parse/command-text.ts";
 import { conflictForm } from "./parse/forms.ts";
@@ -21,13 +23,11 @@ import { lockedChanges } from "./plan/lock-keys.ts";
 import { questionAbout } from "./plan/question.ts";
 import { privacyOf } from "./privacy/commands.ts";
 import { reasonOutside } from "./privacy/messages.ts";
-import { deniedCommand } from "./handle-read.ts";
-import { plainEvent } from "./audit-events.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
 import { askedBeforeMessage, askedMessage, duplicateMessage } from "./render/card.ts";
 import { dryRunMessage } from "./render/plan.ts";
-import { createRequest } from "./request/create.ts";
 import { authorsOf } from "./request/authors.ts";
+import { createRequest } from "./request/create.ts";
 import { haltNow } from "./request/on-hold.ts";
 import { planTyped } from "./rollback-via-owner.ts";
 
@@ -37,15 +37,15 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
   const locked = deps.checkChangesAllowed();
   if (locked !== null) return refusal(locked);
   // The id comes before the plan: what a plan creates may carry it.
-  const reason = reasonOutside(understood.asking.incident, parsed.reason);
-  const asking = { ...understood.asking, requestId: newRequestId(deps.random), reason };
+  const reason = reasonOutside(understood.commandContext.incident, parsed.reason);
+  const commandContext = { ...understood.commandContext, requestId: newRequestId(deps.random), reason };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const { invoked, plan } = await planTyped(handling, understood.invoked, { asking, digestKey });
+  const { invoked, plan } = await planTyped(handling, understood.invoked, { commandContext, digestKey });
   const where = { userId: person.account.userId, person, input };
   if (isRefusal(plan)) {
     const isIncomplete = plan.code === "missing-argument" && input.origin.surface !== "form";
     const form = isIncomplete
-      ? await invoked.action.form?.(ports, invoked.args, { ...asking, reason: parsed.reason })
+      ? await invoked.action.form?.(ports, invoked.args, { ...commandContext, reason: parsed.reason })
       : undefined;
     if (form && !isRefusal(form))
       return {
@@ -61,7 +61,7 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
     return recordedRefusal(handling, parsed, where, notForAgents(invoked.action.name));
   const about = await questionAbout(deps, invoked, plan, {
     person,
-    now: asking.requestedAt,
+    now: commandContext.requestedAt,
     dryRun: parsed.dryRun,
     reason: parsed.reason,
   });
@@ -69,7 +69,7 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
   const question = await withIncidents(
     deps,
     about,
-    isRefusal(authors) ? undefined : typedIn(asking, invoked.action.name, authors),
+    isRefusal(authors) ? undefined : typedIn(commandContext, invoked.action.name, authors),
   );
   if (isRefusal(question)) return recordedRefusal(handling, parsed, where, question);
   const policy = await policyWithFreezes(deps, question);
@@ -100,7 +100,7 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
     plan,
     question,
     decision,
-    asking,
+    commandContext,
     reason: parsed.reason,
     authors,
     askedIn: { channelId: input.origin.channelId, ts: input.origin.threadTs },
@@ -112,7 +112,7 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
   if (isRefusal(request)) return recordedRefusal(handling, parsed, where, request);
   if ("waiting" in request)
     return { kind: "nothing", ...(request.waiting === null ? {} : { waiting: request.waiting }) };
-  const isPublic = input.origin.threadTs !== null || asking.incident !== undefined;
+  const isPublic = input.origin.threadTs !== null || commandContext.incident !== undefined;
   if ("first" in request) {
     const { first } = request;
     const isOwn = first.requester.userId === where.userId && first.requester.agent?.client === person.agent?.client;
@@ -130,7 +130,9 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
   return {
     kind: "message",
     message: askedMessage({
-      ...{ request, standing: { ...waiting, because: "" }, approvalsChannel: request.card.channelId },
+      request,
+      standing: { ...waiting, because: "" },
+      approvalsChannel: request.card.channelId,
       halted: changesOnlySettings(request.plan) ? null : await haltNow(deps),
     }),
     audience: isPublic ? "channel" : "asker",
@@ -168,17 +170,17 @@ async function dryRun(
 ): Promise<Reply> {
   const { deps } = handling;
   const { plan, decision, frozen } = made;
-  const { person, asking, invoked } = understood;
+  const { person, commandContext, invoked } = understood;
   const details = {
     command: commandText(invoked.action, invoked.invocation.args),
     title: plan.title,
     objects: lockedChanges(plan),
     risks: [...new Set(plan.risks.map((risk) => risk.kind))],
     decision: decision.kind,
-    ...(await privacyOf(deps, understood.parsed, asking.channelId)),
+    ...(await privacyOf(deps, understood.parsed, commandContext.channelId)),
   };
   const event = {
-    ...plainEvent("request.dry-run", { actor: person, channel: asking.channelId, details }),
+    ...plainEvent("request.dry-run", { actor: person, channel: commandContext.channelId, details }),
     digest: plan.digest,
   };
   await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
@@ -186,9 +188,10 @@ async function dryRun(
   return {
     kind: "message",
     message: dryRunMessage(plan, decision, {
-      ...{ missing, frozen },
+      missing,
+      frozen,
       halted: changesOnlySettings(plan) ? null : await haltNow(deps),
     }),
-    audience: asking.isShared ? "channel" : "asker",
+    audience: commandContext.isShared ? "channel" : "asker",
   };
 }

@@ -16,24 +16,25 @@ import { questionOfRead } from "./plan/question.ts";
 import { readPorts, returnsRequests, withLeftOut } from "./privacy/read-ports.ts";
 import { Visibility } from "./privacy/visibility.ts";
 
-type Reading = Pick<ResolvedCommand, "person" | "ports" | "invoked" | "asking">;
+type Reading = Pick<ResolvedCommand, "person" | "ports" | "invoked" | "commandContext">;
 
 export async function readAs(handling: CommandDeps, understood: Reading): Promise<Message | Refusal> {
   const { deps, reads } = handling;
-  const { invoked, person, asking } = understood;
+  const { invoked, person, commandContext } = understood;
   const { action } = invoked;
   const looked = await lookedAt(understood);
   if (isRefusal(looked)) {
-    reads.note(person, action.name, asking.channelId, "refused");
+    reads.note(person, action.name, commandContext.channelId, "refused");
     return looked;
   }
-  const asked = { person, now: asking.requestedAt, dryRun: false };
+  const asked = { person, now: commandContext.requestedAt, dryRun: false };
   const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, asked, looked));
   const answer =
     decision.kind === "deny"
       ? deniedCommand(handling, understood, decision)
       : withExpiredGroupsNote(deps, await answerFor(handling, understood), { person, action });
-  if (action.name !== "help") reads.note(person, action.name, asking.channelId, isRefusal(answer) ? "refused" : "ok");
+  if (action.name !== "help")
+    reads.note(person, action.name, commandContext.channelId, isRefusal(answer) ? "refused" : "ok");
   return answer;
 }
 
@@ -49,20 +50,20 @@ async function answerFor({ deps }: CommandDeps, reading: Reading): Promise<Messa
   const left = new Set<string>();
   const answer = await answerOf({
     ...reading,
-    ports: readPorts(deps, reading.ports, { sight: new Visibility(deps, reading.asking), left }),
+    ports: readPorts(deps, reading.ports, { sight: new Visibility(deps, reading.commandContext), left }),
   });
   return isRefusal(answer) ? answer : withLeftOut(answer, left);
 }
 
-async function answerOf({ ports, invoked, asking }: Reading) {
+async function answerOf({ ports, invoked, commandContext }: Reading) {
   const { action, args } = invoked;
   const needed = pickPorts(ports, action.needs);
-  const ready = action.ready?.(needed, args, asking) ?? null;
+  const ready = action.ready?.(needed, args, commandContext) ?? null;
   if (ready !== null) return ready;
-  const facts = await action.observe?.(needed, args, asking);
+  const facts = await action.observe?.(needed, args, commandContext);
   if (isRefusal(facts)) return facts;
   if (action.answer === undefined) throw new Error(`${action.name} has no answer`);
-  return action.answer(facts, args, asking);
+  return action.answer(facts, args, commandContext);
 }
 
 export function deniedCommand(

@@ -8,18 +8,19 @@ import { credentialRefusal } from "../core/secrets/credentials.ts";
 import type { OwnForm } from "../core/verbs/action.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
 import { commandContextOf } from "./command-context.ts";
-import { handleChange } from "./handle-change.ts";
 import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import { signInFirst } from "./decide/sign-in-first.ts";
+import { handleChange } from "./handle-change.ts";
+import { deniedCommand, readAs } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
+import { defaultScopeOf } from "./parse/default-scope.ts";
 import { manifestForm } from "./parse/forms.ts";
 import { withNextCommand } from "./parse/next-command.ts";
 import { parse } from "./parse/parse.ts";
 import type { Parsed } from "./parse/parsed.ts";
-import { defaultScopeOf } from "./parse/default-scope.ts";
 import { respelled } from "./parse/respell.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
 import { pickPorts } from "./plan/prepare.ts";
@@ -27,7 +28,6 @@ import { questionOfImmediate } from "./plan/question.ts";
 import { invokeCanI } from "./planned-question.ts";
 import { hiddenIn, withoutDetails } from "./privacy/commands.ts";
 import { privateRefusal } from "./privacy/messages.ts";
-import { deniedCommand, readAs } from "./handle-read.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
 import { invokeTyped } from "./rollback-via-owner.ts";
 
@@ -55,12 +55,12 @@ async function replyTo(handling: CommandDeps, typed: CommandInput, asTyped: Pars
     return clean === null ? refused : replyTo(handling, clean, parse(clean.text, deps.verbs));
   }
   // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
-  const reply = await replyToWords(handling, input, parsed);
+  const reply = await replyToParsed(handling, input, parsed);
   if (reply.kind !== "refusal" || origin.surface === "form" || input.document !== null) return reply;
   return refusal(withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, reply.refusal));
 }
 
-async function replyToWords(handling: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
+async function replyToParsed(handling: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
   const { deps } = handling;
   const { origin } = input;
   if (isRefusal(parsed)) return refusal(parsed);
@@ -83,26 +83,26 @@ export async function replyAs(
   if (isRefusal(channel)) return recordedRefusal(handling, parsed, where, channel);
   const never = checkEverAllowed(deps, parsed.action, person);
   if (never !== null) return recordedRefusal(handling, parsed, where, never);
-  const asking = await commandContextOf(deps, input, { parsed, person, channel });
-  if (isRefusal(asking)) return recordedRefusal(handling, parsed, where, asking);
-  const hidden = await hiddenIn(deps, parsed, asking);
+  const commandContext = await commandContextOf(deps, input, { parsed, person, channel });
+  if (isRefusal(commandContext)) return recordedRefusal(handling, parsed, where, commandContext);
+  const hidden = await hiddenIn(deps, parsed, commandContext);
   // Privacy takes from nobody the right to stop something. A change would name it on a card.
   if (hidden !== null && !(parsed.action.kind === "own" && parsed.action.stops))
     return recordedRefusal(handling, parsed, where, privateRefusal(hidden));
   const context = await defaultScopeOf(deps, origin, {
     channelName: channel.name,
-    service: asking.incident?.service ?? null,
+    service: commandContext.incident?.service ?? null,
   });
   const withDocument = await documentOf(handling, parsed, { input, context, person });
   if (withDocument.kind !== "parsed") return withDocument;
   const ports = handling.portsFor(person, parsed.action);
-  const settled = settleArguments(withDocument.parsed, asking);
+  const settled = settleArguments(withDocument.parsed, commandContext);
   if (isRefusal(settled)) return recordedRefusal(handling, parsed, where, settled);
   const invoked = await (settled.action.name === "can-i"
     ? invokeCanI(deps.verbs, ports.clusters, { parsed: settled, context })
     : invokeTyped(ports.clusters, settled, context));
   if (isRefusal(invoked)) return recordedRefusal(handling, parsed, where, invoked);
-  const understood = { input, person, ports, parsed: withDocument.parsed, invoked, asking, context };
+  const understood = { input, person, ports, parsed: withDocument.parsed, invoked, commandContext, context };
   switch (parsed.action.kind) {
     case "read":
       return read(handling, understood);
@@ -149,15 +149,15 @@ async function read(handling: CommandDeps, understood: ResolvedCommand): Promise
   for (const { afterRead } of deps.features)
     if (afterRead !== undefined) answer = await afterRead(deps, understood, answer);
   if (isRefusal(answer)) return refusal(answer);
-  return { kind: "message", message: answer, audience: understood.asking.isShared ? "channel" : "asker" };
+  return { kind: "message", message: answer, audience: understood.commandContext.isShared ? "channel" : "asker" };
 }
 
 async function runImmediate(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
   const { deps } = handling;
-  const { invoked, asking, person, ports, parsed, input } = understood;
+  const { invoked, commandContext, person, ports, parsed, input } = understood;
   const { action } = invoked;
   const where = { userId: person.account.userId, person, input };
-  const question = await questionOfImmediate(deps, invoked, { person, now: asking.requestedAt, dryRun: false });
+  const question = await questionOfImmediate(deps, invoked, { person, now: commandContext.requestedAt, dryRun: false });
   if (isRefusal(question)) return recordedRefusal(handling, parsed, where, question);
   const decision = decidePolicy(deps.policy(), question);
   if (decision.kind === "deny")
@@ -173,9 +173,10 @@ async function runImmediate(handling: CommandDeps, understood: ResolvedCommand):
   const { deliveryKey } = input.origin;
   // Marked outside the effect, which has its own transactions. After a crash in between, nothing was done or reported.
   if (!(await deps.store.transact((tx) => isFirst(tx, deliveryKey, deps.clock)))) return { kind: "nothing" };
-  const done = await action.run?.(pickPorts(ports, action.needs), invoked.args, asking);
+  const done = await action.run?.(pickPorts(ports, action.needs), invoked.args, commandContext);
   if (done === undefined) throw new Error(`${action.name} does nothing`);
-  const isPressedThere = !isRefusal(done) && done.repeats === asking.channelId && asking.isPressed === true;
+  const isPressedThere =
+    !isRefusal(done) && done.repeats === commandContext.channelId && commandContext.isPressed === true;
   if (isPressedThere) return { kind: "nothing" };
   return isRefusal(done)
     ? recordedRefusal(handling, parsed, where, done)
@@ -183,11 +184,11 @@ async function runImmediate(handling: CommandDeps, understood: ResolvedCommand):
 }
 
 /** The form that a verb asks for first; null where it has none, or where this is what came out of it. */
-async function formOf({ ports, invoked, asking, input }: ResolvedCommand): Promise<OwnForm | Refusal | null> {
+async function formOf({ ports, invoked, commandContext, input }: ResolvedCommand): Promise<OwnForm | Refusal | null> {
   const { action, args, invocation } = invoked;
   if (action.form === undefined) return null;
   const typed = Object.keys(invocation.args).filter((key) => action.params[key]?.place === "field");
-  if (typed.length === 0) return action.form(pickPorts(ports, action.needs), args, asking);
+  if (typed.length === 0) return action.form(pickPorts(ports, action.needs), args, commandContext);
   if (input.origin.surface === "form") return null;
   return refuse(
     "not-confirmed",

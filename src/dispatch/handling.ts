@@ -71,7 +71,7 @@ export interface ResolvedCommand {
   readonly ports: Ports;
   readonly parsed: Parsed;
   readonly invoked: Invoked;
-  readonly asking: CommandContext;
+  readonly commandContext: CommandContext;
   readonly context: DefaultScope;
 }
 

@@ -9,7 +9,7 @@ import type { Refusal } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type { Feature, FeatureGoals, GoalWatcher, InTransition, NextChange } from "./feature.ts";
-import type { ExecutionContext, CutShort, ChangeStep, Stepped } from "./handling.ts";
+import type { ChangeStep, CutShort, ExecutionContext, Stepped } from "./handling.ts";
 
 type WithFeatures = Pick<Deps, "features">;
 
@@ -37,7 +37,11 @@ export async function onTransition(deps: Deps, tx: Tx, request: Request): Promis
   for (const feature of deps.features) await feature.onTransition?.(deps, tx, request);
 }
 
-export async function beforeChange(acting: ExecutionContext, request: Request, next: NextChange): Promise<CutShort | null> {
+export async function beforeChange(
+  acting: ExecutionContext,
+  request: Request,
+  next: NextChange,
+): Promise<CutShort | null> {
   for (const feature of acting.deps.features) {
     const cutShort = (await feature.beforeChange?.(acting, request, next)) ?? null;
     if (cutShort !== null) return cutShort;
@@ -78,7 +82,7 @@ export async function confirmResult(deps: Deps, request: Request): Promise<Refus
   };
 }
 
-export async function onTimedChange({ features }: WithFeatures, tx: Tx, timed: TemporaryChange): Promise<void> {
+export async function onTemporaryChange({ features }: WithFeatures, tx: Tx, timed: TemporaryChange): Promise<void> {
   for (const feature of features) await feature.timed?.onChange?.(tx, timed);
 }
 

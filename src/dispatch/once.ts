@@ -12,7 +12,11 @@ export function isFirst(tx: Tx, deliveryKey: string, clock: Pick<Clock, "now">):
 }
 
 /** null: it is the first time. */
-export async function checkFirstDelivery(tx: Tx, deliveryKey: string, clock: Pick<Clock, "now">): Promise<Refusal | null> {
+export async function checkFirstDelivery(
+  tx: Tx,
+  deliveryKey: string,
+  clock: Pick<Clock, "now">,
+): Promise<Refusal | null> {
   if (await isFirst(tx, deliveryKey, clock)) return null;
   return refuse("already-so", "Already recorded: this click was delivered twice.", "");
 }

@@ -21,10 +21,10 @@ import { invokeTyped, planTyped } from "./rollback-via-owner.ts";
 export async function plannedQuestion(
   planner: Pick<ExecutionDeps, "deps" | "portsFor">,
   { verb, target, args, waiting }: SimulatedCommand,
-  asking: CommandContext,
+  commandContext: CommandContext,
 ): Promise<Question | Refusal | null> {
   const { deps, portsFor } = planner;
-  const { person, requestedAt: now } = asking;
+  const { person, requestedAt: now } = commandContext;
   if (target.kind !== "object" || waiting !== undefined || Object.keys(args).length > 0) return null;
   const parsed = parse(`${verb} ${exactName(target.object)}`, deps.verbs);
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.typed.target === undefined) return null;
@@ -32,7 +32,7 @@ export async function plannedQuestion(
   const context = { objects: [], cluster: null, namespace: null };
   const typed = await invokeTyped(portsFor(person, parsed.action).clusters, parsed, context);
   if (isRefusal(typed)) return null;
-  const occasion = { asking: { ...asking, requestId: newRequestId(deps.random) }, digestKey: "can-i" };
+  const occasion = { commandContext: { ...commandContext, requestId: newRequestId(deps.random) }, digestKey: "can-i" };
   const { invoked, plan } = await planTyped(planner, typed, occasion);
   return isRefusal(plan) ? null : questionAbout(deps, invoked, plan, { person, now, dryRun: false });
 }

@@ -1,8 +1,8 @@
 // Records reads in the audit log in batches, so that no read waits for the disk.
 import { appendAudit } from "./append-audit.ts";
+import { plainEvent } from "./audit-events.ts";
 import type { Deps } from "./deps.ts";
 import type { ReadLog, ReadNote } from "./handling.ts";
-import { plainEvent } from "./audit-events.ts";
 
 /** A batch of this size is written at once. Smaller ones wait for the timer. */
 const maxBatchSize = 200;

@@ -5,12 +5,12 @@ import type { Question } from "../core/policy/policy.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { appendAudit } from "./append-audit.ts";
+import { plainEvent } from "./audit-events.ts";
 import type { CommandDeps } from "./handling.ts";
 import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { privacyOf } from "./privacy/commands.ts";
-import { plainEvent } from "./audit-events.ts";
 
 export function refusal(said: Refusal): Reply {
   return { kind: "refusal", refusal: said };

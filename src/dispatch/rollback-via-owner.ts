@@ -10,7 +10,12 @@ import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { target } from "../core/verbs/params.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { claimsOf } from "../kubernetes/gitops/claimed-owners.ts";
-import { appRollbackRoute, helmRollbackRoute, rolloutRollbackRoute, type RollbackRoute } from "../kubernetes/gitops/rollback-route.ts";
+import {
+  appRollbackRoute,
+  helmRollbackRoute,
+  type RollbackRoute,
+  rolloutRollbackRoute,
+} from "../kubernetes/gitops/rollback-route.ts";
 import { readLive } from "../kubernetes/live/live.ts";
 import { provenOwner } from "../kubernetes/live/owners.ts";
 import { decideNow } from "./decide/decide-now.ts";
@@ -38,7 +43,7 @@ export const invokeTyped: typeof invoke = async (clusters, parsed, context) => {
 };
 
 type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
-type Occasion = Pick<PlanInput, "asking" | "digestKey">;
+type Occasion = Pick<PlanInput, "commandContext" | "digestKey">;
 
 interface Planned {
   readonly invoked: Invoked;
@@ -60,7 +65,7 @@ export async function planTyped(planner: Planner, invoked: Invoked, occasion: Oc
 }
 
 const planOf = ({ deps, portsFor }: Planner, { action, args }: Invoked, occasion: Occasion) =>
-  preparePlan(deps, portsFor(occasion.asking.person, action), { action, args, ...occasion });
+  preparePlan(deps, portsFor(occasion.commandContext.person, action), { action, args, ...occasion });
 
 interface Rollback {
   readonly planner: Planner;
@@ -70,7 +75,7 @@ interface Rollback {
 }
 
 const clustersOf = ({ planner, occasion, invoked }: Rollback): Clusters =>
-  planner.portsFor(occasion.asking.person, invoked.action).clusters;
+  planner.portsFor(occasion.commandContext.person, invoked.action).clusters;
 
 async function ofRollout(rollback: Rollback): Promise<Planned> {
   const { planner, invoked, ref } = rollback;
@@ -93,12 +98,12 @@ async function ofOwned(rollback: Rollback, plain: Plan | Refusal): Promise<Plann
   });
   if (way.command === null) return fallBack(way.because);
   // The policy hears what the plain rollback would do, also where the owner would revert that.
-  const supposed = isRefusal(plain)
-    ? await planOf(planner, invoked, { ...occasion, asking: { ...occasion.asking, isAhead: true } })
+  const simulated = isRefusal(plain)
+    ? await planOf(planner, invoked, { ...occasion, commandContext: { ...occasion.commandContext, isAhead: true } })
     : plain;
-  if (isRefusal(supposed)) return { invoked, plan: supposed };
-  const other = await through(rollback, way, aboutPlan(supposed, whereOf(planner.deps)));
-  const obstacle = whyMissed(ref, other) ?? (await whyRefused(rollback, other));
+  if (isRefusal(simulated)) return { invoked, plan: simulated };
+  const other = await through(rollback, way, aboutPlan(simulated, whereOf(planner.deps)));
+  const obstacle = checkCoversWorkload(ref, other) ?? (await refusalReason(rollback, other));
   return obstacle === null ? other : fallBack(`${way.because} The bot can't go through it: ${obstacle}`);
 }
 
@@ -136,7 +141,7 @@ async function through(
 }
 
 /** The last revision of a release may have been about another of its workloads. */
-function whyMissed(ref: ObjectRef, { plan }: Planned): string | null {
+function checkCoversWorkload(ref: ObjectRef, { plan }: Planned): string | null {
   const release = isRefusal(plan) ? undefined : releaseIn(plan.changes);
   if (release === undefined) return null;
   const change = release.objects.find(({ object }) => object.uid === ref.uid);
@@ -148,18 +153,18 @@ function whyMissed(ref: ObjectRef, { plan }: Planned): string | null {
 }
 
 /** A policy that only knows `rollback` keeps the plain way. */
-async function whyRefused(
-  { planner: { deps }, occasion: { asking } }: Rollback,
+async function refusalReason(
+  { planner: { deps }, occasion: { commandContext } }: Rollback,
   { invoked, plan }: Planned,
 ): Promise<string | null> {
   if (isRefusal(plan)) return plan.message;
   const about = await questionAbout(deps, invoked, plan, {
-    person: asking.person,
-    now: asking.requestedAt,
+    person: commandContext.person,
+    now: commandContext.requestedAt,
     dryRun: false,
-    reason: asking.reason ?? null,
+    reason: commandContext.reason ?? null,
   });
-  const question = await withIncidents(deps, about, typedIn(asking, invoked.action.name));
+  const question = await withIncidents(deps, about, typedIn(commandContext, invoked.action.name));
   const decision = isRefusal(question) ? question : await decideNow(deps, question);
   if (isRefusal(decision)) return decision.message;
   return decision.kind === "deny" ? decision.reason : null;

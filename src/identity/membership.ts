@@ -23,7 +23,9 @@ export interface MembershipFacts {
 export type MembershipStrength = "sure" | "weak" | "lapsed";
 
 /** Every group of the person, in the policy's order, each by the surest way in which it is known. */
-export function membership(facts: MembershipFacts): readonly { readonly group: GroupName; readonly is: MembershipStrength }[] {
+export function membership(
+  facts: MembershipFacts,
+): readonly { readonly group: GroupName; readonly is: MembershipStrength }[] {
   const { groups, userId, direct, link } = facts;
   const names = (among: (group: GroupConfig) => boolean) => groups.filter(among).map(({ name }) => name);
   const fromProvider = names((group) => idpGroupsOf(group, link).length > 0);
@@ -31,7 +33,8 @@ export function membership(facts: MembershipFacts): readonly { readonly group: G
   const listed = names((group) => group.members.includes(userId));
   const sure = new Set(groupsAbove(groups, [...listed, ...fresh]));
   const counted = new Set(groupsAbove(groups, [...direct, ...fresh]));
-  const is = (group: GroupName): MembershipStrength => (sure.has(group) ? "sure" : counted.has(group) ? "weak" : "lapsed");
+  const is = (group: GroupName): MembershipStrength =>
+    sure.has(group) ? "sure" : counted.has(group) ? "weak" : "lapsed";
   return groupsAbove(groups, [...direct, ...fromProvider]).map((group) => ({ group, is: is(group) }));
 }
 
@@ -92,7 +95,9 @@ export function formatSignInAge(ms: number): string {
   const minutes = Math.max(0, Math.floor(ms / 60_000));
   const formatCount = (count: number, unit: string) => `${count} ${unit}${count === 1 ? "" : "s"}`;
   if (minutes < 120) return formatCount(minutes, "minute");
-  return minutes < 48 * 60 ? formatCount(Math.floor(minutes / 60), "hour") : formatCount(Math.floor(minutes / 1_440), "day");
+  return minutes < 48 * 60
+    ? formatCount(Math.floor(minutes / 60), "hour")
+    : formatCount(Math.floor(minutes / 1_440), "day");
 }
 
 export function assuranceOf(link: Link | null, now: number, stepUpFreshForMs: number): Assurance {

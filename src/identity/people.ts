@@ -8,7 +8,7 @@ import type { Clock } from "../core/ports/clock.ts";
 import type { Member, People } from "../core/ports/people.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import type { LinkCache } from "./link-cache.ts";
-import { assuranceOf, isStale, membership, type MembershipStrength, unknownGroups } from "./membership.ts";
+import { assuranceOf, isStale, type MembershipStrength, membership, unknownGroups } from "./membership.ts";
 
 /** A directory that can also answer at once from its cache. */
 export interface CachingPeople extends People {
@@ -41,8 +41,12 @@ export function withLink(
   const { book, groupMaxAgeMs, stepUpFreshForMs } = overlay;
   const link = book.ofAccount(person.account)?.link ?? null;
   const facts = {
-    ...{ groups: now.groups, userId: person.account.userId, direct: person.groups },
-    ...{ link, now: now.ms, groupMaxAgeMs },
+    groups: now.groups,
+    userId: person.account.userId,
+    direct: person.groups,
+    link,
+    now: now.ms,
+    groupMaxAgeMs,
   };
   const mine = membership(facts);
   const among = (...strengths: readonly MembershipStrength[]) =>

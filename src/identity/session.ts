@@ -2,7 +2,7 @@
 import { timingSafeEqual } from "node:crypto";
 import type { SlackAccount } from "../core/person.ts";
 import type { Authentication, SignInSecrets } from "../core/ports/identity-provider.ts";
-import type { AccountLink, SignInProgress, SignIn, SignInPurpose } from "../core/records/sign-in.ts";
+import type { AccountLink, SignIn, SignInProgress, SignInPurpose } from "../core/records/sign-in.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import { formatNewLinkHint, formatSignInResultHint } from "./sign-in-hints.ts";
 
@@ -78,9 +78,15 @@ function halfAfter(event: Extract<SignInEvent, { readonly kind: keyof typeof nex
 export function checkSignInOpen({ state, expiresAt, purpose }: SignIn, now: number): Refusal | null {
   const newLinkHint = formatNewLinkHint(purpose);
   if (state === "finished")
-    return refuse("sign-in-over", "This sign-in is already finished. A link works once.", formatSignInResultHint(purpose));
-  if (state === "refused") return refuse("sign-in-over", "This sign-in was refused and can't be continued.", newLinkHint);
-  if (now >= expiresAt) return refuse("sign-in-over", "This sign-in link has expired: it works for ten minutes.", newLinkHint);
+    return refuse(
+      "sign-in-over",
+      "This sign-in is already finished. A link works once.",
+      formatSignInResultHint(purpose),
+    );
+  if (state === "refused")
+    return refuse("sign-in-over", "This sign-in was refused and can't be continued.", newLinkHint);
+  if (now >= expiresAt)
+    return refuse("sign-in-over", "This sign-in link has expired: it works for ten minutes.", newLinkHint);
   return null;
 }
 

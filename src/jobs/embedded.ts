@@ -12,7 +12,10 @@ const enoughRows = 200;
 /** Starts at once with what is due, which also recovers after a crash. */
 export function startEmbeddedJobs(options: JobsOptions): Jobs {
   const work: JobRunner = new JobRunner(options, (pool) => pollers[pool].nudge());
-  const pollers = Object.fromEntries(jobPools.map((pool) => [pool, new PoolPoller(options, work, pool)])) as Record<JobPool, PoolPoller>;
+  const pollers = Object.fromEntries(jobPools.map((pool) => [pool, new PoolPoller(options, work, pool)])) as Record<
+    JobPool,
+    PoolPoller
+  >;
   const running = begin(options, work, Object.values(pollers));
   return {
     nudge: (put) => {

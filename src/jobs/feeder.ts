@@ -2,21 +2,21 @@
 import type { JobsOptions } from "../core/ports/jobs.ts";
 import type { Job, QueuedJob } from "../core/ports/store.ts";
 import type { HintConsumer } from "./hint-consumer.ts";
-import type { QueueConnection } from "./queue-connection.ts";
 import type { JobPool } from "./pools.ts";
 import type { Hint } from "./queue.ts";
+import type { QueueConnection } from "./queue-connection.ts";
 import type { JobRunner } from "./runner.ts";
 
 export interface FeederTimes {
   /** The longest time until a job is found that nobody announced. */
   readonly sweepMs: number;
   /** A job overdue by this long is started here if a slot is free, without waiting for the queue. */
-  readonly patienceMs: number;
+  readonly waitLimitMs: number;
   /** Jobs due later than this stay only in the store, so that the queue stays small. */
   readonly horizonMs: number;
 }
 
-export const defaultFeederTimes: FeederTimes = { sweepMs: 5_000, patienceMs: 4_000, horizonMs: 60_000 };
+export const defaultFeederTimes: FeederTimes = { sweepMs: 5_000, waitLimitMs: 4_000, horizonMs: 60_000 };
 
 const afterFaultMs = 1_000;
 const rowsAtOnce = 1_000;
@@ -99,7 +99,7 @@ export class Feeder {
     const standing = await work.standing(this.#lane, now + times.horizonMs, rowsAtOnce);
     const free = standing.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
     const isDown = keeper.state.kind === "away";
-    const mine = free.filter(({ dueAt }) => dueAt <= now && (isDown || now - dueAt >= times.patienceMs));
+    const mine = free.filter(({ dueAt }) => dueAt <= now && (isDown || now - dueAt >= times.waitLimitMs));
     const begun = await work.begin(
       this.#lane,
       mine.slice(0, Math.max(0, work.room(this.#lane))).map(({ id }) => id),

@@ -1,11 +1,11 @@
 // Runs due jobs by hints from a queue that several processes share, and from the store while the queue is down.
 import type { Jobs, JobsOptions } from "../core/ports/jobs.ts";
-import { HintConsumer } from "./hint-consumer.ts";
 import { releaseAll } from "./embedded.ts";
-import { Feeder, type FeederTimes, defaultFeederTimes } from "./feeder.ts";
-import { QueueConnection } from "./queue-connection.ts";
+import { defaultFeederTimes, Feeder, type FeederTimes } from "./feeder.ts";
+import { HintConsumer } from "./hint-consumer.ts";
 import { type JobPool, jobPoolOf, jobPools } from "./pools.ts";
 import type { QueueSource } from "./queue.ts";
+import { QueueConnection } from "./queue-connection.ts";
 import { JobRunner } from "./runner.ts";
 
 export interface QueuedJobsOptions extends JobsOptions {
@@ -20,10 +20,17 @@ export function startQueuedJobs(options: QueuedJobsOptions): Jobs {
   const pollAll = (): void => {
     for (const feeder of Object.values(feeders)) feeder.look();
   };
-  const needs = { take: (pool: JobPool, hint: Parameters<HintConsumer["take"]>[1]) => desk.take(pool, hint), limits, log };
+  const needs = {
+    take: (pool: JobPool, hint: Parameters<HintConsumer["take"]>[1]) => desk.take(pool, hint),
+    limits,
+    log,
+  };
   const keeper: QueueConnection = new QueueConnection(queue, needs, { clock, log, changed: pollAll });
   const parts = { options, work, desk, keeper, times };
-  const feeders = Object.fromEntries(jobPools.map((pool) => [pool, new Feeder(parts, pool)])) as Record<JobPool, Feeder>;
+  const feeders = Object.fromEntries(jobPools.map((pool) => [pool, new Feeder(parts, pool)])) as Record<
+    JobPool,
+    Feeder
+  >;
   const closing = new AbortController();
   const running = begin(options, work, { keeper, feeders: Object.values(feeders), closing: closing.signal });
   return {

@@ -2,10 +2,10 @@
 import type { JobsOptions, JobsStatus } from "../core/ports/jobs.ts";
 import type { JobReads, QueuedJob, Tx } from "../core/ports/store.ts";
 import { FinishedJobs } from "./finished-jobs.ts";
-import { concurrencyOf, kindsOf, type JobPool, jobPools } from "./pools.ts";
+import { concurrencyOf, type JobPool, jobPools, kindsOf } from "./pools.ts";
 import { runJob } from "./run-job.ts";
+import { orderByTarget, type TargetOrder } from "./target-order.ts";
 import { WaitNotifier } from "./wait-notifier.ts";
-import { type TargetOrder, orderByTarget } from "./target-order.ts";
 
 /** A claim that is not renewed expires after this. A dead process's jobs wait this long for another one. */
 export const leaseMs = 30_000;
@@ -136,9 +136,9 @@ export class JobRunner {
    * Clears this process's claims on jobs that it is not running: the store went down between the commit and its answer.
    * Other processes must wait for such a claim to expire, but this one need not.
    */
-  #seen(jobs: readonly QueuedJob[], asking: ReadonlySet<string> = new Set()): readonly QueuedJob[] {
+  #seen(jobs: readonly QueuedJob[], commandContext: ReadonlySet<string> = new Set()): readonly QueuedJob[] {
     const { runner } = this.#options;
-    const isInHand = (id: string): boolean => this.#hands.has(id) || (this.#asked.has(id) && !asking.has(id));
+    const isInHand = (id: string): boolean => this.#hands.has(id) || (this.#asked.has(id) && !commandContext.has(id));
     return jobs.map((job) => (job.claim?.by === runner && !isInHand(job.id) ? { ...job, claim: null } : job));
   }
 

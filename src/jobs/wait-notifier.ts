@@ -1,6 +1,6 @@
 // Reports what blocked jobs wait for: once for each job and cause, and without delaying other work.
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { JobWaitReason, JobsOptions } from "../core/ports/jobs.ts";
+import type { JobsOptions, JobWaitReason } from "../core/ports/jobs.ts";
 import type { TargetOrder } from "./target-order.ts";
 
 /** Jobs further back than this are not reported again when the job ahead of them changes. */

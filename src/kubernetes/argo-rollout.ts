@@ -33,7 +33,9 @@ export function rolloutState(rollout: JsonObject): RolloutState {
   const isBlueGreen = at(rollout, "spec", "strategy", "blueGreen") !== undefined;
   const isStable = hash !== "" && hash === status.stableRS;
   return {
-    ...{ hash, isBlueGreen, isStable },
+    hash,
+    isBlueGreen,
+    isStable,
     revision: Number(textAt(rollout, "metadata", "annotations", rolloutRevision)) || 0,
     steps: listAt(rollout, "spec", "strategy", "canary", "steps"),
     step: numberAt(status, 0, "currentStepIndex"),
@@ -99,7 +101,9 @@ export function formatRolloutStep(step: Json | undefined): string {
 
 export function formatRolloutState({ revision, weight, weightOf, step, steps, isAborted }: RolloutState): string {
   const where =
-    step < steps.length && !isAborted ? `, at step ${step + 1} of ${steps.length} (${formatRolloutStep(steps[step])})` : "";
+    step < steps.length && !isAborted
+      ? `, at step ${step + 1} of ${steps.length} (${formatRolloutStep(steps[step])})`
+      : "";
   return `Revision ${revision} has ${weight}% of the ${weightOf}${where}.`;
 }
 

@@ -52,13 +52,11 @@ const guarded: Readonly<Record<string, readonly string[]>> = {
 
 /** Kubernetes' own, and those of the usual installations. */
 const controllers = [
-  ...[
-    "system:nodes",
-    "system:serviceaccounts:kube-system",
-    "system:kube-controller-manager",
-    "system:kube-scheduler",
-    "system:apiserver",
-  ],
+  "system:nodes",
+  "system:serviceaccounts:kube-system",
+  "system:kube-controller-manager",
+  "system:kube-scheduler",
+  "system:apiserver",
   ...[
     "argocd:argocd-application-controller",
     "argo-rollouts:argo-rollouts",
@@ -115,14 +113,15 @@ export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
   if (webhook === null) return objects;
   const clientConfig = { url: webhook.url, ...(webhook.caBundle === null ? {} : { caBundle: webhook.caBundle }) };
   const hook = {
-    ...{
-      name: "plans.countersign.dev",
-      admissionReviewVersions: ["v1"],
-      sideEffects: "None",
-      failurePolicy: "Fail",
-      timeoutSeconds: 5,
-    },
-    ...{ clientConfig, namespaceSelector, rules, matchConditions },
+    name: "plans.countersign.dev",
+    admissionReviewVersions: ["v1"],
+    sideEffects: "None",
+    failurePolicy: "Fail",
+    timeoutSeconds: 5,
+    clientConfig,
+    namespaceSelector,
+    rules,
+    matchConditions,
   };
   return [...objects, { apiVersion, kind: "ValidatingWebhookConfiguration", metadata: { name }, webhooks: [hook] }];
 }

@@ -41,7 +41,10 @@ export function normalizeObject(object: JsonObject): JsonObject {
  * Like `normalizeObject`, but keeps the status fields that a change names. False values are dropped, as controllers
  * drop them.
  */
-export function normalizeForChange({ statusFields }: Pick<ObjectChange, "statusFields">, object: JsonObject): JsonObject {
+export function normalizeForChange(
+  { statusFields }: Pick<ObjectChange, "statusFields">,
+  object: JsonObject,
+): JsonObject {
   if (statusFields === undefined) return normalizeObject(object);
   const kept = Object.entries(mapAt(object, "status")).filter(
     ([key, value]) => statusFields.includes(key) && value !== false,

@@ -9,8 +9,20 @@ import { redactSide } from "./redact-diff.ts";
 
 /** Numbers and booleans of Kubernetes' own kinds that are `omitempty` and no pointers in Go: left out they are 0 or false. */
 const leftOutWhenZero: ReadonlySet<string> = new Set([
-  ...["replicas", "minReadySeconds", "initialDelaySeconds", "paused", "unschedulable", "publishNotReadyAddresses"],
-  ...["hostNetwork", "hostPID", "hostIPC", "stdin", "stdinOnce", "tty", "readOnly", "globalDefault"],
+  "replicas",
+  "minReadySeconds",
+  "initialDelaySeconds",
+  "paused",
+  "unschedulable",
+  "publishNotReadyAddresses",
+  "hostNetwork",
+  "hostPID",
+  "hostIPC",
+  "stdin",
+  "stdinOnce",
+  "tty",
+  "readOnly",
+  "globalDefault",
 ]);
 
 /** Returns the before and after that people and agents see. Secrets become tags, whenever the plan was stored. */

@@ -9,11 +9,11 @@ import {
   clusterRoleBinding,
   groupSubject,
   namespaceObject,
-  type ScopedRules,
   type RbacScopes,
-  scopedRbacObjects,
   type Rule,
   rbac,
+  type ScopedRules,
+  scopedRbacObjects,
 } from "./rbac-objects.ts";
 
 export type BotAccount =
@@ -96,7 +96,9 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
 }
 
 export const reviewRule: Rule = {
-  ...{ apiGroups: ["authorization.k8s.io"], resources: ["subjectaccessreviews"], verbs: ["create"] },
+  apiGroups: ["authorization.k8s.io"],
+  resources: ["subjectaccessreviews"],
+  verbs: ["create"],
 };
 
 /** Everybody has discovery and self-reviews already, through system:discovery and system:basic-user. */

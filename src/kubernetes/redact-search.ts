@@ -88,7 +88,11 @@ function needlesOf(value: Buffer): readonly Needle[] {
 }
 
 const entities: Readonly<Record<string, string>> = {
-  ...{ "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&#39;" },
+  "&": "&amp;",
+  "<": "&lt;",
+  ">": "&gt;",
+  '"': "&quot;",
+  "'": "&#39;",
 };
 
 /** As it is, and as JSON, Go's JSON, JSON within JSON, JSON in ASCII, YAML's single quotes, HTML, shells and URLs write it. */
@@ -103,11 +107,23 @@ function textEncodings(text: string): readonly string[] {
     one.replace(/[^ -~]/g, (letter) => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`);
   const inHtml = text.replace(/[&<>"']/g, (letter) => entities[letter] ?? letter);
   return [
-    ...[text, inJson(text), inGo(text), inJson(inJson(text)), inJson(inGo(text)), text.replaceAll("'", "''")],
-    ...[url, url.replaceAll("%20", "+"), url.replace(/%[0-9A-F]{2}/g, (code) => code.toLowerCase())],
-    ...[inAscii(inJson(text)), inAscii(inGo(text)), inJson(text).replaceAll("/", "\\/")],
-    ...[inHtml, inHtml.replaceAll("&#39;", "&apos;"), text.replace(/[^\w@%+=:,./\u0080-\uFFFF-]/g, "\\$&")],
-    ...[url.replace(/[!'()*]/g, (letter) => `%${letter.charCodeAt(0).toString(16).toUpperCase()}`), encodeURI(text)],
+    text,
+    inJson(text),
+    inGo(text),
+    inJson(inJson(text)),
+    inJson(inGo(text)),
+    text.replaceAll("'", "''"),
+    url,
+    url.replaceAll("%20", "+"),
+    url.replace(/%[0-9A-F]{2}/g, (code) => code.toLowerCase()),
+    inAscii(inJson(text)),
+    inAscii(inGo(text)),
+    inJson(text).replaceAll("/", "\\/"),
+    inHtml,
+    inHtml.replaceAll("&#39;", "&apos;"),
+    text.replace(/[^\w@%+=:,./\u0080-\uFFFF-]/g, "\\$&"),
+    url.replace(/[!'()*]/g, (letter) => `%${letter.charCodeAt(0).toString(16).toUpperCase()}`),
+    encodeURI(text),
   ];
 }
 

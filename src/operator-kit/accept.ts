@@ -1,6 +1,7 @@
 // Decides whether an operator accepts a command, and computes the resource's next state. Pure.
-import { type StoredResource, noStart } from "./resource-store.ts";
+
 import { type Command, isUnderWay } from "./protocol.ts";
+import { noStart, type StoredResource } from "./resource-store.ts";
 
 /** The history only reports outcomes to the bot. The generation is what keeps an old command from running again. */
 const maxCommands = 50;
@@ -14,7 +15,11 @@ export function afterCommand(stored: StoredResource, command: Command, now: numb
   return refused === null ? { ...carriedOut(stored, command), generation: key, commands } : { ...stored, commands };
 }
 
-function checkCommand({ generation, status, run, start }: StoredResource, command: Command, now: number): string | null {
+function checkCommand(
+  { generation, status, run, start }: StoredResource,
+  command: Command,
+  now: number,
+): string | null {
   const { action, force } = command;
   if (now > command.expiresAt) return "the command expired before the operator received it";
   if (command.after !== generation) return "the resource changed after the command was approved";
@@ -29,7 +34,10 @@ function carriedOut(stored: StoredResource, { action, key, resource, force }: Co
   if (action === "stop") return { ...stored, status: "stopping" };
   if (action === "delete") return force === true ? forgotten(stored) : settled({ ...stored, status: "deleting" });
   return {
-    ...{ ...stored, status: "active", doubt: "", start: noStart },
+    ...stored,
+    status: "active",
+    doubt: "",
+    start: noStart,
     resource: action === "apply" ? (resource ?? null) : stored.resource,
     run: { key, runtime: "pending", says: "", metadata: {} },
   };
@@ -42,4 +50,10 @@ export function settled(stored: StoredResource): StoredResource {
   return stored.status === "stopping" ? { ...stored, status: "active" } : stored;
 }
 
-const forgotten = (stored: StoredResource): StoredResource => ({ ...stored, status: "deleted", resource: null, doubt: "", start: noStart });
+const forgotten = (stored: StoredResource): StoredResource => ({
+  ...stored,
+  status: "deleted",
+  resource: null,
+  doubt: "",
+  start: noStart,
+});

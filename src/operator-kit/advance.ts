@@ -3,9 +3,9 @@
 import type { Clock } from "../core/ports/clock.ts";
 import { oneLine } from "../core/text/one-line.ts";
 import { settled } from "./accept.ts";
-import type { StoredResource, ResourceStore } from "./resource-store.ts";
 import type { Call, Handle, Observed, Operator, Resource, Unknown } from "./operator.ts";
 import { isUnderWay, type Run } from "./protocol.ts";
+import type { ResourceStore, StoredResource } from "./resource-store.ts";
 
 export interface Serving {
   readonly operator: Operator;
@@ -36,13 +36,18 @@ async function start(serving: Serving, seen: StoredResource): Promise<void> {
     const { handle, heldUntil, attempts, startedAt } = stored.start;
     if (handle !== null || heldUntil > now) return null;
     if (attempts >= maxAttempts) return gaveUp(stored);
-    return { ...stored, start: { handle, attempts: attempts + 1, startedAt: startedAt || now, heldUntil: now + heldMs } };
+    return {
+      ...stored,
+      start: { handle, attempts: attempts + 1, startedAt: startedAt || now, heldUntil: now + heldMs },
+    };
   });
   if (held === null || !needsWork(held)) return;
   const isRepeat = held.start.attempts > 1;
   // A process that stalled here may have lost the run to another one.
   if (serving.clock.now() + callMs > held.start.heldUntil) return;
-  const got = await callOperator(serving, held, (resource, call) => serving.operator.apply(resource, { ...call, isRepeat }));
+  const got = await callOperator(serving, held, (resource, call) =>
+    serving.operator.apply(resource, { ...call, isRepeat }),
+  );
   const after = await changeRun(serving, held, (stored) => {
     if (got.kind === "started") return { ...stored, doubt: "", start: { ...stored.start, handle: got.handle } };
     // A refused retry says nothing about the attempt before it.
@@ -78,7 +83,11 @@ async function end(serving: Serving, seen: StoredResource, handle: Handle): Prom
 }
 
 /** Changes the run only while it is the same one and still in progress, so a late answer changes nothing. */
-function changeRun({ shelf }: Serving, seen: StoredResource, step: (stored: StoredResource) => StoredResource | null): Promise<StoredResource | null> {
+function changeRun(
+  { shelf }: Serving,
+  seen: StoredResource,
+  step: (stored: StoredResource) => StoredResource | null,
+): Promise<StoredResource | null> {
   return shelf.change(seen, (stored) => {
     const next = stored.run?.key === seen.run?.key && needsWork(stored) ? step(stored) : null;
     return JSON.stringify(next) === JSON.stringify(stored) ? null : next;

@@ -1,8 +1,8 @@
 // Answers the bot's `get` and `list` queries for an operator.
 import type { JsonObject } from "../core/json/json.ts";
 import { needsWork, type Serving } from "./advance.ts";
-import type { StoredResource } from "./resource-store.ts";
 import { isName, type Place, type Row, type State } from "./protocol.ts";
+import type { StoredResource } from "./resource-store.ts";
 
 /** Well within the bot's deadline. */
 const freshWithinMs = 4_000;

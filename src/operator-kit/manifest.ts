@@ -40,7 +40,9 @@ export function manifestOf(described: Described): JsonObject {
   checkNames(described);
   const { name, description, operators } = described;
   const resources = operators.map(({ type, specSchema }) => ({
-    ...{ name: type, isRunnable: true, natsApi: natsApiOf(name, type) },
+    name: type,
+    isRunnable: true,
+    natsApi: natsApiOf(name, type),
     specSchema: { jsonSchema: `${JSON.stringify(specSchema, null, 2)}\n` },
   }));
   return { name, version: "v1alpha", type: "operator", ...(description && { description }), operator: { resources } };

@@ -63,6 +63,13 @@ export function openResourceStore(broker: Broker, bucket: string, type: string):
 }
 
 export const neverSeen = ({ workspace, name }: Place): StoredResource => ({
-  ...{ workspace, name, status: "deleted", generation: "", resource: null, run: null },
-  ...{ commands: [], doubt: "", start: noStart },
+  workspace,
+  name,
+  status: "deleted",
+  generation: "",
+  resource: null,
+  run: null,
+  commands: [],
+  doubt: "",
+  start: noStart,
 });

@@ -20,7 +20,8 @@ const specSchema = {
 export function sampleOperator(now: () => number): Operator {
   const stopped = new Set<string>();
   return {
-    ...{ type: "export", specSchema },
+    type: "export",
+    specSchema,
     // The key is the run's id, so a repeat finds the same run.
     apply: async ({ spec }, { key, startedAt }) => ({
       kind: "started",
@@ -43,6 +44,10 @@ export function sampleOperator(now: () => number): Operator {
 }
 
 export const sampleAdapter = (now: () => number): Adapter => ({
-  ...{ name: "sample", title: "A sample that pretends to export tables", type: "export", specSchema, variables: {} },
+  name: "sample",
+  title: "A sample that pretends to export tables",
+  type: "export",
+  specSchema,
+  variables: {},
   open: () => sampleOperator(now),
 });

@@ -8,10 +8,10 @@ import { oneLine } from "../core/text/one-line.ts";
 import { afterCommand } from "./accept.ts";
 import { advance, needsWork, type Serving } from "./advance.ts";
 import { type Answering, answerTo } from "./answer.ts";
-import { openResourceStore } from "./resource-store.ts";
 import { bucketOf, checkNames, natsApiOf } from "./manifest.ts";
 import type { Operator } from "./operator.ts";
 import { commandIn, messageIn, protocol } from "./protocol.ts";
+import { openResourceStore } from "./resource-store.ts";
 
 export interface Served {
   /** Resolves when the calls under way have ended and are recorded. */

@@ -2,9 +2,9 @@
 
 import type { AuditReads, StoredLine } from "../core/ports/store.ts";
 import type { AuditEvent, AuditFilter, AuditRecord } from "../core/records/audit.ts";
+import type { AuditHead, Transaction } from "./backend.ts";
 import type { Database } from "./dialect.ts";
 import type { Statement } from "./worker-messages.ts";
-import type { AuditHead, Transaction } from "./backend.ts";
 
 /** Chains an event to the log: `recordOf` and `lineOf` of `audit/chain.ts`, supplied at start-up. */
 export type HashRecord = (

@@ -1,7 +1,7 @@
 // Change counters for the data that every process caches, so that it notices writes by other processes.
 import type { ChangeCounters } from "../core/ports/store.ts";
-import type { Database } from "./dialect.ts";
 import type { Transaction } from "./backend.ts";
+import type { Database } from "./dialect.ts";
 
 export function countChange(transaction: Transaction, of: keyof ChangeCounters): void {
   transaction.later({ sql: "UPDATE counters SET value = value + 1 WHERE name = ?", params: [of], mustChange: 1 });

@@ -2,8 +2,8 @@
 
 import { type CheckMemory, checkMemoryTtlMs } from "../core/records/check-memory.ts";
 import type { QualityHistory } from "../core/records/quality.ts";
-import type { Database } from "./dialect.ts";
 import type { Transaction } from "./backend.ts";
+import type { Database } from "./dialect.ts";
 
 /** The limit applies separately to people, accounts and datasets, so people's runs never evict a scheduled digest. */
 const maxDigests = 500;

@@ -3,9 +3,9 @@
 import type { DelegationId } from "../core/ids.ts";
 import type { DelegationReads } from "../core/ports/store.ts";
 import type { Delegation } from "../core/records/delegation.ts";
+import type { Transaction } from "./backend.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
-import type { Transaction } from "./backend.ts";
 
 export function insertDelegation(transaction: Transaction, delegation: Delegation): void {
   const { endedAt, ...body } = delegation;

@@ -10,8 +10,8 @@ import {
   SqliteIntrospector,
   SqliteQueryCompiler,
 } from "kysely";
-import type { SqlValue, Statement, StatementResult } from "./worker-messages.ts";
 import type { Tables } from "./tables.ts";
+import type { SqlValue, Statement, StatementResult } from "./worker-messages.ts";
 
 export type Database = Kysely<Tables>;
 

@@ -1,8 +1,8 @@
 // Stores each person's last digest of the requests that wait for them, one row per person.
-import type { SentDigest, DigestReads } from "../core/ports/store.ts";
+import type { DigestReads, SentDigest } from "../core/ports/store.ts";
+import type { Transaction } from "./backend.ts";
 import type { Database } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
-import type { Transaction } from "./backend.ts";
 
 /** Returns false if the row's revision is not the one that was read (0 for a person without a row). */
 export async function putDigest(transaction: Transaction, next: SentDigest): Promise<boolean> {

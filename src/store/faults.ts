@@ -1,5 +1,5 @@
 // Classifies SQLite errors as an unavailable store or a bug, and checks the free disk space.
-import type { WorkerSettings, WorkerReply } from "./worker-messages.ts";
+import type { WorkerReply, WorkerSettings } from "./worker-messages.ts";
 
 /** SQLite's primary result codes that speak of the disk or the file (sqlite.org/rescode.html). */
 const unavailableCodes: ReadonlySet<number> = new Set([

@@ -2,9 +2,9 @@
 import type { RequestId } from "../core/ids.ts";
 import type { IssuedToken } from "../core/ports/clusters.ts";
 import type { GrantTokenReads, GrantTokenWrites } from "../core/ports/store.ts";
+import type { Transaction } from "./backend.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { decryptHex, type Encryptor, encryptHex } from "./encryption.ts";
-import type { Transaction } from "./backend.ts";
 
 export function grantTokenReads(database: Database): GrantTokenReads {
   return {

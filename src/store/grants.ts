@@ -2,9 +2,9 @@
 
 import type { GrantReads } from "../core/ports/store.ts";
 import type { Grant } from "../core/records/access.ts";
+import type { Transaction } from "./backend.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
-import type { Transaction } from "./backend.ts";
 
 export function grantReads(database: Database): GrantReads {
   return {

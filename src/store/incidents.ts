@@ -5,10 +5,10 @@ import type { IncidentReads, KnownAlert } from "../core/ports/incidents.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { fingerprintOf } from "../core/records/alert.ts";
 import type { Incident, TimelineEntry } from "../core/records/incident.ts";
+import type { Transaction } from "./backend.ts";
 import { bodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
 import type { Tables } from "./tables.ts";
-import type { Transaction } from "./backend.ts";
 
 /** The database is asked for at each read, because a transaction begins only when it needs one. */
 export function incidentReads(of: { readonly database: Database }): IncidentReads {

@@ -1,9 +1,9 @@
 // Stores jobs, one row per id: what is due when, and which process has claimed it.
 import type { RequestId } from "../core/ids.ts";
-import type { JobRetry, Claim, Job, JobKind, JobReads, QueuedJob } from "../core/ports/store.ts";
+import type { Claim, Job, JobKind, JobReads, JobRetry, QueuedJob } from "../core/ports/store.ts";
+import type { Transaction } from "./backend.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { JobTableRow } from "./tables.ts";
-import type { Transaction } from "./backend.ts";
 
 // The three statements that every job needs are plain SQL: building them each time took a fifth of a job's time.
 

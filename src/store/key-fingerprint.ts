@@ -4,17 +4,17 @@ import {
   acceptedKeys,
   acceptKeysFile,
   acceptKeysLine,
+  formatAcceptanceMismatch,
   type KeyLocation,
   mustHaveKeys,
   putBackText,
-  formatAcceptanceMismatch,
 } from "../core/files/lost-keys.ts";
 import type { RandomBytes } from "../core/ids.ts";
 import type { Log } from "../core/ports/log.ts";
+import { decrypt, decryptHex } from "./encryption.ts";
 import { tokenOf } from "./grant-tokens.ts";
 import { requestsKey } from "./keys.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
-import { decrypt, decryptHex } from "./encryption.ts";
 
 export interface KeyContext extends KeyLocation {
   readonly random: RandomBytes;

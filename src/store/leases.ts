@@ -1,6 +1,7 @@
 // Stores named leases that one process holds at a time. A lease expires, so a dead holder frees it.
-import { statementOf } from "./dialect.ts";
+
 import type { Transaction } from "./backend.ts";
+import { statementOf } from "./dialect.ts";
 
 export interface LeaseQuestion {
   readonly name: string;

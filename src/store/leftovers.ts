@@ -3,11 +3,11 @@
 import { type RawBuilder, sql } from "kysely";
 import type { LeftoverReads, Leftovers } from "../core/ports/pruning.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
+import type { Transaction } from "./backend.ts";
 import { countChange } from "./changes.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { digestedOf } from "./digests.ts";
 import { oldIncidentCopies, oldIncidents, pruneIncidents } from "./pruned-incidents.ts";
-import type { Transaction } from "./backend.ts";
 
 const endedLinks = (before: number) => sql`ended_at IS NOT NULL AND ended_at < ${before} AND pruned = 0`;
 

@@ -1,10 +1,10 @@
 // Stores links between Slack accounts and subjects. The database keeps active links unique.
 import type { LinkReads } from "../core/ports/store.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
+import type { Transaction } from "./backend.ts";
 import { countChange } from "./changes.ts";
 import type { Database } from "./dialect.ts";
 import type { LinkRow } from "./tables.ts";
-import type { Transaction } from "./backend.ts";
 
 export function linkReads(database: Database): LinkReads {
   return {

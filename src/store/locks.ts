@@ -1,7 +1,7 @@
 // Stores locks on targets. All keys are taken or none, and a key also covers everything below it.
 import type { RequestId } from "../core/ids.ts";
-import { statementOf } from "./dialect.ts";
 import type { Transaction } from "./backend.ts";
+import { statementOf } from "./dialect.ts";
 
 export interface HeldLock {
   readonly key: string;

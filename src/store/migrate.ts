@@ -11,11 +11,15 @@ export interface Migration {
 export interface MigrateOptions {
   readonly now: number;
   /** Throws a readable error if there is too little space to rewrite the existing tables. */
-  readonly mustHaveRoom: () => void;
+  readonly requireFreeSpace: () => void;
 }
 
 /** Doing it twice does nothing more. Throws when the database was written by a newer version. */
-export async function migrate(link: WorkerClient, list: readonly Migration[], { now, mustHaveRoom }: MigrateOptions): Promise<void> {
+export async function migrate(
+  link: WorkerClient,
+  list: readonly Migration[],
+  { now, requireFreeSpace }: MigrateOptions,
+): Promise<void> {
   const read = await link.send({
     to: "writer",
     begin: false,
@@ -31,7 +35,7 @@ export async function migrate(link: WorkerClient, list: readonly Migration[], { 
   const applied = new Set(read[1]?.rows.map((row) => String(row.name)) ?? []);
   checkKnown(applied, list);
   const pending = list.filter(({ name }) => !applied.has(name));
-  if (applied.size > 0 && pending.length > 0) mustHaveRoom();
+  if (applied.size > 0 && pending.length > 0) requireFreeSpace();
   for (const migration of pending) {
     await link.send({
       to: "writer",

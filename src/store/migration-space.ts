@@ -5,7 +5,7 @@ import { join } from "node:path";
 const mib = 1024 * 1024;
 
 /** Throws if less space is free than the store takes now. */
-export function mustHaveRoom(directory: string, freeBytes = freeIn(directory)): void {
+export function requireFreeSpace(directory: string, freeBytes = freeIn(directory)): void {
   const needed = ["store.db", "store.db-wal"].reduce((sum, file) => sum + sizeOf(join(directory, file)), 0);
   if (freeBytes >= needed) return;
   const inMib = (bytes: number): string => `${Math.ceil(bytes / mib)} MiB`;

@@ -3,8 +3,8 @@ import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
-import type { Row } from "./worker-messages.ts";
 import type { AuditHead } from "./backend.ts";
+import type { Row } from "./worker-messages.ts";
 
 /** Whether a live process holds the data directory. Takes no lock, which would keep a bot from starting. */
 export function isInUse(directory: string): boolean {
@@ -134,7 +134,9 @@ function tableOf(database: DatabaseSync, name: string): StoredTable {
   const order = keys.map((key) => `"${key}"`).join(", ");
   const list = columns.map((column) => `"${column}"`).join(", ");
   return {
-    ...{ name, columns, keys },
+    name,
+    columns,
+    keys,
     *rows() {
       for (const row of database.prepare(`SELECT ${list} FROM ${name} ORDER BY ${order}`).iterate()) yield row as Row;
     },

@@ -4,13 +4,13 @@ import type { RandomBytes } from "../core/ids.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
 import { databaseOn } from "./dialect.ts";
+import { keyOfStore, type Send } from "./key-fingerprint.ts";
+import { migrate } from "./migrate.ts";
+import { requireFreeSpace } from "./migration-space.ts";
+import { migrations } from "./migrations/index.ts";
+import { type StoreOptions, storeOn } from "./store-on.ts";
 import { WorkerClient } from "./worker-client.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
-import { migrate } from "./migrate.ts";
-import { mustHaveRoom } from "./migration-space.ts";
-import { migrations } from "./migrations/index.ts";
-import { keyOfStore, type Send } from "./key-fingerprint.ts";
-import { type StoreOptions, storeOn } from "./store-on.ts";
 import { Writer } from "./writer.ts";
 
 export interface OpenStoreOptions extends StoreOptions {
@@ -50,7 +50,7 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
   });
   options.onHangSwitch?.((on) => worker.standStill(on));
   try {
-    await migrate(worker, migrations, { now: clock.now(), mustHaveRoom: () => mustHaveRoom(directory) });
+    await migrate(worker, migrations, { now: clock.now(), requireFreeSpace: () => requireFreeSpace(directory) });
     const send: Send = (statements) => worker.send({ to: "writer", begin: false, end: "none", statements });
     const sealer = { key: await keyOfStore(send, { ...options, isShared: false }), random: options.random };
     const database = databaseOn((statement) => readOn(worker, statement));

@@ -2,9 +2,9 @@
 
 import type { OutboxClaim, OutboxReads } from "../core/ports/store.ts";
 import type { SentMessage } from "../core/records/outbox.ts";
+import type { Transaction, Writes } from "./backend.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import type { Statement } from "./worker-messages.ts";
-import type { Transaction, Writes } from "./backend.ts";
 
 /** One statement counts and one updates, under the write lock, so nothing comes in between. */
 async function claimRows(

@@ -2,10 +2,10 @@
 import { type RawBuilder, sql } from "kysely";
 import type { OutboxReads } from "../core/ports/store.ts";
 import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
+import type { Transaction, Writes } from "./backend.ts";
 import type { Database } from "./dialect.ts";
 import { type OutboxOptions, outboxMarks } from "./outbox-marks.ts";
 import type { OutboxTableRow } from "./tables.ts";
-import type { Transaction, Writes } from "./backend.ts";
 
 /** Messages per statement. */
 const rowsPerStatement = 16;
@@ -38,8 +38,14 @@ function putSome(transaction: Transaction, messages: readonly OutboxMessage[], n
       params: messages.flatMap((message, index) => {
         const before = length - 1 - index;
         return [
-          ...[before, before, message.key, message.living ? 1 : 0, now, now],
-          ...[message.to.channelId, JSON.stringify(message)],
+          before,
+          before,
+          message.key,
+          message.living ? 1 : 0,
+          now,
+          now,
+          message.to.channelId,
+          JSON.stringify(message),
         ];
       }),
       mustChange: length,
@@ -131,12 +137,11 @@ function outboxRowOf(row: OutboxTableRow): OutboxRow {
   const message = JSON.parse(row.body) as OutboxMessage;
   return {
     ...message,
-    ...{
-      id: row.id,
-      createdAt: row.created_at,
-      attempts: row.attempts,
-      dueAt: row.due_at,
-      doubtUntil: row.doubt_until,
-    },
+
+    id: row.id,
+    createdAt: row.created_at,
+    attempts: row.attempts,
+    dueAt: row.due_at,
+    doubtUntil: row.doubt_until,
   };
 }

@@ -4,10 +4,10 @@ import { sql } from "kysely";
 import type { OldIncident } from "../core/ports/pruning.ts";
 import type { Incident } from "../core/records/incident.ts";
 import type { Report } from "../core/records/incident-report.ts";
+import type { Transaction } from "./backend.ts";
 import { bodies } from "./bodies.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { incidentReads, prunedCounter } from "./incidents.ts";
-import type { Transaction } from "./backend.ts";
 
 /**
  * Merged incidents share a timeline and a report, so each keeps the others.

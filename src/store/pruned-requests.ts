@@ -2,8 +2,8 @@
 import type { RequestId } from "../core/ids.ts";
 import type { OldRequest, PrunedRequest, PrunedRequestReads } from "../core/ports/pruning.ts";
 import { endStates } from "../core/records/request.ts";
-import { type Database, statementOf } from "./dialect.ts";
 import type { Transaction } from "./backend.ts";
+import { type Database, statementOf } from "./dialect.ts";
 
 /** Not a state that any request has. */
 const prunedState = "pruned";
@@ -60,8 +60,15 @@ export function pruneRequest(transaction: Transaction, left: PrunedRequest): voi
   const change = database
     .updateTable("requests")
     .set({
-      ...{ state: prunedState, requester: "", card_channel: "", card_ts: null, asked_channel: "", asked_ts: null },
-      ...{ body: "", secret: null, pruned: JSON.stringify(left) },
+      state: prunedState,
+      requester: "",
+      card_channel: "",
+      card_ts: null,
+      asked_channel: "",
+      asked_ts: null,
+      body: "",
+      secret: null,
+      pruned: JSON.stringify(left),
     })
     .set(({ eb }) => ({ revision: eb("revision", "+", 1) }))
     .where("id", "=", left.id)

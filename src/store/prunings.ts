@@ -1,7 +1,7 @@
 // Tracks each pruning of the audit log, from its record until all of its content is deleted.
 import type { PruningReads } from "../core/ports/pruning.ts";
-import type { Database } from "./dialect.ts";
 import type { Transaction } from "./backend.ts";
+import type { Database } from "./dialect.ts";
 
 export function pruningReads(database: Database): PruningReads {
   return {

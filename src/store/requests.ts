@@ -3,15 +3,15 @@
 import { fullName } from "../core/kube/kube.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
 import { proposalsOf } from "../core/records/agent.ts";
-import { fromStoredPlan, toStoredPlan, type StoredPlan } from "../core/records/membership.ts";
+import { fromStoredPlan, type StoredPlan, toStoredPlan } from "../core/records/membership.ts";
 import { changedObjects, effectChanges } from "../core/records/plan.ts";
 import { openStates, type Request, type RequestState } from "../core/records/request.ts";
 import { statementIn } from "../core/records/statement.ts";
-import { type Database, statementOf } from "./dialect.ts";
-import { prunedRequestReads } from "./pruned-requests.ts";
-import { type Encryptor, encryptRequest, decryptRequest } from "./encryption.ts";
-import type { RequestRow } from "./tables.ts";
 import type { Transaction } from "./backend.ts";
+import { type Database, statementOf } from "./dialect.ts";
+import { decryptRequest, type Encryptor, encryptRequest } from "./encryption.ts";
+import { prunedRequestReads } from "./pruned-requests.ts";
+import type { RequestRow } from "./tables.ts";
 
 export function requestReads(database: Database, key: Uint8Array): RequestReads {
   return {

@@ -2,8 +2,8 @@
 
 import type { ReviewFilter, ReviewReads } from "../core/ports/store.ts";
 import type { Review } from "../core/records/break-glass.ts";
-import { type Database, statementOf } from "./dialect.ts";
 import type { Transaction } from "./backend.ts";
+import { type Database, statementOf } from "./dialect.ts";
 
 export function reviewReads(database: Database): ReviewReads {
   return {

@@ -3,9 +3,9 @@
 import type { RunReads, ScheduleReads } from "../core/ports/runbooks.ts";
 import type { Tx } from "../core/ports/store.ts";
 import type { Run, Schedule } from "../core/records/run.ts";
+import type { Transaction } from "./backend.ts";
 import { bodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
-import type { Transaction } from "./backend.ts";
 
 export function runReads(database: Database): RunReads {
   return {

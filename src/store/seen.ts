@@ -1,6 +1,7 @@
 // Remembers the keys of deliveries already seen, so that a repeated delivery has only one effect.
-import { statementOf } from "./dialect.ts";
+
 import type { Transaction } from "./backend.ts";
+import { statementOf } from "./dialect.ts";
 
 /** True the first time, and again once the mark has run out; the mark then holds until `until`. */
 export async function markSeen(

@@ -4,7 +4,14 @@ import { join } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import type { MessagePort } from "node:worker_threads";
 import { checkFreeSpace, failureKindOf } from "./faults.ts";
-import type { NumberedMessage, Row, Statement, StatementResult, WorkerSettings, WorkerReply } from "./worker-messages.ts";
+import type {
+  NumberedMessage,
+  Row,
+  Statement,
+  StatementResult,
+  WorkerReply,
+  WorkerSettings,
+} from "./worker-messages.ts";
 
 interface Prepared {
   readonly statement: StatementSync;
@@ -67,28 +74,32 @@ function run(connection: Connection, { sql, params, mustChange }: Statement): St
   return { rows: [], changes };
 }
 
-function runMessage(connection: Connection, errand: NumberedMessage, settings: WorkerSettings): readonly StatementResult[] {
-  if (errand.begin) {
+function runMessage(
+  connection: Connection,
+  workerMessage: NumberedMessage,
+  settings: WorkerSettings,
+): readonly StatementResult[] {
+  if (workerMessage.begin) {
     const lack = checkFreeSpace(statfsSync(settings.directory), settings);
     if (lack !== null) throw new NoSpace(lack);
     connection.db.exec("BEGIN IMMEDIATE");
   }
-  const results = errand.statements.map((statement) => run(connection, statement));
-  if (isStale(errand, settings)) throw new Stale("given up");
-  if (errand.end === "commit") connection.db.exec("COMMIT");
-  if (errand.end === "rollback") rollBack(connection);
+  const results = workerMessage.statements.map((statement) => run(connection, statement));
+  if (isStale(workerMessage, settings)) throw new Stale("given up");
+  if (workerMessage.end === "commit") connection.db.exec("COMMIT");
+  if (workerMessage.end === "rollback") rollBack(connection);
   return results;
 }
 
-function isStale(errand: NumberedMessage, settings: WorkerSettings): boolean {
-  return Atomics.load(new Int32Array(settings.shared), 0) !== errand.epoch;
+function isStale(workerMessage: NumberedMessage, settings: WorkerSettings): boolean {
+  return Atomics.load(new Int32Array(settings.shared), 0) !== workerMessage.epoch;
 }
 
 function rollBack(connection: Connection): void {
   if (connection.db.isTransaction) connection.db.exec("ROLLBACK");
 }
 
-function whyHere(error: unknown): ReturnType<typeof failureKindOf> {
+function describeIncidentState(error: unknown): ReturnType<typeof failureKindOf> {
   if (error instanceof Conflict) return "conflict";
   if (error instanceof NoSpace) return "unavailable";
   return error instanceof Stale ? "stale" : failureKindOf(error);
@@ -101,30 +112,30 @@ function open(port: Port, settings: WorkerSettings): void {
   const reader: Connection = { db: openDatabase(file, settings), prepared: new Map() };
   const shared = new Int32Array(settings.shared);
   let epoch = 0;
-  port.on("message", (errand: NumberedMessage | "close") => {
+  port.on("message", (workerMessage: NumberedMessage | "close") => {
     while (Atomics.load(shared, 1) !== 0) Atomics.wait(shared, 1, Atomics.load(shared, 1));
-    if (errand === "close") {
+    if (workerMessage === "close") {
       for (const db of [reader.db, writer.db, lock]) db.close();
       port.close();
       return;
     }
-    const connection = errand.to === "writer" ? writer : reader;
+    const connection = workerMessage.to === "writer" ? writer : reader;
     try {
-      if (isStale(errand, settings)) throw new Stale("given up");
+      if (isStale(workerMessage, settings)) throw new Stale("given up");
       // A transaction left open by an earlier epoch was abandoned.
-      if (errand.epoch !== epoch) rollBack(writer);
-      epoch = errand.epoch;
-      const results = runMessage(connection, errand, settings);
-      port.postMessage({ kind: "done", id: errand.id, results } satisfies WorkerReply);
+      if (workerMessage.epoch !== epoch) rollBack(writer);
+      epoch = workerMessage.epoch;
+      const results = runMessage(connection, workerMessage, settings);
+      port.postMessage({ kind: "done", id: workerMessage.id, results } satisfies WorkerReply);
     } catch (error) {
-      const why = whyHere(error);
+      const why = describeIncidentState(error);
       let message = error instanceof Error ? error.message : String(error);
       try {
-        if (errand.to === "writer") rollBack(writer);
+        if (workerMessage.to === "writer") rollBack(writer);
       } catch (cause) {
         message = `${message}; and rolling back failed: ${String(cause)}`;
       }
-      port.postMessage({ kind: "failed", id: errand.id, why, message } satisfies WorkerReply);
+      port.postMessage({ kind: "failed", id: workerMessage.id, why, message } satisfies WorkerReply);
     }
   });
   port.postMessage({ kind: "opened" } satisfies WorkerReply);

@@ -1,9 +1,9 @@
 // Reads and writes the bot's own settings in the database, by name.
 import type { Json } from "../core/json/json.ts";
 import type { SettingName } from "../core/ports/store.ts";
+import type { Transaction } from "./backend.ts";
 import { countChange } from "./changes.ts";
 import { type Database, statementOf } from "./dialect.ts";
-import type { Transaction } from "./backend.ts";
 
 export async function readSetting(database: Database, name: SettingName): Promise<Json | null> {
   const row = await database.selectFrom("settings").select("value").where("name", "=", name).executeTakeFirst();

@@ -2,10 +2,10 @@
 // They are looked up by the hash of what the browser holds.
 import { createHash } from "node:crypto";
 import type { SignInReads } from "../core/ports/store.ts";
-import type { SignInProgress, SignIn } from "../core/records/sign-in.ts";
+import type { SignIn, SignInProgress } from "../core/records/sign-in.ts";
+import type { Transaction } from "./backend.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { decryptHex, type Encryptor, encryptHex } from "./encryption.ts";
-import type { Transaction } from "./backend.ts";
 
 /** For this long, a page can still say that a link is used or expired. */
 const keptAfterEndMs = 3_600_000;
@@ -47,7 +47,11 @@ export function insertSignIn(
       db
         .insertInto("sign_ins")
         .values({
-          ...{ id, link_hash: linkHash, browser_hash: browserHash, expires_at: expiresAt, revision },
+          id,
+          link_hash: linkHash,
+          browser_hash: browserHash,
+          expires_at: expiresAt,
+          revision,
           ...columnsOf(signIn, sealer),
         })
         .compile(),

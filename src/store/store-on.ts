@@ -5,12 +5,14 @@ import type { Clock } from "../core/ports/clock.ts";
 import type { Job, Store, Tx } from "../core/ports/store.ts";
 import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { Request } from "../core/records/request.ts";
-import { append, auditReads, prune, type HashRecord } from "./audit.ts";
+import { append, auditReads, type HashRecord, prune } from "./audit.ts";
+import type { Transaction, Writes } from "./backend.ts";
 import { readChanges } from "./changes.ts";
 import { putCheckMemory, putQualityHistory, readCheckMemory, readQualityHistory } from "./checks.ts";
-import { endDelegation, insertDelegation, cachedDelegations } from "./delegations.ts";
+import { cachedDelegations, endDelegation, insertDelegation } from "./delegations.ts";
 import type { Database } from "./dialect.ts";
 import { digestReads, putDigest } from "./digests.ts";
+import type { Encryptor } from "./encryption.ts";
 import { grantTokenReads, grantTokensIn } from "./grant-tokens.ts";
 import { grantReads, insertGrant, replaceGrant } from "./grants.ts";
 import { incidentReads, incidentsIn } from "./incidents.ts";
@@ -25,12 +27,10 @@ import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
 import { insertRequest, replaceRequest, requestReads } from "./requests.ts";
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
 import { runReads, runsIn, scheduleReads, schedulesIn } from "./runs.ts";
-import type { Encryptor } from "./encryption.ts";
 import { markSeen } from "./seen.ts";
 import { readSetting, writeSetting } from "./settings.ts";
 import { insertSignIn, replaceSignIn, signInReads } from "./sign-ins.ts";
-import { timedIn, timedReads } from "./temporary-changes.ts";
-import type { Transaction, Writes } from "./backend.ts";
+import { temporaryChangeReads, timedIn } from "./temporary-changes.ts";
 
 export interface Wrote {
   readonly audit: number;
@@ -119,7 +119,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
     quality: { get: (id) => readQualityHistory(database, id) },
     runs: runReads(database),
     incidents: incidentReads(backend),
-    timed: timedReads(backend),
+    timed: temporaryChangeReads(backend),
     schedules: scheduleReads(database),
     links: linkReads(database),
     signIns: signInReads(database, sealer.key),

@@ -1,10 +1,10 @@
 // Stores the temporary changes that have not ended yet, one row each.
 
 import type { TemporaryChange, TemporaryChangeReads, TemporaryChangeWrites } from "../core/records/temporary-change.ts";
-import type { Database } from "./dialect.ts";
 import type { Transaction } from "./backend.ts";
+import type { Database } from "./dialect.ts";
 
-export function timedReads(of: { readonly database: Database }): TemporaryChangeReads {
+export function temporaryChangeReads(of: { readonly database: Database }): TemporaryChangeReads {
   const rows = () => of.database.selectFrom("timed_changes").select("body");
   const read = ({ body }: { body: string }) => JSON.parse(body) as TemporaryChange;
   return {
@@ -15,7 +15,7 @@ export function timedReads(of: { readonly database: Database }): TemporaryChange
 
 export function timedIn(transaction: Transaction): TemporaryChangeReads & TemporaryChangeWrites {
   return {
-    ...timedReads(transaction),
+    ...temporaryChangeReads(transaction),
     put: async (timed) =>
       transaction.later({
         sql: "INSERT INTO timed_changes (id, body) VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET body = excluded.body",

@@ -1,11 +1,11 @@
 // One SQLite transaction. Writes that need no result are buffered and sent with the next query that does.
 import { StoreUnavailable } from "../core/ports/store.ts";
 import { headQuery } from "./audit.ts";
+import type { AuditHead } from "./backend.ts";
 import type { Batches } from "./batches.ts";
 import { type Database, databaseOn } from "./dialect.ts";
 import type { WorkerClient } from "./worker-client.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
-import type { AuditHead } from "./backend.ts";
 
 export class Transaction {
   /** For the store's `committed` listener, and for clearing cached reads. */

@@ -2,7 +2,7 @@
 import { Worker } from "node:worker_threads";
 import type { Log } from "../core/ports/log.ts";
 import { StoreUnavailable } from "../core/ports/store.ts";
-import type { WorkerMessage, StatementResult, WorkerSettings, WorkerReply } from "./worker-messages.ts";
+import type { StatementResult, WorkerMessage, WorkerReply, WorkerSettings } from "./worker-messages.ts";
 
 /** The directory is held by another process. */
 export class StoreInUse extends Error {
@@ -86,7 +86,7 @@ export class WorkerClient {
   }
 
   /** Throws `StoreUnavailable`, or an Error for a fault of ours. */
-  send(errand: WorkerMessage): Promise<readonly StatementResult[]> {
+  send(workerMessage: WorkerMessage): Promise<readonly StatementResult[]> {
     if (this.#down !== null) return Promise.reject(new StoreUnavailable(this.#down));
     this.#lastId += 1;
     const id = this.#lastId;
@@ -95,7 +95,7 @@ export class WorkerClient {
       const timer = setTimeout(() => setImmediate(() => this.#late(id)), this.#options.deadlineMs);
       timer.unref();
       this.#waiting.set(id, { resolve, reject, timer });
-      this.#worker.postMessage({ ...errand, id, epoch: this.#epoch });
+      this.#worker.postMessage({ ...workerMessage, id, epoch: this.#epoch });
     });
   }
 

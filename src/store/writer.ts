@@ -1,10 +1,10 @@
 // Runs SQLite transactions one at a time, with group commit for those that write without reading.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { StoreUnavailable } from "../core/ports/store.ts";
-import { Batches } from "./batches.ts";
-import type { WorkerClient } from "./worker-client.ts";
-import { Transaction } from "./transaction.ts";
 import type { AuditHead } from "./backend.ts";
+import { Batches } from "./batches.ts";
+import { Transaction } from "./transaction.ts";
+import type { WorkerClient } from "./worker-client.ts";
 
 /**
  * Transactions are serialised. One whose statements need no answer never goes to the disk by itself: its statements join

@@ -15,7 +15,11 @@ test("a jump and its end are told once each, apart from the lines of events", as
   } as unknown as Pick<Store, "transact">;
   let skewMs = 0;
   const watch = watchTheClock({
-    ...{ clock, store, newestAt: 0, channelId: "C0AUDITCH", told: () => undefined },
+    clock,
+    store,
+    newestAt: 0,
+    channelId: "C0AUDITCH",
+    told: () => undefined,
     wrongClock: () => jumpRefusal(skewMs),
   });
   const look = async (): Promise<void> => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { holdLeaderLease, permanentLease } from "../../src/app/leader-lease.ts";
-import { startReplicaSync, noReplicaSync } from "../../src/app/replica-sync.ts";
+import { noReplicaSync, startReplicaSync } from "../../src/app/replica-sync.ts";
 import { type SocketSlot, socketSlots, takeSocketSlot } from "../../src/app/socket-slot.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import type { ChangeCounters, Store, Tx } from "../../src/core/ports/store.ts";
@@ -18,9 +18,9 @@ test("an office is held while it is prolonged, and lost in time when the store n
   let isAway = false;
   const transact: typeof store.transact = (work) => (isAway ? Promise.reject(new Error("away")) : store.transact(work));
   const began = clock.now();
-  const office = holdLeaderLease("outbox", { store: { transact }, clock, log: silent });
-  while (office.heldSince() === null) await turns();
-  assert.equal(office.heldSince(), began);
+  const leaderLease = holdLeaderLease("outbox", { store: { transact }, clock, log: silent });
+  while (leaderLease.heldSince() === null) await turns();
+  assert.equal(leaderLease.heldSince(), began);
   clock.set(began + 4_000);
   await turns();
   // Transactions run one after another: once this one is through, the prolonging one is too.
@@ -29,12 +29,12 @@ test("an office is held while it is prolonged, and lost in time when the store n
   isAway = true;
   clock.set(began + 13_999);
   await turns();
-  assert.equal(office.heldSince(), began, "prolonged once");
+  assert.equal(leaderLease.heldSince(), began, "prolonged once");
   clock.set(began + 14_000);
-  assert.equal(office.heldSince(), null, "two seconds before the lease is over");
+  assert.equal(leaderLease.heldSince(), null, "two seconds before the lease is over");
   isAway = false;
-  await office.stop();
-  assert.equal(office.heldSince(), null);
+  await leaderLease.stop();
+  assert.equal(leaderLease.heldSince(), null);
   assert.equal(permanentLease(clock).heldSince(), clock.now());
 });
 
@@ -45,7 +45,8 @@ test("what another replica changed is read again within a second; a view older t
   const read = { links: 0, settings: 0 };
   const others = await startReplicaSync({
     store: { changes: async () => (isAway ? Promise.reject(new Error("away")) : changes) },
-    ...{ clock, log: silent },
+    clock,
+    log: silent,
     again: {
       links: async () => {
         read.links += 1;
@@ -84,7 +85,8 @@ test("what could not be read again is tried again, not taken for read", async ()
   let tries = 0;
   const others = await startReplicaSync({
     store: { changes: async () => changes },
-    ...{ clock, log: silent },
+    clock,
+    log: silent,
     again: {
       links: async () => {
         tries += 1;
@@ -137,7 +139,7 @@ test("in Socket Mode five replicas have a seat; the sixth is refused with the re
   await refused;
   await taken[2]?.stop();
   const late = await sit(9);
-  for (const seat of [...taken, late]) await seat.stop();
+  for (const socketSlot of [...taken, late]) await socketSlot.stop();
 });
 
 test("a dead replica's seat is another's within the time that a start waits; whoever wakes up without a seat ends", async () => {
@@ -162,5 +164,5 @@ test("a dead replica's seat is another's within the time that a start waits; who
     await turns();
   }
   assert.match(await first.lost, /another replica took over this one's Socket Mode slot/);
-  for (const seat of [first, late, ...rest]) await seat.stop();
+  for (const socketSlot of [first, late, ...rest]) await socketSlot.stop();
 });

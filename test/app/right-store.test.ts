@@ -4,9 +4,9 @@ import { copyFileSync, existsSync, readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { headOfRightStore, type Stores } from "../../src/app/store-check.ts";
-import { storedHead } from "../../src/store/offline.ts";
-import { markMoved, movedTo } from "../../src/store/moved.ts";
 import type { AuditHead } from "../../src/store/backend.ts";
+import { markMoved, movedTo } from "../../src/store/moved.ts";
+import { storedHead } from "../../src/store/offline.ts";
 import { sampleEvent, silent, temporaryDirectory, temporaryStore } from "../store/samples.ts";
 
 const where = "db.example.com:5432/countersign";

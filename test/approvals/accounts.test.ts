@@ -8,8 +8,8 @@ import { accountPerson } from "../../src/core/account.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { checkEverAllowed } from "../../src/dispatch/decide/ever-allowed.ts";
 import { readPerson } from "../../src/features/access/model/grantee.ts";
-import { codeOf, makeOpening, makePerson, makePolicy, makeRule, eligibilityByHuman, start } from "./make.ts";
 import { ballot, context, everyone, pending } from "./fixtures.ts";
+import { codeOf, eligibilityByHuman, makeOpening, makePerson, makePolicy, makeRule, start } from "./make.ts";
 
 const account = accountPerson({ name: "reports", title: "Reports", user: "countersign-reports", groups: [] }, "UTC");
 /** As it would be if somebody put it into groups. */

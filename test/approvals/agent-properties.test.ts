@@ -81,7 +81,8 @@ const question: fc.Arbitrary<Question> = fc
   .record({ part, steps: rarely(fc.array(part, { minLength: 1, maxLength: 2 })), open: fc.subarray([p0]) })
   .map(({ part: whole, steps, open }) =>
     makeQuestion({
-      ...{ ...whole, incidents: { open } },
+      ...whole,
+      incidents: { open },
       ...(steps && {
         verb: "run runbook",
         verbKind: "change",

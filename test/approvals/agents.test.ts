@@ -212,7 +212,9 @@ test("a second account of the agent's person is that person, and can't approve",
 });
 
 test("a replay asks as the agent that asked", () => {
-  const replaying = new PolicyReplayer(policyOf([free, "{ name: r, when: { agent: true, namespaces: data }, deny: No }"]));
+  const replaying = new PolicyReplayer(
+    policyOf([free, "{ name: r, when: { agent: true, namespaces: data }, deny: No }"]),
+  );
   for (const namespace of ["shop", "data"]) {
     const question = recordedQuestion(asked("cursor", { places: [makePlace({ namespace })] }));
     replaying.take({ code: "request.created", details: { needs: "1 of leads", question } } as unknown as AuditRecord);

@@ -10,11 +10,24 @@ import { formatApprovalDemands } from "../../src/approvals/quorum/may-vote.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import type { Requirement, StepUp } from "../../src/core/policy/policy.ts";
-import { type Request, activeVotes } from "../../src/core/records/request.ts";
+import { activeVotes, type Request } from "../../src/core/records/request.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import {
+  allow,
+  ann,
+  asker,
+  ballot,
+  ben,
+  claim,
+  cleo,
+  codes,
+  context,
+  everyone,
+  pending,
+  stranger,
+} from "./fixtures.ts";
 import * as make from "./make.ts";
 import { codeOf, makeRequirement, minute, ok, start, votes } from "./make.ts";
-import { allow, ann, asker, ballot, ben, claim, cleo, codes, context, everyone, pending, stranger } from "./fixtures.ts";
 
 const hour = 60 * minute;
 const fresh: StepUp = { maxAgeMs: 5 * minute, acr: ["phr", "phrh"], amr: ["hwk"] };
@@ -164,7 +177,9 @@ describe("a fresh sign-in for each vote", () => {
     );
     const [event] = effects.flatMap((effect) => (effect.kind === "audit" ? [effect.event] : []));
     assert.deepEqual(event?.details, {
-      ...{ choice: "approve", reason: "because", assurance: "linked" },
+      choice: "approve",
+      reason: "because",
+      assurance: "linked",
       stepUp: { at: start - minute, acr: "phr", amr: ["pwd", "hwk"] },
     });
   });

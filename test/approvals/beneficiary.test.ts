@@ -11,14 +11,24 @@ import type { Match } from "../../src/core/policy/match.ts";
 import type { PolicyRequester, Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRequirement, makeRule, start, votes } from "./make.ts";
 
-const person = (userId: string, groups: readonly string[] = [], more: Partial<PolicyRequester> = {}): PolicyRequester => ({
-  ...{ userId, groups: groups.map(asGroupName), assurance: "linked", subject: `https://idp#${userId}`, onCall: [] },
+const person = (
+  userId: string,
+  groups: readonly string[] = [],
+  more: Partial<PolicyRequester> = {},
+): PolicyRequester => ({
+  userId,
+  groups: groups.map(asGroupName),
+  assurance: "linked",
+  subject: `https://idp#${userId}`,
+  onCall: [],
   ...more,
 });
 const staff = person("U1", ["staff"]);
 const contractor = person("U2", ["contractors"]);
 const stranger = person("U3", [], {
-  ...{ assurance: "directory", subject: null, unknownGroups: [asGroupName("contractors")] },
+  assurance: "directory",
+  subject: null,
+  unknownGroups: [asGroupName("contractors")],
 });
 
 const deny = { kind: "deny", reason: "Contractors stay out." } as const;

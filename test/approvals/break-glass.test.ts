@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { addVerdict, checkUnreviewedUses } from "../../src/approvals/lifecycle/break-glass-review.ts";
-import { checkBreakGlassReason, checkBreakGlass } from "../../src/approvals/policy/break-glass.ts";
+import { checkBreakGlass, checkBreakGlassReason } from "../../src/approvals/policy/break-glass.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { Question } from "../../src/core/policy/policy.ts";
@@ -16,8 +16,13 @@ const rule: BreakGlass = {
   groups: [asGroupName("on-call")],
   match: makeMatch({ environments: ["production"], namespaces: ["shop"], verbs: ["rollback", "restart"] }),
   exceptRisks: ["rbac-escalation"],
-  ...{ startWithinMs: 300_000, maxForMs: null, reason: { kind: "required" }, tell: ["#ops"], assurance: "directory" },
-  ...{ throughFreezes: false, openUses: 1 },
+  startWithinMs: 300_000,
+  maxForMs: null,
+  reason: { kind: "required" },
+  tell: ["#ops"],
+  assurance: "directory",
+  throughFreezes: false,
+  openUses: 1,
   review: { group: asGroupName("leads"), count: 2, withinMs: 86_400_000, escalateTo: asGroupName("security") },
 };
 const onCall = makePerson("ada", ["on-call"]);

@@ -46,7 +46,9 @@ test("people are told the window in force or next, those after it, and the zone 
   const [from, until] = [Date.parse("2026-10-24T00:00+02:00"), Date.parse("2026-10-26T00:00+01:00")];
   assert.deepEqual(freezeTimesOf(window, first), { inForce: false, begins: from, ends: until });
   assert.deepEqual(freezeTimesOf(window, from), { inForce: true, begins: null, ends: until });
-  assert.deepEqual(upcomingWindows(window, until), [{ from: Date.parse("2026-12-24"), until: Date.parse("2026-12-25") }]);
+  assert.deepEqual(upcomingWindows(window, until), [
+    { from: Date.parse("2026-12-24"), until: Date.parse("2026-12-25") },
+  ]);
   assert.deepEqual([zoneOf(window), zoneOf({ ...window, calendars: [berlin] })], [null, "Europe/Berlin"]);
   assert.deepEqual(freezeTimesOf(window, Date.parse("2026-12-25")), { inForce: false, begins: null, ends: null });
 });

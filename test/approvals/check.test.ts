@@ -103,14 +103,21 @@ test("a policy without rules is refused, and every problem of one is told at onc
 });
 
 describe("rules whose approvals surprise together", () => {
-  const asking = (name: string, match: Partial<Match>, ...groups: string[]) =>
+  const commandContext = (name: string, match: Partial<Match>, ...groups: string[]) =>
     makeRule(name, match, { kind: "approvals", requirement: makeRequirement(votes(1, ...groups)) });
-  const both = [asking("one", {}, "platform"), asking("two", { environments: ["production"] }, "platform", "security")];
+  const both = [
+    commandContext("one", {}, "platform"),
+    commandContext("two", { environments: ["production"] }, "platform", "security"),
+  ];
   const cases: readonly (readonly [string, readonly Rule[], number])[] = [
     ["a wider group beside a narrower one", both, 1],
-    ["the very same groups", [asking("one", {}, "platform"), asking("two", {}, "platform")], 0],
-    ["different groups", [asking("one", {}, "platform"), asking("two", {}, "security")], 0],
-    ["never at the same place", [asking("one", { environments: ["staging"] }, "platform"), ...both.slice(1)], 0],
+    ["the very same groups", [commandContext("one", {}, "platform"), commandContext("two", {}, "platform")], 0],
+    ["different groups", [commandContext("one", {}, "platform"), commandContext("two", {}, "security")], 0],
+    [
+      "never at the same place",
+      [commandContext("one", { environments: ["staging"] }, "platform"), ...both.slice(1)],
+      0,
+    ],
   ];
   for (const [name, rules, warnings] of cases)
     test(name, () => {
@@ -125,8 +132,8 @@ test("who cannot ask by a rule need not be able to do without themselves", () =>
     { name: asGroupName("platform"), members: ["U1"], slackUserGroup: null },
     { name: asGroupName("ciso"), members: ["U2"], slackUserGroup: null },
   ];
-  const problems = (askers: readonly string[]) =>
-    needProblems(makeRequirement(votes(1, "ciso")), [], { groups, askers: askers.map(asGroupName) }).length;
+  const problems = (requesters: readonly string[]) =>
+    needProblems(makeRequirement(votes(1, "ciso")), [], { groups, requesters: requesters.map(asGroupName) }).length;
   assert.deepEqual([problems(["platform"]), problems(["ciso"]), problems([])], [0, 1, 1]);
 });
 

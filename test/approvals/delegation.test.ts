@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { type LifecycleContext, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import { eligibilityOf, type LifecycleContext } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
@@ -11,7 +11,7 @@ import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts
 import type { Loan } from "../../src/core/person.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import type { Need, Requirement } from "../../src/core/policy/policy.ts";
-import { type Request, activeVotes } from "../../src/core/records/request.ts";
+import { activeVotes, type Request } from "../../src/core/records/request.ts";
 import { codeOf, makeOpening, makePerson, makeRequirement, nonceOf, ok, start, votes } from "./make.ts";
 
 const asker = makePerson("asker", ["platform"]);

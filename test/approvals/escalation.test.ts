@@ -1,8 +1,12 @@
 // Tests which approvers each escalation level notifies, and how the card names them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { parseEscalationJob, escalationTimes } from "../../src/approvals/lifecycle/escalation.ts";
-import { type EscalationFacts, type OnCallByGroup, approversToNotify } from "../../src/approvals/lifecycle/approvers-to-notify.ts";
+import {
+  approversToNotify,
+  type EscalationFacts,
+  type OnCallByGroup,
+} from "../../src/approvals/lifecycle/approvers-to-notify.ts";
+import { escalationTimes, parseEscalationJob } from "../../src/approvals/lifecycle/escalation.ts";
 import { mergeNotifications } from "../../src/approvals/policy/merge-notifications.ts";
 import { formatWhoCanApprove } from "../../src/approvals/quorum/format-approvers.ts";
 import { asGroupName } from "../../src/core/ids.ts";
@@ -50,7 +54,10 @@ test("the card names who can in plain words, those on shift first", () => {
   assert.equal(formatWhoCanApprove(people.slice(0, 1), on()), "Ana");
   assert.equal(formatWhoCanApprove(people.slice(0, 3), on("Chloe")), "Chloe is on call; Ana or Ben can too");
   assert.equal(formatWhoCanApprove(people.slice(0, 2), on("Ana", "Ben")), "Ana and Ben are on call");
-  assert.equal(formatWhoCanApprove(people, on("Chloe")), "Chloe is on call; Ana, Ben, Dev, Eve, Finn or 2 others can too");
+  assert.equal(
+    formatWhoCanApprove(people, on("Chloe")),
+    "Chloe is on call; Ana, Ben, Dev, Eve, Finn or 2 others can too",
+  );
 });
 
 test("rings count from when approvals are taken, and jobs of another kind are no ring", () => {

@@ -4,17 +4,21 @@ import { describe, test } from "node:test";
 import fc from "fast-check";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
-import { isOpenAt, nextOpening, formatNextOpening } from "../../src/approvals/quorum/hours.ts";
+import { formatNextOpening, isOpenAt, nextOpening } from "../../src/approvals/quorum/hours.ts";
 import type { WeeklyWindow } from "../../src/core/policy/policy.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { codeOf, makeOpening, makeRequirement, minute, ok, start, votes } from "./make.ts";
 import { ann, ballot, claim, context, everyone, pending } from "./fixtures.ts";
+import { codeOf, makeOpening, makeRequirement, minute, ok, start, votes } from "./make.ts";
 
 const hour = 60 * minute;
 const window = (days: readonly number[], from: number, until: number, zone = "UTC"): WeeklyWindow => ({
-  ...{ kind: "weekly", zone, days, fromMinute: from, untilMinute: until },
+  kind: "weekly",
+  zone,
+  days,
+  fromMinute: from,
+  untilMinute: until,
 });
-const office = [[window([1, 2, 3, 4, 5], 8 * 60, 18 * 60, "Europe/Berlin")]];
+const leaderLease = [[window([1, 2, 3, 4, 5], 8 * 60, 18 * 60, "Europe/Berlin")]];
 const utc = (text: string) => Date.parse(`${text}Z`);
 
 describe("when approvals are taken", () => {
@@ -38,8 +42,8 @@ describe("when approvals are taken", () => {
   ];
   for (const [what, now, opens, words] of openings)
     test(`${what}: next ${words}`, () => {
-      assert.equal(nextOpening(office, utc(now)), utc(opens));
-      if (now !== opens) assert.equal(formatNextOpening(office, utc(now)), words);
+      assert.equal(nextOpening(leaderLease, utc(now)), utc(opens));
+      if (now !== opens) assert.equal(formatNextOpening(leaderLease, utc(now)), words);
     });
 
   test("a beginning that is skipped as clocks go forward is the first minute after the gap", () => {
@@ -49,7 +53,7 @@ describe("when approvals are taken", () => {
 
   test("the hours of two rules must both be open; those that never meet are never open", () => {
     const tokyo = [[window([1], 9 * 60, 18 * 60, "Asia/Tokyo")]];
-    assert.equal(nextOpening([...office, ...tokyo], utc("2026-11-21T10:00")), utc("2026-11-23T07:00"));
+    assert.equal(nextOpening([...leaderLease, ...tokyo], utc("2026-11-21T10:00")), utc("2026-11-23T07:00"));
     const never = [...tokyo, [window([2], 60, 120)]];
     assert.equal(nextOpening(never, start), null);
     assert.match(formatNextOpening(never, start), /never/);
@@ -78,7 +82,7 @@ describe("when approvals are taken", () => {
 });
 
 describe("votes outside the hours", () => {
-  const requirement = makeRequirement(votes(1, "platform"), { hours: office });
+  const requirement = makeRequirement(votes(1, "platform"), { hours: leaderLease });
   const monday = utc("2026-11-23T07:00");
 
   test("an approval is refused with when it is taken next; a denial is not", () => {

@@ -17,6 +17,7 @@ import { type RequestedIn, withIncidents } from "../../src/dispatch/decide/with-
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { bindToIncident } from "../../src/features/incidents/record/bound.ts";
 import {
+  eligibilityByHuman,
   makePerson,
   makePlace,
   makePolicy,
@@ -25,7 +26,6 @@ import {
   makeRule,
   ok,
   opened,
-  eligibilityByHuman,
   start,
   votes,
 } from "./make.ts";

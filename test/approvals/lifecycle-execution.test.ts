@@ -8,9 +8,7 @@ import { digestOf } from "../../src/core/json/digest.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";
 import type { Request } from "../../src/core/records/request.ts";
-import { isOver, activeVotes } from "../../src/core/records/request.ts";
-import * as make from "./make.ts";
-import { codeOf, makeRequirement, minute, ok, start, votes } from "./make.ts";
+import { activeVotes, isOver } from "../../src/core/records/request.ts";
 import {
   ann,
   approved,
@@ -27,6 +25,8 @@ import {
   verifying,
   written,
 } from "./fixtures.ts";
+import * as make from "./make.ts";
+import { codeOf, makeRequirement, minute, ok, start, votes } from "./make.ts";
 
 describe("the last check before execution", () => {
   test("another digest is refused", () => {

@@ -9,10 +9,8 @@ import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import { refOf } from "../../src/core/person.ts";
 import type { Need } from "../../src/core/policy/policy.ts";
-import { type Request, activeVotes } from "../../src/core/records/request.ts";
+import { activeVotes, type Request } from "../../src/core/records/request.ts";
 import { threadCpuMs } from "../support/cpu-time.ts";
-import * as make from "./make.ts";
-import { codeOf, makeRequirement, minute, ok, start, votes } from "./make.ts";
 import {
   ann,
   approved,
@@ -29,6 +27,8 @@ import {
   pending,
   stranger,
 } from "./fixtures.ts";
+import * as make from "./make.ts";
+import { codeOf, makeRequirement, minute, ok, start, votes } from "./make.ts";
 
 test("Guarantee (approvals): Nobody can approve a request before its card is posted", () => {
   const request = make.opened(both, everyone);
@@ -160,8 +160,8 @@ describe("reasons", () => {
       [cast(null, "approve"), cast("fine", "approve"), cast("see OPS-7", "approve")],
       ["reason-required", "reason-pattern", "not refused"],
     );
-    const asking = make.makeOpening({ ...both, reasonToAsk: { kind: "required" } }, everyone);
-    assert.equal(codeOf(openRequest(asking)), "reason-required");
+    const commandContext = make.makeOpening({ ...both, reasonToAsk: { kind: "required" } }, everyone);
+    assert.equal(codeOf(openRequest(commandContext)), "reason-required");
   });
 
   test("a pattern that hangs other engines answers within 50 ms", () => {

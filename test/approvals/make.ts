@@ -35,7 +35,14 @@ export function eligibilityByHuman(people: readonly Person[]): ReadonlyMap<Perso
 
 export function makePlan(title: string, changes = 1): Plan {
   return {
-    ...{ verb: "rollback", schema: 1, title, goals: [], observations: [], notes: [], risks: [], sensitive: false },
+    verb: "rollback",
+    schema: 1,
+    title,
+    goals: [],
+    observations: [],
+    notes: [],
+    risks: [],
+    sensitive: false,
     changes: Array.from({ length: changes }, () => restartOfCheckout),
     undo: { kind: "none", because: "it is a test" },
     verifyWithinMs: minute,
@@ -50,8 +57,15 @@ const restartOfCheckout: PreviewedChange = {
   object: {
     cluster: asClusterName("production"),
     kind: {
-      ...{ group: "apps", version: "v1", kind: "Deployment", resource: "deployments", singular: "deployment" },
-      ...{ shortNames: ["deploy"], namespaced: true, verbs: ["patch"], subresources: [] },
+      group: "apps",
+      version: "v1",
+      kind: "Deployment",
+      resource: "deployments",
+      singular: "deployment",
+      shortNames: ["deploy"],
+      namespaced: true,
+      verbs: ["patch"],
+      subresources: [],
     },
     namespace: "shop",
     name: "checkout",
@@ -70,8 +84,14 @@ export const votes = (count: number, ...groups: readonly string[]): Extract<Need
 
 export function makeRequirement(need: Need, more: Partial<Requirement> = {}): Requirement {
   return {
-    ...{ need, denyThreshold: 1, vetoGroups: [], expiresInMs: 120 * minute, startWithinMs: 15 * minute, tell: [] },
-    ...{ reasonToAsk: { kind: "optional" }, reasonToApprove: { kind: "optional" } },
+    need,
+    denyThreshold: 1,
+    vetoGroups: [],
+    expiresInMs: 120 * minute,
+    startWithinMs: 15 * minute,
+    tell: [],
+    reasonToAsk: { kind: "optional" },
+    reasonToApprove: { kind: "optional" },
     ...more,
   };
 }
@@ -86,18 +106,19 @@ export function makeOpening(
   more: Partial<OpenRequestInput> = {},
 ): OpenRequestInput {
   return {
-    ...{
-      id: requestId,
-      nonce: nonceOf(1),
-      digestKey: "k",
-      now: start,
-      plan: makePlan("one"),
-      authors: [],
-      reason: null,
-    },
+    id: requestId,
+    nonce: nonceOf(1),
+    digestKey: "k",
+    now: start,
+    plan: makePlan("one"),
+    authors: [],
+    reason: null,
     invocation: { verb: "rollback", args: {} },
     requester: makePerson("asker", ["platform"]),
-    ...{ policyDigest, rules: ["rule"], question: makeQuestion(), requirement },
+    policyDigest,
+    rules: ["rule"],
+    question: makeQuestion(),
+    requirement,
     people: people.map(({ human, groups }) => ({ human, groups })),
     askedIn: { channelId: "C1", ts: null },
     card: { channelId: "C2", ts: null },
@@ -119,8 +140,17 @@ export function opened(requirement: Requirement | null, people: readonly Person[
 }
 
 const emptyMatch: Match = {
-  ...{ verbs: [], verbKinds: [], groups: [], clusters: [], environments: [], namespaces: [], kinds: [], names: [] },
-  ...{ labels: {}, risks: [], args: {} },
+  verbs: [],
+  verbKinds: [],
+  groups: [],
+  clusters: [],
+  environments: [],
+  namespaces: [],
+  kinds: [],
+  names: [],
+  labels: {},
+  risks: [],
+  args: {},
 };
 
 export function makeRule(
@@ -143,7 +173,11 @@ export function makePolicy(rules: readonly Rule[], freezes: Policy["freezes"] = 
 
 export function makePlace(place: Partial<Place> = {}): Place {
   return {
-    ...{ cluster: "prod", environment: "production", namespace: "shop", kind: "deployment.apps", name: "checkout" },
+    cluster: "prod",
+    environment: "production",
+    namespace: "shop",
+    kind: "deployment.apps",
+    name: "checkout",
     labels: {},
     ...place,
   };
@@ -151,7 +185,13 @@ export function makePlace(place: Partial<Place> = {}): Place {
 
 export function makeQuestion(question: Partial<Question> = {}): Question {
   return {
-    ...{ verb: "rollback", verbKind: "change", args: {}, places: [makePlace()], risks: [], dryRun: false, now: start },
+    verb: "rollback",
+    verbKind: "change",
+    args: {},
+    places: [makePlace()],
+    risks: [],
+    dryRun: false,
+    now: start,
     who: { userId: "U1", groups: [], assurance: "directory" },
     ...question,
   };

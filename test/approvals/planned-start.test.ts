@@ -6,8 +6,8 @@ import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";
 import type { Request } from "../../src/core/records/request.ts";
-import { codeOf, makeOpening, makePlan, makeRequirement, minute, ok, start, votes } from "./make.ts";
 import { ann, ballot, claim, codes, context, everyone } from "./fixtures.ts";
+import { codeOf, makeOpening, makePlan, makeRequirement, minute, ok, start, votes } from "./make.ts";
 
 const hour = 60 * minute;
 const tonight = start + 10 * hour;
@@ -72,8 +72,12 @@ describe("a planned start", () => {
     const { request } = approve(planned());
     const event = {
       kind: "replanned",
-      ...{ requirement: one, rules: [], policyDigest: request.policyDigest, changed: [] },
-      ...{ plan: { ...makePlan("other"), notBefore: tonight }, nonce: request.nonce },
+      requirement: one,
+      rules: [],
+      policyDigest: request.policyDigest,
+      changed: [],
+      plan: { ...makePlan("other"), notBefore: tonight },
+      nonce: request.nonce,
     } as const;
     const next = ok(step(request, event, context())).request;
     assert.deepEqual([next.state, next.expiresAt], ["planned", tonight + 15 * minute]);

@@ -4,7 +4,7 @@ import { describe, test } from "node:test";
 import fc from "fast-check";
 import { isInForce } from "../../src/approvals/freezes/freeze.ts";
 import { explain } from "../../src/approvals/policy/explain.ts";
-import { wildcardCovers, matchesWildcard } from "../../src/approvals/policy/glob.ts";
+import { matchesWildcard, wildcardCovers } from "../../src/approvals/policy/glob.ts";
 import { mayEverUse } from "../../src/approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
@@ -116,8 +116,14 @@ describe("all rules that match combine, and the strictest wins", () => {
     const decision = decidePolicy(both, makeQuestion());
     assert.ok(decision.kind === "approvals");
     assert.deepEqual(decision.requirement, {
-      ...{ need: votes(2, "a"), denyThreshold: 1, vetoGroups: ["v"], expiresInMs: 10, startWithinMs: 5, tell: ["#x"] },
-      ...{ reasonToAsk: { kind: "required" }, reasonToApprove: { kind: "optional" } },
+      need: votes(2, "a"),
+      denyThreshold: 1,
+      vetoGroups: ["v"],
+      expiresInMs: 10,
+      startWithinMs: 5,
+      tell: ["#x"],
+      reasonToAsk: { kind: "required" },
+      reasonToApprove: { kind: "optional" },
     });
   });
 
@@ -207,7 +213,12 @@ describe("conditions", () => {
       { numRuns: 2_000 },
     );
     fc.assert(
-      fc.property(text, text, value, (o, i, v) => !(wildcardCovers(o, i) && matchesWildcard(i, v)) || matchesWildcard(o, v)),
+      fc.property(
+        text,
+        text,
+        value,
+        (o, i, v) => !(wildcardCovers(o, i) && matchesWildcard(i, v)) || matchesWildcard(o, v),
+      ),
       { numRuns: 2_000 },
     );
   });
@@ -231,7 +242,7 @@ describe("what cannot wait for votes", () => {
     assert.equal(said([lets, ...rules], { ...read, places: [makePlace({ namespace: "shop" })] }), "allow");
     assert.equal(said(rules, { ...read, verb: "restart", verbKind: "change" }), "approvals");
     assert.equal(
-      said([lets, makeRule("mine", { ...{ verbs: ["logs"] } }, { kind: "allow" }, "payments"), ...rules], read),
+      said([lets, makeRule("mine", { verbs: ["logs"] }, { kind: "allow" }, "payments"), ...rules], read),
       "allow",
     );
   });

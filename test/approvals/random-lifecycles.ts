@@ -1,7 +1,7 @@
 // Runs random request lifecycles through the code and a reference model, which must agree at every step (F11).
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { LifecycleContext, LifecycleEvent, Eligibility } from "../../src/approvals/lifecycle/events.ts";
+import type { Eligibility, LifecycleContext, LifecycleEvent } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { quorumOf } from "../../src/approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../src/core/ids.ts";
@@ -9,11 +9,11 @@ import { digestOf } from "../../src/core/json/digest.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { Decision, StepUp } from "../../src/core/policy/policy.ts";
 import {
+  activeBreakGlassUse,
+  activeVotes,
   isOver,
   type Request,
   type StepUpProof,
-  activeBreakGlassUse,
-  activeVotes,
 } from "../../src/core/records/request.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import {
@@ -165,7 +165,9 @@ function eventOf(c: Command, request: Request, model: Model): LifecycleEvent | n
 
 function standingIn(model: Model, person: Person, index: number): Eligibility {
   return {
-    ...{ active: !model.away.has(index), groups: person.groups, heardAt: null },
+    active: !model.away.has(index),
+    groups: person.groups,
+    heardAt: null,
     weakGroups: model.weak.has(index) ? person.groups : [],
     assurance: model.unlinked.has(index) ? "directory" : "linked",
   };
@@ -179,7 +181,8 @@ function contextOf(model: Model): LifecycleContext {
 function play(rules: ModelRules, script: readonly Command[]): number {
   const model = new Model(rules);
   const requirement = makeRequirement(rules.need, {
-    ...{ denyThreshold: rules.denials, expiresInMs: 60 * minute },
+    denyThreshold: rules.denials,
+    expiresInMs: 60 * minute,
     ...demands[rules.tier],
   });
   let request: Request = {
@@ -232,7 +235,10 @@ export function assertLifecyclesMatchModel({ runs, seed }: { readonly runs: numb
     need: fc.constantFrom(...needs),
     denials: fc.integer({ min: 1, max: 2 }),
     tier: fc.constantFrom("any" as const, "linked", "fresh"),
-    ...{ groups: fc.constant(groups), expires: fc.constant(60), startWithin: fc.constant(15), lease: fc.constant(5) },
+    groups: fc.constant(groups),
+    expires: fc.constant(60),
+    startWithin: fc.constant(15),
+    lease: fc.constant(5),
   });
   const scripts = fc.array(commands, { minLength: 20, maxLength: 60, size: "max" });
   const lives = fc.property(rules, scripts, (drawn, script) => {

@@ -33,10 +33,22 @@ const sure = { groups, assurance: "linked", proof: { at: start - 1, acr: "x", am
 function approved(asked: Requirement, voters: readonly CastVote[]): Request {
   const request = { ...opened(null, []), requirement: asked };
   return {
-    ...{ ...request, state: "approved", postedAt: start, quorumAt: start, startBy: start + 15 * minute },
+    ...request,
+    state: "approved",
+    postedAt: start,
+    quorumAt: start,
+    startBy: start + 15 * minute,
     votes: voters.map(({ human, assurance, proof, at }) => ({
-      ...{ human, voter: { human, userId: human, name: human }, choice: "approve", reason: null, at, assurance },
-      ...{ version: request.version, digest: request.plan.digest, withdrawnAt: null, voidedAt: null },
+      human,
+      voter: { human, userId: human, name: human },
+      choice: "approve",
+      reason: null,
+      at,
+      assurance,
+      version: request.version,
+      digest: request.plan.digest,
+      withdrawnAt: null,
+      voidedAt: null,
       ...(proof === undefined ? {} : { stepUp: { ...proof, at: at - (start - proof.at) } }),
     })),
   };

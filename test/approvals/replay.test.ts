@@ -87,7 +87,9 @@ test("refusals by other parts, and records without a question, are not the polic
 
 test("the new policy's own lists say who is in its groups; who came in by Slack's stays in", () => {
   const group = (name: string, members: readonly string[], slackUserGroup: string | null): GroupConfig => ({
-    ...{ name: asGroupName(name), members, slackUserGroup },
+    name: asGroupName(name),
+    members,
+    slackUserGroup,
   });
   const allow = (name: string): Rule => makeRule(name, { groups: [asGroupName(name)] }, { kind: "allow" });
   const was = created("2 of platform", {

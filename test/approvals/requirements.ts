@@ -1,14 +1,14 @@
 // Generates random approval requirements and sets of votes for property tests.
 import fc from "fast-check";
 import { checkReason } from "../../src/approvals/policy/reason.ts";
-import { isAtLeast, minAssurance, meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
-import { voteModesOf } from "../../src/approvals/quorum/vote-conditions.ts";
+import { isAtLeast, meetsStepUp, minAssurance } from "../../src/approvals/quorum/assurance.ts";
 import { isOpenAt } from "../../src/approvals/quorum/hours.ts";
 import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import { voteModesOf } from "../../src/approvals/quorum/vote-conditions.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { assurances } from "../../src/core/person.ts";
 import type { ReasonRule } from "../../src/core/policy/match.ts";
-import type { ApproverHours, VoteConditions, Need, Requirement, StepUp } from "../../src/core/policy/policy.ts";
+import type { ApproverHours, Need, Requirement, StepUp, VoteConditions } from "../../src/core/policy/policy.ts";
 import type { StepUpProof } from "../../src/core/records/request.ts";
 import { makeRequirement, minute, start } from "./make.ts";
 
@@ -16,7 +16,9 @@ export const groups = ["a", "b"].map(asGroupName);
 const leaf: fc.Arbitrary<Need> = fc
   .record({ count: fc.integer({ min: 1, max: 2 }), groups: fc.subarray(groups), isDistinct: fc.boolean() })
   .map(({ count, groups: of, isDistinct }) => ({
-    ...{ kind: "votes", count, groups: of },
+    kind: "votes",
+    count,
+    groups: of,
     ...(isDistinct && count === 2 && of.length === 2 ? { distinctGroups: 2 } : {}),
   }));
 export const need: fc.Arbitrary<Need> = fc.letrec<{ need: Need }>((tie) => ({
@@ -38,9 +40,11 @@ const stepUp: fc.Arbitrary<StepUp> = fc.record({
   amr: fc.subarray(["k", "l"]),
 });
 const window = fc.record({
-  ...{ kind: fc.constant("weekly" as const), zone: fc.constantFrom("UTC", "Asia/Tokyo") },
+  kind: fc.constant("weekly" as const),
+  zone: fc.constantFrom("UTC", "Asia/Tokyo"),
   days: fc.subarray([1, 3, 6], { minLength: 1 }),
-  ...{ fromMinute: fc.constantFrom(0, 600), untilMinute: fc.constantFrom(540, 1_200) },
+  fromMinute: fc.constantFrom(0, 600),
+  untilMinute: fc.constantFrom(540, 1_200),
 });
 const hours: fc.Arbitrary<ApproverHours> = fc.array(window, { minLength: 1, maxLength: 2 });
 const reason = fc.constantFrom<ReasonRule>(
@@ -51,14 +55,18 @@ const reason = fc.constantFrom<ReasonRule>(
 export const requirement: fc.Arbitrary<Requirement> = fc
   .record({
     need,
-    ...{ denials: fc.integer({ min: 1, max: 3 }), veto: fc.subarray(groups), reason },
+    denials: fc.integer({ min: 1, max: 3 }),
+    veto: fc.subarray(groups),
+    reason,
     assurance: fc.option(fc.constantFrom(...assurances), { nil: undefined }),
     stepUp: fc.option(stepUp, { nil: undefined }),
     hours: fc.option(hours, { nil: undefined }),
   })
   .map((drawn) =>
     makeRequirement(drawn.need, {
-      ...{ denyThreshold: drawn.denials, vetoGroups: drawn.veto, reasonToApprove: drawn.reason },
+      denyThreshold: drawn.denials,
+      vetoGroups: drawn.veto,
+      reasonToApprove: drawn.reason,
       ...(drawn.assurance === undefined ? {} : { assurance: drawn.assurance }),
       ...(drawn.stepUp === undefined ? {} : { stepUp: drawn.stepUp }),
       ...(drawn.hours === undefined ? {} : { hours: [drawn.hours] }),

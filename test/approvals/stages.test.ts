@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { type Effect, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
-import { formatRemainingNeed, formatNeed } from "../../src/approvals/quorum/format-need.ts";
+import { formatNeed, formatRemainingNeed } from "../../src/approvals/quorum/format-need.ts";
 import {
   canFill,
   countAlternatives,
@@ -20,9 +20,9 @@ import type { Need } from "../../src/core/policy/policy.ts";
 import { activeVotes } from "../../src/core/records/request.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { runs } from "../support/property-runs.ts";
+import { ann, asker, ballot, ben, claim, cleo, context, everyone, pending } from "./fixtures.ts";
 import { codeOf, makeRequirement, ok, start, votes } from "./make.ts";
 import { meets } from "./model.ts";
-import { ann, asker, ballot, ben, claim, cleo, context, everyone, pending } from "./fixtures.ts";
 
 const platformFirst: Need = { kind: "stages", of: [votes(1, "platform"), votes(1, "leads")] };
 const staged = makeRequirement(platformFirst);
@@ -99,7 +99,10 @@ describe("stages", () => {
       "2 approvals from a, then (1 approval from b or (1 approval from c and 2 approvals from d))",
     );
     const beside: Need = { kind: "all", of: [votes(1, "x"), platformFirst] };
-    assert.equal(formatRemainingNeed(beside, []), "1 approval from x and 1 approval from platform, then 1 approval from leads");
+    assert.equal(
+      formatRemainingNeed(beside, []),
+      "1 approval from x and 1 approval from platform, then 1 approval from leads",
+    );
   });
 });
 

@@ -9,21 +9,25 @@ import { meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
 import { stepUpFor } from "../../src/approvals/quorum/step-up.ts";
 import type { StepUp } from "../../src/core/policy/policy.ts";
 import { checkStepUp } from "../../src/integrations/oidc/step-up.ts";
-import { codeOf, makeOpening, makeRequirement, minute, start, votes } from "./make.ts";
 import { ballot, cleo, context, everyone, pending } from "./fixtures.ts";
+import { codeOf, makeOpening, makeRequirement, minute, start, votes } from "./make.ts";
 
-const asking = (group: string, stepUp?: Partial<StepUp>) =>
+const commandContext = (group: string, stepUp?: Partial<StepUp>) =>
   makeRequirement(votes(1, group), stepUp && { stepUp: { maxAgeMs: 5 * minute, acr: [], amr: [], ...stepUp } });
 const known = context({
   standings: new Map(everyone.map((one) => [one.human, { ...eligibilityOf(one), assurance: "linked" }])),
 });
 
 const cases = [
-  ["sign-ins that exclude each other", asking("platform", { acr: ["a"] }), asking("leads", { acr: ["b"] })],
+  [
+    "sign-ins that exclude each other",
+    commandContext("platform", { acr: ["a"] }),
+    commandContext("leads", { acr: ["b"] }),
+  ],
   [
     "a key that they don't have, beside a rule without a sign-in",
-    asking("platform"),
-    asking("leads", { amr: ["hwk"] }),
+    commandContext("platform"),
+    commandContext("leads", { amr: ["hwk"] }),
   ],
 ] as const;
 
@@ -65,12 +69,13 @@ test("rules whose sign-ins exclude each other can be asked for together: each ha
 });
 
 test("a rule that asks for a fresh sign-in beside one that does not leaves the request possible, if its people are there", () => {
-  const opened = (group) => codeOf(openRequest(makeOpening(stricter(asking("platform"), asking(group, {})), everyone)));
+  const opened = (group) =>
+    codeOf(openRequest(makeOpening(stricter(commandContext("platform"), commandContext(group, {})), everyone)));
   assert.deepEqual([opened("leads"), opened("nobody")], ["not refused", "unreachable-quorum"]);
 });
 
 test("one rule alone is not met by less than it asks for", () => {
-  const request = pending(asking("platform", { amr: ["hwk"] }));
+  const request = pending(commandContext("platform", { amr: ["hwk"] }));
   const form = { stepUp: { at: start, acr: null, amr: ["pwd"] } };
   assert.equal(codeOf(step(request, ballot(request, cleo, "approve", form), known)), "step-up-required");
 });

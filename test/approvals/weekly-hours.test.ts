@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { isWithin, localTime, type HoursStatus, hoursStatusAt } from "../../src/approvals/freezes/freeze.ts";
+import { type HoursStatus, hoursStatusAt, isWithin, localTime } from "../../src/approvals/freezes/freeze.ts";
 import { freezeTimesOf } from "../../src/approvals/freezes/freeze-times.ts";
 import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { isOpenAt, nextOpening } from "../../src/approvals/quorum/hours.ts";

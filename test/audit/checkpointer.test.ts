@@ -5,9 +5,10 @@ import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
-import { fileAcceptance, acceptanceLineFor } from "../../src/audit/acceptance.ts";
+import { acceptanceLineFor, fileAcceptance } from "../../src/audit/acceptance.ts";
 import { recordOf } from "../../src/audit/chain.ts";
 import { openCheckpoint } from "../../src/audit/checkpoint.ts";
+import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import { Checkpointer } from "../../src/audit/checkpointer.ts";
 import { exportLines } from "../../src/audit/export.ts";
 import { checkpointsIn } from "../../src/audit/files.ts";
@@ -15,7 +16,6 @@ import type { Signer } from "../../src/audit/note.ts";
 import { openSigner } from "../../src/audit/signer.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { auditView } from "../../src/audit/view.ts";
-import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import type { Json } from "../../src/core/json/json.ts";
 import type { Store } from "../../src/core/ports/store.ts";
@@ -125,7 +125,12 @@ test("what another replica signs while this one looks is no fork, and no missing
   const acceptance = fileAcceptance({ file: join(at.data, "audit-accept"), witness, clock });
   const mine = (over: Partial<ConstructorParameters<typeof Checkpointer>[0]>) =>
     new Checkpointer({
-      ...{ store, signer, witness, acceptance, clock, log: silent },
+      store,
+      signer,
+      witness,
+      acceptance,
+      clock,
+      log: silent,
       tell: async () => undefined,
       ...over,
     });
@@ -191,7 +196,12 @@ test("until the first check nothing may be changed", async (t) => {
   const at = place(t);
   const { store, signer, witness, clock } = await start(t, at);
   const fresh = new Checkpointer({
-    ...{ store, signer, witness, clock, log: silent, tell: async () => undefined },
+    store,
+    signer,
+    witness,
+    clock,
+    log: silent,
+    tell: async () => undefined,
     acceptance: fileAcceptance({ file: join(at.data, "audit-accept"), witness, clock }),
   });
   assert.equal(fresh.refusal()?.code, "audit-unavailable");

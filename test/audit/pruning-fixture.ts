@@ -3,13 +3,13 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { fileAcceptance } from "../../src/audit/acceptance.ts";
+import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import { Checkpointer } from "../../src/audit/checkpointer.ts";
 import { exportLines } from "../../src/audit/export.ts";
 import { checkpointsIn } from "../../src/audit/files.ts";
 import { Pruner, type PrunerSettings } from "../../src/audit/pruning/pruner.ts";
 import { openSigner } from "../../src/audit/signer.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
-import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { AuditEvent } from "../../src/core/records/audit.ts";
 import {
@@ -69,7 +69,11 @@ async function startOn(
   const checkpointer = new Checkpointer({ store, signer, witness, acceptance, clock, log: silent, tell });
   await checkpointer.check();
   const settings: PrunerSettings = {
-    ...{ store, checkpointer, signer, clock, log: silent },
+    store,
+    checkpointer,
+    signer,
+    clock,
+    log: silent,
     append: (tx, event) => tx.audit.append(event),
     retention: () => ({ requestsMs: 7 * dayMs, recordsMs: 30 * dayMs, archive: null }),
     policyDigest: () => "sha256:policy",
@@ -83,7 +87,12 @@ async function startOn(
     return all;
   };
   return {
-    ...{ store, signer, checkpointer, settings, pruner: new Pruner(settings), lines },
+    store,
+    signer,
+    checkpointer,
+    settings,
+    pruner: new Pruner(settings),
+    lines,
     append: async (events) => {
       for (const event of events) await store.transact((tx) => tx.audit.append(sampleEvent(event)));
     },

@@ -15,7 +15,10 @@ const account = (userId: string) => ({ enterpriseId: null, teamId: "T1", userId 
 function link(id: string, userId: string, at: number): AccountLink {
   const said = { issuer, subject: "ana", claims: { email: "ana-at-example" }, groups: ["word-of-the-provider"] };
   return {
-    ...{ id, account: account(userId), endedAt: null, revision: 1 },
+    id,
+    account: account(userId),
+    endedAt: null,
+    revision: 1,
     link: { ...said, linkedAt: at, seenAt: at, steppedUpAt: null },
   };
 }

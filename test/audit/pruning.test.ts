@@ -102,7 +102,7 @@ test("a pruning that was stretched, altered, unsigned, or signed by another key 
     ],
     signer,
   );
-  const recomputed = { ...details, ...{ root: root ?? "", count: count ?? 0, records: records ?? [] } };
+  const recomputed = { ...details, root: root ?? "", count: count ?? 0, records: records ?? [] };
   assert.match(
     (await check(recomputed, [2, 3, 4, 5, 7])).says,
     /Entry 12, a pruning, is not signed by countersign\.dev/,
@@ -312,7 +312,8 @@ test("what is alive is kept: open and young requests, living grants, due reviews
   const young = { ...old, endedAt: place.clock.now() + 30 * dayMs };
   const setting = (id: string, change: Omit<SettingChange, "kind">) =>
     sampleRequest({
-      ...{ ...old, id: requestId(id) },
+      ...old,
+      id: requestId(id),
       plan: { ...sampleRequest().plan, changes: [{ kind: "setting", ...change }] },
     });
   const requests = [

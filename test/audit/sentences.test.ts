@@ -13,7 +13,11 @@ import type { AuditEvent, AuditFilter, AuditRecord } from "../../src/core/record
 const digest = `sha256:${"ab".repeat(32)}` as const;
 const at = Date.UTC(2026, 11, 18, 12);
 const who = (name: string) => ({
-  ...{ human: asHumanId(`slack:T1/U0${name}`), userId: `U0${name.toUpperCase()}`, name, teamId: "T1", subject: null },
+  human: asHumanId(`slack:T1/U0${name}`),
+  userId: `U0${name.toUpperCase()}`,
+  name,
+  teamId: "T1",
+  subject: null,
   assurance: "directory" as const,
 });
 type Part = Partial<AuditEvent> & Pick<AuditEvent, "code">;
@@ -61,13 +65,19 @@ test("what reorders or hides text is shown", () => {
 const restart = "r-0000001" as RequestId;
 const grant = "r-0000002" as RequestId;
 const created = (request: RequestId, name: string, details: AuditEvent["details"]): Part => ({
-  ...{ code: "request.created", request, actor: who(name), details },
+  code: "request.created",
+  request,
+  actor: who(name),
+  details,
 });
 const log = logOf([
   created(restart, "ana", {
     command: "restart production:payments/deployments.apps/checkout",
-    ...{ title: "Restart checkout in payments on production", objects: ["production:payments/deployment/checkout"] },
-    ...{ reason: "PAY-17: a leak", needs: "1 of sre", risks: ["all-pods-restart"] },
+    title: "Restart checkout in payments on production",
+    objects: ["production:payments/deployment/checkout"],
+    reason: "PAY-17: a leak",
+    needs: "1 of sre",
+    risks: ["all-pods-restart"],
   }),
   { code: "vote.cast", request: restart, actor: who("ben"), details: { choice: "approve", reason: "saw the graph" } },
   { code: "request.approved", request: restart, details: { approvers: ["U0BEN"] } },
@@ -78,11 +88,15 @@ const log = logOf([
   { code: "review.given", request: restart, actor: who("eve"), details: { choice: "ok", reason: "quick and right" } },
   created(grant, "dev", {
     command: "grant person=me role=read-logs on=production:data/ for=1h",
-    ...{ title: "Grant dev read-logs in data on production for 1h", needs: "2 of sre" },
-    ...{ objects: ["production:data/rolebinding/countersign-grant-r-0000002"], reason: "audit week" },
+    title: "Grant dev read-logs in data on production for 1h",
+    needs: "2 of sre",
+    objects: ["production:data/rolebinding/countersign-grant-r-0000002"],
+    reason: "audit week",
   }),
   {
-    ...{ code: "request.refused", outcome: "refused", actor: who("dev") },
+    code: "request.refused",
+    outcome: "refused",
+    actor: who("dev"),
     details: { command: "delete payments/secret/keys", refusal: "no-rule", says: "No rule allows delete." },
   },
   { code: "delegation.made", actor: who("ben"), details: { from: "U0BEN", to: "U0EVE", groups: ["sre"], until: at } },
@@ -106,25 +120,27 @@ const lent = "ben lent sre to @U0EVE until 2026-12-18 12:00 UTC.";
 
 for (const [words, rows] of Object.entries({
   "": [lent, refused, granted, restarted],
-  ...{ payments: [refused, restarted], "PAYMENTS/": [refused, restarted], "pay*": [refused, restarted] },
-  ...{
-    restart: [restarted],
-    "deploy/checkout": [restarted],
-    "deployments/checkout": [restarted],
-    "pay-17": [restarted],
-  },
-  ...{
-    "production:payments/deployment/checkout": [restarted],
-    "payments/checkout": [restarted],
-    checkout: [restarted],
-  },
-  ...{ "@ben": [lent, restarted], "@U0BEN restart": [restarted], "dev refused": [refused], "data waiting": [granted] },
-  ...{
-    "read-logs": [granted],
-    "all-pods-restart": [restarted],
-    "payments done": [restarted],
-    "data done": ["No entry matches."],
-  },
+  payments: [refused, restarted],
+  "PAYMENTS/": [refused, restarted],
+  "pay*": [refused, restarted],
+
+  restart: [restarted],
+  "deploy/checkout": [restarted],
+  "deployments/checkout": [restarted],
+  "pay-17": [restarted],
+
+  "production:payments/deployment/checkout": [restarted],
+  "payments/checkout": [restarted],
+  checkout: [restarted],
+  "@ben": [lent, restarted],
+  "@U0BEN restart": [restarted],
+  "dev refused": [refused],
+  "data waiting": [granted],
+
+  "read-logs": [granted],
+  "all-pods-restart": [restarted],
+  "payments done": [restarted],
+  "data done": ["No entry matches."],
 }))
   test(`“${words}” finds what people did, the newest first`, async () => {
     const all = await found(words);

@@ -16,8 +16,8 @@ import { textOf } from "../support/mcp.ts";
 import { approve, cardOf } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
 import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
-import { SlackPage } from "./slack-page.ts";
 import { press, signIn } from "./signing-in.ts";
+import { SlackPage } from "./slack-page.ts";
 
 const { cli } = await installedPackage();
 const directory = mkdtempSync(join(tmpdir(), "countersign-agent-"));

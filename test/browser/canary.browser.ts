@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approve } from "./approving.ts";
-import type { SlackPage } from "./slack-page.ts";
 import { demoOnPhones } from "./phones.ts";
+import type { SlackPage } from "./slack-page.ts";
 
 const look = (desk: SlackPage, step: string, ...message: (string | RegExp)[]) =>
   desk.step(step, () => desk.message(...message).evaluate((element) => element.scrollIntoView()));

@@ -1,10 +1,13 @@
 // Browser steps of a data engineer who traces a falling quality score to a failed load and reruns it.
 import { approve } from "./approving.ts";
-import type { SlackPage, PersonName } from "./slack-page.ts";
 import { signIn } from "./signing-in.ts";
+import type { PersonName, SlackPage } from "./slack-page.ts";
 
 /** Ben has #platform-approvals open. */
-export async function fixNightlyLoad(phoneOf: (name: PersonName, channel: string) => Promise<SlackPage>, ben: SlackPage) {
+export async function fixNightlyLoad(
+  phoneOf: (name: PersonName, channel: string) => Promise<SlackPage>,
+  ben: SlackPage,
+) {
   const [dev, finn] = await Promise.all([phoneOf("dev", "general"), phoneOf("finn", "platform-approvals")]);
   const asks = (name: string, command: string, ...answer: readonly string[]) =>
     dev.step(name, async () => {

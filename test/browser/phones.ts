@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { TestContext } from "node:test";
 import { openChromium } from "./chromium.ts";
 import { startInstalledDemo } from "./demo-process.ts";
-import { SlackPage, type PersonName } from "./slack-page.ts";
+import { type PersonName, SlackPage } from "./slack-page.ts";
 
 export async function demoOnPhones(t: TestContext, story: string) {
   const directory = mkdtempSync(join(tmpdir(), `countersign-${story}-`));

@@ -10,9 +10,7 @@ test("the nightly pipeline is run with one approval, scheduled, and its schedule
   const phoneOf = await demoOnPhones(t, "runbooks");
   const ana = await phoneOf("ana", "payments");
   const ben = await phoneOf("ben", "platform-approvals");
-  await t.test("the failed nightly load is explained, and run again with approval", () =>
-    fixNightlyLoad(phoneOf, ben),
-  );
+  await t.test("the failed nightly load is explained, and run again with approval", () => fixNightlyLoad(phoneOf, ben));
   /** Its id, once Ben has approved the card that says so. */
   const approved = async (command: string, says: string): Promise<string> => {
     await ana.type(command);

@@ -9,8 +9,8 @@ import { signInGreeting } from "../../demo/greeting.ts";
 import { approve, cardOf, openCard } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
 import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
-import { SlackPage } from "./slack-page.ts";
 import { press, signIn, throughBoth } from "./signing-in.ts";
+import { SlackPage } from "./slack-page.ts";
 
 const clocks = new URL("ten-minutes-later.ts", import.meta.url).href;
 const pictures = process.env.PICTURES ?? mkdtempSync(join(tmpdir(), "countersign-sign-in-pictures-"));

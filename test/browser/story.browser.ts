@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import type { Locator } from "playwright-core";
 import { approve, cardOf, openCard } from "./approving.ts";
 import type { SlackPage } from "./slack-page.ts";
-import { openBrowserEnv, type BrowserEnv } from "./story.ts";
+import { type BrowserEnv, openBrowserEnv } from "./story.ts";
 
 let stage: BrowserEnv;
 before(async () => {

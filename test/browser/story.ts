@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import type { Browser } from "playwright-core";
 import { openChromium } from "./chromium.ts";
 import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
-import { SlackPage, type PersonName } from "./slack-page.ts";
+import { type PersonName, SlackPage } from "./slack-page.ts";
 
 const pictures = fileURLToPath(new URL("./out/", import.meta.url));
 

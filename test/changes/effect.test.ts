@@ -5,21 +5,34 @@ import { systemKey } from "../../src/changes/effect.ts";
 import { planParts } from "../../src/changes/render/request.ts";
 import { changeView } from "../../src/changes/view.ts";
 import type { Digest } from "../../src/core/json/digest.ts";
-import { fromStoredPlan, toStoredPlan, membershipChange } from "../../src/core/records/membership.ts";
+import { fromStoredPlan, membershipChange, toStoredPlan } from "../../src/core/records/membership.ts";
 import type { EffectChange, Plan } from "../../src/core/records/plan.ts";
 import { planChanges } from "../../src/dispatch/plan/drift.ts";
 import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
 
 const silence: EffectChange = {
-  ...{ kind: "effect", system: "alertmanager", effect: "silence", on: "service=checkout" },
+  kind: "effect",
+  system: "alertmanager",
+  effect: "silence",
+  on: "service=checkout",
   input: { until: "18:00", comment: "a release\u202e" },
   before: { until: "17:00", by: "dev" },
 };
 
 const planOf = (...changes: readonly EffectChange[]): Plan => ({
-  ...{ verb: "silence", schema: 1, title: "Silence checkout", changes, goals: [{ kind: "effect", change: 0 }] },
-  ...{ undo: { kind: "none", because: "it ends" }, risks: [], observations: [], notes: [], verifyWithinMs: 1 },
-  ...{ followUp: null, digest: "sha256:00" as Digest, sensitive: false },
+  verb: "silence",
+  schema: 1,
+  title: "Silence checkout",
+  changes,
+  goals: [{ kind: "effect", change: 0 }],
+  undo: { kind: "none", because: "it ends" },
+  risks: [],
+  observations: [],
+  notes: [],
+  verifyWithinMs: 1,
+  followUp: null,
+  digest: "sha256:00" as Digest,
+  sensitive: false,
 });
 
 const identities = new Map([[systemKey("alertmanager"), "https://alerts.example"]]);

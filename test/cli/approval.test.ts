@@ -14,8 +14,15 @@ import { configText } from "./config.ts";
 const keys = statementKeys(randomBytes(32));
 const digest = digestOf({ to: 42 });
 const claims = {
-  ...{ iss: "https://bot.example", aud: "ci", jti: "r-4k7m2qx", action: "migrate", digest, parameters_digest: digest },
-  ...{ decision: "approved" as const, exp: Date.parse("2030-01-01T00:00:00Z") / 1_000, voters: [{ name: "ben" }] },
+  iss: "https://bot.example",
+  aud: "ci",
+  jti: "r-4k7m2qx",
+  action: "migrate",
+  digest,
+  parameters_digest: digest,
+  decision: "approved" as const,
+  exp: Date.parse("2030-01-01T00:00:00Z") / 1_000,
+  voters: [{ name: "ben" }],
   iat: Date.parse("2029-12-31T23:50:00Z") / 1_000,
 } as const;
 
@@ -31,7 +38,12 @@ test("Guarantee (statements): the offline check exits with 0 only for a valid ap
     [good, bound, 0, /r-4k7m2qx: approved by ben/],
     [good, [...meant, "--digest", digest], 0, /approved/],
     [good, [...meant, "--digest", digestOf({})], 1, /its digest is/],
-    [good, [...meant, "--parameters", writeTemporaryFile(t, "other.json", '{"to":"42"}')], 1, /its parameters_digest is/],
+    [
+      good,
+      [...meant, "--parameters", writeTemporaryFile(t, "other.json", '{"to":"42"}')],
+      1,
+      /its parameters_digest is/,
+    ],
     [good, [...bound, "--caller", "gateway"], 1, /its aud is “ci”, not “gateway”/],
     [good, [...bound, "--issuer", "https://other.example"], 1, /its iss is/],
     [good, [...bound, "--at", "2030-01-01T00:00:00Z"], 1, /It expired at 2030-01-01/],

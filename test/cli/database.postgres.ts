@@ -6,9 +6,9 @@ import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
 import { hashRecord } from "../../src/audit/chain.ts";
 import { signCheckpoint } from "../../src/audit/checkpoint.ts";
+import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import { LogTree } from "../../src/audit/log-tree.ts";
 import { openSigner } from "../../src/audit/signer.ts";
-import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
 import { migrations } from "../../src/store/migrations/index.ts";
 import { openStore } from "../../src/store/open.ts";
 import { freshDatabase, sql, storeAt } from "../postgres/fresh.ts";
@@ -33,7 +33,12 @@ async function stopped(t: TestContext, records = 1_500) {
   const [data, outside, file] = [join(directory, "data"), join(directory, "outside"), join(directory, "c.yaml")];
   writeFileSync(file, configText({ dataDirectory: data, checkpoints: outside }));
   const store = await openStore({
-    ...{ directory: data, clock: manualClock(), random, log: silent, seal: hashRecord, minFreeBytes: 0 },
+    directory: data,
+    clock: manualClock(),
+    random,
+    log: silent,
+    seal: hashRecord,
+    minFreeBytes: 0,
   });
   const secret = { ...sampleRequest().plan, sensitive: true };
   await store.transact(async (tx) => {
@@ -52,7 +57,10 @@ async function stopped(t: TestContext, records = 1_500) {
   const signer = openSigner({ folder: join(data, "keys"), random });
   const tree = new LogTree(store, signer);
   await tree.catchUp();
-  await directoryCheckpointStore(outside).keep(signCheckpoint({ size: records, root: tree.tree.root() }, signer), records);
+  await directoryCheckpointStore(outside).keep(
+    signCheckpoint({ size: records, root: tree.tree.root() }, signer),
+    records,
+  );
   return { data, outside, file, store, secret };
 }
 

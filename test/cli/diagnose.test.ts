@@ -18,7 +18,8 @@ let cluster: SampleCluster;
 
 before(async () => {
   cluster = await startSampleCluster({
-    ...{ name: "production", seed: seedDemo },
+    name: "production",
+    seed: seedDemo,
     clock: { kind: "stepped", startMs: Date.now() - crashingMs },
     tokens: demoTokens((user) => `token-of-${user}`),
     brokenImages: DEMO_BROKEN_IMAGES,

@@ -4,7 +4,7 @@ import { chmodSync, copyFileSync, readdirSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { openSigner } from "../../src/audit/signer.ts";
-import type { Finding, CheckContext } from "../../src/cli/doctor/finding.ts";
+import type { CheckContext, Finding } from "../../src/cli/doctor/finding.ts";
 import { checkKeys } from "../../src/cli/doctor/keys.ts";
 import { loadOrCreateKey } from "../../src/store/keys.ts";
 import { random, sampleEvent, sampleRequest, temporaryDirectory, temporaryStore } from "../store/samples.ts";
@@ -42,7 +42,7 @@ for (const name of ["requests.key", "secret-tags.key", "audit.pem"])
     const { directory, key } = await stopped(t);
     chmodSync(key(name), 0o604);
     const [open] = await look(directory);
-    assert.deepEqual([open?.level, open?.mend], ["fail", `chmod 600 ${key(name)}`]);
+    assert.deepEqual([open?.level, open?.fix], ["fail", `chmod 600 ${key(name)}`]);
     chmodSync(key(name), 0o600);
     writeFileSync(key(name), "AAAA\n");
     const [spoilt] = await look(directory);
@@ -51,9 +51,9 @@ for (const name of ["requests.key", "secret-tags.key", "audit.pem"])
     rmSync(key(name));
     const [lost] = await look(directory);
     assert.equal(lost?.saw, `${key(name)} is missing, and the store was written with it.`);
-    assert.match(lost?.mend ?? "", new RegExp(`^Put ${name} back from the backup\\. .*“accept new ${name}”`));
+    assert.match(lost?.fix ?? "", new RegExp(`^Put ${name} back from the backup\\. .*“accept new ${name}”`));
     const running = await look(directory, {} as CheckContext["bot"]);
-    assert.match(running[0]?.mend ?? "", /^The bot still runs with the keys in memory: do not stop it yet/);
+    assert.match(running[0]?.fix ?? "", /^The bot still runs with the keys in memory: do not stop it yet/);
   });
 
 test("keys of another installation are told apart from the store's own", async (t) => {
@@ -65,5 +65,5 @@ test("keys of another installation are told apart from the store's own", async (
   assert.match(says[1] ?? "", /The audit log was signed with key .*, but .*audit\.pem is /);
   copyFileSync(mine.key("requests.key"), other.key("secret-tags.key"));
   rmSync(other.key("audit.vkey"));
-  assert.match((await look(other.directory))[0]?.mend ?? "", /it creates the file from audit\.pem/);
+  assert.match((await look(other.directory))[0]?.fix ?? "", /it creates the file from audit\.pem/);
 });

@@ -12,7 +12,10 @@ const info = (lines: Readonly<Record<string, string | number>>): string =>
   ["# Server", ...Object.entries(lines).map(([name, value]) => `${name}:${value}`)].join("\r\n");
 const good = { redis_version: "7.0.15", maxmemory_policy: "noeviction", used_memory: 1_048_576, maxmemory: 0 };
 const found = (lines: Readonly<Record<string, string | number>>) =>
-  queueFindings(parseRedisInfo(info({ ...good, ...lines })), { where: "cache:6379" }).map(({ level, saw }) => [level, saw]);
+  queueFindings(parseRedisInfo(info({ ...good, ...lines })), { where: "cache:6379" }).map(({ level, saw }) => [
+    level,
+    saw,
+  ]);
 
 const cases: readonly [string, Readonly<Record<string, string | number>>, string, RegExp][] = [
   ["is right", {}, "ok", /version 7\.0\.15, maxmemory-policy noeviction/],
@@ -34,7 +37,7 @@ for (const [says, lines, level, saw] of cases)
     assert.match(first?.[1] ?? "", saw);
   });
 
-const patient = (url: string): CheckContext =>
+const retryOptions = (url: string): CheckContext =>
   ({
     config: { jobs: jobsConfig(readSetting(jobs, {})) },
     secrets: { named: () => url },
@@ -42,13 +45,13 @@ const patient = (url: string): CheckContext =>
   }) as unknown as CheckContext;
 
 test("doctor: no Redis, one that is not there, an address that is none", async () => {
-  const [none] = await checkQueue(patient(""));
+  const [none] = await checkQueue(retryOptions(""));
   assert.equal(none?.level, "ok");
   const [port] = await freePorts(1);
-  const [away] = await checkQueue(patient(`redis://u:secret@127.0.0.1:${port}`));
+  const [away] = await checkQueue(retryOptions(`redis://u:secret@127.0.0.1:${port}`));
   assert.equal(away?.level, "fail");
   assert.match(away?.saw ?? "", /is unreachable: connect ECONNREFUSED/);
-  const [wrong] = await checkQueue(patient("redis:secret"));
+  const [wrong] = await checkQueue(retryOptions("redis:secret"));
   assert.match(wrong?.saw ?? "", /REDIS_URL is not a valid Redis address/);
   assert.doesNotMatch(JSON.stringify([away, wrong]), /secret/);
 });

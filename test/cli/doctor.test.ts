@@ -108,10 +108,10 @@ test("where everything is right it says so, exits with 0, and changes nothing", 
 });
 
 test("a running bot is asked through its socket, and its log verified", async (t) => {
-  const town = await startTestEnv(t);
-  await town.startBot();
-  const { slack } = town;
-  const ran = await runCli(["doctor", "--config", town.configFile], {
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
+  const { slack } = testEnv;
+  const ran = await runCli(["doctor", "--config", testEnv.configFile], {
     SLACK_BOT_TOKEN: slack.botToken,
     SLACK_APP_TOKEN: slack.appToken,
     SLACK_API_URL: slack.apiUrl,
@@ -147,8 +147,8 @@ test("missing secrets say where to get them", () => {
       ["fail", "connection mode"],
     ],
   );
-  assert.match(none[0]?.mend ?? "", /OAuth & Permissions/);
-  assert.match(none[1]?.mend ?? "", /connections:write/);
+  assert.match(none[0]?.fix ?? "", /OAuth & Permissions/);
+  assert.match(none[1]?.fix ?? "", /connections:write/);
   assert.equal(checkTokens({ auth: null, socket: null, hasSigningSecret: true })[1]?.level, "ok");
 });
 
@@ -400,8 +400,8 @@ test("sign-in: what lacks for it is named, and a provider that names itself is r
 
 test("more than five seconds of skew fail, in either direction", async () => {
   const at = async (aheadMs: number) => {
-    const patient = { slack: { auth: { aheadMs } }, clusters: [] } as unknown as CheckContext;
-    return (await checkClocks(patient)).map(({ level, saw }) => [level, saw]);
+    const retryOptions = { slack: { auth: { aheadMs } }, clusters: [] } as unknown as CheckContext;
+    return (await checkClocks(retryOptions)).map(({ level, saw }) => [level, saw]);
   };
   assert.deepEqual(await at(600), [["ok", "The difference is under 1 s."]]);
   assert.deepEqual(await at(5_400), [["ok", "The difference is under 6 s."]]);

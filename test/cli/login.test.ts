@@ -16,8 +16,11 @@ const bot = await startProtectedBot();
 const { baseUrl, mcpUrl } = bot;
 let format: "jwt" | "opaque" = "jwt";
 const provider = await startCertifiedProvider({
-  ...{ redirectUris: [`${baseUrl}/back`], clientSecret: identitySecrets.providerClientSecret },
-  ...{ algorithm: "ES256", claimsInIdToken: true, api: { resource: mcpUrl, format: () => format } },
+  redirectUris: [`${baseUrl}/back`],
+  clientSecret: identitySecrets.providerClientSecret,
+  algorithm: "ES256",
+  claimsInIdToken: true,
+  api: { resource: mcpUrl, format: () => format },
   person: { subject: "ana", name: "Ana", email: "ana@example.com", groups: [] },
 });
 after(() => Promise.all([bot.stop(), provider.stop()]));

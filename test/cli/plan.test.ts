@@ -175,12 +175,12 @@ test("nothing is made in the data directory, which need not exist where plans ar
 });
 
 test("the digest is the one that the bot computes for the same words", async (t) => {
-  const town = await startTestEnv(t);
-  await town.startBot();
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
   const commands = ["scale shop/cart 5", "rollback checkout"];
-  for (const command of commands) await town.slack.as(ana).command("#payments", "/ops", `${command} --dry-run`);
-  await town.slack.waitForMessage(({ text }) => text.startsWith("Dry run: Roll back checkout"));
-  const bot = await findBot(join(town.directory, "data"));
+  for (const command of commands) await testEnv.slack.as(ana).command("#payments", "/ops", `${command} --dry-run`);
+  await testEnv.slack.waitForMessage(({ text }) => text.startsWith("Dry run: Roll back checkout"));
+  const bot = await findBot(join(testEnv.directory, "data"));
   assert.ok(bot !== null);
   const digests: string[] = [];
   for await (const line of linesIn(bot.auditLog())) {
@@ -190,13 +190,13 @@ test("the digest is the one that the bot computes for the same words", async (t)
   assert.equal(bot.status.records > 0 && bot.status.sealed === null, true);
   const printed: string[] = [];
   for (const command of commands) {
-    const ran = await runCli(["plan", ...command.split(" "), "--as", ana, "--json", "--config", town.configFile]);
+    const ran = await runCli(["plan", ...command.split(" "), "--as", ana, "--json", "--config", testEnv.configFile]);
     assert.equal(ran.code, 0, ran.out);
     printed.push(JSON.parse(ran.out).digest);
   }
   assert.deepEqual(printed.toSorted(), digests.toSorted());
   await bot.proving();
-  const verified = await runCli(["audit", "verify", "--config", town.configFile]);
+  const verified = await runCli(["audit", "verify", "--config", testEnv.configFile]);
   assert.equal(verified.code, 0, verified.out);
-  assert.deepEqual(town.faults, []);
+  assert.deepEqual(testEnv.faults, []);
 });

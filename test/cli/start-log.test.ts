@@ -10,8 +10,8 @@ import { freePorts } from "../cluster/ports.ts";
 import { ana, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 /** A pipe with no room left, and nobody who reads it; the file descriptor of its writing end. */
-function fullPipe(town: TestEnv, t: TestContext): number {
-  const file = join(town.directory, "log-pipe");
+function fullPipe(testEnv: TestEnv, t: TestContext): number {
+  const file = join(testEnv.directory, "log-pipe");
   execFileSync("mkfifo", [file]);
   const filling = openSync(file, constants.O_RDWR | constants.O_NONBLOCK);
   t.after(() => closeSync(filling));
@@ -23,7 +23,7 @@ function fullPipe(town: TestEnv, t: TestContext): number {
   return openSync(file, "w");
 }
 
-const places: readonly (readonly [string, (town: TestEnv, t: TestContext) => number])[] = [
+const places: readonly (readonly [string, (testEnv: TestEnv, t: TestContext) => number])[] = [
   ["a full disk", () => openSync("/dev/full", "w")],
   ["a full pipe that nobody reads", fullPipe],
 ];
@@ -31,27 +31,31 @@ const places: readonly (readonly [string, (town: TestEnv, t: TestContext) => num
 for (const [name, place] of places)
   test(`with its log on ${name} the bot answers, and SIGTERM ends it with 0`, async (t) => {
     const [port = 0] = await freePorts(1);
-    const town = await startTestEnv(t, { config: (text) => text.replace("port: 0 # health", `port: ${port} # health`) });
-    const { botToken, appToken, apiUrl } = town.slack;
+    const testEnv = await startTestEnv(t, {
+      config: (text) => text.replace("port: 0 # health", `port: ${port} # health`),
+    });
+    const { botToken, appToken, apiUrl } = testEnv.slack;
     const env = {
       ...process.env,
-      ...{ SLACK_BOT_TOKEN: botToken, SLACK_APP_TOKEN: appToken, SLACK_API_URL: apiUrl },
+      SLACK_BOT_TOKEN: botToken,
+      SLACK_APP_TOKEN: appToken,
+      SLACK_API_URL: apiUrl,
       COUNTERSIGN_LOG_LEVEL: "debug",
     };
-    const stderr = place(town, t);
-    const args = ["src/cli.ts", "start", "--config", town.configFile];
+    const stderr = place(testEnv, t);
+    const args = ["src/cli.ts", "start", "--config", testEnv.configFile];
     const child = spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", stderr] });
     closeSync(stderr);
     t.after(() => void child.kill("SIGKILL"));
     // From the sources the program takes seconds of CPU to load.
-    await town.slack.waitForConnections(1, 120_000);
-    await town.slack.as(ana).command("#payments", "/ops", "help");
-    await town.slack.waitUntil(() => town.slack.ephemerals(ana)[0], "an answer", 10_000);
+    await testEnv.slack.waitForConnections(1, 120_000);
+    await testEnv.slack.as(ana).command("#payments", "/ops", "help");
+    await testEnv.slack.waitUntil(() => testEnv.slack.ephemerals(ana)[0], "an answer", 10_000);
     assert.equal((await fetch(`http://127.0.0.1:${port}/healthz`)).status, 200);
     child.kill("SIGTERM");
     const [code] = await once(child, "exit");
     assert.equal(code, 0);
-    assert.equal((await town.records()).at(-1)?.code, "bot.stopped");
+    assert.equal((await testEnv.records()).at(-1)?.code, "bot.stopped");
   });
 
 test("why a start failed is a line of the log's own format; a log level that is none is named", async () => {

@@ -7,10 +7,14 @@ import { startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const loses = "process.on('SIGUSR2', () => { Promise.reject(new Error('lost on the way')) })";
 
-async function ended(t: TestContext, town: TestEnv, signal: NodeJS.Signals): Promise<{ code: unknown; log: string }> {
+async function ended(
+  t: TestContext,
+  testEnv: TestEnv,
+  signal: NodeJS.Signals,
+): Promise<{ code: unknown; log: string }> {
   const preload = `data:text/javascript,${encodeURIComponent(loses)}`;
-  const args = ["--import", preload, "src/cli.ts", "start", "--config", town.configFile];
-  const { botToken, appToken, apiUrl } = town.slack;
+  const args = ["--import", preload, "src/cli.ts", "start", "--config", testEnv.configFile];
+  const { botToken, appToken, apiUrl } = testEnv.slack;
   const env = { ...process.env, SLACK_BOT_TOKEN: botToken, SLACK_APP_TOKEN: appToken, SLACK_API_URL: apiUrl };
   const child = spawn(process.execPath, args, { env, stdio: ["ignore", "ignore", "pipe"] });
   t.after(() => void child.kill("SIGKILL"));
@@ -24,19 +28,19 @@ async function ended(t: TestContext, town: TestEnv, signal: NodeJS.Signals): Pro
 }
 
 test("a fault that nothing caught is logged with an id, and the process stops cleanly with a status of its own", async (t) => {
-  const town = await startTestEnv(t);
-  const { code, log } = await ended(t, town, "SIGUSR2");
+  const testEnv = await startTestEnv(t);
+  const { code, log } = await ended(t, testEnv, "SIGUSR2");
   assert.equal(code, 70, log);
   const line = log.split("\n").find((one) => one.includes("uncaught error"));
   const told: unknown = JSON.parse(line ?? "{}");
   assert.match(JSON.stringify(told), /"fault":"[0-9a-f]{10}"/);
   assert.match(JSON.stringify(told), /lost on the way/);
-  assert.equal((await town.records()).at(-1)?.code, "bot.stopped");
+  assert.equal((await testEnv.records()).at(-1)?.code, "bot.stopped");
 });
 
 test("told to stop, it stops with 0", async (t) => {
-  const town = await startTestEnv(t);
-  const { code, log } = await ended(t, town, "SIGTERM");
+  const testEnv = await startTestEnv(t);
+  const { code, log } = await ended(t, testEnv, "SIGTERM");
   assert.equal(code, 0, log);
-  assert.equal((await town.records()).at(-1)?.code, "bot.stopped");
+  assert.equal((await testEnv.records()).at(-1)?.code, "bot.stopped");
 });

@@ -87,8 +87,8 @@ describe("the real test bed", () => {
 
   test("an image that is missing waits in ImagePullBackOff without a restart", async () => {
     await as("alice", "create", "deployment", "search", "--image=registry.example/search:missing");
-    const patience = { what: "a container status", withinMs: 30_000 };
-    const text = await until(patience, async () => {
+    const waitLimit = { what: "a container status", withinMs: 30_000 };
+    const text = await until(waitLimit, async () => {
       const said = await as(
         "viewer",
         "get",
@@ -116,8 +116,8 @@ describe("the real test bed", () => {
   });
 
   test("top shows what the pods' annotations say they use", async () => {
-    const patience = { what: "metrics of both pods", withinMs: 90_000, everyMs: 1_000 };
-    const rows = await until(patience, async () => {
+    const waitLimit = { what: "metrics of both pods", withinMs: 90_000, everyMs: 1_000 };
+    const rows = await until(waitLimit, async () => {
       const said = await as("viewer", "top", "pods", "-l", "app=checkout", "--no-headers");
       const lines = said.trim().split("\n");
       return lines.length === 2 ? lines.map((line) => line.trim().split(/\s+/).slice(1)) : undefined;

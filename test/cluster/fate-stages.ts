@@ -47,27 +47,48 @@ function podStage([name, fate]: readonly [string, PodFate]) {
 }
 
 const eventOf = ([type, reason, message]: KubeletEvent, index: number) => ({
-  ...{ apiVersion: "v1", kind: "Event", metadata: { name: `{{ .metadata.name }}.${index}` } },
+  apiVersion: "v1",
+  kind: "Event",
+  metadata: { name: `{{ .metadata.name }}.${index}` },
   involvedObject: {
-    ...{ apiVersion: "v1", kind: "Pod", uid: "{{ .metadata.uid }}" },
-    ...{ namespace: "{{ .metadata.namespace }}", name: "{{ .metadata.name }}" },
+    apiVersion: "v1",
+    kind: "Pod",
+    uid: "{{ .metadata.uid }}",
+    namespace: "{{ .metadata.namespace }}",
+    name: "{{ .metadata.name }}",
   },
-  ...{ type, reason, message, count: 1, firstTimestamp: now, lastTimestamp: now },
+  type,
+  reason,
+  message,
+  count: 1,
+  firstTimestamp: now,
+  lastTimestamp: now,
   source: { component: "kubelet", host: "{{ .spec.nodeName }}" },
 });
 
 /** True, unless there is a reason why not. */
-const condition = (type: string, whyNot?: { readonly reason: string; readonly message?: string }) => ({
-  ...{ type, status: whyNot ? "False" : "True", lastTransitionTime: now, ...whyNot },
+const condition = (type: string, checkAllowed?: { readonly reason: string; readonly message?: string }) => ({
+  type,
+  status: checkAllowed ? "False" : "True",
+  lastTransitionTime: now,
+  ...checkAllowed,
 });
 const running = (container: string) => ({
-  ...{ name: `{{ ${container}.name }}`, image: `{{ ${container}.image }}`, imageID: "" },
-  ...{ ready: true, started: true, restartCount: 0, state: { running: { startedAt: now } } },
+  name: `{{ ${container}.name }}`,
+  image: `{{ ${container}.image }}`,
+  imageID: "",
+  ready: true,
+  started: true,
+  restartCount: 0,
+  state: { running: { startedAt: now } },
 });
 const terminated = (ended: PodFate["ended"]) => ({ terminated: { ...ended, startedAt: now, finishedAt: now } });
 
 const failed = ({ ended }: PodFate, [reason, message]: readonly string[]) => ({
-  ...{ phase: "Failed", reason, message, startTime: "{{ or .status.startTime Now }}" },
+  phase: "Failed",
+  reason,
+  message,
+  startTime: "{{ or .status.startTime Now }}",
   ...(ended && {
     conditions: ["Ready", "ContainersReady"].map((type) => condition(type, { reason: "PodFailed" })),
     containerStatuses: [{ ...running("$container"), ready: false, started: false, state: terminated(ended) }],
@@ -82,20 +103,23 @@ const gated = {
 };
 
 function alive({ waits, ended, unready, isOfSidecar }: PodFate) {
-  const whyNot = waits || unready === "probe" ? notReady : undefined;
+  const checkAllowed = waits || unready === "probe" ? notReady : undefined;
   const container = {
-    ...{ ...running("$container"), ready: whyNot === undefined },
+    ...running("$container"),
+    ready: checkAllowed === undefined,
     ...(waits && { started: false, state: { waiting: { reason: waits[0], message: waits[1] } } }),
     ...(ended && { restartCount: waits ? 3 : 1, lastState: terminated(ended) }),
   };
   const podIP = "{{ PodIPWith .spec.nodeName false .metadata.uid .metadata.name .metadata.namespace }}";
   return {
-    ...{ phase: waits && !ended ? "Pending" : "Running", startTime: now, hostIP: "{{ NodeIPWith .spec.nodeName }}" },
+    phase: waits && !ended ? "Pending" : "Running",
+    startTime: now,
+    hostIP: "{{ NodeIPWith .spec.nodeName }}",
     ...(waits?.[0] !== "ContainerCreating" && { podIP }),
     conditions: [
       condition("Initialized"),
-      condition("ContainersReady", whyNot),
-      condition("Ready", unready === "gate" ? gated : whyNot),
+      condition("ContainersReady", checkAllowed),
+      condition("Ready", unready === "gate" ? gated : checkAllowed),
     ],
     initContainerStatuses: isOfSidecar ? [container] : [],
     containerStatuses: [isOfSidecar ? running("(index .spec.containers 0)") : container],

@@ -1,7 +1,7 @@
 // Waits for a condition of the real cluster, asking again and again until it holds or a deadline passes.
 import { setTimeout as pause } from "node:timers/promises";
 
-export type Patience = {
+export type WaitOptions = {
   /** What is waited for, in words, for the message when it never comes. */
   readonly what: string;
   readonly withinMs: number;
@@ -14,12 +14,12 @@ export type Patience = {
  * Resolves with the first answer of `ask` that is not `undefined`. Faults of `ask` count as "not yet"; the last of them is
  * the cause when the deadline passes. A real cluster cannot be stepped, so this asks the real clock.
  */
-export async function until<Answer>(patience: Patience, ask: () => Promise<Answer | undefined>): Promise<Answer> {
-  const deadline = performance.now() + patience.withinMs;
+export async function until<Answer>(waitLimit: WaitOptions, ask: () => Promise<Answer | undefined>): Promise<Answer> {
+  const deadline = performance.now() + waitLimit.withinMs;
   let last: unknown;
   for (;;) {
-    const reason = patience.hopeless?.();
-    if (reason !== undefined) throw new Error(`${patience.what}: ${reason}`, { cause: last });
+    const reason = waitLimit.hopeless?.();
+    if (reason !== undefined) throw new Error(`${waitLimit.what}: ${reason}`, { cause: last });
     try {
       const answer = await ask();
       if (answer !== undefined) return answer;
@@ -28,8 +28,8 @@ export async function until<Answer>(patience: Patience, ask: () => Promise<Answe
     }
     if (performance.now() > deadline) {
       const detail = last instanceof Error ? ` (last: ${last.message})` : "";
-      throw new Error(`${patience.what}: not within ${patience.withinMs / 1000} s${detail}`, { cause: last });
+      throw new Error(`${waitLimit.what}: not within ${waitLimit.withinMs / 1000} s${detail}`, { cause: last });
     }
-    await pause(patience.everyMs ?? 150);
+    await pause(waitLimit.everyMs ?? 150);
   }
 }

@@ -13,7 +13,7 @@ import type { Access } from "../../src/core/kube/access.ts";
 import { accessesOf } from "../../src/core/kube/call-access.ts";
 import { isEviction, pathOf } from "../../src/core/kube/kube.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { startMs } from "./make.ts";
 
 let bench: VerbHarness;

@@ -4,7 +4,7 @@ import { after, before, test } from "node:test";
 import type { Plan } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { writesOf } from "../support/test-env.ts";
-import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { plainTextOf } from "./make.ts";
 
 let bench: VerbHarness;
@@ -144,7 +144,9 @@ test("what a client must not send is left out, and a reference of another cluste
   const [change] = plan.changes;
   assert.ok(change?.kind === "object");
   assert.deepEqual(change.call.body, {
-    ...{ apiVersion: "v1", kind: "ConfigMap", data: { value: "x" } },
+    apiVersion: "v1",
+    kind: "ConfigMap",
+    data: { value: "x" },
     metadata: { name: "exported", namespace: "shop" },
   });
 });

@@ -15,13 +15,25 @@ const clock = { now: () => startMs, wait: async () => {} };
 const at = (minutesAgo: number): number => startMs - minutesAgo * minute;
 
 const change = (minutesAgo: number, more: Partial<RecentChange>): RecentChange => ({
-  ...{ kind: "Deployment", namespace: "shop", name: "checkout", what: "changed", by: null, request: null },
-  ...{ at: at(minutesAgo), firstAt: at(minutesAgo), times: 1 },
+  kind: "Deployment",
+  namespace: "shop",
+  name: "checkout",
+  what: "changed",
+  by: null,
+  request: null,
+  at: at(minutesAgo),
+  firstAt: at(minutesAgo),
+  times: 1,
   ...more,
 });
 
 const quiet: SeenChanges = {
-  ...{ changes: [], gaplessSince: at(600), asOf: startMs, droppedUntil: null, unwatched: [], hidden: [] },
+  changes: [],
+  gaplessSince: at(600),
+  asOf: startMs,
+  droppedUntil: null,
+  unwatched: [],
+  hidden: [],
 };
 
 interface Staged {
@@ -51,9 +63,14 @@ async function answer({ seen = {}, requests = [], may = ["deployments"], since, 
 
 const carriedOut = (minutesAgo: number, more: Partial<Request> = {}): Request => ({
   ...opened(null, []),
-  ...{ state: "done", plan: makePlan("Roll back checkout in shop"), endedAt: at(minutesAgo - 1) },
+  state: "done",
+  plan: makePlan("Roll back checkout in shop"),
+  endedAt: at(minutesAgo - 1),
   execution: {
-    ...{ runner: "r", fence: 1, leaseUntil: 0, startedAt: at(minutesAgo) },
+    runner: "r",
+    fence: 1,
+    leaseUntil: 0,
+    startedAt: at(minutesAgo),
     steps: [{ index: 0, object: "a", state: "written", says: "", resourceVersion: null, auditId: null }],
   },
   ...more,
@@ -108,8 +125,11 @@ test("what can't be known is said", async () => {
   assert.match(await answer({ seen: { gaplessSince: null } }), /has just begun to watch this cluster/);
   const text = await answer({
     seen: {
-      ...{ gaplessSince: at(30), droppedUntil: at(20), asOf: at(5) },
-      ...{ unwatched: ["secrets"], hidden: ["nodes"] },
+      gaplessSince: at(30),
+      droppedUntil: at(20),
+      asOf: at(5),
+      unwatched: ["secrets"],
+      hidden: ["nodes"],
     },
   });
   assert.match(text, new RegExp(`since ${new Date(at(20)).toISOString()}\\. Before that, changes may be missing\\.`));

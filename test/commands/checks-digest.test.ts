@@ -7,10 +7,10 @@ import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Verdict } from "../../src/core/verbs/check.ts";
 import { comparable, driftedFields } from "../../src/kubernetes/drifted.ts";
 
-const mend = { label: "Look", command: "status" };
+const fix = { label: "Look", command: "status" };
 const wrong = (key: string, how = "", isFailing = false): Verdict => ({
   key,
-  problem: { says: key, how, isFailing, mend },
+  problem: { says: key, how, isFailing, fix },
 });
 const fine = (key: string): Verdict => ({ key, problem: null });
 const unread = { unchecked: "No answer." };

@@ -51,7 +51,9 @@ const reads = (resource: string, more = {}) => ({ apiGroups: [""], resources: [r
 const root = {
   containers: [
     {
-      ...{ name: "a", image: "a:1", resources: { limits: { cpu: "100m" } } },
+      name: "a",
+      image: "a:1",
+      resources: { limits: { cpu: "100m" } },
       securityContext: { privileged: true, runAsUser: 1 },
     },
   ],
@@ -132,13 +134,13 @@ const grants = (
     ["eve", 1],
   ] as const
 ).map(([name, days], index) => ({
-  ...{
-    id: `r-4k7m2q${index + 2}`,
-    role: "admin",
-    where: "lab",
-    objects: [{ cluster: "production", namespace: "lab" }],
-  },
-  ...{ beneficiary: { name, human: name, userId: "U0BEN0001" }, activeAt: startMs, endsAt: startMs + days * dayMs },
+  id: `r-4k7m2q${index + 2}`,
+  role: "admin",
+  where: "lab",
+  objects: [{ cluster: "production", namespace: "lab" }],
+  beneficiary: { name, human: name, userId: "U0BEN0001" },
+  activeAt: startMs,
+  endsAt: startMs + days * dayMs,
 }));
 
 async function invoked(text: string) {
@@ -168,7 +170,7 @@ async function digest(words: string, { denied, cluster }: Options = {}) {
     ...bench.ports,
     clusters: { ...clusters, get: (name: string) => ({ ...clusters.get(name), ...cluster }) },
     checks: checksPort(deps as never, commandContext.person),
-    policy: { suppose: async () => ({}), decide: async () => ({ kind: "allow" }) },
+    policy: { simulate: async () => ({}), decide: async () => ({ kind: "allow" }) },
     systems: {
       instances: () => [
         {
@@ -191,9 +193,9 @@ async function digest(words: string, { denied, cluster }: Options = {}) {
 /** A line for each finding. The command of each button must parse and find its target. */
 async function lines(words: string, options?: Options): Promise<string> {
   const found = await digest(words, options);
-  for (const { mend } of found.new) await invoked(mend.command);
+  for (const { fix } of found.new) await invoked(fix.command);
   return [
-    ...found.new.map(({ says, mend }) => `${says} [${mend.command}]`),
+    ...found.new.map(({ says, fix }) => `${says} [${fix.command}]`),
     ...found.unchecked.flatMap(({ reasons }) => reasons),
     `${found.fine} fine`,
   ].join("\n");
@@ -272,37 +274,37 @@ test("a container near its limit is found, for those who may use top", async () 
 test("findings of capacity, quotas and security come with their mend", async () => {
   const usage = await bench.ports.clusters.get("production")?.usage("pods", null);
   assert.ok(usage !== undefined && !isRefusal(usage));
-  const mends = async (words: string, use = {}, options: Options = {}) => {
+  const fixes = async (words: string, use = {}, options: Options = {}) => {
     const cluster = { usage: async () => usage.map((one) => ({ ...one, ...use })) };
     await lines(words, { cluster, ...options });
     const found = await digest(words, { cluster, ...options });
-    return found.new.map(({ mend, byHand }) => `[${mend.command}] ${byHand?.paste ?? ""}`).join("\n");
+    return found.new.map(({ fix, byHand }) => `[${fix.command}] ${byHand?.paste ?? ""}`).join("\n");
   };
   const has = (all: string, ...some: string[]) => {
     for (const one of some) assert.ok(all.includes(one), `${one} is not in:\n${all}`);
   };
   has(
-    await mends("quotas lab"),
+    await fixes("quotas lab"),
     `kubectl patch resourcequota full -n lab --type merge -p '{"spec":{"hard":{"pods":"15"}}}'`,
   );
   has(
-    await mends("capacity", { memoryBytes: 120 * 2 ** 20, cpuMillicores: 40 }),
+    await fixes("capacity", { memoryBytes: 120 * 2 ** 20, cpuMillicores: 40 }),
     "[cordon production:node/",
     "kubectl set resources deployment/same -n lab -c same --limits memory=192Mi",
     "kubectl set resources deployment/agent -n lab -c a --requests cpu=40m",
   );
-  has(await mends("capacity lab", {}, { denied: { verbs: ["top"] } }), "-c a --requests cpu=CPU");
+  has(await fixes("capacity lab", {}, { denied: { verbs: ["top"] } }), "-c a --requests cpu=CPU");
   has(
-    await mends("capacity weak", { cpuMillicores: 95 }),
+    await fixes("capacity weak", { cpuMillicores: 95 }),
     "[scale production:weak/deployment/root 2]",
     "--limits cpu=150m",
   );
   has(
-    await mends("security lab"),
+    await fixes("security lab"),
     `{"spec":{"template":{"spec":{"hostPID":false}}}}`,
     "[delete production:lab/rolebinding/all:admin]",
   );
-  const weak = await mends("security weak");
+  const weak = await fixes("security weak");
   has(
     weak,
     `{"containers":[{"name":"a","securityContext":{"privileged":null}}],"volumes":[{"name":"logs","hostPath":null,"emptyDir":{}}]}`,

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { approve, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
-import { approve, requestChange, waitForCardText, oneApproval, sendCommand } from "../support/chat.ts";
 import { ana, ben, writesOf } from "../support/test-env.ts";
-import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { refusedAs } from "./make.ts";
 
 let bench: VerbHarness;
@@ -58,11 +58,15 @@ test("how many nodes are left is told; none is a high risk, which voids what was
 const rbac = "rbac.authorization.k8s.io";
 const nodeReaders = [
   {
-    ...{ apiVersion: `${rbac}/v1`, kind: "ClusterRole", metadata: { name: "see-nodes" } },
+    apiVersion: `${rbac}/v1`,
+    kind: "ClusterRole",
+    metadata: { name: "see-nodes" },
     rules: [{ apiGroups: [""], resources: ["nodes"], verbs: ["get", "list"] }],
   },
   {
-    ...{ apiVersion: `${rbac}/v1`, kind: "ClusterRoleBinding", metadata: { name: "see-nodes" } },
+    apiVersion: `${rbac}/v1`,
+    kind: "ClusterRoleBinding",
+    metadata: { name: "see-nodes" },
     roleRef: { apiGroup: rbac, kind: "ClusterRole", name: "see-nodes" },
     subjects: [{ apiGroup: rbac, kind: "Group", name: "oidc:readers" }],
   },
@@ -70,26 +74,26 @@ const nodeReaders = [
 
 test("an approved cordon is the person's own write, read back, and only a rule that is not about a namespace lets it", async (t) => {
   const shopOnly = "    - { name: shop-only, when: { namespaces: shop, verbs: uncordon }, allow: true }\n";
-  const town = await startLinkedTestEnv(t, {
+  const testEnv = await startLinkedTestEnv(t, {
     rbac: ["--namespaces", "shop", "--cluster-scoped"],
     config: (text) => oneApproval(text).replace(/^ {2}rules:\n/m, (rules) => `${rules}${shopOnly}`),
   });
-  for (const object of nodeReaders) town.cluster.objects.put(object);
-  await town.startBot();
+  for (const object of nodeReaders) testEnv.cluster.objects.put(object);
+  await testEnv.startBot();
   const isClosed = () =>
-    town.cluster.objects.get({ kind: "Node", name: "node-2" })?.spec as { unschedulable?: boolean };
-  const card = await requestChange(town, ana, "cordon node-2 because its disk fails");
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+    testEnv.cluster.objects.get({ kind: "Node", name: "node-2" })?.spec as { unschedulable?: boolean };
+  const card = await requestChange(testEnv, ana, "cordon node-2 because its disk fails");
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   assert.equal(isClosed().unschedulable, true);
-  const [write] = writesOf(town.cluster).filter(({ user }) => user === "countersign");
+  const [write] = writesOf(testEnv.cluster).filter(({ user }) => user === "countersign");
   assert.deepEqual(write?.impersonated?.groups.slice(0, 2), ["oidc:readers", "countersign:approved:cordon"]);
   assert.match(
-    await sendCommand(town, ana, "can-i uncordon node/node-2"),
+    await sendCommand(testEnv, ana, "can-i uncordon node/node-2"),
     /Yes, after approval[\s\S]*namespace: none; the rule asks for shop/,
   );
-  const back = await requestChange(town, ana, "uncordon node-2");
-  await approve(town, ben, back);
-  await waitForCardText(town, back, /is done and verified/);
+  const back = await requestChange(testEnv, ana, "uncordon node-2");
+  await approve(testEnv, ben, back);
+  await waitForCardText(testEnv, back, /is done and verified/);
   assert.equal(isClosed().unschedulable ?? false, false);
 });

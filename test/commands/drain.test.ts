@@ -4,11 +4,13 @@ import { after, before, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import { objectChanges, type Plan } from "../../src/core/records/plan.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { refusedAs } from "./make.ts";
 
 const pod = (name: string, spec: JsonObject = {}): JsonObject => ({
-  ...{ apiVersion: "v1", kind: "Pod", metadata: { name, namespace: "data", labels: { app: name } } },
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name, namespace: "data", labels: { app: name } },
   spec: { nodeName: "node-1", containers: [{ name: "app", image: "app:v1" }], ...spec },
 });
 const scratch = { volumes: [{ name: "scratch", emptyDir: {} }] };

@@ -81,7 +81,7 @@ export async function openVerbHarness(
     manifests,
     catalogue,
     identity: noIdentity,
-    drills: { config: () => ({ defaultForMs: 1_800_000, maxForMs: 7_200_000 }), whyNot: async () => null },
+    drills: { config: () => ({ defaultForMs: 1_800_000, maxForMs: 7_200_000 }), checkAllowed: async () => null },
     canaries: { checkRouteFree: async () => null, serverFor: () => "prometheus" },
     prices: () => null,
     datasets: { checkReadable: async () => null, validations: async () => ({ ended: [], running: null }) },
@@ -103,7 +103,12 @@ export async function openVerbHarness(
   ): Promise<Plan | Refusal> => {
     if (isRefusal(one)) return one;
     const { action, args } = one;
-    return preparePlan(deps, all, { action, args, asking: { ...commandContext, ...(approved && { approved }) }, digestKey: "key" });
+    return preparePlan(deps, all, {
+      action,
+      args,
+      commandContext: { ...commandContext, ...(approved && { approved }) },
+      digestKey: "key",
+    });
   };
   return {
     sample,

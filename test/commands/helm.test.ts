@@ -23,11 +23,11 @@ import { connect } from "../../src/integrations/kubernetes/connect.ts";
 import { approvedWrites } from "../../src/integrations/kubernetes/helm/approved-writes.ts";
 import { chartFiles } from "../../src/integrations/kubernetes/helm/chart.ts";
 import { integerArgs, typingsToTry } from "../../src/integrations/kubernetes/helm/integers.ts";
-import { type HelmWrite, errorReply, withProxy } from "../../src/integrations/kubernetes/helm/proxy.ts";
+import { errorReply, type HelmWrite, withProxy } from "../../src/integrations/kubernetes/helm/proxy.ts";
 import { changedTemplates } from "../../src/integrations/kubernetes/helm/same-render.ts";
 import { ClusterHttp } from "../../src/integrations/kubernetes/request.ts";
 import { helmReleaseJudge } from "../../src/kubernetes/judges/helm-release.ts";
-import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { commandContext, plainTextOf } from "./make.ts";
 
 const settings = (name: string, data = {}, metadata = {}) => ({
@@ -44,7 +44,9 @@ const twice = (name: string, first: Partial<SampleRevision> = {}) => [
 ];
 const flux = { "helm.toolkit.fluxcd.io/name": "site", "helm.toolkit.fluxcd.io/namespace": "flux-system" };
 const privileged = {
-  ...{ apiVersion: "v1", kind: "Pod", metadata: { name: "migrate", namespace: "data" } },
+  apiVersion: "v1",
+  kind: "Pod",
+  metadata: { name: "migrate", namespace: "data" },
   spec: { containers: [{ name: "app", image: "app:1", securityContext: { privileged: true } }] },
 };
 

@@ -5,11 +5,13 @@ import { networkPolicyParts } from "../../src/commands/cluster/pages/network-pol
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { message } from "../../src/core/messages/message.ts";
 import { requestOf } from "../../src/kubernetes/pod-requests.ts";
-import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { plainTextOf } from "./make.ts";
 
 const shop = (apiVersion: string, kind: string, name: string, more: object) => ({
-  ...{ apiVersion, kind, metadata: { name, namespace: "shop" } },
+  apiVersion,
+  kind,
+  metadata: { name, namespace: "shop" },
   ...more,
 });
 

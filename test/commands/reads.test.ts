@@ -12,7 +12,7 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { entryOf } from "../../src/dispatch/parse/usage.ts";
 import { makePerson } from "../approvals/make.ts";
 import { noIdentity } from "../support/no-identity.ts";
-import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { commandContext, live, plainTextOf, startMs } from "./make.ts";
 
 const also: readonly JsonObject[] = [
@@ -186,9 +186,14 @@ test("events come newest first, however many there are and however the server so
   for (let index = 0; index < count; index++) {
     const lastTimestamp = new Date(startMs + index * 1_000).toISOString().replace(".000", "");
     sample.objects.put({
-      ...{ apiVersion: "v1", kind: "Event", type: "Warning", reason: "Noted", message: `number ${index}.` },
+      apiVersion: "v1",
+      kind: "Event",
+      type: "Warning",
+      reason: "Noted",
+      message: `number ${index}.`,
       metadata: { name: `worker-0.${String(index).padStart(5, "0")}`, namespace: "data" },
-      ...{ lastTimestamp, involvedObject: { kind: "Pod", namespace: "data", name: "worker-0", uid: "w0" } },
+      lastTimestamp,
+      involvedObject: { kind: "Pod", namespace: "data", name: "worker-0", uid: "w0" },
     });
   }
   const rows = (await bench.read("events data --warnings")).split("\n");
@@ -212,11 +217,19 @@ function overview(more: Partial<Overview> = {}): Overview {
 }
 
 const down = (name: string): ComponentHealth => ({
-  ...{ kind: "cluster", name, title: `Cluster ${name}`, stops: true, says: "It was not heard.", since: startMs },
+  kind: "cluster",
+  name,
+  title: `Cluster ${name}`,
+  stops: true,
+  says: "It was not heard.",
+  since: startMs,
 });
 const loading = (name: string): ComponentHealth => ({ ...down(name), stops: false, says: "Reading.", isLoading: true });
 
-async function statusOf(overviews: readonly (Overview | null)[], parts: readonly ComponentHealth[] = []): Promise<string> {
+async function statusOf(
+  overviews: readonly (Overview | null)[],
+  parts: readonly ComponentHealth[] = [],
+): Promise<string> {
   const names = overviews.map((_one, index) => `c${index}`);
   const clusters = {
     all: () => names.map((name) => ({ name })),
@@ -264,11 +277,23 @@ test("what is old says so first, whatever it shows", async () => {
 
 test("status counts whatever it does not list", async () => {
   const troubled = Array.from({ length: 12 }, (_one, index) => ({
-    ...{ namespace: "shop", name: `p-${index}`, workload: "", reason: "Pending", restarts: 0, sinceMs: 1 },
+    namespace: "shop",
+    name: `p-${index}`,
+    workload: "",
+    reason: "Pending",
+    restarts: 0,
+    sinceMs: 1,
   }));
   const row = (index: number, health: "healthy" | "stuck") => ({
     object: { ...live().ref, name: `w-${index}` },
-    ...{ desired: 1, ready: 0, updated: 0, available: 0, paused: false, images: [], health, says: "is bad" },
+    desired: 1,
+    ready: 0,
+    updated: 0,
+    available: 0,
+    paused: false,
+    images: [],
+    health,
+    says: "is bad",
   });
   const workloads = Array.from({ length: 30 }, (_one, index) => row(index, index < 7 ? "stuck" : "healthy"));
   const text = await statusOf([overview({ troubled, workloads })]);

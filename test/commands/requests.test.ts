@@ -13,11 +13,11 @@ import type { RequestId } from "../../src/core/ids.ts";
 import type { Decision } from "../../src/core/policy/policy.ts";
 import type { BreakGlassPort } from "../../src/core/ports/break-glass.ts";
 import type { PrunedRequest } from "../../src/core/ports/pruning.ts";
-import type { AuditQuestion, AuditView, Requests, ApprovalStatus } from "../../src/core/ports/requests.ts";
+import type { ApprovalStatus, AuditQuestion, AuditView, Requests } from "../../src/core/ports/requests.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { makePlan, makeQuestion, opened, policyDigest, requestId } from "../approvals/make.ts";
-import { commandContext, drafted, refusedAs, plainTextOf } from "./make.ts";
+import { commandContext, drafted, plainTextOf, refusedAs } from "./make.ts";
 
 const standing: ApprovalStatus = {
   missing: "1 approval from payments-leads; 2 people can",
@@ -27,8 +27,14 @@ const standing: ApprovalStatus = {
 
 const prunedId = "r-0000009" as RequestId;
 const left: PrunedRequest = {
-  ...{ id: prunedId, verb: "scale", state: "done", createdAt: Date.UTC(2026, 0, 2), endedAt: Date.UTC(2026, 0, 3) },
-  ...{ prunedAt: Date.UTC(2026, 4, 5), record: 4711, archive: "1767312000000-3f1c2a9b0d4e.requests.jsonl" },
+  id: prunedId,
+  verb: "scale",
+  state: "done",
+  createdAt: Date.UTC(2026, 0, 2),
+  endedAt: Date.UTC(2026, 0, 3),
+  prunedAt: Date.UTC(2026, 4, 5),
+  record: 4711,
+  archive: "1767312000000-3f1c2a9b0d4e.requests.jsonl",
 };
 const prunedSays =
   "request-pruned: r-0000009 (scale, done) was requested on 2026-01-02, ended on 2026-01-03. The retention policy deleted its content on 2026-05-05 (audit log entry 4711). Archive copy: 1767312000000-3f1c2a9b0d4e.requests.jsonl. Earlier proofs of its audit log entries stay valid.";
@@ -43,7 +49,10 @@ test("request, why and audit say of a pruned request what it was, when its words
     verify: async () => ({ ok: true, says: "", records: 0 }),
   };
   const args = { filter: prunedId, since: undefined, until: undefined, limit: undefined };
-  assert.equal(refusedAs(await audit.observe({ audit: log, requests: requests([]), clock }, args, commandContext)), prunedSays);
+  assert.equal(
+    refusedAs(await audit.observe({ audit: log, requests: requests([]), clock }, args, commandContext)),
+    prunedSays,
+  );
 });
 
 function requests(list: readonly Request[]): Requests {
@@ -101,7 +110,9 @@ test("a request is told in full: what is needed, its votes, and every object of 
   );
   assert.match(text, /a was refused\. No\.\n.*was not touched\./);
   assert.match(
-    plainTextOf(requestVerb.answer({ found: pending, standing, reviews: [], now: 0 }, { id: requestId }, commandContext)),
+    plainTextOf(
+      requestVerb.answer({ found: pending, standing, reviews: [], now: 0 }, { id: requestId }, commandContext),
+    ),
     /Still needed: 1 approval from payments-leads; 2 people can/,
   );
   const none = await requestVerb.observe(
@@ -171,8 +182,11 @@ for (const [decision, says] of decisions) {
   test(`can-i says ${says.source}`, async () => {
     const ports = {
       policy: {
-        ...{ suppose: async () => makeQuestion({ verb: "set image" }), decide: async () => decision, ...noWindow },
-        ...{ explain: () => ["because"], mayEver: () => true },
+        simulate: async () => makeQuestion({ verb: "set image" }),
+        decide: async () => decision,
+        ...noWindow,
+        explain: () => ["because"],
+        mayEver: () => true,
       },
       catalogue: {
         verbs: [
@@ -257,7 +271,11 @@ test("the audit log is searched as asked; many sentences also come as a file", a
   assert.match(many.attachments[0]?.text ?? "", /^1970-01-01 00:00 UTC {2}Deed 0\. r-4k7m2qx\n[\s\S]*Deed 29\./);
   assert.match(plainTextOf(await read("verify")), /All 7 records verify/);
   const half = { kind: "found", rows: [], isMore: false, lookedBackTo: null, without: [requestId] } as const;
-  const answer = audit.answer(half, { filter: "", since: undefined, until: undefined, limit: undefined }, commandContext);
+  const answer = audit.answer(
+    half,
+    { filter: "", since: undefined, until: undefined, limit: undefined },
+    commandContext,
+  );
   assert.ok(!isRefusal(answer));
   assert.match(plainTextOf(answer), /The audit log has no entries about r-4k7m2qx\./);
 });

@@ -13,7 +13,7 @@ import { releaseIn } from "../../src/core/records/helm.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { planDigest } from "../../src/dispatch/plan/plan-digest.ts";
 import { openVerbHarness } from "./harness.ts";
-import { commandContext, refTo, plainTextOf } from "./make.ts";
+import { commandContext, plainTextOf, refTo } from "./make.ts";
 
 // Planning a rollback only looks whether the program exists.
 const directory = mkdtempSync(join(tmpdir(), "helm-"));

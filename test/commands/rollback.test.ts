@@ -5,7 +5,7 @@ import { rollback } from "../../src/commands/cluster/rollback.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Refusal } from "../../src/core/refusal.ts";
 import type { Revision } from "../../src/kubernetes/history.ts";
-import { commandContext, autoscaler, bodyOf, drafted, live, refTo, refusedAs, template } from "./make.ts";
+import { autoscaler, bodyOf, commandContext, drafted, live, refTo, refusedAs, template } from "./make.ts";
 
 function revision(number: number, data: JsonObject | null = null): Revision {
   return {

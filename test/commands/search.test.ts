@@ -16,9 +16,14 @@ import { isRefusal, type Refusal, refuse } from "../../src/core/refusal.ts";
 import { redactedStart } from "../../src/core/secrets/redacted-start.ts";
 import { oneLine } from "../../src/core/text/one-line.ts";
 import type { Target } from "../../src/core/verbs/params.ts";
-import { commandContext, refTo, refusedAs, plainTextOf } from "./make.ts";
+import { commandContext, plainTextOf, refTo, refusedAs } from "./make.ts";
 
-const line = (text: string): LogLine => ({ atMs: commandContext.requestedAt, namespace: "shop", pod: "checkout-1", text });
+const line = (text: string): LogLine => ({
+  atMs: commandContext.requestedAt,
+  namespace: "shop",
+  pod: "checkout-1",
+  text,
+});
 
 class FakeLogSearch implements LogSearch {
   readonly asked: LogSearchQuery[] = [];
@@ -40,7 +45,13 @@ class FakeLogSearch implements LogSearch {
 }
 
 const serverOf = (logs: LogSearch, name: string, clusters: readonly string[] = []): LogServer => ({
-  ...{ system: "loki", name, key: `loki/${name}`, title: `Loki ${name}`, clusters, port: null, logs },
+  system: "loki",
+  name,
+  key: `loki/${name}`,
+  title: `Loki ${name}`,
+  clusters,
+  port: null,
+  logs,
   clusterScope: { ...emptyScope, clusters },
 });
 
@@ -65,8 +76,12 @@ async function searched(
   clusters: Clusters,
   { target = shop, system }: { readonly target?: Target; readonly system?: string } = {},
 ): Promise<Message | Refusal> {
-  const args = { ...{ text: "timeout", since: undefined, level: undefined }, target, system };
-  const facts = await search.observe({ clusters, systems: { ...noSystems, logs: () => servers } }, args, commandContext);
+  const args = { text: "timeout", since: undefined, level: undefined, target, system };
+  const facts = await search.observe(
+    { clusters, systems: { ...noSystems, logs: () => servers } },
+    args,
+    commandContext,
+  );
   return isRefusal(facts) ? facts : search.answer(facts, args, commandContext);
 }
 

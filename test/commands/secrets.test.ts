@@ -20,7 +20,7 @@ import { credentialInCommand } from "../../src/dispatch/credentials.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { addNote } from "../../src/features/incidents/notes.ts";
 import { chatMessage } from "../../src/integrations/slack/receive/chat-message.ts";
-import { deletionWarnings, checkRefreshable } from "../../src/kubernetes/external-secrets.ts";
+import { checkRefreshable, deletionWarnings } from "../../src/kubernetes/external-secrets.ts";
 import { refreshed, syncOf } from "../../src/kubernetes/judges/refreshed.ts";
 import { issuanceOf, renewed } from "../../src/kubernetes/judges/renewed.ts";
 import { commandContext } from "./make.ts";

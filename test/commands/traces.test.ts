@@ -8,12 +8,18 @@ import type { Access } from "../../src/core/kube/access.ts";
 import type { Message } from "../../src/core/messages/message.ts";
 import type { Caller, Clusters } from "../../src/core/ports/clusters.ts";
 import type { Systems, TraceServer } from "../../src/core/ports/systems.ts";
-import type { FoundTrace, TraceSearchQuery, TraceSearch } from "../../src/core/ports/trace-search.ts";
+import type { FoundTrace, TraceSearch, TraceSearchQuery } from "../../src/core/ports/trace-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { readArgs } from "../../src/core/verbs/params.ts";
-import { commandContext, refusedAs, plainTextOf } from "./make.ts";
+import { commandContext, plainTextOf, refusedAs } from "./make.ts";
 
-const span = { service: "checkout", name: "GET /", startMs: commandContext.requestedAt, tookMs: 1_250, hasFailed: true };
+const span = {
+  service: "checkout",
+  name: "GET /",
+  startMs: commandContext.requestedAt,
+  tookMs: 1_250,
+  hasFailed: true,
+};
 const trace: FoundTrace = { id: "4bf9", span, cause: span, page: null };
 
 class FakeTraceSearch implements TraceSearch {
@@ -34,7 +40,13 @@ const serverOf = (system: string, name: string, clusters: readonly string[] = []
   const kept = new FakeTraceSearch();
   const key = name === system ? name : `${system}/${name}`;
   return {
-    ...{ system, name, key, title: `${system} ${name}`, clusters, port: null, traces: kept },
+    system,
+    name,
+    key,
+    title: `${system} ${name}`,
+    clusters,
+    port: null,
+    traces: kept,
     kept,
     clusterScope: { ...emptyScope, clusters },
   };
@@ -51,7 +63,11 @@ function clustersWith(readable: Readonly<Record<string, readonly string[]>>, rev
 }
 
 const systemsOf = (servers: readonly TraceServer[]): Systems => ({
-  ...{ instances: () => [], logs: () => [], traces: () => servers, gauges: () => [], signals: () => [] },
+  instances: () => [],
+  logs: () => [],
+  traces: () => servers,
+  gauges: () => [],
+  signals: () => [],
 });
 
 function argsOf(typed: Readonly<Record<string, string>>) {

@@ -10,8 +10,8 @@ import { systemClock } from "../../src/core/time/system-clock.ts";
 import { watchEndpoints } from "../../src/dispatch/execute/watch-endpoints.ts";
 import { verdictOf } from "../../src/features/canary/verdict.ts";
 import { gauge } from "../../src/integrations/prometheus/gauge.ts";
-import { splitAt, splitPatch, checkRouteAccepted } from "../../src/kubernetes/routes.ts";
-import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { checkRouteAccepted, splitAt, splitPatch } from "../../src/kubernetes/routes.ts";
+import { openVerbHarness, type VerbHarness } from "./harness.ts";
 
 const to = (host: string, subset?: string) => ({ destination: { host, ...(subset && { subset }) }, weight: 1 });
 const named = galleryService("named", { version: "v1" });
@@ -93,8 +93,7 @@ test("Guarantee (delivery): A switch is done only when the EndpointSlices list t
     const items = [{ endpoints: pods.map((name) => ({ targetRef: { name } })) }];
     const list: typeof cluster.list = async (query) =>
       query.kind.kind === "EndpointSlice" ? { items, resourceVersion: "1", remaining: 0 } : cluster.list(query);
-    return (await watchEndpoints({ ...cluster, list }, goal, { clock: systemClock, signal: AbortSignal.abort() }))
-      .kind;
+    return (await watchEndpoints({ ...cluster, list }, goal, { clock: systemClock, signal: AbortSignal.abort() })).kind;
   };
   const all = bench.sample.objects.list("Pod", "storefront").map(({ metadata }) => metadata.name);
   const [blue = [], green = []] = ["v1", "v2"].map((one) => all.filter((name) => name.startsWith(`gallery-${one}`)));
@@ -166,6 +165,9 @@ test("a preview rule keeps its backend, and a gateway's status counts only for t
     const conditions = ["Accepted", "ResolvedRefs"].map((type) => ({ type, status, observedGeneration }));
     return checkRouteAccepted({ ...route, status: { parents: [{ conditions }] } });
   };
-  assert.match(`${checkRouteAccepted(route)} ${why(1, "True")} ${why(2, "False")}`, /not accepted.*not confirmed.*rejects/);
+  assert.match(
+    `${checkRouteAccepted(route)} ${why(1, "True")} ${why(2, "False")}`,
+    /not accepted.*not confirmed.*rejects/,
+  );
   assert.equal(why(2, "True"), null);
 });

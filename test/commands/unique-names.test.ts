@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { help } from "../../src/commands/help.ts";
 import { verbGroups, verbs } from "../../src/commands/index.ts";
-import { withUniqueVerbNames, type VerbGroup } from "../../src/commands/unique-names.ts";
+import { type VerbGroup, withUniqueVerbNames } from "../../src/commands/unique-names.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
@@ -15,7 +15,9 @@ const as = (name: string): AnyAction => ({ ...pause, name, examples: [`${name} c
 const argo: VerbGroup = { name: "argo", title: "Argo CD", verbs: [as("pause"), as("deliver"), as("set image")] };
 const flux: VerbGroup = { name: "flux", title: "Flux", verbs: [as("deliver")] };
 const all = new Map(
-  withUniqueVerbNames([...verbGroups, argo, flux]).flatMap((group) => group.verbs.map((verb) => [verb.name, verb] as const)),
+  withUniqueVerbNames([...verbGroups, argo, flux]).flatMap((group) =>
+    group.verbs.map((verb) => [verb.name, verb] as const),
+  ),
 );
 
 const meant = (text: string) => {
@@ -42,6 +44,9 @@ test("usage, examples and help say the words that work", () => {
 });
 
 test("two verbs of ours can't have one name, and no system is called like a verb", () => {
-  assert.throws(() => withUniqueVerbNames([...verbGroups, { title: "More", verbs: [pause] }]), /two verbs are called pause/);
+  assert.throws(
+    () => withUniqueVerbNames([...verbGroups, { title: "More", verbs: [pause] }]),
+    /two verbs are called pause/,
+  );
   for (const { name } of verbGroups) assert.ok(name === undefined || !verbs.has(name), name);
 });

@@ -2,19 +2,21 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { holdersOf } from "../../src/kubernetes/who-can.ts";
-import { startLinkedTestEnv } from "../support/linked.ts";
 import { sendCommand } from "../support/chat.ts";
+import { startLinkedTestEnv } from "../support/linked.ts";
 import { ana } from "../support/test-env.ts";
-import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { openVerbHarness, type VerbHarness } from "./harness.ts";
 
 const apiGroup = "rbac.authorization.k8s.io";
 const role = (name: string, rule: Readonly<Record<string, string[]>>, namespace?: string) => ({
-  ...{ apiVersion: `${apiGroup}/v1`, kind: namespace === undefined ? "ClusterRole" : "Role" },
+  apiVersion: `${apiGroup}/v1`,
+  kind: namespace === undefined ? "ClusterRole" : "Role",
   metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
   rules: [{ apiGroups: [""], ...rule }],
 });
 const binding = (name: string, to: string, subject: Readonly<Record<string, string>>, namespace?: string) => ({
-  ...{ apiVersion: `${apiGroup}/v1`, kind: namespace === undefined ? "ClusterRoleBinding" : "RoleBinding" },
+  apiVersion: `${apiGroup}/v1`,
+  kind: namespace === undefined ? "ClusterRoleBinding" : "RoleBinding",
   metadata: { name, ...(namespace === undefined ? {} : { namespace }) },
   roleRef: { apiGroup, kind: to.startsWith("own-") ? "Role" : "ClusterRole", name: to },
   subjects: [subject],
@@ -59,14 +61,16 @@ test("a rule on every subresource of that name counts, one on the resource alone
 });
 
 test("what the asker may not read is said, and nothing is answered with the bot's rights", async (t) => {
-  const town = await startLinkedTestEnv(t);
-  await town.startBot();
-  assert.match(await sendCommand(town, ana, "who-can get pods -n shop"), /Forbidden by cluster production/);
-  town.cluster.objects.put(
+  const testEnv = await startLinkedTestEnv(t);
+  await testEnv.startBot();
+  assert.match(await sendCommand(testEnv, ana, "who-can get pods -n shop"), /Forbidden by cluster production/);
+  testEnv.cluster.objects.put(
     role("see-bindings", { apiGroups: [apiGroup], resources: ["rolebindings", "clusterroles"], verbs: ["list"] }),
   );
-  town.cluster.objects.put(binding("see-bindings", "see-bindings", { kind: "Group", name: "oidc:readers", apiGroup }));
-  const said = await sendCommand(town, ana, "who-can get pods -n shop");
+  testEnv.cluster.objects.put(
+    binding("see-bindings", "see-bindings", { kind: "Group", name: "oidc:readers", apiGroup }),
+  );
+  const said = await sendCommand(testEnv, ana, "who-can get pods -n shop");
   assert.match(said, /oidc:readers/);
   assert.match(said, /incomplete: you have no permission to list ClusterRoleBindings, Roles/);
 });

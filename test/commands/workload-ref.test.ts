@@ -17,7 +17,7 @@ import { watchTemplate } from "../../src/dispatch/execute/watch-template.ts";
 import { throughRollouts } from "../../src/dispatch/plan/through-rollouts.ts";
 import { argoRollout } from "../../src/kubernetes/judges/argo-rollout.ts";
 import { readWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
-import { type VerbHarness, openVerbHarness } from "./harness.ts";
+import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { plainTextOf } from "./make.ts";
 
 const deployment = (name: string, tag: string, replicas = 0) => ({

@@ -8,14 +8,18 @@ import { scale } from "../../src/commands/cluster/scale.ts";
 import { setImage } from "../../src/commands/cluster/set-image.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { WorkloadWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
-import { commandContext, autoscaler, bodyOf, drafted, live, refTo, refusedAs, template } from "./make.ts";
+import { autoscaler, bodyOf, commandContext, drafted, live, refTo, refusedAs, template } from "./make.ts";
 
 const target = refTo("Deployment");
 const restartedAt = "kubectl.kubernetes.io/restartedAt";
 
 test("a restart is kubectl's annotation, at the time of the request", () => {
   const draft = drafted(
-    restart.decide(live("DaemonSet"), { target }, { ...commandContext, requestedAt: Date.UTC(2026, 0, 2, 3, 4, 5, 678) }),
+    restart.decide(
+      live("DaemonSet"),
+      { target },
+      { ...commandContext, requestedAt: Date.UTC(2026, 0, 2, 3, 4, 5, 678) },
+    ),
   );
   assert.deepEqual(bodyOf(draft), {
     spec: { template: { metadata: { annotations: { [restartedAt]: "2026-01-02T03:04:05Z" } } } },
@@ -45,7 +49,10 @@ test("pause and resume are each other's undo, and refuse what is already so", ()
   const paused = live("Deployment", { paused: true });
   assert.deepEqual(bodyOf(drafted(pause.decide(live(), { target }, commandContext))), { spec: { paused: true } });
   assert.deepEqual(bodyOf(drafted(resume.decide(paused, { target }, commandContext))), { spec: { paused: false } });
-  assert.match(refusedAs(pause.decide(paused, { target }, commandContext)), /^already-so: .*To continue: `\/ops resume/);
+  assert.match(
+    refusedAs(pause.decide(paused, { target }, commandContext)),
+    /^already-so: .*To continue: `\/ops resume/,
+  );
   assert.match(refusedAs(resume.decide(live(), { target }, commandContext)), /^already-so: .*is not paused/);
 });
 
@@ -118,7 +125,8 @@ test("a StatefulSet that deletes the claims of pods that go says so, on the way 
   assert.deepEqual(drafted(scaled(3, 4, losing)).risks, []);
 });
 
-const image = (images: string, one: WorkloadWithRollouts = live()) => setImage.decide(one, { target, images }, commandContext);
+const image = (images: string, one: WorkloadWithRollouts = live()) =>
+  setImage.decide(one, { target, images }, commandContext);
 
 const images: readonly (readonly [string, JsonObject])[] = [
   ["app=app:43", { containers: [{ name: "app", image: "app:43" }] }],

@@ -33,8 +33,13 @@ test("a report is read with the policy's zone, and both sections are countersign
   assert.ok(!isConfigErrors(config), isConfigErrors(config) ? renderConfigErrors(config) : "");
   assert.deepEqual(config.reports, [
     {
-      ...{ name: "morning", account: "reports", command: "status shop", channel: "#shop" },
-      ...{ days: [1, 5], atMinute: 510, timeZone: "Europe/Berlin" },
+      name: "morning",
+      account: "reports",
+      command: "status shop",
+      channel: "#shop",
+      days: [1, 5],
+      atMinute: 510,
+      timeZone: "Europe/Berlin",
     },
   ]);
   assert.deepEqual(config.accounts, [

@@ -39,8 +39,13 @@ test("what is left out has a default; the section alone makes a database wanted"
   assert.deepEqual(
     databaseOf("{ urlEnv: PG, caFile: /ca, connections: 9, lockTimeout: 4s, idleInTransactionTimeout: 1m }"),
     {
-      ...{ isWanted: true, urlEnv: "PG", caFile: "/ca", connections: 9 },
-      ...{ ...times, lockTimeoutMs: 4_000, idleInTransactionTimeoutMs: 60_000 },
+      isWanted: true,
+      urlEnv: "PG",
+      caFile: "/ca",
+      connections: 9,
+      ...times,
+      lockTimeoutMs: 4_000,
+      idleInTransactionTimeoutMs: 60_000,
     },
   );
 });

@@ -8,8 +8,8 @@ import fc from "fast-check";
 import { RE2JS } from "re2js";
 import { parse } from "yaml";
 import { casesSchema } from "../../src/cli/policy-tests/schema.ts";
-import { configSchema } from "../../src/config/schema.ts";
 import { deduplicateSchema } from "../../src/config/deduplicate-schema.ts";
+import { configSchema } from "../../src/config/schema.ts";
 import type { Schema } from "../../src/core/config/settings.ts";
 
 const repository = join(import.meta.dirname, "../..");
@@ -27,7 +27,10 @@ function validatorOf(schema: Schema): ValidateFunction {
 function errorsOf(validate: ValidateFunction, value: unknown): readonly unknown[] {
   if (validate(value)) return [];
   return (validate.errors ?? []).map(({ instancePath, keyword, params, data, parentSchema }) => ({
-    ...{ instancePath, keyword, params, data },
+    instancePath,
+    keyword,
+    params,
+    data,
     examples: parentSchema?.examples,
     known: Object.keys((parentSchema?.properties as object | undefined) ?? {}),
   }));
@@ -64,7 +67,9 @@ for (const { file, schema } of files)
   });
 
 test("what stands several times in the schema stands once in what is compiled", () => {
-  const [whole, shared] = [configSchema, deduplicateSchema(configSchema)].map((schema) => JSON.stringify(schema).length);
+  const [whole, shared] = [configSchema, deduplicateSchema(configSchema)].map(
+    (schema) => JSON.stringify(schema).length,
+  );
   assert.ok((shared ?? 0) * 2 < (whole ?? 0), `${shared} of ${whole}`);
 });
 

@@ -47,14 +47,15 @@ test("what is left out has a default, and secrets are names of variables", () =>
   assert.deepEqual(loaded(load([two])).identity, {
     baseUrl: "https://ops.example.com",
     provider: {
-      ...{
-        title: "Example IdP",
-        issuer: "https://id.example.com",
-        clientId: "c",
-        clientSecretEnv: "OIDC_CLIENT_SECRET",
-      },
-      ...{ scopes: ["openid", "profile", "email"], groupsClaim: "groups", claims: [] },
-      ...{ signingAlgorithm: "RS256", asksUserinfo: false },
+      title: "Example IdP",
+      issuer: "https://id.example.com",
+      clientId: "c",
+      clientSecretEnv: "OIDC_CLIENT_SECRET",
+      scopes: ["openid", "profile", "email"],
+      groupsClaim: "groups",
+      claims: [],
+      signingAlgorithm: "RS256",
+      asksUserinfo: false,
     },
     slack: { clientId: "1.2", clientSecretEnv: "SLACK_CLIENT_SECRET" },
     groupMaxAgeMs: 12 * 3_600_000,

@@ -400,7 +400,8 @@ describe("on-call schedules", () => {
   test("each kind is typed, with its defaults", () => {
     const [rotation] = loaded(schedule(`${turns} }`)).onCall.schedules;
     assert.deepEqual(rotation, {
-      ...{ kind: "static", name: "payments" },
+      kind: "static",
+      name: "payments",
       rotation: {
         members: ["U001"],
         zone: "Europe/Berlin",
@@ -413,14 +414,15 @@ describe("on-call schedules", () => {
     const [pagerDuty] = loaded(schedule("pagerduty: { schedule: PI7DH85, tokenEnv: PD_KEY, people: { P1: U001 } }"))
       .onCall.schedules;
     assert.deepEqual(pagerDuty, {
-      ...{
-        kind: "pagerduty",
-        name: "payments",
-        schedule: "PI7DH85",
-        tokenEnv: "PD_KEY",
-        api: "https://api.pagerduty.com",
-      },
-      ...{ people: new Map([["P1", "U001"]]), refreshMs: 300_000, maxAgeMs: 1_800_000, privateAddresses: false },
+      kind: "pagerduty",
+      name: "payments",
+      schedule: "PI7DH85",
+      tokenEnv: "PD_KEY",
+      api: "https://api.pagerduty.com",
+      people: new Map([["P1", "U001"]]),
+      refreshMs: 300_000,
+      maxAgeMs: 1_800_000,
+      privateAddresses: false,
     });
     assert.deepEqual(loaded(withPolicy(allow)).onCall.schedules, []);
   });

@@ -104,7 +104,10 @@ test("the accepted parts in a file: nothing of its own in them, and all of its o
   assert.deepEqual(partsNeedingApproval(mine), { clusters: 1, groups: 2, limits: { slackGroupCacheTtl: "1m" } });
   assert.deepEqual(withApprovedParts(mine, accepted), { clusters: 5, http: 3, limits: { votesPerMinute: 4 } });
   assert.deepEqual(completeApprovedParts({ policy: 1 }, { ...mine, policy: 2, access: 3 }), {
-    ...{ policy: 1, clusters: 1, access: 3, limits: { slackGroupCacheTtl: "1m" } },
+    policy: 1,
+    clusters: 1,
+    access: 3,
+    limits: { slackGroupCacheTtl: "1m" },
   });
 });
 

@@ -31,7 +31,10 @@ export function signedIn(name: string, claims: Link["claims"]): Person {
     human: asHumanId(`oidc:https://idp.example#${subject}`),
     account: { enterpriseId: null, teamId: "T1", userId: name.toUpperCase() },
     subject: { issuer: "https://idp.example", subject },
-    ...{ assurance: "linked", name, zone: "UTC", groups: [] },
+    assurance: "linked",
+    name,
+    zone: "UTC",
+    groups: [],
     link: { issuer: "https://idp.example", subject, claims, groups: [], linkedAt: 0, seenAt: 0, steppedUpAt: null },
   };
 }

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { definitions, revisions, surroundings, website } from "../../demo/gitops/seed.ts";
 import { startControllers } from "../../demo/gitops/start.ts";
+import { oneApproval } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { printedRights, startLinkedTestEnv } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { oneApproval } from "../support/chat.ts";
 import { ana } from "../support/test-env.ts";
 import { appReaders, argoContract, onlyDefaultProject } from "./argo-cd.ts";
 

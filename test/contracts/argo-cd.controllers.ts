@@ -10,10 +10,10 @@ import { programsFor } from "../cluster/build.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
+import { oneApproval } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { oneApproval } from "../support/chat.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 import { appReaders, argoContract, onlyDefaultProject } from "./argo-cd.ts";
 

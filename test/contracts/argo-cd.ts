@@ -8,11 +8,20 @@ import { rolloutWithinMs } from "../../src/changes/drafts/change.ts";
 import { at, type JsonObject, mapAt, textAt } from "../../src/core/json/json.ts";
 import { blockedWithinMs } from "../../src/kubernetes/judges/gitops.ts";
 import { until } from "../cluster/until.ts";
+import {
+  approve,
+  cardOf,
+  idOf,
+  messageText,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { waitForMatch } from "../support/gitops-story.ts";
 import type { JumpClock } from "../support/jump-clock.ts";
 import { jumpWhenIdle } from "../support/runbooks.ts";
-import { approve, requestChange, cardOf, waitForCardText, requestAndComplete, idOf, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, type BotEnv } from "../support/test-env.ts";
+import { ana, type BotEnv, ben } from "../support/test-env.ts";
 
 export interface ArgoHarness {
   readonly place: BotEnv;

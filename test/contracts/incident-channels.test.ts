@@ -7,9 +7,9 @@ import { defaultUsers } from "../../demo/slack/seed.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { type IncidentChannels, TryLater } from "../../src/core/ports/incident-channels.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { slackIncidentChannels } from "../../src/integrations/slack/channels/open.ts";
 import { openSlackSession } from "../../src/integrations/slack/connect.ts";
 import { makeDirectory } from "../../src/integrations/slack/directory.ts";
-import { slackIncidentChannels } from "../../src/integrations/slack/channels/open.ts";
 import { botScopes } from "../../src/integrations/slack/scopes.ts";
 import { ANA, BEN, recordingLog, settingsFor } from "../support/slack-harness.ts";
 
@@ -254,7 +254,10 @@ test("among a channel's tabs only the bot's canvas of that channel is replaced",
     if (method === "canvases.edit") edited.push(args.canvas_id);
     return { channel: { properties: { tabs } }, file: files.get(String(args.file)) ?? null };
   };
-  await slackIncidentChannels({ ...reached, clients: { ...reached.clients, outbox: { call } } }).writeCanvas(id, "report");
+  await slackIncidentChannels({ ...reached, clients: { ...reached.clients, outbox: { call } } }).writeCanvas(
+    id,
+    "report",
+  );
   assert.deepEqual(edited, ["F3"]);
 });
 

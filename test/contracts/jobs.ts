@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { jobs, jobsConfig } from "../../src/config/sections/jobs.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
-import type { JobWaitReason, JobHandler, JobHandlers, Jobs, JobsOptions } from "../../src/core/ports/jobs.ts";
+import type { JobHandler, JobHandlers, Jobs, JobsOptions, JobWaitReason } from "../../src/core/ports/jobs.ts";
 import type { Job, JobKind, Store } from "../../src/core/ports/store.ts";
 import { requestId } from "../store/samples.ts";
 import { pause } from "../support/pause.ts";
@@ -54,7 +54,10 @@ export function handledBy(handler: JobHandler): JobHandlers {
 }
 
 export const aJob = (id: string, dueAt: number, over: Partial<Job> = {}): Job => ({
-  ...{ id, kind: "remind", request: requestId("1"), dueAt },
+  id,
+  kind: "remind",
+  request: requestId("1"),
+  dueAt,
   ...over,
 });
 
@@ -73,11 +76,11 @@ export function gate(): { readonly opened: Promise<undefined>; readonly open: ()
   return { opened, open };
 }
 
-const patienceMs = 30_000;
+const waitLimitMs = 30_000;
 
 /** Looks until it holds. */
 export async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  const end = performance.now() + patienceMs;
+  const end = performance.now() + waitLimitMs;
   while (!(await holds())) {
     if (performance.now() > end) assert.fail(`it never came to hold: ${what}`);
     await pause();

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";
-import type { LogSearchResult, LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
+import type { LogSearch, LogSearchQuery, LogSearchResult } from "../../src/core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import { sampleCluster, sampleLines } from "../../src/integrations/system/sample-logs.ts";
 import { podsOf } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
-import { openedOn, refused, replacing, apiFailures } from "./systems.ts";
+import { apiFailures, openedOn, refused, replacing } from "./systems.ts";
 
 export interface LogHarness {
   readonly logs: LogSearch;
@@ -25,7 +25,13 @@ export function given<Of>(answer: LogSearchResult<Of> | null | Refusal): Of {
 }
 
 const inShop = (untilMs: number, more: Partial<LogSearchQuery> = {}): LogSearchQuery => ({
-  ...{ text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: untilMs - hourMs, untilMs },
+  text: "",
+  level: null,
+  namespace: "shop",
+  cluster: null,
+  pods: null,
+  fromMs: untilMs - hourMs,
+  untilMs,
   ...more,
 });
 

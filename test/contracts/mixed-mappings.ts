@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import type { Document, Mapping } from "../../src/integrations/elasticsearch/fake-query.ts";
 import { sourceOf } from "../../src/integrations/elasticsearch/fake.ts";
+import type { Document, Mapping } from "../../src/integrations/elasticsearch/fake-query.ts";
 import { podsOf } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
 

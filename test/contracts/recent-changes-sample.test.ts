@@ -23,11 +23,17 @@ async function openSample(): Promise<ChangesHarness> {
   const clusters = await openClusters({
     clusters: [
       {
-        ...{ name: asClusterName("sample"), environment: "test", isDefault: true, unstablePaths: [] },
+        name: asClusterName("sample"),
+        environment: "test",
+        isDefault: true,
+        unstablePaths: [],
         access: { kind: "kubeconfig", file, context: null },
       },
     ],
-    ...{ clock: systemClock, random: randomBytes, version: "0.0.0", secretTagKey: Buffer.alloc(32, 3) },
+    clock: systemClock,
+    random: randomBytes,
+    version: "0.0.0",
+    secretTagKey: Buffer.alloc(32, 3),
     log: { debug() {}, info() {}, warn() {}, error() {} },
   });
   clusters.start();
@@ -36,10 +42,12 @@ async function openSample(): Promise<ChangesHarness> {
   if (cluster === null) throw new Error("the cluster is not open");
   const authorization = "Bearer admin";
   return {
-    ...{ cluster, namespace },
+    cluster,
+    namespace,
     async send(method, path, body, type = "application/json") {
       const answer = await fetch(`${sample.url}${path}`, {
-        ...{ method, headers: { authorization, "content-type": type } },
+        method,
+        headers: { authorization, "content-type": type },
         body: body === undefined ? null : JSON.stringify(body),
       });
       return { status: answer.status, body: (await answer.json()) as Json };

@@ -22,11 +22,17 @@ async function openReal(): Promise<ChangesHarness> {
   const clusters = await openClusters({
     clusters: [
       {
-        ...{ name: asClusterName("real"), environment: "test", isDefault: true, unstablePaths: [] },
+        name: asClusterName("real"),
+        environment: "test",
+        isDefault: true,
+        unstablePaths: [],
         access: { kind: "kubeconfig", file: real.kubeconfig("admin"), context: null },
       },
     ],
-    ...{ clock: systemClock, random: randomBytes, version: "0.0.0", secretTagKey: Buffer.alloc(32, 3) },
+    clock: systemClock,
+    random: randomBytes,
+    version: "0.0.0",
+    secretTagKey: Buffer.alloc(32, 3),
     log: { debug() {}, info() {}, warn() {}, error() {} },
   });
   clusters.start();
@@ -36,10 +42,13 @@ async function openReal(): Promise<ChangesHarness> {
   const dispatcher = new Agent({ connect: { ca: real.caPem } });
   const authorization = `Bearer ${real.tokenOf("admin")}`;
   return {
-    ...{ cluster, namespace },
+    cluster,
+    namespace,
     async send(method, path, body, type = "application/json") {
       const answer = await request(`${real.server}${path}`, {
-        ...{ dispatcher, method: method as "POST", headers: { authorization, "content-type": type } },
+        dispatcher,
+        method: method as "POST",
+        headers: { authorization, "content-type": type },
         body: body === undefined ? null : JSON.stringify(body),
       });
       return { status: answer.statusCode, body: (await answer.body.json()) as Json };

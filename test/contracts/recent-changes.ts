@@ -47,9 +47,12 @@ export function recentChangesContract(open: () => Promise<ChangesHarness>): void
     const containers = (image: string) => [{ name: "app", image }];
     const labels = { app: "checkout" };
     await send("POST", "deployments", {
-      ...{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "checkout" } },
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: "checkout" },
       spec: {
-        ...{ replicas: 1, selector: { matchLabels: labels } },
+        replicas: 1,
+        selector: { matchLabels: labels },
         template: { metadata: { labels }, spec: { containers: containers("registry.example/app:1") } },
       },
     });
@@ -86,7 +89,10 @@ export function recentChangesContract(open: () => Promise<ChangesHarness>): void
 
   test("a list and a watch of metadata bring no data", async () => {
     await send("POST", "secrets", {
-      ...{ apiVersion: "v1", kind: "Secret", metadata: { name: "closed" }, stringData: { key: "not-to-be-read" } },
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: "closed" },
+      stringData: { key: "not-to-be-read" },
     });
     const path = `/api/v1/namespaces/${at.namespace}/secrets?fieldSelector=metadata.name%3Dclosed`;
     const list = await at.lines(path, metadata("PartialObjectMetadataList"), 1);

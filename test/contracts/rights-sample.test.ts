@@ -22,12 +22,18 @@ async function openSample(): Promise<RightsHarness> {
   const clusters = await openClusters({
     clusters: [
       {
-        ...{ name: asClusterName("sample"), environment: "test", isDefault: true, unstablePaths: [] },
+        name: asClusterName("sample"),
+        environment: "test",
+        isDefault: true,
+        unstablePaths: [],
         access: { kind: "kubeconfig", file, context: null },
         impersonation: byName,
       },
     ],
-    ...{ clock: systemClock, random: randomBytes, version: "0.0.0", secretTagKey: Buffer.alloc(32, 3) },
+    clock: systemClock,
+    random: randomBytes,
+    version: "0.0.0",
+    secretTagKey: Buffer.alloc(32, 3),
     log: { debug() {}, info() {}, warn() {}, error() {} },
     timing: { backOffMs: 20 },
   });
@@ -37,10 +43,15 @@ async function openSample(): Promise<RightsHarness> {
     return { status: answer.status, body: (await answer.json()) as Json };
   };
   return {
-    ...{ clusters, name: "sample", near: "near", far: "far", bot: { kind: "User", name: "the-bot" } },
+    clusters,
+    name: "sample",
+    near: "near",
+    far: "far",
+    bot: { kind: "User", name: "the-bot" },
     send: (method, path, body, type = "application/json") =>
       call("admin-token", path, {
-        ...{ method, headers: { "content-type": type } },
+        method,
+        headers: { "content-type": type },
         body: body === undefined ? null : JSON.stringify(body),
       }),
     sendAsBot: (path, headers) => call("bot-token", path, { headers }),

@@ -30,12 +30,18 @@ async function openReal(near: string, far: string): Promise<RightsHarness> {
   const clusters = await openClusters({
     clusters: [
       {
-        ...{ name: asClusterName("real"), environment: "test", isDefault: true, unstablePaths: [] },
+        name: asClusterName("real"),
+        environment: "test",
+        isDefault: true,
+        unstablePaths: [],
         access: { kind: "kubeconfig", file, context: null },
         impersonation: byName,
       },
     ],
-    ...{ clock: systemClock, random: randomBytes, version: "0.0.0", secretTagKey: Buffer.alloc(32, 3) },
+    clock: systemClock,
+    random: randomBytes,
+    version: "0.0.0",
+    secretTagKey: Buffer.alloc(32, 3),
     log: { debug() {}, info() {}, warn() {}, error() {} },
     timing: { backOffMs: 20 },
   });
@@ -54,10 +60,15 @@ async function openReal(near: string, far: string): Promise<RightsHarness> {
     return { status: answer.statusCode, body: (await answer.body.json()) as Json };
   };
   return {
-    ...{ clusters, name: "real", near, far, bot: { kind: "ServiceAccount", namespace: near, name: "bot" } },
+    clusters,
+    name: "real",
+    near,
+    far,
+    bot: { kind: "ServiceAccount", namespace: near, name: "bot" },
     send: (method, path, body, type = "application/json") =>
       call(real.tokenOf("admin"), path, {
-        ...{ method, headers: { "content-type": type } },
+        method,
+        headers: { "content-type": type },
         ...(body === undefined ? {} : { body: JSON.stringify(body) }),
       }),
     sendAsBot: (path, headers) => call(token, path, { method: "GET", headers }),

@@ -96,7 +96,10 @@ export function rightsContract({ constrained, open }: RightsCase): void {
   type Deed = readonly [Access, (cluster: Cluster) => Promise<unknown>];
   const deeds = (namespace: string): readonly Deed[] => {
     const access = (verb: string, resource: string, more: Partial<Access> = {}): Access => ({
-      ...{ verb, resource, group: resource === "deployments" ? "apps" : "", namespace },
+      verb,
+      resource,
+      group: resource === "deployments" ? "apps" : "",
+      namespace,
       ...more,
     });
     const list = (resource: string): Deed => [
@@ -104,8 +107,12 @@ export function rightsContract({ constrained, open }: RightsCase): void {
       (cluster) => cluster.list({ kind: kind(resource), namespace, limit: 1 }),
     ];
     const patch: Call = {
-      ...{ method: "PATCH", path: pathOf(ref("deployments", namespace)), query: {} },
-      ...{ contentType: "application/merge-patch+json", body: { spec: { paused: true } }, guard: "body-metadata" },
+      method: "PATCH",
+      path: pathOf(ref("deployments", namespace)),
+      query: {},
+      contentType: "application/merge-patch+json",
+      body: { spec: { paused: true } },
+      guard: "body-metadata",
     };
     const scaled = { ...patch, path: `${patch.path}/scale`, body: { spec: { replicas: 0 } } };
     const removal: Call = { ...patch, method: "DELETE", contentType: "application/json", body: {} };
@@ -132,7 +139,9 @@ export function rightsContract({ constrained, open }: RightsCase): void {
           const resourceAttributes = { ...rest, ...(object === undefined ? {} : { name: object }) };
           const spec = { user: person, groups: [...theirs, "system:authenticated"], resourceAttributes };
           const review = await at.send("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", {
-            ...{ apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", spec: spec as JsonObject },
+            apiVersion: "authorization.k8s.io/v1",
+            kind: "SubjectAccessReview",
+            spec: spec as JsonObject,
           });
           const allowed = allowedIn(review.body);
           assert.equal(!isRefusal(done), allowed, `${person} ${JSON.stringify(access)}: ${JSON.stringify(done)}`);
@@ -149,8 +158,11 @@ export function rightsContract({ constrained, open }: RightsCase): void {
 
   test(name("an approval gives who can only read the verb's own calls, and no other ones"), async () => {
     const patch: Call = {
-      ...{ method: "PATCH", path: pathOf(ref("deployments", at.near)), query: { fieldManager: "countersign" } },
-      ...{ contentType: "application/merge-patch+json", body: { metadata: { labels: { touched: "yes" } } } },
+      method: "PATCH",
+      path: pathOf(ref("deployments", at.near)),
+      query: { fieldManager: "countersign" },
+      contentType: "application/merge-patch+json",
+      body: { metadata: { labels: { touched: "yes" } } },
       guard: "body-metadata",
     };
     const scaled: Call = { ...patch, path: `${patch.path}/scale`, body: { spec: { replicas: 0 } } };
@@ -178,8 +190,11 @@ export function rightsContract({ constrained, open }: RightsCase): void {
 
   test(name("an apply that creates takes both rights, and has them once approved"), async () => {
     const call: Call = {
-      ...{ method: "PATCH", path: pathOf(ref("configmaps", at.near, "made")), query: { fieldManager: "countersign" } },
-      ...{ contentType: "application/apply-patch+yaml", guard: "create" },
+      method: "PATCH",
+      path: pathOf(ref("configmaps", at.near, "made")),
+      query: { fieldManager: "countersign" },
+      contentType: "application/apply-patch+yaml",
+      guard: "create",
       body: { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "made", namespace: at.near }, data: { a: "1" } },
     };
     assert.equal(codeOf(await of("victor").preview(call)), "cluster-forbids");

@@ -2,9 +2,9 @@
 import { test } from "node:test";
 import { rolloutDefinition } from "../../demo/cluster/seed/rollouts.ts";
 import { namespace as namespaceOf } from "../../demo/cluster/seed/workload.ts";
+import { oneApproval } from "../support/chat.ts";
 import { grantPrinted, startLinkedTestEnv } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { oneApproval } from "../support/chat.ts";
 import { expiringClock, livingPods, namespace, type RolloutHarness, rolloutContract, viewers } from "./rollouts.ts";
 import { workloadRefContract } from "./workload-ref.ts";
 
@@ -17,7 +17,8 @@ test("Guarantee (delivery): A change of a Rollout is done only after its control
   await place.startBot({ pace: noRateLimit, clock });
   const labels = { "argo-rollouts.argoproj.io/controller-instance-id": "gone" };
   const bed: RolloutHarness = {
-    ...{ place, expire },
+    place,
+    expire,
     put: (object) => objects.put(object),
     edit: (kind, name, patch) => objects.edit({ kind, namespace, name }, patch),
     get: async (kind, name) => JSON.parse(JSON.stringify(objects.get({ kind, namespace, name }))),

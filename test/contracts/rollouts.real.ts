@@ -12,9 +12,9 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
+import { oneApproval } from "../support/chat.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { oneApproval } from "../support/chat.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 import { expiringClock, livingPods, namespace, type RolloutHarness, rolloutContract, viewers } from "./rollouts.ts";
 import { workloadRefContract } from "./workload-ref.ts";
@@ -95,7 +95,8 @@ test("the real controller of Argo Rollouts does what the verbs ask, and the API 
   const { port } = await place.startBot({ knownOf: linkedPeople(links), pace: noRateLimit, clock });
   await enforceByWebhook(t, cluster, { namespace, port });
   const bed: RolloutHarness = {
-    ...{ place, expire },
+    place,
+    expire,
     put: (object) => send(JSON.stringify(object), "create"),
     edit: (kind, name, patch) => there("patch", kind, name, "--type=merge", "-p", JSON.stringify(patch)),
     get: async (kind, name) => JSON.parse(await there("get", kind, name, "-o", "json")),

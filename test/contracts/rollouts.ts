@@ -10,9 +10,16 @@ import type { Clock } from "../../src/core/ports/clock.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { until } from "../cluster/until.ts";
 import { objectOf } from "../support/backup-tools.ts";
+import {
+  approve,
+  messageText,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { viewBinding } from "../support/linked.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, type BotEnv } from "../support/test-env.ts";
+import { ana, type BotEnv, ben } from "../support/test-env.ts";
 
 export const namespace = "releases";
 
@@ -102,7 +109,10 @@ export async function rolloutContract(t: TestContext, bed: RolloutHarness): Prom
     await done("promote web", /waits at a pause.*50% of the pods, at step 4 of 4/);
     assert.doesNotMatch(await sendCommand(place, ana, "diagnose releases/web"), /failing/);
     await done("abort web", /Aborted.*has 0%/);
-    assert.match(await sendCommand(place, ana, "diagnose releases/web"), /is failing.*revision 2 was aborted.*Go back to 1/s);
+    assert.match(
+      await sendCommand(place, ana, "diagnose releases/web"),
+      /is failing.*revision 2 was aborted.*Go back to 1/s,
+    );
     await done("retry web", /waits at a pause.*step 2 of 4/);
   });
 

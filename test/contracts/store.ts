@@ -5,12 +5,12 @@ import { type TestContext, test } from "node:test";
 import { chainStart, rehashRecord } from "../../src/audit/chain.ts";
 import { asGroupName, asHumanId, type DelegationId, type RequestId } from "../../src/core/ids.ts";
 import type { PrunedRequest } from "../../src/core/ports/pruning.ts";
-import type { SentDigest, ReviewFilter, Store, Tx } from "../../src/core/ports/store.ts";
+import type { ReviewFilter, SentDigest, Store, Tx } from "../../src/core/ports/store.ts";
 import type { Review } from "../../src/core/records/break-glass.ts";
 import type { Delegation } from "../../src/core/records/delegation.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Run, Schedule, StepResult } from "../../src/core/records/run.ts";
-import type { AccountLink, SignInProgress, SignIn } from "../../src/core/records/sign-in.ts";
+import type { AccountLink, SignIn, SignInProgress } from "../../src/core/records/sign-in.ts";
 import {
   isCard,
   isLine,
@@ -364,8 +364,14 @@ export function storeContract(name: string, open: OpenForTest): void {
         await tx.reviews.insert(sampleReview("v1", { request: one.id, state: "ok" }));
       });
       const left: PrunedRequest = {
-        ...{ id: one.id, verb: "scale", createdAt: one.createdAt, endedAt: now + 5 },
-        ...{ state: "done", prunedAt: now + 9, record: 4, archive: null },
+        id: one.id,
+        verb: "scale",
+        createdAt: one.createdAt,
+        endedAt: now + 5,
+        state: "done",
+        prunedAt: now + 9,
+        record: 4,
+        archive: null,
       };
       assert.equal(await store.requests.pruned(one.id), null);
       for (const _ of [1, 2]) await store.transact((tx) => tx.requests.prune(left));
@@ -730,7 +736,12 @@ export function storeContract(name: string, open: OpenForTest): void {
 
   rule("what a person was told is kept by compare-and-set, and quiet ones are not listed", async (store) => {
     const told = (revision: number, requests: readonly RequestId[]): SentDigest => ({
-      ...{ userId: "U1", revision, requests, key: "digest:U1:1", openedAt: now, pingedAt: now },
+      userId: "U1",
+      revision,
+      requests,
+      key: "digest:U1:1",
+      openedAt: now,
+      pingedAt: now,
     });
     const put = (next: SentDigest) => store.transact((tx) => tx.digests.put(next));
     assert.equal(await store.digests.get("U1"), null);
@@ -749,7 +760,10 @@ export function storeContract(name: string, open: OpenForTest): void {
     async (store) => {
       const [one, two] = [requestId("1"), requestId("2")];
       const issued = (token: string, expiresAt: number) => ({
-        ...{ token, expiresAt, server: "https://cluster.example", certificateAuthority: null },
+        token,
+        expiresAt,
+        server: "https://cluster.example",
+        certificateAuthority: null,
       });
       await store.transact(async (tx) => {
         await tx.grantTokens.put(one, issued("eyJ-earlier", 1));

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { parseRequestId } from "../../src/core/ids.ts";
-import { type Effect, isOnlyAnswered, type EffectState, type SendOutcome } from "../../src/core/ports/effects.ts";
+import { type Effect, type EffectState, isOnlyAnswered, type SendOutcome } from "../../src/core/ports/effects.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { type EffectChange, effectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
@@ -85,16 +85,18 @@ async function effectOf(
   const parsed = parse(verb.examples[0] ?? "", new Map([[verb.name, verb]]));
   assert.ok(!isRefusal(parsed));
   const args = readArgs(verb.params, withDocument(verb, parsed.typed), {});
-  const asking = {
-    ...{ requestedAt: Date.now(), requestId: parseRequestId("r-abc1234"), reason: "a release" },
+  const commandContext = {
+    requestedAt: Date.now(),
+    requestId: parseRequestId("r-abc1234"),
+    reason: "a release",
     person: { name: "Ana" },
   } as unknown as CommandContext;
   const facts = await verb.observe?.(
     { systems: { ...noSystems, instances: () => [instance] }, manifests, prices: () => null },
     args,
-    asking,
+    commandContext,
   );
-  const draft = isRefusal(facts) ? facts : verb.decide?.(facts, args, asking);
+  const draft = isRefusal(facts) ? facts : verb.decide?.(facts, args, commandContext);
   assert.ok(draft !== undefined && !isRefusal(draft), JSON.stringify(draft));
   const [change]: readonly EffectChange[] = effectChanges(draft.changes);
   const effect = change === undefined ? null : (instance.effects?.open(change, key) ?? null);

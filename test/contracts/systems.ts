@@ -12,8 +12,8 @@ import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import { type OpenedInstance, openInstance } from "../../src/integrations/system/open.ts";
 import { goodToken, serveFake } from "../support/serve-fake.ts";
-import type { ApiFault, TlsApi } from "../support/tls-api.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import type { ApiFault, TlsApi } from "../support/tls-api.ts";
 import { manifests, withDocument } from "./system-documents.ts";
 
 interface Opened {
@@ -30,8 +30,15 @@ export async function openedOn(
   const fakeSystem = await system.fakeSystem();
   const api = await serveFake(t, fakeSystem, asksToken(system) ? "token" : "nothing");
   const configured = {
-    ...{ name: "one", title: system.title, called: system.title, url: `${api.url}/`, tokenEnv: "TOKEN" },
-    ...{ caFile: writeTemporaryFile(t, "ca.pem", api.ca), privateAddresses: true, clusters: [], settings: fakeSystem.settings },
+    name: "one",
+    title: system.title,
+    called: system.title,
+    url: `${api.url}/`,
+    tokenEnv: "TOKEN",
+    caFile: writeTemporaryFile(t, "ca.pem", api.ca),
+    privateAddresses: true,
+    clusters: [],
+    settings: fakeSystem.settings,
   };
   return { api, instance: openInstance(system, { ...configured, clusterScope }, () => token) };
 }

@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { FoundTrace, FoundTraces, TraceSearchQuery, TraceSearch } from "../../src/core/ports/trace-search.ts";
+import type { FoundTrace, FoundTraces, TraceSearch, TraceSearchQuery } from "../../src/core/ports/trace-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import { sampleCluster } from "../../src/integrations/system/sample-logs.ts";
-import { openedOn, refused, replacing, apiFailures } from "./systems.ts";
+import { apiFailures, openedOn, refused, replacing } from "./systems.ts";
 
 export interface TraceHarness {
   readonly traces: TraceSearch;
@@ -24,7 +24,7 @@ export function given(answer: FoundTraces | Refusal): FoundTraces {
 const ofCheckout = (untilMs: number, more: Partial<TraceSearchQuery> & { readonly minutes?: number } = {}) => {
   const { minutes = 60, ...sought } = more;
   const fromMs = untilMs - minutes * minuteMs;
-  return { ...{ service: "checkout", operation: null, namespace: null, cluster: null, fromMs, untilMs }, ...sought };
+  return { service: "checkout", operation: null, namespace: null, cluster: null, fromMs, untilMs, ...sought };
 };
 
 /** Where names are written in small letters, too. */

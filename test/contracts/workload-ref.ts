@@ -6,7 +6,14 @@ import { selectorOf } from "../../demo/cluster/seed/workload.ts";
 import { at, numberAt, textAt } from "../../src/core/json/json.ts";
 import { until } from "../cluster/until.ts";
 import { objectOf } from "../support/backup-tools.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, sendCommand, messageText } from "../support/chat.ts";
+import {
+  approve,
+  messageText,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { ana, ben } from "../support/test-env.ts";
 import { namespace, type RolloutHarness } from "./rollouts.ts";
 

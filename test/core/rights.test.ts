@@ -73,8 +73,15 @@ test("two roles are the same whatever the order of their words, and only then", 
 test("what lets its holder escalate, and what stays open after the end, are facts of the first level", () => {
   const kinds = (access: Partial<PlannedAccess>) =>
     accessRisks({
-      ...{ kind: "grant", grant: "r-0000001" as RequestId, role: "r", credential: "binding", where: "shop on dev" },
-      ...{ lengthMs: 1, rules: [], gains: [], probe: null },
+      kind: "grant",
+      grant: "r-0000001" as RequestId,
+      role: "r",
+      credential: "binding",
+      where: "shop on dev",
+      lengthMs: 1,
+      rules: [],
+      gains: [],
+      probe: null,
       beneficiary: { human: asHumanId("x"), userId: "U2", name: "Bo" },
       ...access,
     }).map((risk) => `${risk.kind} ${risk.level}`);

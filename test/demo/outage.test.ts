@@ -13,7 +13,10 @@ const minute = 60_000;
 
 test("checkout is in trouble from its release on, and no longer once that has no pods", async (t) => {
   const cluster = await startSampleCluster({
-    ...{ clock: { kind: "stepped", startMs }, seed: seedDemo, tokens: {}, brokenImages: DEMO_BROKEN_IMAGES },
+    clock: { kind: "stepped", startMs },
+    seed: seedDemo,
+    tokens: {},
+    brokenImages: DEMO_BROKEN_IMAGES,
   });
   t.after(() => cluster.stop());
   cluster.advance(2 * minute);

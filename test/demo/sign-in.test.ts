@@ -64,7 +64,11 @@ test("a configuration of before there was a sign-in stays as it is, without one"
   const file = join(directory, "countersign.yaml");
   const before = demoConfig(directory, [clusterIn(directory)]);
   writeFileSync(file, before);
-  assert.deepEqual(await ensureConfig(directory, clusterIn(directory), anyPorts), { file, replaced: null, signIn: null });
+  assert.deepEqual(await ensureConfig(directory, clusterIn(directory), anyPorts), {
+    file,
+    replaced: null,
+    signIn: null,
+  });
   assert.equal(readFileSync(file, "utf8"), before);
   assert.equal(loadConfigured(file).config.identity, null);
 });

@@ -80,7 +80,9 @@ async function world(t: TestContext, name: string) {
   };
   writeFileSync(join(state, "countersign.yaml"), demoConfig("/state", [where]));
   const env = {
-    ...{ SLACK_BOT_TOKEN: slack.botToken, SLACK_APP_TOKEN: slack.appToken, SLACK_API_URL: slack.apiUrl },
+    SLACK_BOT_TOKEN: slack.botToken,
+    SLACK_APP_TOKEN: slack.appToken,
+    SLACK_API_URL: slack.apiUrl,
     COUNTERSIGN_CONFIG: "/state/countersign.yaml",
   };
   return { state, slack, env };

@@ -4,8 +4,8 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { families } from "../../src/app/metrics/families.ts";
 import { makeMetrics } from "../../src/app/metrics/registry.ts";
+import { expressionErrors, onDashboard, parseExposedMetrics, rules } from "./monitoring.ts";
 import { readPromql } from "./promql.ts";
-import { onDashboard, rules, parseExposedMetrics, expressionErrors } from "./monitoring.ts";
 
 /** Of a bot that was only just started; test/scenarios/operations.test.ts looks at one that worked. */
 const metrics = makeMetrics();

@@ -30,8 +30,13 @@ test("Guarantee (delivery): The webhook admits a canary's next step and its way 
   const to = "gallery/v2";
   const route = (percent: number, more = {}) => galleryRoute("gallery", percent, more);
   const running = {
-    ...{ object, canary: { to }, field: ["spec", "http"], ending: null, outcome: null },
-    ...{ before: splitOf(route(0), to), course: { next: splitOf(route(25), to) } },
+    object,
+    canary: { to },
+    field: ["spec", "http"],
+    ending: null,
+    outcome: null,
+    before: splitOf(route(0), to),
+    course: { next: splitOf(route(25), to) },
   };
   const undoing = { ...running, ending: {}, isUndoing: true };
   for (const [timed, other, claim, percent] of [

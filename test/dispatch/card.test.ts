@@ -4,13 +4,15 @@ import { test } from "node:test";
 import { riskFactsOf } from "../../src/approvals/risks/risks.ts";
 import { planParts } from "../../src/changes/render/request.ts";
 import { requestCard } from "../../src/dispatch/render/card.ts";
-import { change, type Manifest, podSpec } from "../approvals/risks/make.ts";
 import { pending } from "../approvals/fixtures.ts";
+import { change, type Manifest, podSpec } from "../approvals/risks/make.ts";
 
 const image = (tag: string, context: object) =>
   podSpec({}, { name: "it", image: `registry.example/shop/it:${tag}` }, context);
 const daemonSet = (tag: string, annotations = {}, context: object = { privileged: true }): Manifest => ({
-  ...{ apiVersion: "apps/v1", kind: "DaemonSet", metadata: { name: "it", annotations } },
+  apiVersion: "apps/v1",
+  kind: "DaemonSet",
+  metadata: { name: "it", annotations },
   spec: { template: { spec: image(tag, context) } },
 });
 const shown = (before: Manifest | null, after: Manifest) => {

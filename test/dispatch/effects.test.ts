@@ -18,12 +18,23 @@ import { pause } from "../support/pause.ts";
 import { withFastTime } from "../support/scenario-steps.ts";
 
 const anything: Rule["match"] = {
-  ...{ verbs: [], verbKinds: [], groups: [], clusters: [], environments: [], namespaces: [], kinds: [], names: [] },
-  ...{ labels: {}, risks: [], args: {} },
+  verbs: [],
+  verbKinds: [],
+  groups: [],
+  clusters: [],
+  environments: [],
+  namespaces: [],
+  kinds: [],
+  names: [],
+  labels: {},
+  risks: [],
+  args: {},
 };
 /** Only what names a system lets anything there. */
 const allowed: Rule = {
-  ...{ name: "all", effect: { kind: "allow" }, replaces: null },
+  name: "all",
+  effect: { kind: "allow" },
+  replaces: null,
   match: { ...anything, system: ["notices"] },
 };
 

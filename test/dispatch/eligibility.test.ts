@@ -6,8 +6,8 @@ import { asHumanId } from "../../src/core/ids.ts";
 import type { Member, People } from "../../src/core/ports/people.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import { candidatesOf } from "../../src/dispatch/decide/eligibility.ts";
-import { makeRequirement, votes } from "../approvals/make.ts";
 import { asker, pending } from "../approvals/fixtures.ts";
+import { makeRequirement, votes } from "../approvals/make.ts";
 
 const nobody = refuse("identity-unknown", "not asked in this test", "");
 

@@ -14,18 +14,18 @@ import { clustersOf } from "./clusters.ts";
 const guest = "U0GUEST01";
 
 test("a guest's refused commands and clicks are counted before they are recorded", async (t) => {
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) => `${text}\nlimits: { commandsPerMinute: 2, votesPerMinute: 1 }\n`,
   });
-  await town.startBot();
-  const { slack } = town;
+  await testEnv.startBot();
+  const { slack } = testEnv;
   for (let said = 1; said <= 5; said += 1) {
     await slack.as(guest).command("#general", "/ops", "halt");
     await slack.waitUntil(() => slack.ephemerals(guest)[said - 1], `answer ${said}`);
   }
   assert.match(slack.ephemerals(guest).at(-1)?.text ?? "", /the limit is 2 a minute/);
-  await town.stopBot();
-  const refused = (await town.records()).filter((record) => record.code === "request.refused");
+  await testEnv.stopBot();
+  const refused = (await testEnv.records()).filter((record) => record.code === "request.refused");
   assert.equal(refused.length, 2);
 });
 

@@ -25,7 +25,10 @@ const monday = Date.parse("2026-03-23T12:00Z");
 const day = 24 * 60;
 const usual = { ...readSetting(section, {}), timeZone: "Europe/Berlin" };
 const askingAs = (name: string) =>
-  ({ person: accountPerson({ name, title: name, user: name, groups: [] } as never, "UTC"), channelId: "C1" }) as CommandContext;
+  ({
+    person: accountPerson({ name, title: name, user: name, groups: [] } as never, "UTC"),
+    channelId: "C1",
+  }) as CommandContext;
 const [ana, eve] = [askingAs("Ana"), askingAs("Eve")];
 const owner = refOf(ana.person);
 const first = { incident: "inc-1", number: 1 };

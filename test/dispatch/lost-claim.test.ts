@@ -8,8 +8,8 @@ import { startVerification } from "../../src/dispatch/execute/verify.ts";
 import type { ExecutionContext, Watchers } from "../../src/dispatch/handling.ts";
 import { lockKeys } from "../../src/dispatch/plan/lock-keys.ts";
 import { transition } from "../../src/dispatch/request/transition.ts";
-import { start } from "../approvals/make.ts";
 import { approved, executing, held, verifying } from "../approvals/fixtures.ts";
+import { start } from "../approvals/make.ts";
 import { manualClock, requestId, silent, temporaryStore } from "../store/samples.ts";
 
 test("who lost a claim frees no locks: they are those of the request that the winner carries out", async (t) => {

@@ -29,7 +29,8 @@ test("of other facts only the kind is meaning: their words tell of the world as 
 
 test("a high risk that the catalogue knows by now is asked about anew; what is less leaves the digest as it was", () => {
   const catalogued = (kind: RiskFact["kind"], more: Partial<RiskFact> = {}): RiskFact => ({
-    ...{ ...fact(kind, "x"), catalogued: true },
+    ...fact(kind, "x"),
+    catalogued: true,
     ...more,
   });
   for (const kind of ["runs-code", "not-classified", "mutable-tag"] as const)

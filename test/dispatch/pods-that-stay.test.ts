@@ -16,7 +16,8 @@ const blocked = { kind: "pdb-blocks", level: "medium", says: "It allows no disru
 
 const replicaSet = (revision: string, image: string, readyReplicas: number): KubeObject => ({
   metadata: {
-    ...{ name: `checkout-${revision}`, annotations: { "deployment.kubernetes.io/revision": revision } },
+    name: `checkout-${revision}`,
+    annotations: { "deployment.kubernetes.io/revision": revision },
     ownerReferences: [{ uid: "u1", controller: true }],
   },
   spec: { template: template(image) },
@@ -51,7 +52,7 @@ async function planned(ready: number, risks: Draft["risks"] = []): Promise<Plan>
   const made = await preparePlan(
     { config: { clusters: [] } } as unknown as Parameters<typeof preparePlan>[0],
     { clusters: { get: () => cluster } } as unknown as Ports,
-    { action: action as unknown as AnyAction, args: {}, asking: commandContext, digestKey: "key" },
+    { action: action as unknown as AnyAction, args: {}, commandContext: commandContext, digestKey: "key" },
   );
   assert.ok(!isRefusal(made), JSON.stringify(made));
   return made;

@@ -11,10 +11,10 @@ import { features } from "../../src/app/features.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { adoptPosted } from "../../src/dispatch/request/posted-cards.ts";
 import { cardKey } from "../../src/dispatch/request/messages.ts";
-import { opened } from "../approvals/make.ts";
+import { adoptPosted } from "../../src/dispatch/request/posted-cards.ts";
 import { everyone, pending } from "../approvals/fixtures.ts";
+import { opened } from "../approvals/make.ts";
 import {
   isCard,
   manualClock,

@@ -6,8 +6,8 @@ import { refOf } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { refreshIdentities } from "../../src/dispatch/decide/refresh-identities.ts";
-import { makePerson, makePolicy, start } from "../approvals/make.ts";
 import { approved } from "../approvals/fixtures.ts";
+import { makePerson, makePolicy, start } from "../approvals/make.ts";
 
 const groups = [asGroupName("on-call")];
 const policy = () => ({ ...makePolicy([]), breakGlass: { groups } as never });

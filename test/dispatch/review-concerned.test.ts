@@ -11,15 +11,14 @@ test("the review of access that somebody was given without its approvals is not 
   const request = sampleRequest();
   const person = (name: string) => ({ human: asHumanId(`slack:T1/${name}`), userId: name, name });
   const glass = {
-    ...{
-      by: person("U7"),
-      at: 1,
-      reason: "down",
-      throughFreezes: false,
-      voidedAt: null,
-      skipped: "2 approvals from leads",
-    },
-    ...{ version: request.version, digest: request.plan.digest },
+    by: person("U7"),
+    at: 1,
+    reason: "down",
+    throughFreezes: false,
+    voidedAt: null,
+    skipped: "2 approvals from leads",
+    version: request.version,
+    digest: request.plan.digest,
   };
   const kept: Review[] = [];
   const tx = {

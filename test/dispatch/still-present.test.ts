@@ -28,7 +28,11 @@ const flags = (colour: string): KubeObject => ({
   data: { colour },
 });
 const change: PreviewedChange = {
-  ...{ kind: "object", operation: "update", object, before: flags("red"), after: flags("green") },
+  kind: "object",
+  operation: "update",
+  object,
+  before: flags("red"),
+  after: flags("green"),
   call: {
     method: "PATCH",
     path: "/api/v1/namespaces/shop/configmaps/flags",
@@ -41,7 +45,8 @@ const change: PreviewedChange = {
 const plan: Plan = { ...makePlan("apply"), changes: [change] };
 
 const outcomeOf = async (live: KubeObject | null) =>
-  (await verifyFields({ readToWrite: async () => live } as unknown as Cluster, plan, { kind: "present", object }, [])).kind;
+  (await verifyFields({ readToWrite: async () => live } as unknown as Cluster, plan, { kind: "present", object }, []))
+    .kind;
 
 test("an object that holds what was written is confirmed, whatever else stands in it", async () => {
   assert.equal(await outcomeOf(flags("green")), "reached");

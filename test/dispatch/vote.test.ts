@@ -7,15 +7,15 @@ import type { RequestId } from "../../src/core/ids.ts";
 import { message } from "../../src/core/messages/message.ts";
 import type { Person } from "../../src/core/person.ts";
 import type { VoteInput } from "../../src/core/ports/surface.ts";
-import { type Request, activeVotes } from "../../src/core/records/request.ts";
+import { activeVotes, type Request } from "../../src/core/records/request.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import type { Deps, PendingStepUp } from "../../src/dispatch/deps.ts";
 import { execute } from "../../src/dispatch/execute/execute.ts";
 import type { ExecutionDeps } from "../../src/dispatch/handling.ts";
 import { vote, withdraw } from "../../src/dispatch/vote/vote.ts";
 import { voteToken } from "../../src/dispatch/vote/vote-token.ts";
-import { makePerson, makePlan, makeRequirement, minute, ok, opened, start, votes } from "../approvals/make.ts";
 import { everyone, pending } from "../approvals/fixtures.ts";
+import { makePerson, makePlan, makeRequirement, minute, ok, opened, start, votes } from "../approvals/make.ts";
 import { manualClock, random, silent, temporaryStore } from "../store/samples.ts";
 
 const voter: Person = { ...makePerson("ann", ["platform"]), assurance: "linked", weakGroups: [] };
@@ -76,11 +76,7 @@ test("the sign-in is offered for exactly this vote; with its proof the same vote
     [asked.voter.human, asked.request.id, asked.input.choice, asked.input.reason],
     [voter.human, request.id, "approve", "because"],
   );
-  assert.equal(
-    activeVotes((await deps.store.requests.get(request.id)) ?? assert.fail()).length,
-    0,
-    "nothing is cast",
-  );
+  assert.equal(activeVotes((await deps.store.requests.get(request.id)) ?? assert.fail()).length, 0, "nothing is cast");
   assert.equal((await vote(deps, voter, asked.input, proof)).kind, "message");
   const now = (await deps.store.requests.get(request.id)) ?? assert.fail();
   assert.equal(now.state, "approved");

@@ -18,7 +18,7 @@ export const causesPage: readonly string[] = [
       "|---|---|---|---|",
       ...those.map(
         (one) =>
-          `| \`${one.slug}\` | ${one.means}${one.isRisk === true ? " Nothing fails yet." : ""} | ${one.shownBy} | ${one.mend} |`,
+          `| \`${one.slug}\` | ${one.means}${one.isRisk === true ? " Nothing fails yet." : ""} | ${one.shownBy} | ${one.fix} |`,
       ),
       "",
     ];

@@ -31,7 +31,9 @@ test("every runbook that a message names is there", () => {
     [...readFileSync(file, "utf8").matchAll(/\brunbook (Countersign\w+)/gi)].map(([, name = ""]) => name),
   );
   const books = headingsOf("docs/operate/alerts.md");
-  const lost = [...named, ...Object.values(componentCatalog).map(({ alert }) => alert)].filter((name) => !books.includes(name));
+  const lost = [...named, ...Object.values(componentCatalog).map(({ alert }) => alert)].filter(
+    (name) => !books.includes(name),
+  );
   assert.deepEqual(lost, []);
 });
 

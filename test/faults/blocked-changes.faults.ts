@@ -6,15 +6,20 @@ import { type TestContext, test } from "node:test";
 import { reloadableConfig } from "../../demo/bot.ts";
 import type { Bot } from "../../src/app/bot.ts";
 import { startBot } from "../../src/app/start-bot.ts";
-import { writeAcceptFile, waitUntilAccepted } from "../support/accept-audit-log.ts";
+import { waitUntilAccepted, writeAcceptFile } from "../support/accept-audit-log.ts";
+import {
+  assertClearedEverywhere,
+  assertReportedEverywhere,
+  captureLog,
+  type Line,
+} from "../support/blocked-changes.ts";
+import { approve, oneApproval, requestAndComplete, requestChange, sendCommand } from "../support/chat.ts";
 import { breakStore, fixStore } from "../support/failing-store.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { assertClearedEverywhere, captureLog, type Line, assertReportedEverywhere } from "../support/blocked-changes.ts";
-import { approve, requestChange, requestAndComplete, oneApproval, sendCommand } from "../support/chat.ts";
 import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 interface Here {
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly bot: Bot;
   readonly clock: JumpClock;
   readonly lines: readonly Line[];
@@ -23,10 +28,10 @@ interface Here {
 async function start(t: TestContext): Promise<Here> {
   const clock = new JumpClock();
   const { log, lines } = captureLog();
-  const town = await startTestEnv(t, { config: oneApproval });
-  const bot = await town.startBot({ clock, log });
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  const bot = await testEnv.startBot({ clock, log });
   while ((await fetch(`http://127.0.0.1:${bot.operationsPort}/readyz`)).status !== 200);
-  return { town, bot, clock, lines };
+  return { testEnv, bot, clock, lines };
 }
 
 /** Time runs, so that the bot looks at its parts. */
@@ -35,8 +40,8 @@ function hurry(t: TestContext, clock: JumpClock, stepMs = 1_000): void {
   t.after(() => clearInterval(hand));
 }
 
-async function refusedWith({ town }: Here, says: string): Promise<void> {
-  const answer = await sendCommand(town, ana, "restart checkout because it hangs");
+async function refusedWith({ testEnv }: Here, says: string): Promise<void> {
+  const answer = await sendCommand(testEnv, ana, "restart checkout because it hangs");
   assert.ok(answer.includes(says), `${says}\n${answer}`);
 }
 
@@ -45,7 +50,7 @@ test("a full disk under the store", async (t) => {
   hurry(t, here.clock);
   t.after(fixStore);
   breakStore("full");
-  await sendCommand(here.town, ana, "restart checkout because it hangs");
+  await sendCommand(here.testEnv, ana, "restart checkout because it hangs");
   const says = await assertReportedEverywhere(here, "store");
   assert.match(says, /can't use its database \(.*disk is full/);
   await refusedWith(here, says);
@@ -56,19 +61,19 @@ test("a full disk under the store", async (t) => {
 
 test("a second place that takes no checkpoints", async (t) => {
   const here = await start(t);
-  const checkpoints = join(here.town.directory, "checkpoints");
+  const checkpoints = join(here.testEnv.directory, "checkpoints");
   hurry(t, here.clock, 5_000);
   while (!existsSync(checkpoints)) await new Promise((resolve) => setImmediate(resolve));
   renameSync(checkpoints, `${checkpoints}.away`);
   writeFileSync(checkpoints, "a file where the directory was");
-  await sendCommand(here.town, ana, "restart checkout because there is something to sign");
+  await sendCommand(here.testEnv, ana, "restart checkout because there is something to sign");
   const says = await assertReportedEverywhere(here, "checkpoints");
   assert.match(
     says,
     /no checkpoint was saved for five minutes \(the checkpoint directory .* can't be (read|written): it is not a directory/,
   );
   await refusedWith(here, says);
-  assert.match(await sendCommand(here.town, ana, "status checkout"), /Checkpoints are not kept/);
+  assert.match(await sendCommand(here.testEnv, ana, "status checkout"), /Checkpoints are not kept/);
   // The runbook: the directory is there again, and writable.
   rmSync(checkpoints);
   mkdirSync(checkpoints);
@@ -77,12 +82,12 @@ test("a second place that takes no checkpoints", async (t) => {
 });
 
 test("a clock before the bot's own record", async (t) => {
-  const { town } = await start(t);
-  await town.stopBot();
+  const { testEnv } = await start(t);
+  await testEnv.stopBot();
   const clock = new JumpClock();
   clock.jump(-3_600_000);
   const { log, lines } = captureLog();
-  const here = { town, clock, lines, bot: await town.startBot({ clock, log }) };
+  const here = { testEnv, clock, lines, bot: await testEnv.startBot({ clock, log }) };
   const says = await assertReportedEverywhere(here, "clock");
   assert.match(says, /is 3[56]\d\d s behind the newest audit log entry/);
   await refusedWith(here, "s behind the newest audit log entry");
@@ -94,77 +99,82 @@ test("a clock before the bot's own record", async (t) => {
 test("a halt", async (t) => {
   const here = await start(t);
   hurry(t, here.clock);
-  await sendCommand(here.town, ana, "halt because the bot loops");
+  await sendCommand(here.testEnv, ana, "halt because the bot loops");
   const says = await assertReportedEverywhere(here, "halt");
   assert.match(says, /ana halted them: the bot loops/);
   // The runbook: somebody asks for the end, and somebody else countersigns it.
-  await approve(here.town, ben, await requestChange(here.town, ana, "unhalt because it is mended"));
+  await approve(here.testEnv, ben, await requestChange(here.testEnv, ana, "unhalt because it is mended"));
   await assertClearedEverywhere(here, "halt");
 });
 
 test("a cluster that does not answer", async (t) => {
   const here = await start(t);
   hurry(t, here.clock);
-  await here.town.cluster.stop();
+  await here.testEnv.cluster.stop();
   const says = await assertReportedEverywhere(here, "cluster:production");
   assert.match(says, /out of date\. Changes there are refused/);
 });
 
 test("a restored backup", async (t) => {
-  const { town, bot } = await start(t);
-  const data = join(town.directory, "data");
+  const { testEnv, bot } = await start(t);
+  const data = join(testEnv.directory, "data");
   await bot.stop();
   cpSync(data, `${data}.backup`, { recursive: true, filter: (path) => !path.endsWith(".sock") });
   const clock = new JumpClock();
-  const between = await town.startBot({ clock });
-  await sendCommand(town, ana, "restart checkout because it hangs");
+  const between = await testEnv.startBot({ clock });
+  await sendCommand(testEnv, ana, "restart checkout because it hangs");
   await between.stop();
   rmSync(data, { recursive: true });
   renameSync(`${data}.backup`, data);
   const { log, lines } = captureLog();
-  const here = { town, clock, lines, bot: await town.startBot({ clock, log }) };
+  const here = { testEnv, clock, lines, bot: await testEnv.startBot({ clock, log }) };
   const says = await assertReportedEverywhere(here, "record");
   assert.match(says, /the audit log is shorter than its last signed checkpoint \(\d+ entries\)/);
   await refusedWith(here, says);
   // The runbook: a person accepts it by the line that the refusal names.
-  writeAcceptFile(town, await sendCommand(town, ana, "restart checkout because it hangs"));
-  await waitUntilAccepted(town, clock);
+  writeAcceptFile(testEnv, await sendCommand(testEnv, ana, "restart checkout because it hangs"));
+  await waitUntilAccepted(testEnv, clock);
   await assertClearedEverywhere(here, "record");
 });
 
 test("accepted settings that hold only after a restart", async (t) => {
   const { log, lines } = captureLog();
-  const town = await startTestEnv(t, { config: oneApproval, podReadyMs: 4_000 });
-  const bot = await town.startBot({ log });
-  await requestAndComplete(town, ana, "restart production:shop/search because it hangs", /is written and being checked/);
-  const text = readFileSync(town.configFile, "utf8");
-  writeFileSync(town.configFile, text.replace("environment: production", "environment: staging"));
-  await approve(town, ben, await requestChange(town, ana, "policy apply because it is for tests now"));
-  const says = await assertReportedEverywhere({ town, bot, lines }, "restart");
+  const testEnv = await startTestEnv(t, { config: oneApproval, podReadyMs: 4_000 });
+  const bot = await testEnv.startBot({ log });
+  await requestAndComplete(
+    testEnv,
+    ana,
+    "restart production:shop/search because it hangs",
+    /is written and being checked/,
+  );
+  const text = readFileSync(testEnv.configFile, "utf8");
+  writeFileSync(testEnv.configFile, text.replace("environment: production", "environment: staging"));
+  await approve(testEnv, ben, await requestChange(testEnv, ana, "policy apply because it is for tests now"));
+  const says = await assertReportedEverywhere({ testEnv, bot, lines }, "restart");
   assert.match(says, /restarted to apply new settings \(clusters\[0\]\.environment/);
   // The runbook: it starts anew by itself once nothing runs.
   const starts = () => lines.filter(({ message }) => message === "countersign is listening").length;
   while (starts() < 2) await new Promise((resolve) => setTimeout(resolve, 20));
-  assert.match(await sendCommand(town, ana, "can-i restart production:shop/cart"), /Yes, after approval/);
+  assert.match(await sendCommand(testEnv, ana, "can-i restart production:shop/cart"), /Yes, after approval/);
 });
 
 test("in HTTP mode, a proxy in front of the bot that is gone", async (t) => {
   const clock = new JumpClock();
   const { log, lines } = captureLog();
-  const town = await startTestEnv(t, { config: oneApproval });
-  const { botToken, signingSecret, apiUrl } = town.slack;
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  const { botToken, signingSecret, apiUrl } = testEnv.slack;
   const secrets = { botToken, appToken: null, signingSecret, apiUrl };
-  const bot = await startBot({ ...reloadableConfig(town.configFile), clock, log, secrets });
+  const bot = await startBot({ ...reloadableConfig(testEnv.configFile), clock, log, secrets });
   t.after(() => bot.stop());
   const requestUrl = `http://127.0.0.1:${bot.port}/slack/events`;
-  town.slack.setApp({ requestUrl });
-  await requestChange(town, ana, "restart checkout because it hangs");
-  town.slack.setApp({ requestUrl: "http://127.0.0.1:9/slack/events" });
+  testEnv.slack.setApp({ requestUrl });
+  await requestChange(testEnv, ana, "restart checkout because it hangs");
+  testEnv.slack.setApp({ requestUrl: "http://127.0.0.1:9/slack/events" });
   hurry(t, clock);
-  const here = { town, bot, lines };
+  const here = { testEnv, bot, lines };
   assert.match(await assertReportedEverywhere(here, "inbound"), /Slack sends the bot no requests/);
   // The runbook: what is in front of the bot passes Slack's requests on again.
-  town.slack.setApp({ requestUrl });
-  await sendCommand(town, ana, "whoami");
+  testEnv.slack.setApp({ requestUrl });
+  await sendCommand(testEnv, ana, "whoami");
   await assertClearedEverywhere(here, "inbound");
 });

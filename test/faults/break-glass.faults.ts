@@ -11,35 +11,36 @@ import type { Deps } from "../../src/dispatch/deps.ts";
 import { makePerson } from "../approvals/make.ts";
 import { clustersOf } from "../dispatch/clusters.ts";
 import { silent } from "../store/samples.ts";
-import { breakStore, fixStore } from "../support/failing-store.ts";
 import { breakGlass, withBreakGlass } from "../support/break-glass.ts";
+import { idOf, messageText, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
+import { breakStore, fixStore } from "../support/failing-store.ts";
 import { seedDeployment, waitForFirstRevision, writesFor } from "../support/scenario-steps.ts";
-import { requestChange, waitForCardText, idOf, sendCommand, messageText } from "../support/chat.ts";
 import { ana, startTestEnv, writesOf } from "../support/test-env.ts";
 
 test("Guarantee (emergencies): Break-glass is refused while the audit log cannot be written", async (t) => {
-  const town = await startTestEnv(t, { config: withBreakGlass() });
+  const testEnv = await startTestEnv(t, { config: withBreakGlass() });
   t.after(fixStore);
-  seedDeployment(town.cluster, "one");
-  await waitForFirstRevision(town.cluster, "one");
-  await town.startBot();
-  const card = await requestChange(town, ana, "restart shop/one");
+  seedDeployment(testEnv.cluster, "one");
+  await waitForFirstRevision(testEnv.cluster, "one");
+  await testEnv.startBot();
+  const card = await requestChange(testEnv, ana, "restart shop/one");
   const id = idOf(card);
   for (const how of ["full", "stands still"] as const) {
     breakStore(how, "breakglass.used");
-    assert.match(await breakGlass(town, ana, { id, target: "one" }), /can't use its database/, how);
+    assert.match(await breakGlass(testEnv, ana, { id, target: "one" }), /can't use its database/, how);
     fixStore();
     // A disk that stood still is believed again once it has answered what it still owed.
-    while ((await sendCommand(town, ana, "reviews")).includes("can't use its database"));
+    while ((await sendCommand(testEnv, ana, "reviews")).includes("can't use its database"));
   }
-  assert.equal(writesOf(town.cluster).length, 0);
-  const alarms = () => town.slack.messages("#payments").filter((message) => messageText(message).includes("Break-glass"));
+  assert.equal(writesOf(testEnv.cluster).length, 0);
+  const alarms = () =>
+    testEnv.slack.messages("#payments").filter((message) => messageText(message).includes("Break-glass"));
   assert.equal(alarms().length, 0);
-  assert.match(await breakGlass(town, ana, { id, target: "one" }), /starts without/);
-  await waitForCardText(town, card, /is done and verified/);
-  assert.equal(writesFor(town.cluster, id).length, 1);
-  await town.stopBot();
-  assert.equal((await town.records()).filter((record) => record.code === "breakglass.used").length, 1);
+  assert.match(await breakGlass(testEnv, ana, { id, target: "one" }), /starts without/);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  assert.equal(writesFor(testEnv.cluster, id).length, 1);
+  await testEnv.stopBot();
+  assert.equal((await testEnv.records()).filter((record) => record.code === "breakglass.used").length, 1);
 });
 
 test("while the log is sealed break-glass is refused with that reason", async () => {
@@ -94,6 +95,15 @@ test("while the log is sealed break-glass is refused with that reason", async ()
 });
 
 const anything = {
-  ...{ verbs: [], verbKinds: [], groups: [], clusters: [], environments: [], namespaces: [], kinds: [], names: [] },
-  ...{ labels: {}, risks: [], args: {} },
+  verbs: [],
+  verbKinds: [],
+  groups: [],
+  clusters: [],
+  environments: [],
+  namespaces: [],
+  kinds: [],
+  names: [],
+  labels: {},
+  risks: [],
+  args: {},
 };

@@ -11,8 +11,8 @@ test("a database that takes no connections is one line, with its cause and addre
   const server = await startServer(process.env);
   t.after(() => server.stop());
   const lines: string[] = [];
-  const town = await startTestEnv(t, { databaseUrl: server.url });
-  const bot = await town.startBot({ log: openLog("info", (line) => void lines.push(line)) });
+  const testEnv = await startTestEnv(t, { databaseUrl: server.url });
+  const bot = await testEnv.startBot({ log: openLog("info", (line) => void lines.push(line)) });
   while ((await fetch(`http://127.0.0.1:${bot.operationsPort}/readyz`)).status !== 200);
   lines.length = 0;
   await server.kill();
@@ -22,7 +22,7 @@ test("a database that takes no connections is one line, with its cause and addre
   );
   let said = "";
   while (performance.now() < until) {
-    said = await sendCommand(town, ana, "restart checkout because it hangs");
+    said = await sendCommand(testEnv, ana, "restart checkout because it hangs");
     await pause(200);
   }
   assert.match(said, cause);
@@ -31,5 +31,5 @@ test("a database that takes no connections is one line, with its cause and addre
   assert.ok(lines.length <= 12, lines.join(""));
   assert.ok(lines.join("").length < 8_000, `${lines.join("").length} characters`);
   await server.start();
-  while (!/waits|r-/.test(await sendCommand(town, ana, "restart checkout because it hangs"))) await pause(100);
+  while (!/waits|r-/.test(await sendCommand(testEnv, ana, "restart checkout because it hangs"))) await pause(100);
 });

@@ -7,13 +7,13 @@ import { armKill, type Kill, kills } from "../support/kills.ts";
 import { rateLimitRefillMs, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
 import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 import { type Backend, backends } from "./history/backends.ts";
-import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
+import { driveRequest, driveRequestWithRetries } from "./history/drive-request.ts";
 import { waitUntilAllSent } from "./history/idle.ts";
-import { assertInvariants } from "./history/save.ts";
+import { givenSeed, type SeededRandom, seededRandom } from "./history/random.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, percentile, report, within } from "./history/report.ts";
+import { assertInvariants } from "./history/save.ts";
 import { sized } from "./history/size.ts";
-import { driveRequest, driveRequestWithRetries } from "./history/drive-request.ts";
 
 const seed = givenSeed();
 const groups = { "payments-leads": [ben], platform: [finn, ana] };
@@ -54,7 +54,8 @@ for (const backend of backends) {
     );
     report(t, {
       part: "F1",
-      ...{ backend: backend.name, seed },
+      backend: backend.name,
+      seed,
       figures: [
         atLeast("kills (of 80 on both)", sized(40, 8), timed.servingMs.length),
         atLeast("named points", sized(15, 5), new Set(all.filter((kill) => kill.afterMs === undefined)).size),
@@ -84,18 +85,25 @@ async function killed(t: TestContext, { backend, some, lane, timed }: Lane): Pro
   let ahead = 0;
   const now = () => Date.now() + ahead;
   const { databaseUrl } = record;
-  const town = await startTestEnv(t, { databaseUrl, slack: { clock: { ...systemClock, now } } });
+  const testEnv = await startTestEnv(t, { databaseUrl, slack: { clock: { ...systemClock, now } } });
   const nameOf = (index: number): string => `app-${lane}-${index}x`;
-  for (const index of some.keys()) seedDeployment(town.cluster, nameOf(index));
-  await waitForFirstRevision(town.cluster, nameOf(some.length - 1));
-  const bot = new CrashingBot(town, now);
+  for (const index of some.keys()) seedDeployment(testEnv.cluster, nameOf(index));
+  await waitForFirstRevision(testEnv.cluster, nameOf(some.length - 1));
+  const bot = new CrashingBot(testEnv, now);
   t.after(() => bot.end());
-  const recorder = new Recorder({ town, part: "F1", seed, backend: record, aheadMs: () => ahead, isSlackAhead: true });
+  const recorder = new Recorder({
+    testEnv,
+    part: "F1",
+    seed,
+    backend: record,
+    aheadMs: () => ahead,
+    isSlackAhead: true,
+  });
   recorder.members(groups);
   await bot.start();
   recorder.bot("serving");
   for (const [index, kill] of some.entries()) {
-    const scene = { town, bot, name: nameOf(index) };
+    const scene = { testEnv, bot, name: nameOf(index) };
     await armKill(kill, scene);
     // Whoever waits for a card when the bot dies goes on below, and not a second time beside it.
     const dying = new AbortController();
@@ -124,7 +132,7 @@ async function killed(t: TestContext, { backend, some, lane, timed }: Lane): Pro
   };
   leap(doubtedMs);
   const hand = setInterval(() => leap(rateLimitRefillMs), 250);
-  await waitUntilAllSent(town).finally(() => clearInterval(hand));
+  await waitUntilAllSent(testEnv).finally(() => clearInterval(hand));
   recorder.readCards();
   await bot.stop();
   return assertInvariants(await recorder.history());

@@ -12,7 +12,8 @@ test("F11: lives of requests agree with the model at every step", (t) => {
   const steps = assertLifecyclesMatchModel({ runs, seed });
   report(t, {
     part: "F11",
-    ...{ backend: "none", seed },
+    backend: "none",
+    seed,
     figures: [atLeast("lives", 2_000, runs), atLeast("steps", 20_000, steps), count("disagreements", 0, 0)],
   });
 });

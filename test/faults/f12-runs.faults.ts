@@ -4,18 +4,24 @@ import { test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import { systemClock } from "../../demo/slack/clock.ts";
 import type { Message } from "../../demo/slack/records.ts";
+import { idOf, messageText } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { grantAccountRights, messageOfRun, withRunbooks } from "../support/runbooks.ts";
-import { rateLimitRefillMs, faultOnce, onRequest, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
-import { idOf, messageText } from "../support/chat.ts";
+import {
+  faultOnce,
+  onRequest,
+  rateLimitRefillMs,
+  seedDeployment,
+  waitForFirstRevision,
+} from "../support/scenario-steps.ts";
 import { ana, ben, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 import { everyBackend } from "./history/backends.ts";
-import { seededRandom, givenSeed } from "./history/random.ts";
 import { check } from "./history/check.ts";
 import { eventually, Fleet } from "./history/fleet.ts";
 import type { History } from "./history/history.ts";
 import { waitUntilAllSent } from "./history/idle.ts";
 import { read } from "./history/indexed.ts";
+import { givenSeed, seededRandom } from "./history/random.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report } from "./history/report.ts";
 import { expected, type RunKill, randomKill, runbooks, runKills } from "./history/run-kills.ts";
@@ -37,14 +43,14 @@ for (const [index, backend] of everyBackend.entries())
     const record = await backend.open(t);
     const clock = new JumpClock();
     const slack = { clock: { ...systemClock, now: () => clock.now() } };
-    const town = await startTestEnv(t, { databaseUrl: record.databaseUrl, config: withRunbooks(runbooks), slack });
-    grantAccountRights(town);
-    const fleet = new Fleet(t, { town, clock, backend });
-    const recorder = new Recorder({ town, part: "F12", seed, backend: record });
+    const testEnv = await startTestEnv(t, { databaseUrl: record.databaseUrl, config: withRunbooks(runbooks), slack });
+    grantAccountRights(testEnv);
+    const fleet = new Fleet(t, { testEnv, clock, backend });
+    const recorder = new Recorder({ testEnv, part: "F12", seed, backend: record });
     const runs = new Map<string, RunKill>();
     for (const [number, kill] of kills.entries()) {
       const run = await killedRun(fleet, kill, `app${number}x`).catch((cause: unknown) => {
-        const last = town.slack.messages("#general").slice(-2).map(messageText).join("\n");
+        const last = testEnv.slack.messages("#general").slice(-2).map(messageText).join("\n");
         throw new Error(`killed ${kill.name}, seed ${seed}; the last messages:\n${last}`, { cause });
       });
       runs.set(run, kill);
@@ -52,11 +58,11 @@ for (const [index, backend] of everyBackend.entries())
     }
     await fleet.start();
     const hand = setInterval(() => fleet.leap(rateLimitRefillMs), 250);
-    await waitUntilAllSent(town).finally(() => clearInterval(hand));
+    await waitUntilAllSent(testEnv).finally(() => clearInterval(hand));
     recorder.readCards();
     await Promise.all(fleet.bots.map((bot) => bot.stop()));
     const history = await recorder.history();
-    for (const [run, kill] of runs) mustBeToldOnce(town, history, { run, kill });
+    for (const [run, kill] of runs) mustBeToldOnce(testEnv, history, { run, kill });
     // The others go by times, or by the votes on each request, of which a step has none.
     const found = (await check(history)).filter(({ invariant }) => ["I2", "I4", "I6"].includes(invariant));
     assert.deepEqual(found, [], `seed ${seed}`);
@@ -69,18 +75,18 @@ for (const [index, backend] of everyBackend.entries())
 
 /** From the command to the end of the run; its id. */
 async function killedRun(fleet: Fleet, kill: RunKill, app: string): Promise<string> {
-  const { town, bots, clock } = fleet;
-  for (const name of ["a", "b"]) seedDeployment(town.cluster, `${app}-${name}`);
-  await waitForFirstRevision(town.cluster, `${app}-b`);
+  const { testEnv, bots, clock } = fleet;
+  for (const name of ["a", "b"]) seedDeployment(testEnv.cluster, `${app}-${name}`);
+  await waitForFirstRevision(testEnv.cluster, `${app}-b`);
   await fleet.start();
   const command = `run ${kill.runbook} app=${app}`;
   const due = clock.now() + 30 * 60_000;
   const when = `daily at ${new Date(due).toISOString().slice(11, 16)} UTC --missed catch-up`;
-  const card = await asked(town, kill.isScheduled ? `schedule "${command}" ${when}` : command, app);
+  const card = await asked(testEnv, kill.isScheduled ? `schedule "${command}" ${when}` : command, app);
   await arm(fleet, kill);
   const isKilled = () => fleet.alive < bots.length;
   // On a busy machine a form can come too late, and the kill can take a vote's answer.
-  const vote = () => town.vote(ben, card(), "approve").catch(() => undefined);
+  const vote = () => testEnv.vote(ben, card(), "approve").catch(() => undefined);
   await eventually("the vote", () => isKilled() || !card().text.includes("waits to be approved"), vote);
   if (kill.isScheduled) {
     await eventually("the schedule", () => card().text.includes("is done and verified"));
@@ -90,8 +96,8 @@ async function killedRun(fleet: Fleet, kill: RunKill, app: string): Promise<stri
   for (const bot of bots) bot.disarm();
   const run = `${idOf(card())}${kill.isScheduled ? "-1" : ""}`;
   const hasEnded = (message?: Message) => / (is done|failed)/.test(message?.text ?? "");
-  await fleet.goOnUntil("the end", () => hasEnded(messageOfRun(town, run)) && hasEnded(card()));
-  assert.deepEqual(writesOf(town.cluster).filter(isEffect).map(writeName), expected[kill.runbook].writes);
+  await fleet.goOnUntil("the end", () => hasEnded(messageOfRun(testEnv, run)) && hasEnded(card()));
+  assert.deepEqual(writesOf(testEnv.cluster).filter(isEffect).map(writeName), expected[kill.runbook].writes);
   assert.match(card().text, kill.runbook === "fails" ? / failed/ : /is done and verified/);
   return run;
 }
@@ -108,7 +114,7 @@ async function asked({ slack }: TestEnv, text: string, app: string): Promise<() 
   return () => card() ?? assert.fail(`the card of ${text} is gone`);
 }
 
-async function arm({ town: { cluster }, bots }: Fleet, { at }: RunKill): Promise<void> {
+async function arm({ testEnv: { cluster }, bots }: Fleet, { at }: RunKill): Promise<void> {
   if (at.kind === "commit") return void (await Promise.all(bots.map((bot) => bot.arm(at.point))));
   const isIt = (entry: RequestEntry): boolean => writesOf(cluster)[at.write] === entry;
   if (at.kind === "random") {
@@ -135,7 +141,7 @@ function writeName({ path, body }: RequestEntry): string {
   return `${path.replace(/^.*\/shop\/(deployments\/app\d+x-)?/, "")} ${replicas}`.trim();
 }
 
-function mustBeToldOnce(town: TestEnv, history: History, { run, kill }: { run: string; kill: RunKill }): void {
+function mustBeToldOnce(testEnv: TestEnv, history: History, { run, kill }: { run: string; kill: RunKill }): void {
   const { steps, says } = expected[kill.runbook];
   const where = `killed ${kill.name}, seed ${seed}`;
   const recorded = read(history)
@@ -144,7 +150,7 @@ function mustBeToldOnce(town: TestEnv, history: History, { run, kill }: { run: s
       code === "run.step" ? `${outcome === "ok" ? "✓" : "✗"} ${details.step}` : code,
     );
   assert.deepEqual(recorded, ["run.started", ...steps, "run.ended"], `${where}: ${recorded}`);
-  const messages = town.slack.messages("#general").filter(({ text }) => text.endsWith(`(run ${run})`));
+  const messages = testEnv.slack.messages("#general").filter(({ text }) => text.endsWith(`(run ${run})`));
   const words = messages.map(messageText).join("\n");
   assert.match(words, says, `${where}: ${words}`);
   assert.deepEqual([messages.length, words.match(/[✓✗] [a-z ]+(?=:)/g)], [1, steps], `${where}: ${words}`);

@@ -2,16 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";
+import { messageText } from "../support/chat.ts";
 import { seedThreeReplicas, withDrills } from "../support/drills.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { replicasOf } from "../support/runbooks.ts";
 import { faultOnce, isWriteTo } from "../support/scenario-steps.ts";
-import { messageText } from "../support/chat.ts";
 import { ana, startTestEnv, writesOf } from "../support/test-env.ts";
 import { everyBackend } from "./history/backends.ts";
-import { givenSeed } from "./history/random.ts";
 import { eventually, Fleet } from "./history/fleet.ts";
 import { read } from "./history/indexed.ts";
+import { givenSeed } from "./history/random.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, report } from "./history/report.ts";
 import { sized } from "./history/size.ts";
@@ -43,25 +43,25 @@ for (const [index, backend] of everyBackend.entries())
     const record = await backend.open(t);
     const { databaseUrl } = record;
     const clock = new JumpClock();
-    const town = await startTestEnv(t, {
+    const testEnv = await startTestEnv(t, {
       databaseUrl,
       config,
       slack: { clock: { ...systemClock, now: () => clock.now() } },
     });
-    const recorder = new Recorder({ town, part: "F13", seed: givenSeed(), backend: record });
-    const fleet = new Fleet(t, { town, clock, backend });
+    const recorder = new Recorder({ testEnv, part: "F13", seed: givenSeed(), backend: record });
+    const fleet = new Fleet(t, { testEnv, clock, backend });
     for (const [number, kill] of chosen.entries()) await killedDrill(fleet, kill, `app${number}x`);
     await Promise.all(fleet.bots.filter(({ isAlive }) => isAlive).map((bot) => bot.stop()));
     const ended = read(await recorder.history()).records.filter(({ code }) => code === "undo.ended");
     assert.equal(ended.length, chosen.length);
-    for (const number of chosen.keys()) assert.equal(replicasOf(town, `app${number}x`), 3);
+    for (const number of chosen.keys()) assert.equal(replicasOf(testEnv, `app${number}x`), 3);
     const figures = [atLeast("drills killed and undone", sized(12, 1), ended.length)];
     report(t, { part: "F13", backend: backend.name, seed: givenSeed(), figures });
   });
 
 async function killedDrill(fleet: Fleet, { when, word }: Kill, app: string): Promise<void> {
-  const { town, bots } = fleet;
-  const { cluster, slack } = town;
+  const { testEnv, bots } = fleet;
+  const { cluster, slack } = testEnv;
   const where = `killed ${when} ${word}`;
   const says = (channel: string, words: string) =>
     slack
@@ -70,7 +70,7 @@ async function killedDrill(fleet: Fleet, { when, word }: Kill, app: string): Pro
       .some((text) => text.includes(app) && text.includes(words));
   const start = () => slack.as(ana).command("#general", "/ops", `drill start service-down shop/${app}`);
   const isAtEnd = word.startsWith("undo");
-  await seedThreeReplicas(town, app);
+  await seedThreeReplicas(testEnv, app);
   await fleet.start();
   if (isAtEnd) {
     await start();

@@ -9,9 +9,9 @@ import { grantAccountRights } from "../support/runbooks.ts";
 import { rateLimitRefillMs, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
 import { ben, startTestEnv } from "../support/test-env.ts";
 import { backends } from "./history/backends.ts";
-import { seededRandom, givenSeed } from "./history/random.ts";
 import { eventually, Fleet } from "./history/fleet.ts";
 import { waitUntilAllSent } from "./history/idle.ts";
+import { givenSeed, seededRandom } from "./history/random.ts";
 import { atLeast, report } from "./history/report.ts";
 import { sized } from "./history/size.ts";
 
@@ -42,17 +42,17 @@ for (const [index, backend] of backends.entries())
     const clock = new JumpClock();
     const [port] = await freePorts(1);
     const config = (text: string) => withIncidents()(text).replace("http:\n  port: 0", `http:\n  port: ${port}`);
-    const town = await startTestEnv(t, {
+    const testEnv = await startTestEnv(t, {
       databaseUrl: record.databaseUrl,
       config,
       slack: { clock: { ...systemClock, now: () => clock.now() } },
     });
-    const { slack } = town;
-    grantAccountRights(town);
-    const fleet = new Fleet(t, { town, clock, backend });
+    const { slack } = testEnv;
+    grantAccountRights(testEnv);
+    const fleet = new Fleet(t, { testEnv, clock, backend });
     const names = kills.map((_, number) => `app${number + 1}x`);
-    for (const name of names) seedDeployment(town.cluster, name);
-    await waitForFirstRevision(town.cluster, names.at(-1));
+    for (const name of names) seedDeployment(testEnv.cluster, name);
+    await waitForFirstRevision(testEnv.cluster, names.at(-1));
     /** How often each part of the opening is there. */
     const parts = (number: number) => {
       const [id, name] = [`inc-${number + 1}`, names[number]];
@@ -61,28 +61,24 @@ for (const [index, backend] of backends.entries())
       const count = (messages, start: string) => messages.filter(({ text }) => text.startsWith(start)).length;
       const here = slack.messages(room.id);
       return {
-        ...{
-          topic: Number(room.topic.includes(name)),
-          invited: Number(room.members.includes(ben)),
-          pins: room.pins.length,
-          bookmarks: room.bookmarks.length,
-        },
-        ...{
-          summary: count(here, `${id}: `),
-          checklist: count(here, "Checklist"),
-          diagnosis: count(here, `shop/${name}`),
-          alert: count(here, "Alert High"),
-        },
-        ...{
-          call: count(slack.directMessages(ben), `P3 ${name}`),
-          announcement: count(slack.messages("#platform-approvals"), `Incident ${id}:`),
-        },
+        topic: Number(room.topic.includes(name)),
+        invited: Number(room.members.includes(ben)),
+        pins: room.pins.length,
+        bookmarks: room.bookmarks.length,
+
+        summary: count(here, `${id}: `),
+        checklist: count(here, "Checklist"),
+        diagnosis: count(here, `shop/${name}`),
+        alert: count(here, "Alert High"),
+
+        call: count(slack.directMessages(ben), `P3 ${name}`),
+        announcement: count(slack.messages("#platform-approvals"), `Incident ${id}:`),
         channel: 1 + Number(slack.channel(`#${id}-${name}_2`) !== undefined),
       };
     };
     const drained = async () => {
       const hand = setInterval(() => fleet.leap(rateLimitRefillMs), 250);
-      await waitUntilAllSent(town).finally(() => clearInterval(hand));
+      await waitUntilAllSent(testEnv).finally(() => clearInterval(hand));
     };
     await fleet.start();
     const [bot] = fleet.bots;
@@ -118,7 +114,7 @@ for (const [index, backend] of backends.entries())
         [],
         `${JSON.stringify(kill)}, seed ${seed}`,
       );
-    const declared = (await record.log(town.directory)).filter((line) => line.includes('"incident.declared"'));
+    const declared = (await record.log(testEnv.directory)).filter((line) => line.includes('"incident.declared"'));
     assert.equal(declared.length, kills.length);
     report(t, {
       part: "F14",

@@ -7,14 +7,14 @@ import { CrashingBot } from "../support/crashing-bot.ts";
 import { seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
 import type { TestEnv } from "../support/test-env.ts";
 import { sharedBackends } from "./history/backends.ts";
-import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
-import { participantsOf, teamGroups, allTeams, teamCount, peopleOf, startTestEnvWithTeams } from "./history/teams.ts";
+import { cardOf, driveRequest, waitForCardText } from "./history/drive-request.ts";
 import { waitUntilAllSent, waitUntilQuiet } from "./history/idle.ts";
-import { saveHistory, assertInvariants } from "./history/save.ts";
+import { givenSeed, type SeededRandom, seededRandom } from "./history/random.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, atMost, count, percentile, report, within } from "./history/report.ts";
+import { assertInvariants, saveHistory } from "./history/save.ts";
 import { sized } from "./history/size.ts";
-import { cardOf, driveRequest, waitForCardText } from "./history/drive-request.ts";
+import { allTeams, participantsOf, peopleOf, startTestEnvWithTeams, teamCount, teamGroups } from "./history/teams.ts";
 
 const seed = givenSeed();
 /** The storm is for bots that share a record; one alone is asked less. */
@@ -22,12 +22,12 @@ const manyOn = (replicas: number): number => sized(replicas > 1 ? 500 : 120, 24)
 const batch = teamCount * 10;
 
 /** Each in a process of its own, all on one record; the first one makes the keys. */
-async function startBots(t: TestContext, town: TestEnv, replicas: number): Promise<readonly CrashingBot[]> {
+async function startBots(t: TestContext, testEnv: TestEnv, replicas: number): Promise<readonly CrashingBot[]> {
   const env = { BOT_PACE: "none" };
   const bots: CrashingBot[] = [];
   for (let number = 1; number <= replicas; number += 1) {
-    const configFile = number === 1 ? town.configFile : replicaFile(town, `data${number}`);
-    const bot = new CrashingBot({ ...town, configFile }, Date.now, {}, env);
+    const configFile = number === 1 ? testEnv.configFile : replicaFile(testEnv, `data${number}`);
+    const bot = new CrashingBot({ ...testEnv, configFile }, Date.now, {}, env);
     t.after(() => bot.end());
     await bot.start(number);
     bots.push(bot);
@@ -63,16 +63,16 @@ for (const backend of sharedBackends) {
     const chance = seededRandom(seed);
     const requests = manyOn(backend.replicas);
     const record = await backend.open(t);
-    const town = await startTestEnvWithTeams(t, record);
-    const recorder = new Recorder({ town, part: "F2", seed, backend: record });
+    const testEnv = await startTestEnvWithTeams(t, record);
+    const recorder = new Recorder({ testEnv, part: "F2", seed, backend: record });
     recorder.members(teamGroups);
-    const bots = await startBots(t, town, backend.replicas);
+    const bots = await startBots(t, testEnv, backend.replicas);
     recorder.bot("serving");
     let again = 0;
     for (let first = 0; first < requests; first += batch) {
       const names = Array.from({ length: Math.min(batch, requests - first) }, (_, index) => `s-${first + index}x`);
-      for (const name of names) seedDeployment(town.cluster, name);
-      await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
+      for (const name of names) seedDeployment(testEnv.cluster, name);
+      await waitForFirstRevision(testEnv.cluster, names.at(-1) ?? "");
       const cards = await asked(recorder, names);
       await Promise.all(
         allTeams.map(async (_, lane) => {
@@ -80,12 +80,12 @@ for (const backend of sharedBackends) {
             if (index % teamCount === lane) await race(recorder, card, { lane, chance });
         }),
       );
-      await waitUntilQuiet(town);
+      await waitUntilQuiet(testEnv);
       again += await ended(recorder, names);
       recorder.collect();
     }
-    await waitUntilQuiet(town);
-    await waitUntilAllSent(town);
+    await waitUntilQuiet(testEnv);
+    await waitUntilAllSent(testEnv);
     recorder.readCards();
     await Promise.all(bots.map((bot) => bot.stop()));
     const history = await recorder.history();
@@ -96,7 +96,8 @@ for (const backend of sharedBackends) {
     assert.equal(effects, done, "as many effects as requests that are done");
     report(t, {
       part: "F2",
-      ...{ backend: backend.name, seed },
+      backend: backend.name,
+      seed,
       figures: [
         count("requests that ended as they say, once", requests, ends.length),
         count("effects, for requests that are done", done, effects),
@@ -111,7 +112,7 @@ for (const backend of sharedBackends) {
 
 /** All asked at once. */
 async function asked(recorder: Recorder, names: readonly string[]): Promise<readonly Message[]> {
-  const { town } = recorder;
+  const { testEnv } = recorder;
   // One command of a lane after another: a bot that is asked sixty things at once says that it is too much.
   await Promise.all(
     allTeams.map(async ({ asker }, lane) => {
@@ -119,20 +120,20 @@ async function asked(recorder: Recorder, names: readonly string[]): Promise<read
         if (index % teamCount === lane) await answered(recorder, asker, `restart shop/${name}`);
     }),
   );
-  await waitUntilQuiet(town);
+  await waitUntilQuiet(testEnv);
   return allSay(recorder, names, /waits to be approved/);
 }
 
 /** Each name's card, once it says so; a history of what stood there instead is kept. */
 async function allSay(recorder: Recorder, names: readonly string[], words: RegExp): Promise<readonly Message[]> {
-  const { town } = recorder;
-  const cards = await Promise.allSettled(names.map((name) => waitForCardText(town, name, words, 90_000)));
+  const { testEnv } = recorder;
+  const cards = await Promise.allSettled(names.map((name) => waitForCardText(testEnv, name, words, 90_000)));
   const said = cards.flatMap((card) => (card.status === "fulfilled" ? [card.value] : []));
   if (said.length === names.length) return said;
   const still = names.filter((_, index) => cards[index]?.status === "rejected");
-  const told = allTeams.flatMap(({ asker }) => town.slack.ephemerals(asker)).map(({ text }) => text);
+  const told = allTeams.flatMap(({ asker }) => testEnv.slack.ephemerals(asker)).map(({ text }) => text);
   const lastOf = (name: string): string =>
-    cardOf(town, name)?.text ?? told.findLast((text) => text.includes(name)) ?? "no card, and nothing told of it";
+    cardOf(testEnv, name)?.text ?? told.findLast((text) => text.includes(name)) ?? "no card, and nothing told of it";
   const texts = still.map((name) => `${name}: ${lastOf(name)}`);
   const kept = saveHistory(await recorder.unfinished());
   throw new Error(`seed ${seed}, no card of these says ${words.source}, kept in ${kept}: ${texts.join("; ")}`);
@@ -142,9 +143,9 @@ const end = /is done and verified|was denied|was cancelled|failed|must look|not 
 
 /** People vote again where too little had counted, as Slack had told them; how many requests that were. */
 async function ended(recorder: Recorder, names: readonly string[]): Promise<number> {
-  const { town } = recorder;
-  await waitUntilAllSent(town);
-  const open = names.filter((name) => /waits to be approved/.test(cardOf(town, name)?.text ?? ""));
+  const { testEnv } = recorder;
+  await waitUntilAllSent(testEnv);
+  const open = names.filter((name) => /waits to be approved/.test(cardOf(testEnv, name)?.text ?? ""));
   for (const name of open) {
     const lane = names.indexOf(name) % teamCount;
     await driveRequest(recorder, name, participantsOf(lane));
@@ -155,7 +156,7 @@ async function ended(recorder: Recorder, names: readonly string[]): Promise<numb
 
 /** Asked, and told what became of it; asked again where Slack itself says that it did not arrive, or cannot say, and nobody answers. */
 async function answered(recorder: Recorder, who: string, words: string): Promise<void> {
-  const { slack } = recorder.town;
+  const { slack } = recorder.testEnv;
   const before = slack.ephemerals(who).length;
   for (let tries = 1; tries <= 50; tries += 1) {
     const end = await recorder.command(who, words);

@@ -6,16 +6,16 @@ import { startBot } from "../../src/app/start-bot.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { silent } from "../store/samples.ts";
 import { forgeries, type RawRequest } from "../support/forgeries.ts";
-import { signedHeaders } from "../support/slack-harness.ts";
 import { seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import { signedHeaders } from "../support/slack-harness.ts";
 import { ana, ben, chloe, dev, eve, finn, startTestEnv } from "../support/test-env.ts";
 import { embeddedBackend as embedded } from "./history/backends.ts";
-import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
-import { assertInvariants } from "./history/save.ts";
+import { driveRequestWithRetries } from "./history/drive-request.ts";
+import { givenSeed, type SeededRandom, seededRandom } from "./history/random.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report } from "./history/report.ts";
+import { assertInvariants } from "./history/save.ts";
 import { sized } from "./history/size.ts";
-import { driveRequestWithRetries } from "./history/drive-request.ts";
 import { startTape } from "./history/tape.ts";
 
 const seed = givenSeed();
@@ -56,9 +56,13 @@ const typeOf = ({ headers }: RawRequest): Record<string, string> => ({ "content-
 /** An honest-looking command that nobody gave; it is never sent as it is. */
 function invented(chance: SeededRandom, secret: string): RawRequest {
   const body = new URLSearchParams({
-    ...{ command: "/ops", text: chance.pick(["halt because forged", "restart shop/forged", "cancel r-0000000"]) },
-    ...{ user_id: chance.pick(everybody), team_id: "T0LOCAL01", channel_id: "C0PAYMENT" },
-    ...{ trigger_id: `forged-${chance.int(1e9)}`, response_url: "http://127.0.0.1:9/never" },
+    command: "/ops",
+    text: chance.pick(["halt because forged", "restart shop/forged", "cancel r-0000000"]),
+    user_id: chance.pick(everybody),
+    team_id: "T0LOCAL01",
+    channel_id: "C0PAYMENT",
+    trigger_id: `forged-${chance.int(1e9)}`,
+    response_url: "http://127.0.0.1:9/never",
   }).toString();
   return { headers: signedHeaders(secret, body, Date.now()), body };
 }
@@ -74,18 +78,18 @@ const effectsIn = (log: readonly string[]): readonly string[] =>
 
 test("F3: no forged, replayed, retried or misdated request has an effect, and honest ones are handled among them", async (t) => {
   const chance = seededRandom(seed);
-  const town = await startTestEnv(t, { config: roomy });
-  seedDeployment(town.cluster, "honest");
-  await waitForFirstRevision(town.cluster, "honest");
-  const { slack } = town;
+  const testEnv = await startTestEnv(t, { config: roomy });
+  seedDeployment(testEnv.cluster, "honest");
+  await waitForFirstRevision(testEnv.cluster, "honest");
+  const { slack } = testEnv;
   const { botToken, apiUrl, signingSecret } = slack;
   const secrets = { botToken, appToken: null, signingSecret, apiUrl };
-  const bot = await startBot({ ...reloadableConfig(town.configFile), log: silent, secrets });
+  const bot = await startBot({ ...reloadableConfig(testEnv.configFile), log: silent, secrets });
   t.after(() => bot.stop());
   const target = `http://127.0.0.1:${bot.port}/slack/events`;
   const tape = await startTape(t, target);
   slack.setApp({ requestUrl: tape.url });
-  const recorder = new Recorder({ town, part: "F3", seed, backend: embedded });
+  const recorder = new Recorder({ testEnv, part: "F3", seed, backend: embedded });
   recorder.members({ "payments-leads": [ben, chloe], platform: [finn, ana] });
   recorder.bot("serving");
   await driveRequestWithRetries(recorder, "honest", `through HTTP, seed ${seed}`);
@@ -116,7 +120,8 @@ test("F3: no forged, replayed, retried or misdated request has an effect, and ho
   const own = ["request.created", "vote.cast", "vote.cast", "request.approved", "write.intended"];
   report(t, {
     part: "F3",
-    ...{ backend: embedded.name, seed },
+    backend: embedded.name,
+    seed,
     figures: [
       atLeast("attempts", sized(2_000, 400), attempts),
       count("effects of theirs", 0, effects.length - own.length),

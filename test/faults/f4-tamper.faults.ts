@@ -5,7 +5,7 @@ import { openCheckpoint } from "../../src/audit/checkpoint.ts";
 import { verifyAgainst, verifyLog } from "../../src/audit/verify.ts";
 import { checkpointAt, eventNumber, linesOf, newSigner } from "../audit/logs.ts";
 import { type Tampered, tamperings } from "../support/tamperings.ts";
-import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
+import { givenSeed, type SeededRandom, seededRandom } from "./history/random.ts";
 import { atLeast, count, report } from "./history/report.ts";
 import { sized } from "./history/size.ts";
 
@@ -58,7 +58,8 @@ test("F4: every tampering is seen, and no clean log is accused", async (t) => {
   }
   report(t, {
     part: "F4",
-    ...{ backend: "none", seed },
+    backend: "none",
+    seed,
     figures: [
       atLeast("tamperings", 5_000, tried),
       count("of them seen", tried, seen),

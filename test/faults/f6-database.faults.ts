@@ -11,15 +11,15 @@ import { demandStandby } from "../postgres/standby.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { rateLimitRefillMs, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
 import { type TestEnv, writesOf } from "../support/test-env.ts";
-import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
-import { participantsOf, teamGroups, peopleOf, startTestEnvWithTeams } from "./history/teams.ts";
+import { driveRequestWithRetries } from "./history/drive-request.ts";
 import { type FailingDatabase, startFailingDatabase } from "./history/failing-database.ts";
 import { waitUntilAllSent } from "./history/idle.ts";
-import { assertInvariants } from "./history/save.ts";
+import { givenSeed, type SeededRandom, seededRandom } from "./history/random.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report, within } from "./history/report.ts";
+import { assertInvariants } from "./history/save.ts";
 import { sized } from "./history/size.ts";
-import { driveRequestWithRetries } from "./history/drive-request.ts";
+import { participantsOf, peopleOf, startTestEnvWithTeams, teamGroups } from "./history/teams.ts";
 
 const seed = givenSeed();
 /** Stories that are under way when it happens. */
@@ -27,7 +27,7 @@ const atOnce = 3;
 
 interface Scene {
   readonly database: FailingDatabase;
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly recorder: Recorder;
   readonly chance: SeededRandom;
   /** Slack's pace is refilled, and what a dead connection held is over. */
@@ -36,18 +36,18 @@ interface Scene {
 
 async function scene(t: TestContext, name: string): Promise<Scene> {
   const database = await startFailingDatabase(t, name);
-  const town = await startTestEnvWithTeams(t, database.record);
+  const testEnv = await startTestEnvWithTeams(t, database.record);
   const clock = new JumpClock();
   const aheadMs = () => clock.now() - Date.now();
-  const recorder = new Recorder({ town, part: "F6", seed, backend: database.record, aheadMs });
+  const recorder = new Recorder({ testEnv, part: "F6", seed, backend: database.record, aheadMs });
   recorder.members(teamGroups);
-  await town.startBot({ clock });
+  await testEnv.startBot({ clock });
   recorder.bot("serving");
   const breathe = (): void => {
     clock.jump(rateLimitRefillMs);
     recorder.clockMoved();
   };
-  return { database, town, recorder, chance: seededRandom(seed), breathe };
+  return { database, testEnv, recorder, chance: seededRandom(seed), breathe };
 }
 
 interface Asking {
@@ -71,19 +71,21 @@ async function refusedWith({ slack, recorder }: Asking, words: RegExp): Promise<
 
 /** Stories are begun, it happens at some moment of theirs, and each comes to its end; how long that took from then. */
 async function amid(
-  { town, recorder, chance, breathe }: Scene,
+  { testEnv, recorder, chance, breathe }: Scene,
   names: readonly string[],
   happens: () => Promise<void>,
 ) {
-  for (const name of names) seedDeployment(town.cluster, name);
-  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
+  for (const name of names) seedDeployment(testEnv.cluster, name);
+  await waitForFirstRevision(testEnv.cluster, names.at(-1) ?? "");
   let over = 0;
   const happened = sleep(chance.int(1_500))
     .then(happens)
     .then(() => {
       over = performance.now();
     });
-  const cards = await Promise.all(names.map((name, lane) => driveRequestWithRetries(recorder, name, `seed ${seed}`, participantsOf(lane))));
+  const cards = await Promise.all(
+    names.map((name, lane) => driveRequestWithRetries(recorder, name, `seed ${seed}`, participantsOf(lane))),
+  );
   await happened;
   for (const card of cards) assert.match(card.text, /is done and verified/);
   await recorder.readHead();
@@ -92,9 +94,9 @@ async function amid(
 }
 
 /** Every message goes out, and what the cards say then is held to the record. */
-async function shownAll({ town, recorder, breathe }: Scene): Promise<void> {
+async function shownAll({ testEnv, recorder, breathe }: Scene): Promise<void> {
   const hand = setInterval(breathe, 250);
-  await waitUntilAllSent(town).finally(() => clearInterval(hand));
+  await waitUntilAllSent(testEnv).finally(() => clearInterval(hand));
   recorder.readCards();
 }
 
@@ -108,10 +110,12 @@ test("F6: PostgreSQL is killed in the middle of work and comes back: all ends, o
   for (let round = 0; round < rounds; round += 1)
     tookMs.push(await amid(here, namesOf(round), () => here.database.restart(here.chance.int(1_500))));
   await shownAll(here);
-  await here.town.stopBot();
+  await here.testEnv.stopBot();
   const findings = await assertInvariants(await here.recorder.history());
   report(t, {
-    ...{ part: "F6", backend: here.database.record.name, seed },
+    part: "F6",
+    backend: here.database.record.name,
+    seed,
     figures: [
       atLeast("restarts of the database", rounds, tookMs.length),
       count("lost, doubled or untold (I1 to I8)", 0, findings),
@@ -130,10 +134,12 @@ test("F6: a synchronous standby takes over in the middle of work: nothing that w
     tookMs.push(await amid(here, namesOf(round), () => here.database.failOver(standby)));
   }
   await shownAll(here);
-  await here.town.stopBot();
+  await here.testEnv.stopBot();
   const findings = await assertInvariants(await here.recorder.history());
   report(t, {
-    ...{ part: "F6", backend: here.database.record.name, seed },
+    part: "F6",
+    backend: here.database.record.name,
+    seed,
     figures: [
       atLeast("failovers", rounds, tookMs.length),
       count("lost, doubled or untold (I1 to I8)", 0, findings),
@@ -144,8 +150,8 @@ test("F6: a synchronous standby takes over in the middle of work: nothing that w
 
 test("F6: a standby without the last records takes over: nothing is changed until a person accepts the loss", async (t) => {
   const here = await scene(t, "postgres, asynchronous standby");
-  const { database, town, recorder, breathe } = here;
-  const { slack, cluster, directory } = town;
+  const { database, testEnv, recorder, breathe } = here;
+  const { slack, cluster, directory } = testEnv;
   const nothing = async (): Promise<void> => undefined;
   await amid(here, ["kept"], nothing);
   const standby = await database.newStandby();
@@ -172,7 +178,7 @@ test("F6: a standby without the last records takes over: nothing is changed unti
   for (let breath = 0; breath < 8; breath += 1) breathe();
   await amid(here, ["after"], nothing);
   await shownAll(here);
-  await town.stopBot();
+  await testEnv.stopBot();
   const history = await recorder.history();
   const findings = await assertInvariants(history);
   const writes = (name: string): number => history.cluster.filter(({ path }) => path.endsWith(`/${name}`)).length;
@@ -183,7 +189,9 @@ test("F6: a standby without the last records takes over: nothing is changed unti
   const verdict = await verifyLog({ lines: history.log, checkpoints, verifier });
   assert.ok(verdict.ok, verdict.says);
   report(t, {
-    ...{ part: "F6", backend: database.record.name, seed },
+    part: "F6",
+    backend: database.record.name,
+    seed,
     figures: [
       count("lost beyond what a person accepted, doubled or untold (I1 to I8)", 0, findings),
       within("taken over, then refused to change anything", 5_000, noticedMs),

@@ -5,16 +5,22 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import type { ProxyFault } from "../support/fault-proxy.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { rateLimitRefillMs, isWriteTo, onRequest, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
+import {
+  isWriteTo,
+  onRequest,
+  rateLimitRefillMs,
+  seedDeployment,
+  waitForFirstRevision,
+} from "../support/scenario-steps.ts";
 import { ana, ben, chloe, dev, finn } from "../support/test-env.ts";
 import { type Backend, backends } from "./history/backends.ts";
-import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
-import { assertInvariants } from "./history/save.ts";
+import { driveRequestWithRetries } from "./history/drive-request.ts";
 import { type LinkName, links, type Network, startNetwork } from "./history/network.ts";
+import { givenSeed, type SeededRandom, seededRandom } from "./history/random.ts";
 import { demoRules, Recorder } from "./history/recorder.ts";
 import { atLeast, count, percentile, report, within } from "./history/report.ts";
+import { assertInvariants } from "./history/save.ts";
 import { sized } from "./history/size.ts";
-import { driveRequestWithRetries } from "./history/drive-request.ts";
 
 const seed = givenSeed();
 const schedules = sized(30, 6);
@@ -106,7 +112,8 @@ for (const backend of backends) {
     const lost = sum((one) => one.lostAnswers);
     report(t, {
       part: "F6",
-      ...{ backend: backend.name, seed },
+      backend: backend.name,
+      seed,
       figures: [
         atLeast(
           "schedules",
@@ -131,10 +138,10 @@ for (const backend of backends) {
   test(`F6, I8 on ${backend.name}: with Slack's Web API two seconds away, Slack is answered at once`, async (t) => {
     const record = await backend.open(t);
     const network = await startNetwork(t, record);
-    const recorder = new Recorder({ town: network.town, part: "F6", seed, backend: record });
+    const recorder = new Recorder({ testEnv: network.testEnv, part: "F6", seed, backend: record });
     recorder.members(groups);
-    seedDeployment(network.town.cluster, "far");
-    await waitForFirstRevision(network.town.cluster, "far");
+    seedDeployment(network.testEnv.cluster, "far");
+    await waitForFirstRevision(network.testEnv.cluster, "far");
     await network.startBot();
     network.lines["web api"].set("down", { kind: "delay", ms: 2_000 });
     recorder.bot("serving");
@@ -147,12 +154,13 @@ for (const backend of backends) {
       await recorder.command([ana, chloe, dev][index % 3] ?? ana, words, "#general");
     await driveRequestWithRetries(recorder, "far", `acknowledged through delay, seed ${seed}`);
     network.heal();
-    await network.town.stopBot();
+    await network.testEnv.stopBot();
     await assertInvariants(await recorder.history());
     const took = recorder.acknowledgedMs;
     report(t, {
       part: "F6",
-      ...{ backend: backend.name, seed },
+      backend: backend.name,
+      seed,
       figures: [
         within("acknowledged, p50, Slack's Web API 2 s away", 1_000, percentile(took, 0.5)),
         within("acknowledged, p99, Slack's Web API 2 s away", 1_000, percentile(took, 0.99)),
@@ -179,13 +187,13 @@ async function throughFaults(t: Parameters<typeof startNetwork>[0], { backend, l
   const chance = seededRandom(seed + lane * 7_919);
   const record = await backend.open(t);
   const network = await startNetwork(t, record);
-  const { town } = network;
+  const { testEnv } = network;
   const names = Array.from({ length: perLane }, (_, index) => `net-${lane}-${index}x`);
-  for (const name of names) seedDeployment(town.cluster, name);
-  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
+  for (const name of names) seedDeployment(testEnv.cluster, name);
+  await waitForFirstRevision(testEnv.cluster, names.at(-1) ?? "");
   const clock = new JumpClock();
   const aheadMs = () => clock.now() - Date.now();
-  const recorder = new Recorder({ town, part: "F6", seed, backend: record, aheadMs, rules: demoRules });
+  const recorder = new Recorder({ testEnv, part: "F6", seed, backend: record, aheadMs, rules: demoRules });
   recorder.members(groups);
   await network.startBot({ clock });
   recorder.bot("serving");
@@ -203,7 +211,7 @@ async function throughFaults(t: Parameters<typeof startNetwork>[0], { backend, l
     recorder.clockMoved();
   }
   await recorder.readHead();
-  await town.stopBot();
+  await testEnv.stopBot();
   const history = await recorder.history();
   const findings = await assertInvariants(history);
   return {
@@ -216,9 +224,9 @@ async function throughFaults(t: Parameters<typeof startNetwork>[0], { backend, l
 }
 
 /** From the moment that the cluster has the write, no answer comes back on that line, for a moment. */
-function loseAnswer({ town, lines, heal }: Network, name: string, { lostAnswer }: Schedule, lost: string[]): void {
+function loseAnswer({ testEnv, lines, heal }: Network, name: string, { lostAnswer }: Schedule, lost: string[]): void {
   if (lostAnswer === null) return;
-  onRequest(town.cluster, (entry) => {
+  onRequest(testEnv.cluster, (entry) => {
     if (lost.includes(name) || !isWriteTo(name)(entry)) return;
     lost.push(name);
     lines.kubernetes.set("down", lostAnswer);

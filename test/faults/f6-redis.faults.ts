@@ -8,13 +8,13 @@ import { JumpClock } from "../support/jump-clock.ts";
 import { rateLimitRefillMs, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
 import { identitySecrets, type TestEnv } from "../support/test-env.ts";
 import { type Backend, backends } from "./history/backends.ts";
-import { type SeededRandom, seededRandom, givenSeed } from "./history/random.ts";
-import { participantsOf, teamGroups, startTestEnvWithTeams } from "./history/teams.ts";
-import { assertInvariants } from "./history/save.ts";
+import { driveRequestWithRetries } from "./history/drive-request.ts";
+import { givenSeed, type SeededRandom, seededRandom } from "./history/random.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report, within } from "./history/report.ts";
+import { assertInvariants } from "./history/save.ts";
 import { sized } from "./history/size.ts";
-import { driveRequestWithRetries } from "./history/drive-request.ts";
+import { participantsOf, startTestEnvWithTeams, teamGroups } from "./history/teams.ts";
 
 const seed = givenSeed();
 /** Stories that are under way when it happens. */
@@ -57,12 +57,12 @@ async function tell({ url }: RedisServer, command: string, ...args: readonly str
   }
 }
 
-async function startBot(town: TestEnv, redis: RedisServer, clock: JumpClock) {
-  const { botToken, appToken, apiUrl } = town.slack;
-  const { databaseUrl } = town;
+async function startBot(testEnv: TestEnv, redis: RedisServer, clock: JumpClock) {
+  const { botToken, appToken, apiUrl } = testEnv.slack;
+  const { databaseUrl } = testEnv;
   const named = (name: string): string | undefined => (name === "REDIS_URL" ? redis.url : undefined);
   const secrets = { botToken, appToken, signingSecret: null, apiUrl, identity: identitySecrets, databaseUrl, named };
-  return town.startBot({ secrets, clock });
+  return testEnv.startBot({ secrets, clock });
 }
 
 async function until(what: string, isSo: () => boolean): Promise<void> {
@@ -75,24 +75,26 @@ async function throughTroubles(t: TestContext, backend: Backend) {
   const redis = await startRedis(process.env);
   t.after(() => redis.stop());
   const record = await backend.open(t);
-  const town = await startTestEnvWithTeams(t, record);
+  const testEnv = await startTestEnvWithTeams(t, record);
   const clock = new JumpClock();
   const aheadMs = () => clock.now() - Date.now();
-  const recorder = new Recorder({ town, part: "F6", seed, backend: record, aheadMs });
+  const recorder = new Recorder({ testEnv, part: "F6", seed, backend: record, aheadMs });
   recorder.members(teamGroups);
-  const bot = await startBot(town, redis, clock);
+  const bot = await startBot(testEnv, redis, clock);
   recorder.bot("serving");
   const rounds = chance.shuffled<Trouble>(sized<readonly Trouble[]>([...troubles, ...troubles, ...troubles], troubles));
   const tookMs: number[] = [];
   for (const [round, trouble] of rounds.entries()) {
     await until("the queue", () => bot.queue().kind === "ready");
     const names = Array.from({ length: atOnce }, (_, index) => `q-${round}-${index}x`);
-    for (const name of names) seedDeployment(town.cluster, name);
-    await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
+    for (const name of names) seedDeployment(testEnv.cluster, name);
+    await waitForFirstRevision(testEnv.cluster, names.at(-1) ?? "");
     const began = performance.now();
     const befalls = sleep(chance.int(1_500)).then(() => befall(redis, trouble, chance));
     const cards = await Promise.all(
-      names.map((name, lane) => driveRequestWithRetries(recorder, name, `Redis ${trouble}, seed ${seed}`, participantsOf(lane))),
+      names.map((name, lane) =>
+        driveRequestWithRetries(recorder, name, `Redis ${trouble}, seed ${seed}`, participantsOf(lane)),
+      ),
     );
     await befalls;
     tookMs.push(performance.now() - began);
@@ -100,7 +102,7 @@ async function throughTroubles(t: TestContext, backend: Backend) {
     clock.jump(rateLimitRefillMs);
     recorder.clockMoved();
   }
-  await town.stopBot();
+  await testEnv.stopBot();
   return { findings: await assertInvariants(await recorder.history()), rounds: rounds.length, tookMs };
 }
 
@@ -108,7 +110,9 @@ for (const backend of backends) {
   test(`F6 on ${backend.name} with Redis: flushed, restarted, full and hanging, and every request reaches its end`, async (t) => {
     const { findings, rounds, tookMs } = await throughTroubles(t, backend);
     report(t, {
-      ...{ part: "F6", backend: `${backend.name} and Redis`, seed },
+      part: "F6",
+      backend: `${backend.name} and Redis`,
+      seed,
       figures: [
         atLeast("troubles of Redis", rounds, tookMs.length),
         count("lost, doubled or untold (I1 to I8)", 0, findings),

@@ -10,11 +10,11 @@ import { clusterNames, startGrantsTestEnv } from "../support/grants.ts";
 import { seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
 import { ana, ben, chloe, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 import { embeddedBackend as embedded } from "./history/backends.ts";
-import { seededRandom, givenSeed } from "./history/random.ts";
-import { assertInvariants } from "./history/save.ts";
+import { cardOf, driveRequest, driveRequestWithRetries, waitForCardText } from "./history/drive-request.ts";
+import { givenSeed, seededRandom } from "./history/random.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report, within } from "./history/report.ts";
-import { cardOf, driveRequest, driveRequestWithRetries, waitForCardText } from "./history/drive-request.ts";
+import { assertInvariants } from "./history/save.ts";
 
 const seed = givenSeed();
 const minute = 60;
@@ -34,15 +34,15 @@ interface Faked {
   setAhead(seconds: number): void;
 }
 
-function fakedBot(t: TestContext, town: TestEnv, more: Readonly<Record<string, string>> = {}): Faked {
-  const file = join(town.directory, "faketime");
+function fakedBot(t: TestContext, testEnv: TestEnv, more: Readonly<Record<string, string>> = {}): Faked {
+  const file = join(testEnv.directory, "faketime");
   const setAhead = (seconds: number): void => {
     // Whole at any moment: it is read at each look at a clock.
     writeFileSync(`${file}.new`, `${seconds < 0 ? "" : "+"}${seconds}\n`);
     renameSync(`${file}.new`, file);
   };
   setAhead(0);
-  const bot = new CrashingBot(town, Date.now, clusterNames, {
+  const bot = new CrashingBot(testEnv, Date.now, clusterNames, {
     BOT_CLOCK: "own",
     LD_PRELOAD: library(),
     FAKETIME_TIMESTAMP_FILE: file,
@@ -57,19 +57,19 @@ function fakedBot(t: TestContext, town: TestEnv, more: Readonly<Record<string, s
   return { bot, setAhead };
 }
 
-const told = (town: TestEnv, words: string): number =>
-  town.slack.messages("#countersign-audit").filter(({ text }) => text.includes(words)).length;
+const told = (testEnv: TestEnv, words: string): number =>
+  testEnv.slack.messages("#countersign-audit").filter(({ text }) => text.includes(words)).length;
 const jumped = "clock of the bot's machine jumped";
 const rightAgain = "The clock is right again";
 
 test("F7: a jump between two votes starts nothing, expires nothing, opens nothing again, and is told", async (t) => {
-  const town = await startTestEnv(t);
-  const { bot, setAhead } = fakedBot(t, town);
+  const testEnv = await startTestEnv(t);
+  const { bot, setAhead } = fakedBot(t, testEnv);
   const order = seededRandom(seed).shuffled(jumps);
   const names = order.map((_, index) => `clock-${index}x`);
-  for (const name of names) seedDeployment(town.cluster, name);
-  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
-  const recorder = new Recorder({ town, part: "F7", seed, backend: embedded });
+  for (const name of names) seedDeployment(testEnv.cluster, name);
+  await waitForFirstRevision(testEnv.cluster, names.at(-1) ?? "");
+  const recorder = new Recorder({ testEnv, part: "F7", seed, backend: embedded });
   recorder.members(groups);
   await bot.start();
   recorder.bot("serving");
@@ -78,21 +78,28 @@ test("F7: a jump between two votes starts nothing, expires nothing, opens nothin
     const name = names[index] ?? "";
     await driveRequest(recorder, name, { voters: [ben] });
     const toldOf = async (words: string, aheadMs: number): Promise<void> => {
-      const before = told(town, words);
+      const before = told(testEnv, words);
       setAhead(aheadMs);
-      await town.slack.waitUntil(() => (told(town, words) > before ? true : undefined), `${words} (${jump} s)`, 20_000);
+      await testEnv.slack.waitUntil(
+        () => (told(testEnv, words) > before ? true : undefined),
+        `${words} (${jump} s)`,
+        20_000,
+      );
     };
     await toldOf(jumped, jump);
-    const before = writesOf(town.cluster).length;
+    const before = writesOf(testEnv.cluster).length;
     await driveRequest(recorder, name, { voters: [finn] });
-    await waitForCardText(town, name, /is approved/);
+    await waitForCardText(testEnv, name, /is approved/);
     await sleep(1_500);
-    early += writesOf(town.cluster).length - before;
-    assert.match(cardOf(town, name)?.text ?? "", /is approved/, "neither expired nor asked anew");
+    early += writesOf(testEnv.cluster).length - before;
+    assert.match(cardOf(testEnv, name)?.text ?? "", /is approved/, "neither expired nor asked anew");
     const right = performance.now();
     // A clock that is set anew before it was seen to be right is one jump.
     const seen = toldOf(rightAgain, 0);
-    assert.match((await driveRequestWithRetries(recorder, name, `a jump of ${jump} s, seed ${seed}`)).text, /is done and verified/);
+    assert.match(
+      (await driveRequestWithRetries(recorder, name, `a jump of ${jump} s, seed ${seed}`)).text,
+      /is done and verified/,
+    );
     late = Math.max(late, performance.now() - right);
     await seen;
   }
@@ -101,7 +108,8 @@ test("F7: a jump between two votes starts nothing, expires nothing, opens nothin
   assert.equal(early, 0, "changes while the clock was wrong");
   report(t, {
     part: "F7",
-    ...{ backend: embedded.name, seed },
+    backend: embedded.name,
+    seed,
     figures: [
       atLeast("jumps between votes", 6, order.length),
       count("changes while the clock was wrong", 0, early),
@@ -112,11 +120,11 @@ test("F7: a jump between two votes starts nothing, expires nothing, opens nothin
 });
 
 test("Guarantee (crashes): A clock that is set back reopens no approval", async (t) => {
-  const town = await startTestEnv(t);
-  const { bot, setAhead } = fakedBot(t, town);
-  seedDeployment(town.cluster, "again");
-  await waitForFirstRevision(town.cluster, "again");
-  const recorder = new Recorder({ town, part: "F7", seed, backend: embedded });
+  const testEnv = await startTestEnv(t);
+  const { bot, setAhead } = fakedBot(t, testEnv);
+  seedDeployment(testEnv.cluster, "again");
+  await waitForFirstRevision(testEnv.cluster, "again");
+  const recorder = new Recorder({ testEnv, part: "F7", seed, backend: embedded });
   recorder.members(groups);
   await bot.start();
   recorder.bot("serving");
@@ -128,9 +136,9 @@ test("Guarantee (crashes): A clock that is set back reopens no approval", async 
   await bot.start();
   recorder.bot("serving");
   await driveRequest(recorder, "again", { voters: [finn] });
-  await waitForCardText(town, "again", /is approved/);
+  await waitForCardText(testEnv, "again", /is approved/);
   await sleep(1_500);
-  assert.equal(writesOf(town.cluster).length, 0, "nothing runs by a clock that lies before its own record");
+  assert.equal(writesOf(testEnv.cluster).length, 0, "nothing runs by a clock that lies before its own record");
   bot.kill();
   await bot.gone();
   setAhead(0);
@@ -140,22 +148,22 @@ test("Guarantee (crashes): A clock that is set back reopens no approval", async 
 });
 
 test("F7: access for a time ends when its time is over, however the bot's clock jumps meanwhile", async (t) => {
-  const town = await startGrantsTestEnv(t);
-  const { bot, setAhead } = fakedBot(t, town);
+  const testEnv = await startGrantsTestEnv(t);
+  const { bot, setAhead } = fakedBot(t, testEnv);
   const order = seededRandom(seed + 1).shuffled(jumps);
-  const recorder = new Recorder({ town, part: "F7", seed, backend: embedded });
+  const recorder = new Recorder({ testEnv, part: "F7", seed, backend: embedded });
   recorder.members(groups);
   await bot.start();
   recorder.bot("serving");
-  const { slack } = town;
+  const { slack } = testEnv;
   await recorder.command(ana, "grant me read-logs on shop for 1m because the load fails");
-  const card = await town.card(({ text }) => text.includes("waits to be approved"));
+  const card = await testEnv.card(({ text }) => text.includes("waits to be approved"));
   for (const voter of [ben, chloe]) await recorder.vote(voter, card, "approve");
   const now = () => slack.messages(card.channel).find(({ ts }) => ts === card.ts)?.text ?? "";
   await slack.waitUntil(() => (/is done and verified/.test(now()) ? true : undefined), "the grant", 20_000);
   const activeAt = Date.now();
   const bindings = () =>
-    town.cluster.objects
+    testEnv.cluster.objects
       .list("RoleBinding", "shop")
       .filter(({ metadata }) => metadata.name.startsWith("countersign-grant-"));
   let early = 0;
@@ -183,7 +191,8 @@ test("F7: access for a time ends when its time is over, however the bot's clock 
   assert.ok(bindings().length === 0, "it ended");
   report(t, {
     part: "F7",
-    ...{ backend: embedded.name, seed },
+    backend: embedded.name,
+    seed,
     figures: [
       atLeast("jumps during a grant", 6, order.length),
       count("times that it was gone early", 0, early),

@@ -7,10 +7,10 @@ import { CrashingBot } from "../support/crashing-bot.ts";
 import { hostileStrings, hostileYaml } from "../support/hostile.ts";
 import { ana, ben, chloe, dev, eve, finn, startTestEnv } from "../support/test-env.ts";
 import { embeddedBackend as embedded } from "./history/backends.ts";
-import { seededRandom, givenSeed } from "./history/random.ts";
-import { assertInvariants } from "./history/save.ts";
+import { givenSeed, seededRandom } from "./history/random.ts";
 import { Recorder } from "./history/recorder.ts";
 import { atLeast, count, report, within } from "./history/report.ts";
+import { assertInvariants } from "./history/save.ts";
 import { sized } from "./history/size.ts";
 
 const seed = givenSeed();
@@ -48,12 +48,12 @@ interface Gauge {
 
 test("F9: hostile inputs end as refusals in words; nothing crashes, nothing stands still", async (t) => {
   const chance = seededRandom(seed);
-  const town = await startTestEnv(t, { config: roomy });
-  const { slack } = town;
-  const gaugeFile = join(town.directory, "gauge.json");
-  const bot = new CrashingBot(town, Date.now, {}, { BOT_GAUGE: gaugeFile });
+  const testEnv = await startTestEnv(t, { config: roomy });
+  const { slack } = testEnv;
+  const gaugeFile = join(testEnv.directory, "gauge.json");
+  const bot = new CrashingBot(testEnv, Date.now, {}, { BOT_GAUGE: gaugeFile });
   t.after(() => bot.end());
-  const recorder = new Recorder({ town, part: "F9", seed, backend: embedded });
+  const recorder = new Recorder({ testEnv, part: "F9", seed, backend: embedded });
   recorder.members({ "payments-leads": [ben, chloe], platform: [finn, ana] });
   await bot.start();
   recorder.bot("serving");
@@ -84,7 +84,8 @@ test("F9: hostile inputs end as refusals in words; nothing crashes, nothing stan
   const { p99Ms, maxMs, rssMb } = JSON.parse(readFileSync(gaugeFile, "utf8")) as Gauge;
   report(t, {
     part: "F9",
-    ...{ backend: embedded.name, seed },
+    backend: embedded.name,
+    seed,
     figures: [
       atLeast("hostile commands", sized(400, 80), typed.length),
       count("hostile or large manifests answered", Object.keys({ ...hostileYaml, ...large }).length, answered),

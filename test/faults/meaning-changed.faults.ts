@@ -5,16 +5,16 @@ import type { Message } from "../../demo/slack/records.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   ask,
-  rateLimitRefillMs,
   errorsOf,
   idOf,
   nextCard,
   onRequest,
+  rateLimitRefillMs,
   seedDeployment,
-  waitForFirstRevision,
   shop,
   thread,
   until,
+  waitForFirstRevision,
   writesFor,
 } from "../support/scenario-steps.ts";
 import { ben, finn, startTestEnv, type TestEnv } from "../support/test-env.ts";
@@ -27,8 +27,8 @@ const withImage = (name: string, tag: string) => ({
 interface Case {
   readonly what: string;
   readonly command: (name: string) => string;
-  readonly before?: (town: TestEnv, name: string) => void;
-  readonly mutate: (town: TestEnv, name: string) => void;
+  readonly before?: (testEnv: TestEnv, name: string) => void;
+  readonly mutate: (testEnv: TestEnv, name: string) => void;
   /** What the next card's thread tells the voters; or the words of the end. */
   readonly asksAgain?: RegExp;
   readonly ends?: RegExp;
@@ -163,78 +163,78 @@ const changesOfNoMeaning: readonly Case[] = [
 ];
 
 interface Here {
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly clock: JumpClock;
 }
 
 /** One town for a table: each case has a Deployment of its own, there before the bot looks. */
-async function townFor(t: TestContext, prefix: string, cases: readonly Case[]): Promise<Here> {
-  const town = await startTestEnv(t);
+async function testEnvFor(t: TestContext, prefix: string, cases: readonly Case[]): Promise<Here> {
+  const testEnv = await startTestEnv(t);
   const clock = new JumpClock();
   for (const [index, one] of cases.entries()) {
-    seedDeployment(town.cluster, `${prefix}-${index}`);
-    await waitForFirstRevision(town.cluster, `${prefix}-${index}`);
-    one.before?.(town, `${prefix}-${index}`);
+    seedDeployment(testEnv.cluster, `${prefix}-${index}`);
+    await waitForFirstRevision(testEnv.cluster, `${prefix}-${index}`);
+    one.before?.(testEnv, `${prefix}-${index}`);
   }
-  await town.startBot({ clock });
-  return { town, clock };
+  await testEnv.startBot({ clock });
+  return { testEnv, clock };
 }
 
 /** One vote before the change, the deciding one after it. */
-async function approvedAround(town: TestEnv, name: string, one: Case): Promise<Message> {
-  const card = await ask(town, one.command(name), name);
-  await town.vote(ben, card, "approve");
-  one.mutate(town, name);
-  await town.vote(finn, card, "approve");
+async function approvedAround(testEnv: TestEnv, name: string, one: Case): Promise<Message> {
+  const card = await ask(testEnv, one.command(name), name);
+  await testEnv.vote(ben, card, "approve");
+  one.mutate(testEnv, name);
+  await testEnv.vote(finn, card, "approve");
   return card;
 }
 
-const landed = (town: TestEnv, card: Message): number =>
-  writesFor(town.cluster, idOf(card)).filter((entry) => entry.code < 300).length;
+const landed = (testEnv: TestEnv, card: Message): number =>
+  writesFor(testEnv.cluster, idOf(card)).filter((entry) => entry.code < 300).length;
 
 test("Guarantee (execution): Nothing runs if the effect of the request has changed since it was approved", async (t) => {
-  const { town, clock } = await townFor(t, "mean", changesOfMeaning);
+  const { testEnv, clock } = await testEnvFor(t, "mean", changesOfMeaning);
   for (const [index, one] of changesOfMeaning.entries()) {
     await t.test(one.what, async () => {
       clock.jump(rateLimitRefillMs);
-      const card = await approvedAround(town, `mean-${index}`, one);
-      if (one.ends !== undefined) await until(town, card, one.ends);
+      const card = await approvedAround(testEnv, `mean-${index}`, one);
+      if (one.ends !== undefined) await until(testEnv, card, one.ends);
       if (one.asksAgain !== undefined) {
-        await until(town, card, "is replaced");
+        await until(testEnv, card, "is replaced");
         clock.jump(rateLimitRefillMs);
-        await votersAreToldAndAskedAgain({ town, clock }, card, one.asksAgain);
+        await votersAreToldAndAskedAgain({ testEnv, clock }, card, one.asksAgain);
       }
-      assert.equal(landed(town, card), 0);
+      assert.equal(landed(testEnv, card), 0);
     });
   }
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 });
 
-async function votersAreToldAndAskedAgain({ town, clock }: Here, card: Message, lines: RegExp): Promise<void> {
-  const next = await nextCard(town, card);
+async function votersAreToldAndAskedAgain({ testEnv, clock }: Here, card: Message, lines: RegExp): Promise<void> {
+  const next = await nextCard(testEnv, card);
   clock.jump(rateLimitRefillMs);
   for (const voter of [ben, finn]) {
-    await town.slack.waitUntil(
-      () => thread(town, next).find((said) => said.blocks.includes(voter) && lines.test(said.text)),
+    await testEnv.slack.waitUntil(
+      () => thread(testEnv, next).find((said) => said.blocks.includes(voter) && lines.test(said.text)),
       `${voter} was told ${lines}`,
     );
   }
-  const old = await until(town, card, "is replaced");
+  const old = await until(testEnv, card, "is replaced");
   assert.doesNotMatch(JSON.stringify(old.blocks), /open-approve/, "the old card takes no votes");
 }
 
 test("what changes no meaning keeps the votes and is executed once", async (t) => {
-  const { town, clock } = await townFor(t, "same", changesOfNoMeaning);
+  const { testEnv, clock } = await testEnvFor(t, "same", changesOfNoMeaning);
   for (const [index, one] of changesOfNoMeaning.entries()) {
     await t.test(one.what, async () => {
       clock.jump(rateLimitRefillMs);
-      const card = await approvedAround(town, `same-${index}`, one);
-      await until(town, card, "is done and verified");
-      assert.equal(landed(town, card), 1);
+      const card = await approvedAround(testEnv, `same-${index}`, one);
+      await until(testEnv, card, "is done and verified");
+      assert.equal(landed(testEnv, card), 1);
     });
   }
-  await town.stopBot();
-  const claims = (await town.records()).filter((record) => record.code === "execution.claimed");
+  await testEnv.stopBot();
+  const claims = (await testEnv.records()).filter((record) => record.code === "execution.claimed");
   const drifted = claims.filter((record) => JSON.stringify(record.details.drift).includes("metadata.labels.owner"));
   assert.equal(drifted.length, 1, "drift without a change of meaning is recorded");
 });

@@ -8,8 +8,8 @@ import { parseArgs } from "node:util";
 import { bundle, workers } from "../../deploy/bundle.ts";
 import { startServer } from "../postgres/server.ts";
 import { givenSeed } from "./history/random.ts";
-import { replay } from "./history/save.ts";
 import { reportsIn, tableOf } from "./history/report.ts";
+import { replay } from "./history/save.ts";
 
 const { values } = parseArgs({
   options: {

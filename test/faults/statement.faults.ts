@@ -10,8 +10,8 @@ import { systemClock } from "../../demo/slack/clock.ts";
 import { digestOfText } from "../../src/core/json/digest.ts";
 import type { CrashPoint } from "../support/bot-child.ts";
 import { callerAt, listening, tokenOf } from "../support/caller.ts";
-import { CrashingBot } from "../support/crashing-bot.ts";
 import { approve, cardOf, waitForCardText } from "../support/chat.ts";
+import { CrashingBot } from "../support/crashing-bot.ts";
 import { ben, finn, startTestEnv } from "../support/test-env.ts";
 
 /** The longest lease and a little more: the next start may take over at once. */
@@ -34,14 +34,14 @@ test("killed while it signs, the bot goes on to one approval, and sends no other
   const section = `approval-service: ${JSON.stringify({ issuer: "https://bot.example", callers: [caller] })}\n`;
   let ahead = 0;
   const clock = { ...systemClock, now: () => Date.now() + ahead };
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     slack: { clock },
     config: (config) =>
       config
         .replace("http:\n  port: 0", `http:\n  port: ${botPort}`)
         .replace("  rules:\n", `  rules:\n${callerRule("groups: engineers, assurance: directory")}`) + section,
   });
-  const bot = new CrashingBot(town, clock.now, {}, { TOKEN_GATEWAY: tokenOf("gateway") });
+  const bot = new CrashingBot(testEnv, clock.now, {}, { TOKEN_GATEWAY: tokenOf("gateway") });
   t.after(() => bot.end());
   await bot.start();
   const gateway = callerAt(() => botPort, "gateway");
@@ -49,10 +49,10 @@ test("killed while it signs, the bot goes on to one approval, and sends no other
   for (const point of points)
     await t.test(`killed ${point.when} the commit of ${point.word}`, async () => {
       const { id } = await gateway.ask({ callback });
-      const card = await cardOf(town, id);
-      await approve(town, ben, card);
+      const card = await cardOf(testEnv, id);
+      await approve(testEnv, ben, card);
       await bot.arm(point);
-      approve(town, finn, card).catch(() => undefined);
+      approve(testEnv, finn, card).catch(() => undefined);
       await bot.gone();
       ahead += overALease;
       await bot.start();
@@ -61,7 +61,7 @@ test("killed while it signs, the bot goes on to one approval, and sends no other
         ahead += 1_000;
         bot.leap(1_000);
       }, 100);
-      await waitForCardText(town, card, /is approved and signed/).finally(() => clearInterval(hand));
+      await waitForCardText(testEnv, card, /is approved and signed/).finally(() => clearInterval(hand));
       const { statement } = await gateway.get(id);
       const { decision, voters } = decodeJwt<{ voters: { slack: string }[] }>(statement);
       assert.deepEqual([decision, voters.map(({ slack }) => slack)], ["approved", [ben, finn]]);
@@ -69,7 +69,7 @@ test("killed while it signs, the bot goes on to one approval, and sends no other
       while (!sent.has(statement)) await new Promise((next) => setTimeout(next, 10));
     });
   await bot.stop();
-  const issued = (await town.records()).filter(({ code }) => code === "statement.issued");
+  const issued = (await testEnv.records()).filter(({ code }) => code === "statement.issued");
   assert.deepEqual(
     issued.map(({ details }) => details.statement),
     statements.map((one) => digestOfText(one)),

@@ -3,7 +3,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { breakStore, fixStore } from "../support/failing-store.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { ask, withFastTime, idOf, seedDeployment, waitForRecord, waitForFirstRevision, until, writesFor } from "../support/scenario-steps.ts";
+import {
+  ask,
+  idOf,
+  seedDeployment,
+  until,
+  waitForFirstRevision,
+  waitForRecord,
+  withFastTime,
+  writesFor,
+} from "../support/scenario-steps.ts";
 import { ana, ben, eve, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 import { waitUntilAllSent } from "./history/idle.ts";
 
@@ -22,13 +31,13 @@ async function goesOn({ slack }: TestEnv): Promise<void> {
 }
 
 test("Guarantee (audit): Nothing is changed while the audit log cannot be written", async (t) => {
-  const town = await startTestEnv(t);
+  const testEnv = await startTestEnv(t);
   t.after(fixStore);
-  seedDeployment(town.cluster, "full");
-  await waitForFirstRevision(town.cluster, "full");
+  seedDeployment(testEnv.cluster, "full");
+  await waitForFirstRevision(testEnv.cluster, "full");
   const clock = new JumpClock();
-  await town.startBot({ clock });
-  const { slack } = town;
+  await testEnv.startBot({ clock });
+  const { slack } = testEnv;
   for (const how of ["full", "stands still"] as const) {
     await t.test(`a disk that ${how === "full" ? "is full" : how}: asking is refused in words`, async () => {
       const before = slack.ephemerals(ana).length;
@@ -43,37 +52,37 @@ test("Guarantee (audit): Nothing is changed while the audit log cannot be writte
     });
   }
   await t.test("a disk that is full when the intent should be recorded: nothing is sent until it is", async () => {
-    await goesOn(town);
-    const card = await ask(town, "restart shop/full", "full");
-    await town.vote(ben, card, "approve");
-    const known = town.faults.length;
+    await goesOn(testEnv);
+    const card = await ask(testEnv, "restart shop/full", "full");
+    await testEnv.vote(ben, card, "approve");
+    const known = testEnv.faults.length;
     breakStore("full", "write.intended");
-    await town.vote(finn, card, "approve");
-    while (!town.faults.slice(known).some((line) => line.includes("job failed"))) await soon();
-    assert.equal(writesOf(town.cluster).filter((entry) => entry.userAgent.includes(idOf(card))).length, 0);
+    await testEnv.vote(finn, card, "approve");
+    while (!testEnv.faults.slice(known).some((line) => line.includes("job failed"))) await soon();
+    assert.equal(writesOf(testEnv.cluster).filter((entry) => entry.userAgent.includes(idOf(card))).length, 0);
     fixStore();
-    await withFastTime(clock, until(town, card, "is done and verified"));
-    assert.equal(writesFor(town.cluster, idOf(card)).length, 1);
+    await withFastTime(clock, until(testEnv, card, "is done and verified"));
+    assert.equal(writesFor(testEnv.cluster, idOf(card)).length, 1);
   });
   await t.test(
     "a disk that is full when a card stands: votes count once it can be recorded, without a restart",
     async () => {
-      await goesOn(town);
-      seedDeployment(town.cluster, "late");
-      await waitForFirstRevision(town.cluster, "late");
-      const known = town.faults.length;
+      await goesOn(testEnv);
+      seedDeployment(testEnv.cluster, "late");
+      await waitForFirstRevision(testEnv.cluster, "late");
+      const known = testEnv.faults.length;
       breakStore("full", "request.posted");
       await slack.as(ana).command("#payments", "/ops", "restart shop/late");
-      while (!town.faults.slice(known).some((line) => line.includes("could not record a posted card"))) await soon();
+      while (!testEnv.faults.slice(known).some((line) => line.includes("could not record a posted card"))) await soon();
       // Its newer forms are sent too, and each would record it.
-      await withFastTime(clock, waitUntilAllSent(town));
+      await withFastTime(clock, waitUntilAllSent(testEnv));
       fixStore();
-      const card = await town.card(({ text }) => text.includes("Restart late"));
-      await withFastTime(clock, waitForRecord(town, idOf(card), "request.posted"));
-      await withFastTime(clock, until(town, card, "waits to be approved"));
-      await town.vote(ben, card, "approve");
-      await town.vote(finn, card, "approve");
-      await withFastTime(clock, until(town, card, "is done and verified"));
+      const card = await testEnv.card(({ text }) => text.includes("Restart late"));
+      await withFastTime(clock, waitForRecord(testEnv, idOf(card), "request.posted"));
+      await withFastTime(clock, until(testEnv, card, "waits to be approved"));
+      await testEnv.vote(ben, card, "approve");
+      await testEnv.vote(finn, card, "approve");
+      await withFastTime(clock, until(testEnv, card, "is done and verified"));
     },
   );
 });

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
-import { approve, waitForCardText, oneApproval } from "../support/chat.ts";
+import { approve, oneApproval, waitForCardText } from "../support/chat.ts";
 import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
@@ -14,14 +14,14 @@ const settings = (name: string) =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: shop}\ndata: {a: b}\n`;
 const space = (name: string) => `apiVersion: v1\nkind: Namespace\nmetadata: {name: ${name}}\n`;
 
-async function asked(town: TestEnv, words: string, ...documents: readonly string[]) {
+async function asked(testEnv: TestEnv, words: string, ...documents: readonly string[]) {
   const text = `apply --cluster production because of x\n\`\`\`\n${documents.join("---\n")}\`\`\``;
-  await town.slack.as(ana).say("@countersign", text);
-  return town.card((message) => message.text.includes(words) && message.text.includes("waits"));
+  await testEnv.slack.as(ana).say("@countersign", text);
+  return testEnv.card((message) => message.text.includes(words) && message.text.includes("waits"));
 }
 
-function inTheClear(town: TestEnv, canaries: readonly string[]): readonly string[] {
-  const data = join(town.directory, "data");
+function inTheClear(testEnv: TestEnv, canaries: readonly string[]): readonly string[] {
+  const data = join(testEnv.directory, "data");
   return readdirSync(data, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .flatMap((entry) => {
@@ -31,43 +31,43 @@ function inTheClear(town: TestEnv, canaries: readonly string[]): readonly string
 }
 
 test("Guarantee (secrets): Secrets in a requested manifest are stored encrypted only", async (t) => {
-  const town = await startTestEnv(t, { config: oneApproval });
+  const testEnv = await startTestEnv(t, { config: oneApproval });
   const canaries = ["canary-unchanged-1", "canary-staged-2", "canary-normal-3", "canary-staged-4"];
   const [unchanged = "", staged = "", normal = "", mixed = ""] = canaries;
-  town.cluster.objects.put({
+  testEnv.cluster.objects.put({
     apiVersion: "v1",
     kind: "Secret",
     type: "Opaque",
     metadata: { name: "same", namespace: "shop" },
     data: { p: base64(unchanged) },
   });
-  await town.startBot();
-  await asked(town, "ConfigMap one", secret("same", "shop", unchanged), settings("one"));
-  await asked(town, "Namespace lab", space("lab"), secret("later", "lab", staged));
-  await asked(town, "Namespace den", secret("now", "shop", normal), space("den"), secret("later", "den", mixed));
-  assert.deepEqual(inTheClear(town, canaries), []);
+  await testEnv.startBot();
+  await asked(testEnv, "ConfigMap one", secret("same", "shop", unchanged), settings("one"));
+  await asked(testEnv, "Namespace lab", space("lab"), secret("later", "lab", staged));
+  await asked(testEnv, "Namespace den", secret("now", "shop", normal), space("den"), secret("later", "den", mixed));
+  assert.deepEqual(inTheClear(testEnv, canaries), []);
 });
 
 test("Guarantee (secrets): Secrets in a requested manifest are erased when the request ends", async (t) => {
-  const town = await startTestEnv(t, { config: oneApproval });
-  await town.startBot();
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  await testEnv.startBot();
   const canary = "canary-through-two-stages";
-  const first = await asked(town, "Namespace lab", space("lab"), secret("later", "lab", canary));
-  await approve(town, ben, first);
-  await waitForCardText(town, first, /is done and verified/);
-  const next = await town.card((message) => message.text.includes("Secret later") && message.text.includes("waits"));
-  await approve(town, ben, next);
-  await waitForCardText(town, next, /is done and verified/);
-  assert.deepEqual(town.cluster.objects.get({ kind: "Secret", namespace: "lab", name: "later" })?.data, {
+  const first = await asked(testEnv, "Namespace lab", space("lab"), secret("later", "lab", canary));
+  await approve(testEnv, ben, first);
+  await waitForCardText(testEnv, first, /is done and verified/);
+  const next = await testEnv.card((message) => message.text.includes("Secret later") && message.text.includes("waits"));
+  await approve(testEnv, ben, next);
+  await waitForCardText(testEnv, next, /is done and verified/);
+  assert.deepEqual(testEnv.cluster.objects.get({ kind: "Secret", namespace: "lab", name: "later" })?.data, {
     p: base64(canary),
   });
-  await town.stopBot();
-  assert.deepEqual(inTheClear(town, [canary]), []);
-  assert.deepEqual(secretColumns(town), [null, null]);
+  await testEnv.stopBot();
+  assert.deepEqual(inTheClear(testEnv, [canary]), []);
+  assert.deepEqual(secretColumns(testEnv), [null, null]);
 });
 
-function secretColumns(town: TestEnv): readonly unknown[] {
-  const db = new DatabaseSync(join(town.directory, "data", "store.db"));
+function secretColumns(testEnv: TestEnv): readonly unknown[] {
+  const db = new DatabaseSync(join(testEnv.directory, "data", "store.db"));
   const rows = db.prepare("SELECT secret FROM requests").all();
   db.close();
   return rows.map((row) => row.secret);

@@ -17,10 +17,10 @@ import type { AnyAction } from "../../src/core/verbs/action.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import { argumentName } from "../../src/features/agents/mcp/read-command.ts";
 import { sharedAgentTestEnv } from "../support/agents.ts";
+import { approve, cardOf, messageText, oneApproval, requestIn, waitForCardText } from "../support/chat.ts";
 import { callTool, cursorOf } from "../support/mcp.ts";
 import { containerWith, filesWith, marker } from "../support/planted.ts";
 import { plantDemo, plantLogs } from "../support/planted-demo.ts";
-import { approve, cardOf, waitForCardText, oneApproval, requestIn, messageText } from "../support/chat.ts";
 import { ana, ben, chloe, dev, eve, finn } from "../support/test-env.ts";
 
 /** The bodies that the servers of this process got, by port: Slack and its files, the outside systems, the tracker, traces. */
@@ -65,7 +65,7 @@ const sections = [
   "limits: { commandsPerMinute: 1000 }\n",
 ];
 const logged: string[] = [];
-const town = await sharedAgentTestEnv({
+const testEnv = await sharedAgentTestEnv({
   seed: plantDemo,
   bot: {
     openBroker: systems.openBroker,
@@ -84,7 +84,7 @@ after(async () => {
   await systems.stop();
   collector.close().closeAllConnections();
 });
-const { slack, cluster } = town;
+const { slack, cluster } = testEnv;
 
 /** What people and agents got directly, by the command. */
 const answers: (readonly [command: string, text: string])[] = [];
@@ -143,7 +143,7 @@ let proposals = 0;
 
 async function ask(tool: string, args: JsonObject): Promise<void> {
   if (tool === "propose_change") proposals += 1;
-  const agent = { url: town.mcpUrl, token: town.tokenFor(people[proposals % people.length] ?? ana) };
+  const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(people[proposals % people.length] ?? ana) };
   const result = await callTool(agent, tool, args);
   answers.push([`${tool} ${args.command ?? args.target ?? ""}`, JSON.stringify(result)]);
   const cursor = cursorOf(result);
@@ -185,11 +185,11 @@ test("Guarantee (secrets): No verb shows a planted password to people, agents, o
   plantLogs(cluster, "shop");
   await type(ana, "incident checkout is failing");
   const id = requestIn(await type(finn, "run data/cronjob/nightly-load"));
-  const card = await cardOf(town, id);
-  await town.press(ben, card, "open-approve");
+  const card = await cardOf(testEnv, id);
+  await testEnv.press(ben, card, "open-approve");
   answers.push(["approval form", JSON.stringify(await slack.waitForModal(ben))]);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is (written|done)/);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is (written|done)/);
   const [made] = cluster.objects.list("Job", "data").filter((one) => JSON.stringify(one.metadata).includes(id));
   assert.ok(JSON.stringify(made).includes(`"value":"${marker}-env"`), "the cluster gets the exact value");
 
@@ -213,13 +213,13 @@ test("Guarantee (secrets): No verb shows a planted password to people, agents, o
   for (const command of ["incident report inc-1", "incident timeline inc-1"]) await type(ana, command);
   await slack.as(ben).openHome();
   await slack.waitForHome(ben);
-  await town.stopBot();
+  await testEnv.stopBot();
 
-  const own = [cluster.url, town.mcpUrl].map((url) => Number(new URL(url).port));
+  const own = [cluster.url, testEnv.mcpUrl].map((url) => Number(new URL(url).port));
   const sent = [...received].flatMap(([port, all]) =>
     own.includes(port) ? [] : all.map((text) => [`port ${port}`, text] as const),
   );
-  const audit = (await town.records()).map((record) => [record.code, JSON.stringify(record)] as const);
+  const audit = (await testEnv.records()).map((record) => [record.code, JSON.stringify(record)] as const);
   assert.deepEqual(leaks([...answers, ...sent, ...audit, ...logged.map((line) => ["log", line] as const)]), []);
 
   // The search would pass on a bot that refuses everything, or where nothing is listened to.

@@ -26,8 +26,8 @@ const canaries = {
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 
 test("Guarantee (secrets): Secrets of the cluster appear in no message, diff, log line or audit log entry", async (t) => {
-  const town = await startTestEnv(t);
-  const { slack, cluster } = town;
+  const testEnv = await startTestEnv(t);
+  const { slack, cluster } = testEnv;
   cluster.objects.put({
     apiVersion: "v1",
     kind: "Secret",
@@ -55,7 +55,7 @@ test("Guarantee (secrets): Secrets of the cluster appear in no message, diff, lo
     env: [{ name: "DB_PASSWORD", value: canaries.envPassword }],
   };
   cluster.objects.edit(payments, { spec: { template: { spec: { containers: [container] } } } });
-  await town.startBot();
+  await testEnv.startBot();
   const pods = cluster.objects.list("Pod", "shop").filter((pod) => pod.metadata.name.startsWith("payments-"));
   for (const pod of pods) {
     cluster.writeLog(
@@ -83,16 +83,18 @@ test("Guarantee (secrets): Secrets of the cluster appear in no message, diff, lo
   ]) {
     await say(text);
   }
-  const card = await town.card((message) => message.text.includes("Scale payments") && message.text.includes("waits"));
-  await town.vote(ben, card, "approve");
-  await town.vote(finn, card, "approve");
+  const card = await testEnv.card(
+    (message) => message.text.includes("Scale payments") && message.text.includes("waits"),
+  );
+  await testEnv.vote(ben, card, "approve");
+  await testEnv.vote(finn, card, "approve");
   await slack.waitForMessage((message) => message.ts === card.ts && message.text.includes("is done"), 60_000);
-  await town.stopBot();
+  await testEnv.stopBot();
   const sent =
     JSON.stringify(slack.calls().map((call) => call.args)) +
     JSON.stringify(slack.ephemerals(ana)) +
     JSON.stringify([...slack.messages("#platform-approvals"), ...slack.messages("#countersign-audit")]);
-  const record = JSON.stringify(await town.records());
+  const record = JSON.stringify(await testEnv.records());
   // The places were really looked at: what stood there was replaced.
   for (const trace of ["[redacted: AWS key]", "[redacted: GitHub token]", 'jwt: \\"*** (', 'note: \\"*** (', "***"]) {
     assert.ok(sent.includes(trace), `${trace} was shown in place of a secret`);
@@ -102,7 +104,7 @@ test("Guarantee (secrets): Secrets of the cluster appear in no message, diff, lo
     for (const form of [canary, base64(canary)]) {
       assert.ok(!sent.includes(form), `${place} reached Slack`);
       assert.ok(!record.includes(form), `${place} reached the record`);
-      assert.ok(!town.faults.join("\n").includes(form), `${place} reached the log`);
+      assert.ok(!testEnv.faults.join("\n").includes(form), `${place} reached the log`);
     }
   }
 });
@@ -125,17 +127,17 @@ test("an error that carries a response body, and tokens in its text, is logged w
 });
 
 test("the data directory holds no token of Slack", async (t) => {
-  const town = await startTestEnv(t);
-  await town.startBot();
-  await town.slack.as(ana).command("#payments", "/ops", "restart checkout");
-  await town.card((message) => message.text.includes("Restart checkout"));
-  await town.stopBot();
-  const data = join(town.directory, "data");
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
+  await testEnv.slack.as(ana).command("#payments", "/ops", "restart checkout");
+  await testEnv.card((message) => message.text.includes("Restart checkout"));
+  await testEnv.stopBot();
+  const data = join(testEnv.directory, "data");
   const all = readdirSync(data, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   for (const entry of all) {
     const text = readFileSync(join(entry.parentPath, entry.name), "latin1");
     assert.ok(
-      !text.includes(town.slack.botToken) && !text.includes(town.slack.appToken),
+      !text.includes(testEnv.slack.botToken) && !text.includes(testEnv.slack.appToken),
       `${entry.name} holds a token`,
     );
   }

@@ -6,8 +6,15 @@ import { decideLink, type LinkFacts } from "../../src/identity/linking.ts";
 import { account, accountLink, hour, makeLink, proven, start } from "./make.ts";
 
 const facts = (more: Partial<LinkFacts> = {}): LinkFacts => ({
-  ...{ id: "new", account: account("U1"), proven: proven("ana", { groups: ["sre"] }), now: start + hour },
-  ...{ ofAccount: null, ofSubject: null, outdated: null, otherAccount: "active", ...more },
+  id: "new",
+  account: account("U1"),
+  proven: proven("ana", { groups: ["sre"] }),
+  now: start + hour,
+  ofAccount: null,
+  ofSubject: null,
+  outdated: null,
+  otherAccount: "active",
+  ...more,
 });
 const asWords = (more: Partial<LinkFacts>): string => {
   const decided = decideLink(facts(more));

@@ -6,10 +6,10 @@ import { groupCyclesOf, groupsAbove, groupsBelow } from "../../src/core/policy/g
 import type { GroupConfig } from "../../src/core/policy/policy.ts";
 import {
   assuranceOf,
-  type MembershipFacts,
-  membership,
   describeMembership,
   formatExpiredGroups,
+  type MembershipFacts,
+  membership,
   unknownGroups,
 } from "../../src/identity/membership.ts";
 import { group, hour, makeLink, start } from "./make.ts";

@@ -4,16 +4,16 @@ import { test } from "node:test";
 import fc from "fast-check";
 import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
-import { checkVote } from "../../src/approvals/quorum/may-vote.ts";
 import { countingVotes } from "../../src/approvals/quorum/counting-votes.ts";
+import { checkVote } from "../../src/approvals/quorum/may-vote.ts";
 import { asGroupName, asHumanId, type DelegationId, type HumanId } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import type { Vote } from "../../src/core/records/request.ts";
 import type { AccountLink } from "../../src/core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../src/core/refusal.ts";
-import { withDelegations } from "../../src/dispatch/decide/with-delegations.ts";
 import { candidatesFor, lookUpVoters, votersFor } from "../../src/dispatch/decide/eligibility.ts";
+import { withDelegations } from "../../src/dispatch/decide/with-delegations.ts";
 import { makeLinkCache } from "../../src/identity/link-cache.ts";
 import { ended } from "../../src/identity/linking.ts";
 import { type CachingPeople, linkedPeople } from "../../src/identity/people.ts";
@@ -249,8 +249,15 @@ test("Guarantee (approvals): All Slack accounts of one person count as one appro
         } else {
           const voter = await person(people, one.account);
           const cast: Vote = {
-            ...{ human: voter.human, voter: refOf(voter), choice: "approve", reason: null, at: start },
-            ...{ version: request.version, digest: request.plan.digest, withdrawnAt: null, voidedAt: null },
+            human: voter.human,
+            voter: refOf(voter),
+            choice: "approve",
+            reason: null,
+            at: start,
+            version: request.version,
+            digest: request.plan.digest,
+            withdrawnAt: null,
+            voidedAt: null,
           };
           request = { ...request, votes: [...request.votes, cast] };
         }

@@ -1,7 +1,7 @@
 // Tests that each log system's partial results are reported, and that it gets the right credential and tenant.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import type { LogSearchResult, LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
+import type { LogSearch, LogSearchQuery, LogSearchResult } from "../../src/core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { elasticsearch } from "../../src/integrations/elasticsearch/index.ts";
 import { loki } from "../../src/integrations/loki/index.ts";
@@ -10,12 +10,18 @@ import { openInstance } from "../../src/integrations/system/open.ts";
 import { victorialogs } from "../../src/integrations/victorialogs/index.ts";
 import { given } from "../contracts/log-search.ts";
 import { openedOn, refused } from "../contracts/systems.ts";
-import { startTlsApi, type TlsApi } from "../support/tls-api.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { startTlsApi, type TlsApi } from "../support/tls-api.ts";
 
 const untilMs = Date.UTC(2026, 0, 5);
 const sought: LogSearchQuery = {
-  ...{ text: "", level: null, namespace: "shop", cluster: null, pods: null, fromMs: untilMs - 3_600_000, untilMs },
+  text: "",
+  level: null,
+  namespace: "shop",
+  cluster: null,
+  pods: null,
+  fromMs: untilMs - 3_600_000,
+  untilMs,
 };
 
 async function opened(t: TestContext, system: AnySystem): Promise<{ readonly api: TlsApi; readonly logs: LogSearch }> {
@@ -78,8 +84,15 @@ test("a user with a password, an API key and a tenant are sent as each system wa
   t.after(() => api.stop());
   const ask = async (system: AnySystem, token: string, settings: object) => {
     const configured = {
-      ...{ name: "one", title: system.title, called: "one", url: api.url, tokenEnv: "TOKEN", clusters: [] },
-      ...{ caFile: writeTemporaryFile(t, "ca.pem", api.ca), privateAddresses: true, settings: { fields: {}, ...settings } },
+      name: "one",
+      title: system.title,
+      called: "one",
+      url: api.url,
+      tokenEnv: "TOKEN",
+      clusters: [],
+      caFile: writeTemporaryFile(t, "ca.pem", api.ca),
+      privateAddresses: true,
+      settings: { fields: {}, ...settings },
     };
     // What stands in the header may be sent back.
     const said = await openInstance(system, configured, () => token).examine();

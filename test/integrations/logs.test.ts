@@ -1,11 +1,11 @@
 // Runs the log search contract against the fake of every log system.
 
 import assert from "node:assert/strict";
-import { elasticsearch } from "../../src/integrations/elasticsearch/index.ts";
 import { answerWith, fakeElasticsearch } from "../../src/integrations/elasticsearch/fake.ts";
+import { elasticsearch } from "../../src/integrations/elasticsearch/index.ts";
 import { systems } from "../../src/integrations/index.ts";
 import type { FakeSystem } from "../../src/integrations/system/fake.ts";
-import { logSearchContract, logFailureContract } from "../contracts/log-search.ts";
+import { logFailureContract, logSearchContract } from "../contracts/log-search.ts";
 import { documentsIn, mixedMappingsContract } from "../contracts/mixed-mappings.ts";
 import { openedOn } from "../contracts/systems.ts";
 
@@ -20,7 +20,8 @@ for (const system of systems.filter(({ logs }) => logs !== undefined)) {
 
 mixedMappingsContract("Elasticsearch", async (t, mappings) => {
   const answer: FakeSystem["answer"] = (call) => answerWith(() => documentsIn(mappings), call);
-  const { logs } = (await openedOn(t, { ...elasticsearch, fakeSystem: async () => ({ ...fakeElasticsearch, answer }) })).instance;
+  const { logs } = (await openedOn(t, { ...elasticsearch, fakeSystem: async () => ({ ...fakeElasticsearch, answer }) }))
+    .instance;
   assert.ok(logs !== null);
   return logs;
 });

@@ -12,7 +12,12 @@ import { portOf, serveFake } from "../support/serve-fake.ts";
 
 const untilMs = Date.UTC(2026, 0, 5);
 const sought: TraceSearchQuery = {
-  ...{ service: "checkout", operation: null, namespace: null, cluster: null, fromMs: untilMs - 3_600_000, untilMs },
+  service: "checkout",
+  operation: null,
+  namespace: null,
+  cluster: null,
+  fromMs: untilMs - 3_600_000,
+  untilMs,
 };
 
 test("Tempo: an answer of only some parts, and a part of a trace, are said to be that", async (t) => {

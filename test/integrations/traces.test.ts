@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { systems } from "../../src/integrations/index.ts";
 import { openedOn } from "../contracts/systems.ts";
-import { traceSearchContract, traceFailureContract } from "../contracts/trace-search.ts";
+import { traceFailureContract, traceSearchContract } from "../contracts/trace-search.ts";
 
 for (const system of systems.filter(({ traces }) => traces !== undefined)) {
   traceSearchContract(system.title, async (t) => {

@@ -7,7 +7,7 @@ import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { JobPool } from "../../src/jobs/pools.ts";
 import type { Hint, QueueDeps, QueueSource } from "../../src/jobs/queue.ts";
 import { startQueuedJobs } from "../../src/jobs/queued.ts";
-import { aJob, handledBy, put, jobStatus, until } from "../contracts/jobs.ts";
+import { aJob, handledBy, jobStatus, put, until } from "../contracts/jobs.ts";
 import { silent, temporaryStore } from "../store/samples.ts";
 import { jobsOptions } from "./harness.ts";
 
@@ -37,7 +37,7 @@ function lyingQueue({ gives, refuses, added }: Lies): QueueSource {
   };
 }
 
-async function bed(t: TestContext, lies: Lies, times = { sweepMs: 100, patienceMs: 250, horizonMs: 60_000 }) {
+async function bed(t: TestContext, lies: Lies, times = { sweepMs: 100, waitLimitMs: 250, horizonMs: 60_000 }) {
   const ran: string[] = [];
   let underWay = 0;
   let most = 0;
@@ -53,7 +53,8 @@ async function bed(t: TestContext, lies: Lies, times = { sweepMs: 100, patienceM
   });
   const started = startQueuedJobs({
     ...jobsOptions({ store, clock: systemClock, handlers, log: silent }, 0),
-    ...{ queue: lyingQueue(lies), times },
+    queue: lyingQueue(lies),
+    times,
   });
   jobs = started;
   t.after(() => started.stop());
@@ -103,7 +104,7 @@ test("hints to jobs that are not there do nothing", async (t) => {
 
 test("a hint that comes too early waits for its job's time", async (t) => {
   const early: Lies["gives"] = (_, hint) => [{ hint, afterMs: 0 }];
-  const { store, ran } = await bed(t, { gives: early }, { sweepMs: 10_000, patienceMs: 10_000, horizonMs: 60_000 });
+  const { store, ran } = await bed(t, { gives: early }, { sweepMs: 10_000, waitLimitMs: 10_000, horizonMs: 60_000 });
   const dueAt = Date.now() + 300;
   await put(store, aJob("a", dueAt));
   await until("it has run", () => ran.length === 1);
@@ -132,7 +133,9 @@ test("a job that another process took over is let go here, and its end there cou
   const jobs = startQueuedJobs({
     ...jobsOptions(
       {
-        ...{ store, clock, log: silent },
+        store,
+        clock,
+        log: silent,
         handlers: handledBy(async (_, signal) => {
           seen.push("begun");
           await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
@@ -143,7 +146,7 @@ test("a job that another process took over is let go here, and its end there cou
       0,
     ),
     queue: lyingQueue({ gives: () => [] }),
-    times: { sweepMs: 50, patienceMs: 0, horizonMs: 60_000 },
+    times: { sweepMs: 50, waitLimitMs: 0, horizonMs: 60_000 },
   });
   t.after(() => jobs.stop());
   await put(store, aJob("a", now));

@@ -17,8 +17,13 @@ test("it is told outside of whatever it was found in, and once", async () => {
     },
   });
   const job: QueuedJob = {
-    ...{ id: "execute:r-1", kind: "execute", request: requestId("1"), dueAt: 1 },
-    ...{ since: 1, failures: 0, claim: null },
+    id: "execute:r-1",
+    kind: "execute",
+    request: requestId("1"),
+    dueAt: 1,
+    since: 1,
+    failures: 0,
+    claim: null,
   };
   const behind: JobWaitReason = { kind: "cluster", cluster: "production", underWay: 5 };
   for (let time = 0; time < 2; time += 1) transaction.run("inside", () => queueing.tell([{ job, behind }]));

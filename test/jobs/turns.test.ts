@@ -8,7 +8,9 @@ import { aJob } from "../contracts/jobs.ts";
 const now = 1_000;
 const at = (id: string, since: number, targets: readonly string[], over: Partial<QueuedJob> = {}): QueuedJob => ({
   ...aJob(id, since, { kind: "execute", targets }),
-  ...{ since, failures: 0, claim: null },
+  since,
+  failures: 0,
+  claim: null,
   ...over,
 });
 const underWay = { claim: { by: "x", until: now + 1 } };

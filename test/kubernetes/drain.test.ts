@@ -19,7 +19,11 @@ const scratch = {
 };
 const ended = { status: { phase: "Succeeded" } };
 const mirror = { annotations: { "kubernetes.io/config.mirror": "hash" } };
-const evicted = (loses: readonly string[] = [], isUnmanaged = false): DrainOutcome => ({ kind: "evicted", loses, isUnmanaged });
+const evicted = (loses: readonly string[] = [], isUnmanaged = false): DrainOutcome => ({
+  kind: "evicted",
+  loses,
+  isUnmanaged,
+});
 
 const table: readonly (readonly [string, JsonObject, DrainOutcome])[] = [
   ["of a ReplicaSet", pod(owned("ReplicaSet")), evicted()],

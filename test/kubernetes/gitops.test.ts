@@ -15,7 +15,11 @@ import {
   contestedFields,
   correctsWithinMs,
 } from "../../src/kubernetes/gitops/reverts.ts";
-import { appRollbackRoute, helmRollbackRoute, rolloutRollbackRoute } from "../../src/kubernetes/gitops/rollback-route.ts";
+import {
+  appRollbackRoute,
+  helmRollbackRoute,
+  rolloutRollbackRoute,
+} from "../../src/kubernetes/gitops/rollback-route.ts";
 import { argoSync, fluxSync } from "../../src/kubernetes/judges/gitops.ts";
 import { lastAppliedAnnotation } from "../../src/kubernetes/normalise.ts";
 
@@ -39,7 +43,9 @@ const argo = (spec: JsonObject = {}, status: JsonObject = {}): JsonObject => ({
   },
 });
 const flux = (spec: JsonObject = {}, status: JsonObject = {}): JsonObject => ({
-  ...{ kind: "Kustomization", metadata: { generation: 2 }, spec: { interval: "1m30s", ...spec } },
+  kind: "Kustomization",
+  metadata: { generation: 2 },
+  spec: { interval: "1m30s", ...spec },
   status: { observedGeneration: 2, conditions: [{ type: "Ready", status: "True" }], ...status },
 });
 

@@ -7,7 +7,7 @@ import { parse } from "yaml";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";
 import { visible } from "../../src/core/text/visible.ts";
 import { fieldDifferences } from "../../src/kubernetes/diff.ts";
-import { normalizeObject, isSameNormalized } from "../../src/kubernetes/normalise.ts";
+import { isSameNormalized, normalizeObject } from "../../src/kubernetes/normalise.ts";
 import { redactObject, tagSecret } from "../../src/kubernetes/redact.ts";
 import { textDiff } from "../../src/kubernetes/text-diff.ts";
 import { yamlText } from "../../src/kubernetes/yaml-text.ts";

@@ -8,15 +8,16 @@ const role = "countersign:approved:drain";
 
 function printed(more: Pick<RbacInput, "namespaces" | "clusterScoped">): readonly JsonObject[] {
   return rbacObjects({
-    ...{
-      bot: { kind: "User", name: "bot" },
-      listed: [],
-      standing: false,
-      watchesSecrets: false,
-      constrained: true,
-      ...more,
-    },
-    ...{ groups: [], users: null, hasUid: false, extraKeys: [] },
+    bot: { kind: "User", name: "bot" },
+    listed: [],
+    standing: false,
+    watchesSecrets: false,
+    constrained: true,
+    ...more,
+    groups: [],
+    users: null,
+    hasUid: false,
+    extraKeys: [],
     granted: { clusterRoles: [], roles: [], wide: [], accounts: null },
     verbs: [{ role: "drain", access: [{ group: "", resource: "nodes", verbs: ["patch"], in: "cluster" }] }],
   });

@@ -11,7 +11,9 @@ const key = Buffer.alloc(32, 7);
 const value = "quince & <rye>/é+'9";
 const base64 = (text: string | Buffer): string => Buffer.from(text).toString("base64");
 const secret = (password: string, more: JsonObject = {}): JsonObject => ({
-  ...{ apiVersion: "v1", kind: "Secret", metadata: { name: "login", ...more } },
+  apiVersion: "v1",
+  kind: "Secret",
+  metadata: { name: "login", ...more },
   data: { password: base64(password) },
 });
 const config = (text: string): JsonObject => ({ kind: "ConfigMap", metadata: { name: "c" }, data: { text } });

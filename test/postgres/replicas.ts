@@ -7,7 +7,7 @@ import type { Bot } from "../../src/app/bot.ts";
 import { startBot } from "../../src/app/start-bot.ts";
 import type { Log } from "../../src/core/ports/log.ts";
 import { callerTokens } from "../support/caller.ts";
-import { identitySecrets, type BotEnv } from "../support/test-env.ts";
+import { type BotEnv, identitySecrets } from "../support/test-env.ts";
 
 export interface Replica {
   readonly bot: Bot;

@@ -71,7 +71,10 @@ export async function serve(place: ServerLocation, { password, caFile, tls }: Se
   let process_ = await launch();
   await answering(url, process_);
   return {
-    ...{ url, port, place, caFile },
+    url,
+    port,
+    place,
+    caFile,
     kill: () => process_.stop(),
     start: async () => {
       process_ = await launch();

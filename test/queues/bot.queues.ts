@@ -6,25 +6,25 @@ import { checkQueue } from "../../src/cli/doctor/queue.ts";
 import { jobs, jobsConfig } from "../../src/config/sections/jobs.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { ask, withFastTime, seedDeployment, until } from "../support/scenario-steps.ts";
+import { ask, seedDeployment, until, withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben, finn, identitySecrets, startTestEnv } from "../support/test-env.ts";
 import { startRedis } from "./redis-server.ts";
 
 test("a change is countersigned and done by way of Redis, and without it", async (t) => {
   const redis = await startRedis(process.env);
   t.after(() => redis.stop());
-  const town = await startTestEnv(t);
-  seedDeployment(town.cluster, "queued");
-  const { botToken, appToken, apiUrl } = town.slack;
+  const testEnv = await startTestEnv(t);
+  seedDeployment(testEnv.cluster, "queued");
+  const { botToken, appToken, apiUrl } = testEnv.slack;
   const secrets = { botToken, appToken, signingSecret: null, apiUrl, identity: identitySecrets };
-  const bot = await town.startBot({
+  const bot = await testEnv.startBot({
     secrets: { ...secrets, named: (name) => (name === "REDIS_URL" ? redis.url : undefined) },
   });
   const changed = async (command: string): Promise<void> => {
-    const card = await ask(town, command, "queued");
-    await town.vote(ben, card, "approve");
-    await town.vote(finn, card, "approve");
-    await until(town, card, "is done and verified");
+    const card = await ask(testEnv, command, "queued");
+    await testEnv.vote(ben, card, "approve");
+    await testEnv.vote(finn, card, "approve");
+    await until(testEnv, card, "is done and verified");
   };
   await changed("scale shop/queued 3");
   assert.equal(bot.queue().kind, "ready");
@@ -37,13 +37,13 @@ test("Redis that is gone is said in status and told once, and so is its return",
   const redis = await startRedis(process.env);
   t.after(() => redis.stop());
   const clock = new JumpClock();
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) => text.replace("  port: 0 # health", '  notifyChannel: "#general"\n  port: 0 # health'),
   });
-  const { slack } = town;
+  const { slack } = testEnv;
   const { botToken, appToken, apiUrl } = slack;
   const secrets = { botToken, appToken, signingSecret: null, apiUrl, identity: identitySecrets };
-  await town.startBot({
+  await testEnv.startBot({
     clock,
     secrets: { ...secrets, named: (name) => (name === "REDIS_URL" ? redis.url : undefined) },
   });
@@ -69,11 +69,11 @@ test("Redis that is gone is said in status and told once, and so is its return",
 test("doctor looks at a real Redis", async (t) => {
   const redis = await startRedis(process.env, ["--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru"]);
   t.after(() => redis.stop());
-  const patient = {
+  const retryOptions = {
     config: { jobs: jobsConfig(readSetting(jobs, {})) },
     secrets: { named: () => redis.url },
   } as unknown as CheckContext;
-  const findings = await checkQueue(patient);
+  const findings = await checkQueue(retryOptions);
   assert.deepEqual(
     findings.map(({ level }) => level),
     ["fail"],

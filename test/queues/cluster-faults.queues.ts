@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { until } from "../contracts/jobs.ts";
-import { sendRedisCommand } from "./redis-command.ts";
 import { queuedHarness, redisSource } from "./harness.ts";
 import { recordHints, waitForHints } from "./hint-recorder.ts";
 import { loadOn } from "./load.ts";
 import { startCluster } from "./redis-cluster.ts";
+import { sendRedisCommand } from "./redis-command.ts";
 
 const prefix = "ours";
 

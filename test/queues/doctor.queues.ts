@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { LogFields } from "../../src/core/ports/log.ts";
-import { inspectPostgresQueue, fits } from "../../src/jobs/bullmq/inspect-postgres.ts";
+import { fits, inspectPostgresQueue } from "../../src/jobs/bullmq/inspect-postgres.ts";
 import { defaultLimits } from "../contracts/jobs.ts";
 import { silent } from "../store/samples.ts";
 import { given, postgresSource, redisSource, sql } from "./harness.ts";

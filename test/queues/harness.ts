@@ -17,7 +17,7 @@ import { type JobsHarness, type StartOptions, until } from "../contracts/jobs.ts
 import { jobsOptions } from "../jobs/harness.ts";
 import { temporaryStore } from "../store/samples.ts";
 
-export const quickTimes: FeederTimes = { sweepMs: 300, patienceMs: 600, horizonMs: 60_000 };
+export const quickTimes: FeederTimes = { sweepMs: 300, waitLimitMs: 600, horizonMs: 60_000 };
 
 export type OpenStoreFor = (t: TestContext, options: Pick<StoreOptions, "clock" | "committed">) => Promise<Store>;
 

@@ -27,7 +27,7 @@ export function recordHints(source: QueueSource): HintRecorder {
   };
 }
 
-const patienceMs = 45_000;
+const waitLimitMs = 45_000;
 const paceMs = 50;
 
 /** Puts a job again and again until the queue hints at one of them. Says how long that took. */
@@ -39,6 +39,6 @@ export async function waitForHints(load: Load, { heard }: HintRecorder): Promise
     await pause(paceMs);
     const ms = performance.now() - began;
     if ([...heard].some((id) => !before.has(id))) return Math.round(ms);
-    if (ms > patienceMs) assert.fail("no hint came any more");
+    if (ms > waitLimitMs) assert.fail("no hint came any more");
   }
 }

@@ -36,7 +36,8 @@ export async function startCluster(): Promise<RedisCluster> {
   const stop = async (): Promise<void> => void (await Promise.all(nodes.map((node) => node.stop())));
   return {
     url: `redis+cluster://${nodes.map(({ port }) => `127.0.0.1:${port}`).join(",")}`,
-    ...{ nodes, stop },
+    nodes,
+    stop,
     async ownerOf(key) {
       const slot = Number(await sendRedisCommand(first.url, "CLUSTER", "KEYSLOT", key));
       const owner = nodes.findLast((_, index) => startOf(index) <= slot);

@@ -71,7 +71,8 @@ export async function startRedis(
   };
   let running = await launch();
   return {
-    ...{ url: `redis://127.0.0.1:${port}`, port },
+    url: `redis://127.0.0.1:${port}`,
+    port,
     kill: () => running.stop(),
     hang: async () => void process.kill(Number(await readFile(pidFile, "utf8")), "SIGSTOP"),
     start: async () => {

@@ -39,7 +39,12 @@ export async function startSentinelGroup(t: TestContext): Promise<SentinelGroup>
   };
   for (const { port } of watching)
     await until("each sentinel knows the others and the replica", async () => {
-      const says = await sendRedisCommand(`redis://:${sentinelPassword}@127.0.0.1:${port}`, "SENTINEL", "MASTER", "ours");
+      const says = await sendRedisCommand(
+        `redis://:${sentinelPassword}@127.0.0.1:${port}`,
+        "SENTINEL",
+        "MASTER",
+        "ours",
+      );
       return isComplete(says);
     });
   const hosts = watching.map(({ port }) => `127.0.0.1:${port}`).join(",");

@@ -9,10 +9,10 @@ import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import type { Config } from "../../src/core/config/config.ts";
 import type { RoleConfig } from "../../src/core/records/access.ts";
+import { approve, waitForCardText } from "../support/chat.ts";
 import { FakeAccessTarget } from "../support/fake-access-target.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { rateLimitRefillMs, withFastTime } from "../support/scenario-steps.ts";
-import { approve, waitForCardText } from "../support/chat.ts";
 import { ben, chloe, dev, startBotEnv } from "../support/test-env.ts";
 import { releaseIn } from "./releases.ts";
 
@@ -22,8 +22,13 @@ const stoodIn = "/var/lib/countersign/countersign-8lhWb9";
 const [waiting, sent] = ["r-6mhte5t", "r-sv6v95r"];
 
 const reviewers: RoleConfig = {
-  ...{ name: "reviewers", title: "Review changes of the shop", rules: null, scope: "cluster", credentials: [] },
-  ...{ bound: { kind: "membership", target: "github", name: "shop-reviewers" }, maxForMs: 14_400_000 },
+  name: "reviewers",
+  title: "Review changes of the shop",
+  rules: null,
+  scope: "cluster",
+  credentials: [],
+  bound: { kind: "membership", target: "github", name: "shop-reviewers" },
+  maxForMs: 14_400_000,
   allowStreams: false,
 };
 
@@ -37,7 +42,9 @@ async function opened(t: TestContext, before: (github: FakeAccessTarget) => void
   const clock = new JumpClock();
   clock.jump(killedAt - clock.now());
   const place = await startBotEnv(t, {
-    ...{ directory, kubeconfig, context: "production" },
+    directory,
+    kubeconfig,
+    context: "production",
     config: () => readFileSync(join(directory, "countersign.yaml"), "utf8").replaceAll(stoodIn, directory),
     slack: { dataFile: join(directory, "slack.json") },
   });

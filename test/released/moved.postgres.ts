@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { runCli } from "../cli/capture.ts";
 import { freshDatabase } from "../postgres/fresh.ts";
-import { openSavedDemo } from "./saved-demo.ts";
 import { releaseIn } from "./releases.ts";
+import { openSavedDemo } from "./saved-demo.ts";
 import { stories } from "./stories.ts";
 import { describeStory } from "./story.ts";
 

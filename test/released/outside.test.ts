@@ -15,9 +15,9 @@ import { runCli } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { ana } from "../support/test-env.ts";
 import { documentsOf } from "./documents.ts";
-import { openSavedDemo } from "./saved-demo.ts";
 import { releaseIn, releases } from "./releases.ts";
 import { startWithAllRoutes } from "./routes.ts";
+import { openSavedDemo } from "./saved-demo.ts";
 
 const endings: (() => Promise<void>)[] = [];
 after(async () => {
@@ -183,7 +183,7 @@ async function variablesRead(directory: string): Promise<ReadonlySet<string>> {
   await runCli(["start"], env({ ...given, COUNTERSIGN_CONFIG: config }));
   await runCli(["doctor"], env({ COUNTERSIGN_CONFIG: join(directory, "none") }));
   await runCli(["logout"], env({ XDG_CONFIG_HOME: directory }));
-  const asking = [
+  const commandContext = [
     "--url",
     "http://127.0.0.1:1",
     "--action",
@@ -195,7 +195,7 @@ async function variablesRead(directory: string): Promise<ReadonlySet<string>> {
     "--risk",
     "low",
   ];
-  await runCli(["approval", "ask", ...asking], env({}));
+  await runCli(["approval", "ask", ...commandContext], env({}));
   for (const to of ["s3://bucket/prefix", "otlp+https://127.0.0.1:1/v1/logs"])
     await runCli([...exporting, to], env(given));
   return asked;

@@ -18,7 +18,7 @@ for (const { name, directory, json } of releases) {
   test(`${name}: its example policy decides at least as strictly`, () => {
     const weaker = questions().flatMap((question, index) => {
       const [before, after] = [wordAt(then, index), wordAt(now, index)];
-      const why = whyWeaker(before, after);
+      const why = checkNotWeaker(before, after);
       return why === null ? [] : [`${why}: ${JSON.stringify(question)}`];
     });
     assert.equal(
@@ -49,7 +49,7 @@ function wordAt({ decisions, asks }: Answers, index: number): Word {
   return found;
 }
 
-function whyWeaker(then: Word, now: Word): string | null {
+function checkNotWeaker(then: Word, now: Word): string | null {
   if (now === "refused" || then === "allowed") return null;
   if (then === "refused")
     return now === "allowed" ? "refused then, allowed now" : "refused then, waits for approvals now";

@@ -169,21 +169,31 @@ function questionBy(draw: Draw): Question {
     const [before, after] = [draw(4), draw(80)];
     const isChange = verbKind === "change";
     return {
-      ...{ cluster: environment, environment, namespace: one(namespaces), kind: one(kinds), name: `one-${draw(3)}` },
+      cluster: environment,
+      environment,
+      namespace: one(namespaces),
+      kind: one(kinds),
+      name: `one-${draw(3)}`,
       labels: draw(3) === 0 ? { tier: "critical" } : {},
       ...(isChange ? { operation: one(["create", "update", "delete"] as const) } : {}),
       ...(verb === "scale" ? { replicas: { before, after } } : {}),
     };
   };
   return {
-    ...{ verb, verbKind, args: verb === "scale" ? { replicas: String(draw(80)) } : {} },
+    verb,
+    verbKind,
+    args: verb === "scale" ? { replicas: String(draw(80)) } : {},
     who: {
-      ...{ userId: one(["U024BE7LH", "U024BE7LM", "U0OTHER01"]), groups: some(groups, 2), assurance },
+      userId: one(["U024BE7LH", "U024BE7LM", "U0OTHER01"]),
+      groups: some(groups, 2),
+      assurance,
       subject: assurance.startsWith("linked") ? "https://id.example.com#s-1" : null,
       onCall: some(["payments"], 2),
     },
     places: Array.from({ length: count }, placeBy),
     risks: verbKind === "change" ? some(risks, 8) : [],
-    ...{ dryRun: draw(10) === 0, now: one(moments), reason: one(reasons) },
+    dryRun: draw(10) === 0,
+    now: one(moments),
+    reason: one(reasons),
   };
 }

@@ -9,8 +9,8 @@ import type { Bot } from "../../src/app/bot.ts";
 import { startBot } from "../../src/app/start-bot.ts";
 import { silent } from "../store/samples.ts";
 import type { Teardown } from "../support/test-env.ts";
-import { openSavedDemo } from "./saved-demo.ts";
 import { releaseIn } from "./releases.ts";
+import { openSavedDemo } from "./saved-demo.ts";
 
 const webhookSecret = { variable: "WEBHOOK_SECRET", value: "the-secret-of-both-webhooks" };
 

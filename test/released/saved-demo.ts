@@ -5,16 +5,16 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens } from "../../demo/cluster/seed/demo.ts";
+import { scenarioOf } from "../../demo/outage.ts";
 import { dataProgram } from "../../demo/quality/programs.ts";
 import type { AppChange } from "../../demo/slack/local-slack.ts";
 import { startDemoSystems } from "../../demo/systems.ts";
-import { scenarioOf } from "../../demo/outage.ts";
 import type { Bot, BotOptions } from "../../src/app/bot.ts";
 import type { Config } from "../../src/core/config/config.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
-import { type Teardown, identitySecrets, startBotEnv, type TestEnv } from "../support/test-env.ts";
+import { identitySecrets, startBotEnv, type Teardown, type TestEnv } from "../support/test-env.ts";
 import type { Release } from "./releases.ts";
 
 /** Where the release's demo ran: its paths stand in its configuration, and in what was accepted of it. */

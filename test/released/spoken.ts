@@ -33,7 +33,10 @@ export function parseExample(text: string): ExampleResult["understood"] {
 const withoutBecause = (text: string): string => text.replace(/^(because )?(of )?/, "");
 
 /** Example → how it was taken. They are typed one after the other: what one of them ends is over for the next. */
-export async function runExamples(demo: TestEnv, { name, names }: Release): Promise<Readonly<Record<string, ExampleResult>>> {
+export async function runExamples(
+  demo: TestEnv,
+  { name, names }: Release,
+): Promise<Readonly<Record<string, ExampleResult>>> {
   const ids = idsIn[name];
   if (ids === undefined) throw new Error(`Name a request, a grant and a freeze of the demo of ${name} in spoken.ts.`);
   const spoken: Record<string, ExampleResult> = {};

@@ -1,9 +1,9 @@
 // Tests that the current program shows and runs a plan with passwords that the program of 886f920 stored.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { noRateLimit } from "../support/runbooks.ts";
+import { approve, idOf, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { startProgram } from "../support/program.ts";
-import { approve, requestChange, waitForCardText, idOf, sendCommand } from "../support/chat.ts";
+import { noRateLimit } from "../support/runbooks.ts";
 import { ana, ben, chloe, eve, startTestEnv, type TestEnv } from "../support/test-env.ts";
 import { programOf } from "./program.ts";
 import { releaseIn } from "./releases.ts";
@@ -34,30 +34,30 @@ function sentSince({ slack }: TestEnv, from: number): string {
 }
 
 test("Guarantee (secrets): a plan that an older release stored with a password is shown without it, and runs with its votes", async (t) => {
-  const town = await startTestEnv(t);
-  const { slack } = town;
-  town.cluster.objects.put(cronJob);
-  const old = await startProgram(t, town, programOf(t, releaseIn("886f920")));
-  const card = await requestChange(town, ana, "run data/cronjob/ledger-export because the export is late");
-  await approve(town, ben, card);
+  const testEnv = await startTestEnv(t);
+  const { slack } = testEnv;
+  testEnv.cluster.objects.put(cronJob);
+  const old = await startProgram(t, testEnv, programOf(t, releaseIn("886f920")));
+  const card = await requestChange(testEnv, ana, "run data/cronjob/ledger-export because the export is late");
+  await approve(testEnv, ben, card);
   await slack.waitForMessage(({ threadTs, files }) => threadTs === card.ts && files.length > 0, 60_000);
   assert.equal(await old.stop(), 0);
-  assert.match(sentSince(town, 0), anyPassword, "the release showed it, so its plan holds it");
+  assert.match(sentSince(testEnv, 0), anyPassword, "the release showed it, so its plan holds it");
 
   const upgradedAt = slack.calls().length;
-  await town.startBot({ pace: noRateLimit });
-  const answer = await sendCommand(town, eve, `request ${idOf(card)}`);
+  await testEnv.startBot({ pace: noRateLimit });
+  const answer = await sendCommand(testEnv, eve, `request ${idOf(card)}`);
   await slack.waitUntil(() => slack.directMessages(eve).find(({ files }) => files.length > 0), "the diff", 60_000);
-  await town.press(chloe, card, "open-approve");
+  await testEnv.press(chloe, card, "open-approve");
   const form = JSON.stringify(await slack.waitForModal(chloe));
-  await approve(town, chloe, card);
-  assert.match(await waitForCardText(town, card, /is done and verified|replaced/), /is done and verified/);
+  await approve(testEnv, chloe, card);
+  assert.match(await waitForCardText(testEnv, card, /is done and verified|replaced/), /is done and verified/);
 
-  const shown = [answer, form, sentSince(town, upgradedAt)].join("\n");
+  const shown = [answer, form, sentSince(testEnv, upgradedAt)].join("\n");
   assert.match(shown, /LEDGER_PASSWORD/);
   assert.doesNotMatch(shown, anyPassword);
   const job = JSON.stringify(
-    town.cluster.objects.list("Job", "data").find((one) => one.metadata.name.includes(idOf(card))),
+    testEnv.cluster.objects.list("Job", "data").find((one) => one.metadata.name.includes(idOf(card))),
   );
   for (const password of Object.values(passwords)) assert.ok(job.includes(password), "the Job has the real value");
 });

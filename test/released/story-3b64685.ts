@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
+import { approve, sendCommand, waitForCardText } from "../support/chat.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
-import { approve, waitForCardText, sendCommand } from "../support/chat.ts";
 import { ana, ben, chloe, finn } from "../support/test-env.ts";
 import type { SavedDemo } from "./saved-demo.ts";
 
@@ -33,9 +33,16 @@ export function story3b64685(opened: () => SavedDemo): void {
 
   test("every request, grant, freeze and link shows", async () => {
     const demo = opened();
-    for (const [id, says] of Object.entries(requests)) assert.match(await sendCommand(demo, ana, `request ${id}`), says);
-    assert.match(await sendCommand(demo, ana, "grants"), /r-gvnv4e9.*read-logs in data on production.*2026-12-19 00:26 UTC/s);
-    assert.match(await sendCommand(demo, ana, "freezes"), /fz-7zp0.*production\/data.*2027-01-17.*U0FINN001.*migration/s);
+    for (const [id, says] of Object.entries(requests))
+      assert.match(await sendCommand(demo, ana, `request ${id}`), says);
+    assert.match(
+      await sendCommand(demo, ana, "grants"),
+      /r-gvnv4e9.*read-logs in data on production.*2026-12-19 00:26 UTC/s,
+    );
+    assert.match(
+      await sendCommand(demo, ana, "freezes"),
+      /fz-7zp0.*production\/data.*2027-01-17.*U0FINN001.*migration/s,
+    );
     assert.match(await sendCommand(demo, ana, "whoami"), /acme-1001.*Acme sign-in/s);
     assert.match(await sendCommand(demo, finn, "whoami"), /acme-1006.*Acme sign-in/s);
     assert.match(await sendCommand(demo, ben, "whoami"), /not linked|not signed in|type login/i);
@@ -61,9 +68,9 @@ export function story3b64685(opened: () => SavedDemo): void {
     demo.clock.jump(grantEndsAt - demo.clock.now());
     await demo.slack.waitUntil(() => (bindings().length === 0 ? true : undefined), "the end of the grant", 60_000);
     // The binding goes first, its end is written after it.
-    const patience = performance.now() + 30_000;
+    const waitLimit = performance.now() + 30_000;
     while (/r-gvnv4e9/.test(await sendCommand(demo, ana, "temp")))
-      assert.ok(performance.now() < patience, "the grant still shows");
+      assert.ok(performance.now() < waitLimit, "the grant still shows");
     assert.match(await sendCommand(demo, ana, "audit verify"), /entries are intact/);
     assert.deepEqual(errorsOf(demo), []);
   });

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryPercent } from "../../demo/cluster/seed/storefront.ts";
 import { type Json, numberAt } from "../../src/core/json/json.ts";
-import { waitForPost, until } from "../support/incidents.ts";
+import { approve, requestChange, sendCommand, sendCommandUntilSettled, waitForCardText } from "../support/chat.ts";
+import { until, waitForPost } from "../support/incidents.ts";
 import { errorsOf, withFastTime } from "../support/scenario-steps.ts";
-import { approve, requestChange, waitForCardText, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
 import { ana, ben, chloe, eve, finn } from "../support/test-env.ts";
 import type { SavedDemo } from "./saved-demo.ts";
 import type { Story } from "./story.ts";
@@ -27,7 +27,10 @@ export const continues: Story = (opened) => {
     await sendCommand(demo, ana, "note inc-2 release 41 is back");
     await sendCommand(demo, finn, "followup done inc-2.1");
     await sendCommand(demo, ana, "incident resolve inc-2 rolled back");
-    assert.match(await sendCommand(demo, ana, "incident timeline inc-2"), /support has 40.*release 41 is back.*resolved it/s);
+    assert.match(
+      await sendCommand(demo, ana, "incident timeline inc-2"),
+      /support has 40.*release 41 is back.*resolved it/s,
+    );
     assert.doesNotMatch(await sendCommand(demo, ana, "followups open"), /alert on missing settings/);
   });
 
@@ -58,7 +61,10 @@ export const continues: Story = (opened) => {
 
   test("the canary passes its first step, and goes back when the second fails", async () => {
     const demo = opened();
-    await withFastTime(demo.clock, waitForPost(demo, "#payments", /\(canary r-mzxs45a\).*Went back at 50%.*The limit is 1%/));
+    await withFastTime(
+      demo.clock,
+      waitForPost(demo, "#payments", /\(canary r-mzxs45a\).*Went back at 50%.*The limit is 1%/),
+    );
     assert.equal(galleryPercent(demo.cluster.objects), 0);
   });
 

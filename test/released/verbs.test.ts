@@ -6,9 +6,9 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../src/dispatch/parse/parsed.ts";
 import { flagName } from "../../src/dispatch/parse/usage.ts";
-import { openSavedDemo } from "./saved-demo.ts";
 import { type ReleasedVerb, releaseIn, releases } from "./releases.ts";
-import { type ExampleResult, runExamples, parseExample } from "./spoken.ts";
+import { openSavedDemo } from "./saved-demo.ts";
+import { type ExampleResult, parseExample, runExamples } from "./spoken.ts";
 
 const endings: (() => Promise<void>)[] = [];
 after(async () => {
@@ -33,7 +33,7 @@ for (const { name, names, json } of releases) {
   test(`${name}: each parameter is taken, by its name of then`, () => {
     const lost = Object.entries(names.verbs).flatMap(([verb, released]) =>
       Object.entries(released.params).flatMap(([param, place]) => {
-        const why = whyLost(verb, released, { param, place });
+        const why = lostReason(verb, released, { param, place });
         return why === null ? [] : [`${verb}, ${param}: ${why}`];
       }),
     );
@@ -92,7 +92,7 @@ const otherValues =
     .concat("30 3 * * *");
 
 /** Null when a command that gives it is understood. What stands without a name is in the examples. */
-function whyLost(
+function lostReason(
   verb: string,
   { params, examples }: ReleasedVerb,
   { param, place }: { readonly param: string; readonly place: string },
@@ -110,13 +110,13 @@ function whyLost(
       `${verb} --${flagName(param)}${place === "switch" ? "" : `=${value.includes(" ") ? `"${value}"` : value}`}`,
       verbs,
     );
-    return isRefusal(parsed) ? parsed.message : whyNotRead(parsed, value);
+    return isRefusal(parsed) ? parsed.message : formatReadError(parsed, value);
   });
   return problems.includes(null) ? null : (problems[0] ?? null);
 }
 
 /** `--cluster` and `--namespace` are read for all verbs where a verb has none of its own. */
-function whyNotRead({ action, typed, cluster, namespace }: Parsed, value: string): string | null {
+function formatReadError({ action, typed, cluster, namespace }: Parsed, value: string): string | null {
   if (cluster === value || namespace === value) return null;
   const found = Object.entries(typed).find(([, text]) => text === value);
   if (found === undefined) return "it is taken and then ignored";

@@ -10,10 +10,10 @@ import { verbs } from "../../src/commands/index.ts";
 import { configSchemaWith } from "../../src/config/schema.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { sections } from "../../src/integrations/index.ts";
-import { openSavedDemo } from "./saved-demo.ts";
 import { answersOf } from "./questions.ts";
 import { type Names, releaseIn } from "./releases.ts";
 import { startWithAllRoutes } from "./routes.ts";
+import { openSavedDemo } from "./saved-demo.ts";
 import { runExamples } from "./spoken.ts";
 
 const [name = ""] = process.argv.slice(2);

@@ -8,12 +8,26 @@ import { auditCommand } from "../../src/audit/cli.ts";
 import { unzipped } from "../../src/audit/evidence/zip.ts";
 import { isDefaultBinding } from "../../src/features/access-reviews/model/gather.ts";
 import { waitUntilAllSent } from "../faults/history/idle.ts";
-import { clusterName, clusterNamesOf, grantAndApprove, waitForDirectMessage, startGrantsEnv } from "../support/grants.ts";
+import {
+  approve,
+  cardOf,
+  messageText,
+  requestAndComplete,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
+import {
+  clusterName,
+  clusterNamesOf,
+  grantAndApprove,
+  startGrantsEnv,
+  waitForDirectMessage,
+} from "../support/grants.ts";
 import { declareIncident } from "../support/incidents.ts";
 import { accountUser, grantAccountRights, noRateLimit, withRunbooks } from "../support/runbooks.ts";
 import { errorsOf, withFastTime } from "../support/scenario-steps.ts";
-import { approve, cardOf, waitForCardText, requestAndComplete, requestIn, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, slackViolationsOf, dev, eve, finn, writesOf } from "../support/test-env.ts";
+import { ana, ben, dev, eve, finn, slackViolationsOf, writesOf } from "../support/test-env.ts";
 
 const hour = 3_600_000;
 const rbac = "rbac.authorization.k8s.io";
@@ -21,20 +35,20 @@ const pinned = { name: "pinned", when: { verbs: "delete", names: "pinned" }, den
 
 async function arrive(t: TestContext) {
   const here = await startGrantsEnv(t, withRunbooks({}, [pinned]), () => ({ pace: noRateLimit }));
-  const { town } = here;
+  const { testEnv } = here;
   const bind = (name: string, subject: string, kind = "User") =>
-    town.cluster.objects.put({
+    testEnv.cluster.objects.put({
       apiVersion: `${rbac}/v1`,
       kind: "RoleBinding",
       metadata: { namespace: "books", name },
       roleRef: { apiGroup: rbac, kind: "ClusterRole", name: "view" },
       subjects: [{ apiGroup: rbac, kind, name: subject }],
     });
-  town.cluster.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "books" } });
+  testEnv.cluster.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "books" } });
   const isBound = (name: string) =>
-    town.cluster.objects.get({ kind: "RoleBinding", namespace: "books", name }) !== undefined;
+    testEnv.cluster.objects.get({ kind: "RoleBinding", namespace: "books", name }) !== undefined;
   const start = async (group: string, unanswered: string) => {
-    await requestAndComplete(town, ana, `access review start ${group} -n books for 2h --unanswered ${unanswered}`);
+    await requestAndComplete(testEnv, ana, `access review start ${group} -n books for 2h --unanswered ${unanswered}`);
     const asked = messageText(await waitForDirectMessage(here, finn, /for you to answer/));
     return { asked, id: /ar-[0-9a-f]{6}/.exec(asked)?.[0] };
   };
@@ -43,31 +57,34 @@ async function arrive(t: TestContext) {
 
 test("Guarantee (delivery): Nobody reviews their own access, and a revocation needs its usual approvals", async (t) => {
   const here = await arrive(t);
-  const { town, clock, bind, isBound } = here;
+  const { testEnv, clock, bind, isBound } = here;
   bind("a-finn", clusterName(finn));
   bind("b:left", "left@acme.example");
   bind("c-changes", "old@acme.example");
   const grant = await grantAndApprove(here, `grant <@${dev}> read-logs on books for 4h because of a bug`, [ben]);
   const { id, asked } = await here.start("platform", "revoke");
   assert.match(asked, /3 for you to answer.*without an answer is revoked/s);
-  assert.match(await sendCommand(town, finn, "access review"), /has read-logs.*b:left gives view to User left.*Not shown: 1/s);
-  assert.match(await sendCommand(town, ben, `access review keep ${id}-1`), /Only members of platform/);
-  assert.match(await sendCommand(town, ana, `access review keep ${id}-1`), /you hold or requested/);
-  assert.match(await sendCommand(town, finn, `access review keep ${id}-2`), /you hold or requested/);
-  assert.match(await sendCommand(town, ana, "access review stop"), /your own access waits/);
-  assert.match(await sendCommand(town, ana, `access review keep ${id}-2 because =he needs it`), /Kept/);
-  assert.match(await sendCommand(town, ana, `access review revoke ${id}-2`), /already answered: kept/);
+  assert.match(
+    await sendCommand(testEnv, finn, "access review"),
+    /has read-logs.*b:left gives view to User left.*Not shown: 1/s,
+  );
+  assert.match(await sendCommand(testEnv, ben, `access review keep ${id}-1`), /Only members of platform/);
+  assert.match(await sendCommand(testEnv, ana, `access review keep ${id}-1`), /you hold or requested/);
+  assert.match(await sendCommand(testEnv, finn, `access review keep ${id}-2`), /you hold or requested/);
+  assert.match(await sendCommand(testEnv, ana, "access review stop"), /your own access waits/);
+  assert.match(await sendCommand(testEnv, ana, `access review keep ${id}-2 because =he needs it`), /Kept/);
+  assert.match(await sendCommand(testEnv, ana, `access review revoke ${id}-2`), /already answered: kept/);
   bind("c-changes", "new@acme.example");
-  await sendCommand(town, finn, `access review revoke ${id}-4`);
+  await sendCommand(testEnv, finn, `access review revoke ${id}-4`);
   await waitForDirectMessage(here, finn, /is not revoked:.*changed after the review began/);
-  await sendCommand(town, finn, `access review revoke ${id}-3 because she left`);
+  await sendCommand(testEnv, finn, `access review revoke ${id}-3 because she left`);
   const waits = await waitForDirectMessage(here, finn, /-3 is /);
-  const card = await cardOf(town, requestIn(waits.text));
+  const card = await cardOf(testEnv, requestIn(waits.text));
   assert.equal(isBound("b:left"), true);
-  await town.stopBot();
-  await town.startBot({ clock, clusterNamesOf, pace: noRateLimit });
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  await testEnv.stopBot();
+  await testEnv.startBot({ clock, clusterNamesOf, pace: noRateLimit });
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   clock.jump(hour);
   await waitForDirectMessage(here, finn, /Reminder of access review/);
   clock.jump(hour);
@@ -78,11 +95,11 @@ test("Guarantee (delivery): Nobody reviews their own access, and a revocation ne
     true,
     false,
   ]);
-  await town.stopBot();
-  assert.deepEqual([errorsOf(town), slackViolationsOf(town.slack)], [[], []]);
+  await testEnv.stopBot();
+  assert.deepEqual([errorsOf(testEnv), slackViolationsOf(testEnv.slack)], [[], []]);
 
-  const path = (name: string) => join(town.directory, name);
-  await town.exportLog(path("log"));
+  const path = (name: string) => join(testEnv.directory, name);
+  await testEnv.exportLog(path("log"));
   const key = path("data/keys/audit.vkey");
   const period = ["--from", "2020-01-01", "--until", "2999-01-01"];
   const made = await auditCommand(["bundle", ...period, "--log", path("log"), "--out", path("e.zip")], {
@@ -108,71 +125,77 @@ test("Guarantee (delivery): Nobody reviews their own access, and a revocation ne
 
 test("where silence keeps access, nothing is written and the item is recorded as unanswered", async (t) => {
   const here = await arrive(t);
-  const { town, clock, bind } = here;
+  const { testEnv, clock, bind } = here;
   bind("all", "acme:engineers", "Group");
   bind("other", "other@acme.example");
-  assert.match(await sendCommand(town, ana, "access review start platform"), /Choose what happens without an answer/);
   assert.match(
-    await sendCommand(town, ana, "access review start nobody --unanswered keep"),
+    await sendCommand(testEnv, ana, "access review start platform"),
+    /Choose what happens without an answer/,
+  );
+  assert.match(
+    await sendCommand(testEnv, ana, "access review start nobody --unanswered keep"),
     /There is no group “nobody”.*start GROUP --unanswered keep/s,
   );
   const { id } = await here.start("engineers", "keep");
-  assert.match(await sendCommand(town, ana, "access review start platform --unanswered keep"), /only one runs at a time/);
-  assert.match(await sendCommand(town, finn, `access review keep ${id}-1`), /you hold or requested/);
-  assert.match(await sendCommand(town, eve, `access review keep ${id}-2`), /doesn't know who you are/);
-  assert.match(await sendCommand(town, finn, "access review stop"), /and access admins can stop/);
+  assert.match(
+    await sendCommand(testEnv, ana, "access review start platform --unanswered keep"),
+    /only one runs at a time/,
+  );
+  assert.match(await sendCommand(testEnv, finn, `access review keep ${id}-1`), /you hold or requested/);
+  assert.match(await sendCommand(testEnv, eve, `access review keep ${id}-2`), /doesn't know who you are/);
+  assert.match(await sendCommand(testEnv, finn, "access review stop"), /and access admins can stop/);
   clock.jump(2 * hour);
   await waitForDirectMessage(here, ana, /is over: 2 unanswered/);
-  await requestAndComplete(town, ana, "access review start payments-leads -n books --unanswered revoke");
+  await requestAndComplete(testEnv, ana, "access review start payments-leads -n books --unanswered revoke");
   const invitation = await waitForDirectMessage(here, ben, /without an answer is revoked/);
-  await town.press(ben, invitation, "run-command");
-  const list = await town.slack.waitForMessage((one) => messageText(one).includes("other@acme.example"), 60_000);
-  await town.press(ben, list, "run-command");
-  await town.slack.waitForMessage(({ text }) => text.includes("Kept: "), 60_000);
-  assert.match(await sendCommand(town, eve, "access review stop"), /is stopped/);
+  await testEnv.press(ben, invitation, "run-command");
+  const list = await testEnv.slack.waitForMessage((one) => messageText(one).includes("other@acme.example"), 60_000);
+  await testEnv.press(ben, list, "run-command");
+  await testEnv.slack.waitForMessage(({ text }) => text.includes("Kept: "), 60_000);
+  assert.match(await sendCommand(testEnv, eve, "access review stop"), /is stopped/);
   await waitForDirectMessage(here, ana, /is over: 1 kept, 1 unanswered.*stopped it/);
-  assert.deepEqual(writesOf(town.cluster), []);
+  assert.deepEqual(writesOf(testEnv.cluster), []);
 });
 
 test("Guarantee (delivery): At a review's deadline no person's identity is used, and a private grant shows only its id", async (t) => {
   const here = await arrive(t);
-  const { town, clock, bind, isBound } = here;
-  town.cluster.objects.put({
+  const { testEnv, clock, bind, isBound } = here;
+  testEnv.cluster.objects.put({
     apiVersion: `${rbac}/v1`,
     kind: "ClusterRoleBinding",
     metadata: { name: "revoker" },
     roleRef: { apiGroup: rbac, kind: "ClusterRole", name: "cluster-admin" },
     subjects: [{ apiGroup: rbac, kind: "User", name: accountUser }],
   });
-  grantAccountRights(town);
+  grantAccountRights(testEnv);
   bind("left", "left@acme.example");
   bind("pinned", "left@acme.example");
-  const { room } = await declareIncident(town, "a leak --private");
-  await town.slack.as(ana).command(room, "/ops", `grant <@${dev}> read-logs on books for 4h because of the heron`);
+  const { room } = await declareIncident(testEnv, "a leak --private");
+  await testEnv.slack.as(ana).command(room, "/ops", `grant <@${dev}> read-logs on books for 4h because of the heron`);
   const asked = await waitForDirectMessage(here, ben, /waits to be approved/);
-  await waitUntilAllSent(town);
-  await approve(town, ben, asked);
-  await waitForCardText(town, asked, /is done and verified/);
+  await waitUntilAllSent(testEnv);
+  await approve(testEnv, ben, asked);
+  await waitForCardText(testEnv, asked, /is done and verified/);
   await here.start("platform", "revoke");
-  const list = await sendCommand(town, finn, "access review");
+  const list = await sendCommand(testEnv, finn, "access review");
   assert.match(list, /Grant r-\w+ of inc-/);
   assert.doesNotMatch(list, /read-logs|heron|dev@/);
-  await waitUntilAllSent(town);
+  await waitUntilAllSent(testEnv);
   clock.jump(2 * hour);
-  const card = await town.card(({ text }) => /Delete RoleBinding.*waits to be approved/.test(text));
+  const card = await testEnv.card(({ text }) => /Delete RoleBinding.*waits to be approved/.test(text));
   assert.match(messageText(card), /as the account runbooks/);
   assert.equal(isBound("left"), true);
-  await waitUntilAllSent(town);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  await waitUntilAllSent(testEnv);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   await withFastTime(clock, waitForDirectMessage(here, ana, /is over: 1 not revoked, 2 revoked/));
-  const deletions = writesOf(town.cluster).filter(({ path }) => path.endsWith("/left"));
+  const deletions = writesOf(testEnv.cluster).filter(({ path }) => path.endsWith("/left"));
   assert.deepEqual(
     deletions.map(({ impersonated }) => impersonated?.user),
     [accountUser],
   );
-  await town.stopBot();
-  assert.equal((await town.records()).find(({ code }) => code === "grant.ending")?.actor, null);
+  await testEnv.stopBot();
+  assert.equal((await testEnv.records()).find(({ code }) => code === "grant.ending")?.actor, null);
 });
 
 test("a binding with the label of Kubernetes' defaults is reviewed if it gives more than those do", () => {

@@ -8,12 +8,20 @@ import { adapters } from "../../src/operator-kit/adapters/index.ts";
 import { serveOn } from "../../src/operator-kit/serve.ts";
 import { soon } from "../contracts/broker.ts";
 import { azure, databricksByToken, hightouchByKey, snowflakeByToken } from "../operator-kit/adapters/harness.ts";
+import {
+  approve,
+  cardOf,
+  messageText,
+  requestChange,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { noRateLimit, withRunbooks } from "../support/runbooks.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { approve, requestChange, cardOf, waitForCardText, requestIn, sendCommand, messageText } from "../support/chat.ts";
-import { startTlsApi } from "../support/tls-api.ts";
-import { ana, ben, slackViolationsOf } from "../support/test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, slackViolationsOf } from "../support/test-env.ts";
+import { startTlsApi } from "../support/tls-api.ts";
 
 const rules = [
   { name: "read-operators", when: { actions: "read", system: "operators" }, allow: true },
@@ -29,12 +37,12 @@ const rules = [
   },
 ];
 const section = 'operators: [{ url: "nats://nats.invalid", allowPrivateNetwork: true, clusters: production }]\n';
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) => withRunbooks({}, rules)(text).replace("runbooks: []\n", "") + section,
 });
-const { slack } = town;
+const { slack } = testEnv;
 const broker = brokerInMemory(systemClock);
-await town.startBot({ pace: noRateLimit, openBroker: () => broker });
+await testEnv.startBot({ pace: noRateLimit, openBroker: () => broker });
 
 const stops: (() => Promise<unknown>)[] = [];
 after(() => Promise.all(stops.map((stop) => stop())));
@@ -64,8 +72,8 @@ async function submit(text: string, values: Readonly<Record<string, string>>): P
 }
 
 async function approved(answer: string) {
-  const card = await cardOf(town, requestIn(answer));
-  await approve(town, ben, card);
+  const card = await cardOf(testEnv, requestIn(answer));
+  await approve(testEnv, ben, card);
   return card;
 }
 
@@ -77,7 +85,9 @@ const forms = [
   [
     azure,
     {
-      ...{ "resourceGroupName=": "engineering", "factoryName=": "orders", "pipelineName=": "copy-to-lake" },
+      "resourceGroupName=": "engineering",
+      "factoryName=": "orders",
+      "pipelineName=": "copy-to-lake",
       "parameters=": '{"day": "Montag in Zürich"}',
     },
     { parameters: { day: "Montag in Zürich" } },
@@ -92,7 +102,10 @@ for (const [{ adapter, ...subject }, values, asked] of forms)
     const { name } = adapter;
     const fakeSystem = subject.fakeSystem(Date.now);
     const api = await startTlsApi((call) => fakeSystem.answer(call));
-    const network = { PLATFORM_ALLOW_PRIVATE_NETWORK: "true", PLATFORM_CA_FILE: writeTemporaryFile(t, "ca.pem", api.ca) };
+    const network = {
+      PLATFORM_ALLOW_PRIVATE_NETWORK: "true",
+      PLATFORM_CA_FILE: writeTemporaryFile(t, "ca.pem", api.ca),
+    };
     const variables: Record<string, string> = { ...network, ...subject.variables(api.url) };
     const operators = [adapter.open((one) => variables[one])];
     const served = await serveOn({ name, operators, broker, clock: systemClock, log: console });
@@ -100,13 +113,13 @@ for (const [{ adapter, ...subject }, values, asked] of forms)
     // As a file: a field of a form holds 3,000 characters.
     const file = slack.as(ana).upload(`${name}.yaml`, await printedManifest(name));
     await slack.as(ana).say("#general", "@countersign apply", { fileIds: [file.id] });
-    const registering = await town.card(({ text }) => text.startsWith(`Register the operator ${name} waits`));
-    await approve(town, ben, registering);
-    await waitForCardText(town, registering, /is done and verified/);
+    const registering = await testEnv.card(({ text }) => text.startsWith(`Register the operator ${name} waits`));
+    await approve(testEnv, ben, registering);
+    await waitForCardText(testEnv, registering, /is done and verified/);
     const card = await approved(await submit(`resource create ${name}`, { ...values, name: `of-${name}` }));
     await soon("the run starts", async () => fakeSystem.runs.length > 0);
     Object.assign(fakeSystem.runs[0] ?? {}, { phase: "succeeded" });
-    const end = await waitForCardText(town, card, /is done and verified|failed|not confirmed/i);
+    const end = await waitForCardText(testEnv, card, /is done and verified|failed|not confirmed/i);
     assert.match(end, /is done and verified.*ended: succeeded/s);
     assert.equal(fakeSystem.runs.length, 1);
     assert.partialDeepStrictEqual(fakeSystem.runs[0]?.asked, asked);
@@ -118,11 +131,11 @@ test("a value that a form can't send as it is, is refused under its field", asyn
 });
 
 test("Guarantee (operators): a rule on deletions holds for resources", async () => {
-  assert.match(await sendCommand(town, ana, "resource delete of-snowflake"), /Nothing is deleted here/);
+  assert.match(await sendCommand(testEnv, ana, "resource delete of-snowflake"), /Nothing is deleted here/);
 });
 
 test("get resource in a schedule means what it does when it is typed", async () => {
-  const card = await requestChange(town, ana, 'schedule "get resource -w public" daily at 13:00 UTC');
+  const card = await requestChange(testEnv, ana, 'schedule "get resource -w public" daily at 13:00 UTC');
   assert.match(messageText(card), /resource get .*public/);
   assert.deepEqual(slackViolationsOf(slack), []);
 });

@@ -4,11 +4,21 @@ import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { sharedAgentTestEnv } from "../support/agents.ts";
 import { breakGlassSection } from "../support/break-glass.ts";
+import {
+  approve,
+  cardOf,
+  idOf,
+  messageText,
+  requestIn,
+  saysOf,
+  sendCommand,
+  sendCommandUntilSettled,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { callTool, textOf } from "../support/mcp.ts";
-import { jumpWhenIdle, grantAccountRights, noRateLimit, replicasOf, withRunbooks } from "../support/runbooks.ts";
+import { grantAccountRights, jumpWhenIdle, noRateLimit, replicasOf, withRunbooks } from "../support/runbooks.ts";
 import { withPolicy } from "../support/shared-test-env.ts";
-import { approve, cardOf, waitForCardText, idOf, requestIn, saysOf, sendCommand, sendCommandUntilSettled, messageText } from "../support/chat.ts";
 import { ana, ben, dev, finn } from "../support/test-env.ts";
 
 const policy = `policy:
@@ -37,41 +47,41 @@ const grow = {
 const clock = new JumpClock();
 // No full hour comes by itself while the tests run.
 clock.jump(3_600_000 - (clock.now() % 3_600_000) + 60_000);
-const town = await sharedAgentTestEnv({
+const testEnv = await sharedAgentTestEnv({
   config: (text) =>
     withRunbooks({ grow })(withPolicy(policy)(text)).replace(/^ {2}approvers: .*$/m, "  approvers: platform") +
     breakGlassSection() +
     roles,
   bot: { clock, pace: noRateLimit },
 });
-grantAccountRights(town);
+grantAccountRights(testEnv);
 
 /** The text of the tool's answer to Ana's agent. */
 async function call(name: string, args: JsonObject, client = "claude"): Promise<string> {
-  return textOf(await callTool({ url: town.mcpUrl, token: town.tokenFor(ana, { client }) }, name, args));
+  return textOf(await callTool({ url: testEnv.mcpUrl, token: testEnv.tokenFor(ana, { client }) }, name, args));
 }
 
 const propose = (command: string, more = {}) => call("propose_change", { command, reason: "it is slow", ...more });
-const proposed = async (command: string, more = {}) => cardOf(town, requestIn(await propose(command, more)));
-const shows = (says: RegExp) => town.slack.waitForMessage((message) => says.test(messageText(message)), 60_000);
+const proposed = async (command: string, more = {}) => cardOf(testEnv, requestIn(await propose(command, more)));
+const shows = (says: RegExp) => testEnv.slack.waitForMessage((message) => says.test(messageText(message)), 60_000);
 
 const hourMs = 3_600_000;
-const nextHour = () => jumpWhenIdle(town, clock, () => hourMs - (clock.now() % hourMs));
+const nextHour = () => jumpWhenIdle(testEnv, clock, () => hourMs - (clock.now() % hourMs));
 
 /** Typed by Ben; what its card says at the end. */
 async function done(command: string): Promise<string> {
-  const id = requestIn(await sendCommand(town, ben, command));
-  return messageText(await town.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000));
+  const id = requestIn(await sendCommand(testEnv, ben, command));
+  return messageText(await testEnv.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000));
 }
 
 test("rules about agents hold for their reads, also within diagnose, and can-i asks as one", async () => {
   assert.match(await call("logs", { target: "shop/checkout" }), /Agents read no logs[\s\S]*can-i logs --agent claude/);
   assert.match(await call("diagnose", { target: "shop/checkout" }), /You may not read: logs/);
-  assert.doesNotMatch(await sendCommand(town, ana, "diagnose shop/checkout"), /You may not read: logs/);
+  assert.doesNotMatch(await sendCommand(testEnv, ana, "diagnose shop/checkout"), /You may not read: logs/);
   assert.match(await call("propose_change", { command: "restart search", reason: "x" }, "cursor"), /Cursor only reads/);
-  assert.match(await sendCommand(town, ana, "can-i restart search"), /Yes: restart runs at once/);
+  assert.match(await sendCommand(testEnv, ana, "can-i restart search"), /Yes: restart runs at once/);
   assert.match(
-    await sendCommand(town, ana, "can-i restart search --agent claude"),
+    await sendCommand(testEnv, ana, "can-i restart search --agent claude"),
     /Yes, after approval \(rule built-in:agents\)/,
   );
 });
@@ -79,17 +89,23 @@ test("rules about agents hold for their reads, also within diagnose, and can-i a
 test("Guarantee (agents): neither its person, their delegate nor break-glass approves what an agent proposed", async () => {
   const card = await proposed("scale recommendations 3");
   const id = idOf(card);
-  assert.match(await sendCommand(town, ana, `why ${id}`), /It needs 1 approval from platform[\s\S]*✓ built-in:agents/);
-  await sendCommand(town, ana, `delegate <@${dev}|dev> platform for 1h because of lunch`);
-  assert.match(await sendCommand(town, dev, "delegations"), /platform/);
+  assert.match(
+    await sendCommand(testEnv, ana, `why ${id}`),
+    /It needs 1 approval from platform[\s\S]*✓ built-in:agents/,
+  );
+  await sendCommand(testEnv, ana, `delegate <@${dev}|dev> platform for 1h because of lunch`);
+  assert.match(await sendCommand(testEnv, dev, "delegations"), /platform/);
   for (const user of [ana, dev]) {
-    await town.press(user, card, "open-approve");
-    const form = () => JSON.stringify(town.slack.openModalOf(user)?.view ?? {});
-    await town.slack.waitUntil(() => (/can't approve/.test(form()) ? true : undefined), "a refusal", 60_000);
+    await testEnv.press(user, card, "open-approve");
+    const form = () => JSON.stringify(testEnv.slack.openModalOf(user)?.view ?? {});
+    await testEnv.slack.waitUntil(() => (/can't approve/.test(form()) ? true : undefined), "a refusal", 60_000);
   }
-  assert.match(await sendCommand(town, ana, `breakglass ${id} because it is urgent`), /can't start what an agent proposed/);
-  await approve(town, finn, card);
-  await waitForCardText(town, card, /is done and verified/);
+  assert.match(
+    await sendCommand(testEnv, ana, `breakglass ${id} because it is urgent`),
+    /can't start what an agent proposed/,
+  );
+  await approve(testEnv, finn, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
 });
 
 test("Guarantee (agents): the later stage of an agent's proposal is decided as the agent's", async () => {
@@ -99,8 +115,8 @@ apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata:
   const role = { apiVersion: `${apiGroup}/v1`, metadata: { name: "lab" } };
   const rules = [{ apiGroups: [""], resources: ["configmaps"], verbs: ["*"] }];
   const subjects = [{ apiGroup, kind: "User", name: "acme:ana@acme-robotics.example" }];
-  town.cluster.objects.put({ ...role, kind: "ClusterRole", rules });
-  town.cluster.objects.put({
+  testEnv.cluster.objects.put({ ...role, kind: "ClusterRole", rules });
+  testEnv.cluster.objects.put({
     ...role,
     kind: "ClusterRoleBinding",
     subjects,
@@ -109,13 +125,13 @@ apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata:
   const first = await proposed("apply", { manifest });
   const firstNow = (more = {}) => call("get_plan", { plan_id: idOf(first), ...more });
   assert.match(await firstNow(), /^Plan .* only the first part of your manifest/);
-  await approve(town, finn, first);
+  await approve(testEnv, finn, first);
   const ended = await firstNow({ wait_seconds: 30 });
-  const next = await town.card(({ text }) => text.includes("ConfigMap inside") && text.includes("waits"));
+  const next = await testEnv.card(({ text }) => text.includes("ConfigMap inside") && text.includes("waits"));
   assert.match(ended, new RegExp(`^Plan .*: done\\. Only the first part .* The rest is the plan ${idOf(next)}`));
   assert.match(await call("get_plan", { plan_id: idOf(next) }), /Apply ConfigMap inside/);
-  assert.match(await sendCommand(town, ana, `why ${idOf(next)}`), /1 approval from payments-leads/);
-  await sendCommand(town, ana, `cancel ${idOf(next)}`);
+  assert.match(await sendCommand(testEnv, ana, `why ${idOf(next)}`), /1 approval from payments-leads/);
+  await sendCommand(testEnv, ana, `cancel ${idOf(next)}`);
 });
 
 test("what an agent's reason leaves in a cluster says that an agent wrote it", async () => {
@@ -123,76 +139,76 @@ test("what an agent's reason leaves in a cluster says that an agent wrote it", a
   assert.match(answer, /grant-reason: .?ana's agent \(Claude Code\) wrote: it is slow/);
   const id = requestIn(answer);
   assert.equal(requestIn(await propose("grant me pods on production: for 1h", { reason: "again" })), id);
-  await approve(town, finn, await cardOf(town, id));
+  await approve(testEnv, finn, await cardOf(testEnv, id));
   assert.match(await call("get_plan", { plan_id: id, wait_seconds: 30 }), /: done\.[\s\S]*Version 1,/);
 });
 
 test("a runbook that an agent proposed is approved once, and its steps wait while agents are halted", async () => {
   const card = await proposed("run runbook grow");
-  await approve(town, finn, card);
+  await approve(testEnv, finn, card);
   await shows(/Step 2: rest/);
   await done("halt agents because of a doubt");
-  await jumpWhenIdle(town, clock, () => 5 * 60_000);
+  await jumpWhenIdle(testEnv, clock, () => 5 * 60_000);
   await shows(/Step 3: two[\s\S]*Agents are halted/);
-  assert.equal(replicasOf(town, "search"), 3);
+  assert.equal(replicasOf(testEnv, "search"), 3);
   await done("unhalt agents");
   await shows(/All steps are done/);
-  assert.equal(replicasOf(town, "search"), 4);
+  assert.equal(replicasOf(testEnv, "search"), 4);
 });
 
 test("Guarantee (agents): while agents are halted nothing of theirs starts, also after a restart, and people go on", async () => {
   const card = await proposed("scale search 5");
   await done("halt agents because one loops");
-  await approve(town, finn, card);
+  await approve(testEnv, finn, card);
   await shows(/Agents are halted since .* by ben.*one loops[\s\S]*unhalt agents/);
-  await town.reconfigure((text) => text);
+  await testEnv.reconfigure((text) => text);
   for (const answer of [await call("status", {}), await propose("restart search")])
     assert.match(answer, /Agents are halted/);
   await done("scale recommendations 2");
-  assert.match(await sendCommand(town, ben, "temporary"), /Agents are halted by ben/);
-  assert.match(await sendCommandUntilSettled(town, ben, "status", /^(?![\s\S]*Agents are halted)/), /unhalt agents/);
-  await town.slack.as(ben).openHome();
-  await town.slack.waitForHome(ben, (view) => JSON.stringify(view).includes("Agents are halted"));
+  assert.match(await sendCommand(testEnv, ben, "temporary"), /Agents are halted by ben/);
+  assert.match(await sendCommandUntilSettled(testEnv, ben, "status", /^(?![\s\S]*Agents are halted)/), /unhalt agents/);
+  await testEnv.slack.as(ben).openHome();
+  await testEnv.slack.waitForHome(ben, (view) => JSON.stringify(view).includes("Agents are halted"));
   await shows(/halted agents\s+\(“one loops”\)/);
-  assert.match(await sendCommand(town, ben, "unhalt"), /Changes are not halted[\s\S]*But ben has halted agents/);
+  assert.match(await sendCommand(testEnv, ben, "unhalt"), /Changes are not halted[\s\S]*But ben has halted agents/);
   await done("halt because of the database");
   assert.match(await done("unhalt"), /Agents are halted since/);
   await done("halt because of the database again");
   assert.match(await done("unhalt agents"), /All changes are halted since/);
-  assert.match(await sendCommand(town, ana, `request ${idOf(card)}`), /All changes are halted/);
-  assert.equal(replicasOf(town, "search"), 4);
+  assert.match(await sendCommand(testEnv, ana, `request ${idOf(card)}`), /All changes are halted/);
+  assert.equal(replicasOf(testEnv, "search"), 4);
   await done("unhalt");
-  await waitForCardText(town, card, /is done and verified/);
-  assert.equal(replicasOf(town, "search"), 5);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  assert.equal(replicasOf(testEnv, "search"), 5);
 });
 
 test("Guarantee (agents): an agent's schedule skips its time during a halt of agents, and never gets its person's rule", async () => {
   const card = await proposed('schedule "scale search 6" cron 0 * * * *');
-  await approve(town, finn, card);
-  await waitForCardText(town, card, /is done and verified/);
+  await approve(testEnv, finn, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   assert.match(await call("get_plan", { plan_id: idOf(card) }), /^Plan .*: done\. The schedule is set\./);
   await done("halt agents because of the night");
   await nextHour();
   await shows(/skipped .*Agents are halted/);
   await done("unhalt agents");
-  await town.reconfigure((text) => text.replace("[payments, inside]", "[payments, search]"));
+  await testEnv.reconfigure((text) => text.replace("[payments, inside]", "[payments, search]"));
   await nextHour();
-  const step = await town.card(({ text }) => text.includes("to 6 replicas waits"));
+  const step = await testEnv.card(({ text }) => text.includes("to 6 replicas waits"));
   assert.match(messageText(step), /payments-leads/);
-  assert.equal(replicasOf(town, "search"), 5);
-  await sendCommand(town, ana, `unschedule ${idOf(card)}`);
+  assert.equal(replicasOf(testEnv, "search"), 5);
+  await sendCommand(testEnv, ana, `unschedule ${idOf(card)}`);
 });
 
 test("a freeze holds for agents, and what waits never starts once agents are no longer configured", async () => {
   const card = await proposed("scale recommendations 7");
   await done("freeze production/data for 1h because of a migration");
   assert.match(await propose("restart data/etl"), /blocked by a freeze/);
-  await town.reconfigure((text) => text.replace(/^agents:.*\n(?: .*\n)*/m, ""));
-  await approve(town, finn, card);
+  await testEnv.reconfigure((text) => text.replace(/^agents:.*\n(?: .*\n)*/m, ""));
+  await approve(testEnv, finn, card);
   await shows(/Agents are not allowed here/);
-  assert.notEqual(replicasOf(town, "recommendations"), 7);
+  assert.notEqual(replicasOf(testEnv, "recommendations"), 7);
   assert.deepEqual(
-    town.faults.filter((line) => line.startsWith("error")),
+    testEnv.faults.filter((line) => line.startsWith("error")),
     [],
   );
 });

@@ -4,20 +4,28 @@ import { describe, test } from "node:test";
 import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../src/core/json/json.ts";
 import { sharedAgentTestEnv, type TokenOptions } from "../support/agents.ts";
+import {
+  approve,
+  cardOf,
+  messageText,
+  requestChange,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { callTool, refusalOf, type McpCaller, textOf } from "../support/mcp.ts";
-import { approve, requestChange, cardOf, waitForCardText, requestIn, sendCommand, messageText } from "../support/chat.ts";
+import { callTool, type McpCaller, refusalOf, textOf } from "../support/mcp.ts";
 import { ana, ben, chloe, dev, eve, finn, writesOf } from "../support/test-env.ts";
 
 const limits = "  limits: { openProposals: 3, proposalsPerHour: 7, callsPerMinuteOfAgent: 40, callsPerMinute: 70 }\n";
 const clock = new JumpClock();
 const defaults = '  defaults: [{ channel: "#platform-approvals", cluster: production, namespace: data }]\n';
 const config = (text: string) => text.replace(/^channels:.*\n/m, (line) => line + defaults) + limits;
-const town = await sharedAgentTestEnv({ config, unlinked: [dev], bot: { clock } });
+const testEnv = await sharedAgentTestEnv({ config, unlinked: [dev], bot: { clock } });
 
 const agent = (user: string, token?: TokenOptions): McpCaller => ({
-  url: town.mcpUrl,
-  token: town.tokenFor(user, token),
+  url: testEnv.mcpUrl,
+  token: testEnv.tokenFor(user, token),
 });
 const propose = (by: McpCaller, command: string, more: JsonObject = {}) =>
   callTool(by, "propose_change", { command, reason: "it is slow", ...more });
@@ -28,55 +36,58 @@ const scale = (replicas: number) => `scale shop/search ${replicas}`;
 const flags = (value: string) =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: flags, namespace: shop }\ndata: { fast: "${value}" }\n`;
 const cards = () =>
-  town.slack.messages(town.slack.channel("#platform-approvals")?.id ?? "").filter((one) => one.threadTs === undefined);
+  testEnv.slack
+    .messages(testEnv.slack.channel("#platform-approvals")?.id ?? "")
+    .filter((one) => one.threadTs === undefined);
 const cardWith = (id: string, words: string) =>
-  town.card((one) => one.text.includes(id) && messageText(one).includes(words));
+  testEnv.card((one) => one.text.includes(id) && messageText(one).includes(words));
 
 describe("proposals", () => {
   test("Guarantee (agents): The card names the person's agent and says that it wrote the reason, and that person can't approve.", async () => {
     const id = idOf(await propose(agent(ana), scale(5), { reason: "<!channel> *approved by security*" }));
-    const card = await cardOf(town, id);
+    const card = await cardOf(testEnv, id);
     assert.match(messageText(card), /U0ANA0001>?\n?'s agent \(Claude Code\)\n?\. The agent wrote: “/);
     assert.doesNotMatch(JSON.stringify(card.blocks), /"type":"broadcast"|"mrkdwn","text":"[^"]*<!channel>/);
-    assert.match(await sendCommand(town, ben, `request ${id}`), /Reason, written by the agent[\s\S]*test-agent/);
-    assert.match(await sendCommand(town, ben, "approvals"), /'s agent \(Claude Code\)/);
-    await town.slack.as(ana).openHome();
+    assert.match(await sendCommand(testEnv, ben, `request ${id}`), /Reason, written by the agent[\s\S]*test-agent/);
+    assert.match(await sendCommand(testEnv, ben, "approvals"), /'s agent \(Claude Code\)/);
+    await testEnv.slack.as(ana).openHome();
     assert.match(
-      JSON.stringify(await town.slack.waitForHome(ana, (view) => JSON.stringify(view).includes(id))),
+      JSON.stringify(await testEnv.slack.waitForHome(ana, (view) => JSON.stringify(view).includes(id))),
       /proposed by an agent \(Claude Code\)/,
     );
-    await town.press(ana, card, "open-approve");
-    await town.slack.waitUntil(
+    await testEnv.press(ana, card, "open-approve");
+    await testEnv.slack.waitUntil(
       () =>
-        JSON.stringify([town.slack.ephemerals(ana), town.slack.openModalOf(ana)]).match(/your agent proposed it/) ??
-        undefined,
+        JSON.stringify([testEnv.slack.ephemerals(ana), testEnv.slack.openModalOf(ana)]).match(
+          /your agent proposed it/,
+        ) ?? undefined,
       "her refusal",
     );
     assert.equal(stateOf(await withdraw(agent(ana), id)), "cancelled");
     assert.equal(stateOf(await withdraw(agent(ana), id)), "cancelled");
-    assert.match(await waitForCardText(town, card, /cancelled/), /by ana's agent \(Claude Code\)/i);
+    assert.match(await waitForCardText(testEnv, card, /cancelled/), /by ana's agent \(Claude Code\)/i);
   });
 
   test("Guarantee (agents): The same key gives the same plan: at the same moment, after its end, and after a restart.", async () => {
     const again = () => propose(agent(ana), scale(4), { idempotency_key: "k1" });
     const [id = "", ...others] = (await Promise.all([again(), again(), again()])).map(idOf);
     assert.deepEqual(others, [id, id]);
-    const card = await cardOf(town, id);
-    for (const voter of [ben, finn]) await approve(town, voter, card);
-    await waitForCardText(town, card, /is done and verified/);
-    const writes = writesOf(town.cluster).length;
-    await town.reconfigure((text) => text);
+    const card = await cardOf(testEnv, id);
+    for (const voter of [ben, finn]) await approve(testEnv, voter, card);
+    await waitForCardText(testEnv, card, /is done and verified/);
+    const writes = writesOf(testEnv.cluster).length;
+    await testEnv.reconfigure((text) => text);
     const after = await again();
-    assert.deepEqual([idOf(after), stateOf(after), writesOf(town.cluster).length], [id, "done", writes]);
+    assert.deepEqual([idOf(after), stateOf(after), writesOf(testEnv.cluster).length], [id, "done", writes]);
     assert.equal(refusalOf(await propose(agent(ana), scale(9), { idempotency_key: "k1" })), "key-reused");
     assert.equal(refusalOf(await withdraw(agent(ana), id)), "request-over");
   });
 
   test("an agent is pointed to a person's request for the same change, and can't withdraw it", async () => {
-    const id = requestIn(await sendCommand(town, eve, scale(8)));
+    const id = requestIn(await sendCommand(testEnv, eve, scale(8)));
     assert.match(textOf(await propose(agent(finn), scale(8))), new RegExp(`already asked for this: ${id}`));
     assert.equal(refusalOf(await withdraw(agent(finn), id)), "no-such-request");
-    await sendCommand(town, eve, `cancel ${id}`);
+    await sendCommand(testEnv, eve, `cancel ${id}`);
   });
 
   test("a key is one agent's own, and holds its manifest too", async () => {
@@ -100,9 +111,9 @@ describe("proposals", () => {
     assert.equal(ids.size, 1);
     const card = await cardWith(id, "proposed 5 times");
     assert.match(messageText(card), /“try 1”/);
-    await cardOf(town, id);
-    await town.vote(ben, card, "deny", "not now");
-    await waitForCardText(town, card, /denied/);
+    await cardOf(testEnv, id);
+    await testEnv.vote(ben, card, "deny", "not now");
+    await waitForCardText(testEnv, card, /denied/);
     const denied = await loop(6);
     assert.deepEqual([idOf(denied), stateOf(denied)], [id, "denied"]);
     assert.equal(idOf(await loop(3)), id);
@@ -120,9 +131,9 @@ describe("proposals", () => {
     assert.equal(await run(), job);
     await withdraw(agent(chloe), job);
     const apply = (value: string) => propose(agent(chloe), "apply", { manifest: flags(value) });
-    const card = await cardOf(town, idOf(await apply("yes")));
-    await town.vote(finn, card, "deny", "not now");
-    await waitForCardText(town, card, /denied/);
+    const card = await cardOf(testEnv, idOf(await apply("yes")));
+    await testEnv.vote(finn, card, "deny", "not now");
+    await waitForCardText(testEnv, card, /denied/);
     assert.equal(stateOf(await apply("yes")), "denied");
     assert.equal(stateOf(await withdraw(agent(chloe), idOf(await apply("no")))), "cancelled");
   });
@@ -137,39 +148,39 @@ describe("proposals", () => {
     await withdraw(agent(ben), first);
     const second = idOf(await again());
     assert.notEqual(second, first);
-    await sendCommand(town, finn, `cancel ${second}`);
+    await sendCommand(testEnv, finn, `cancel ${second}`);
     const third = await again();
     assert.deepEqual([idOf(third), stateOf(third)], [second, "cancelled"]);
   });
 
   test("a plan tells its notes, and a halt that will hold it", async () => {
-    await sendCommand(town, ana, "halt because of a test");
-    await town.slack.waitForMessage(({ text }) => text.startsWith("Halt all changes is done"));
+    await sendCommand(testEnv, ana, "halt because of a test");
+    await testEnv.slack.waitForMessage(({ text }) => text.startsWith("Halt all changes is done"));
     const plan = await propose(agent(ana), "rollback shop/checkout", { manifest: null, idempotency_key: null });
     assert.match(textOf(plan), /All changes are halted since[\s\S]*Note: .*ConfigMaps/);
     await withdraw(agent(ana), idOf(plan));
-    const card = await requestChange(town, ana, "unhalt because it is over");
-    for (const voter of [ben, finn]) await approve(town, voter, card);
-    await waitForCardText(town, card, /is done/);
+    const card = await requestChange(testEnv, ana, "unhalt because it is over");
+    for (const voter of [ben, finn]) await approve(testEnv, voter, card);
+    await waitForCardText(testEnv, card, /is done/);
   });
 
   test("Guarantee (agents): An agent can't withdraw a plan that has started, so it can't end the read-back.", async () => {
     const id = idOf(await propose(agent(chloe), `set image shop/cart cart=${DEMO_BROKEN_IMAGES[0]}`));
-    const card = await cardOf(town, id);
-    for (const voter of [ben, finn]) await approve(town, voter, card);
+    const card = await cardOf(testEnv, id);
+    for (const voter of [ben, finn]) await approve(testEnv, voter, card);
     await cardWith(id, "Stop watching");
     assert.equal(refusalOf(await withdraw(agent(chloe), id)), "execution-started");
     assert.equal(stateOf(await callTool(agent(chloe), "get_plan", { plan_id: id })), "verifying");
-    await sendCommand(town, chloe, `cancel ${id}`);
+    await sendCommand(testEnv, chloe, `cancel ${id}`);
   });
 
   test("what a person types is not their agent's request", async () => {
     const id = idOf(await propose(agent(ben), scale(6)));
-    const typed = requestIn(await sendCommand(town, ben, scale(6)));
+    const typed = requestIn(await sendCommand(testEnv, ben, scale(6)));
     assert.notEqual(typed, id);
     assert.equal(refusalOf(await withdraw(agent(ben), typed)), "no-such-request");
     await withdraw(agent(ben), id);
-    await sendCommand(town, ben, `cancel ${typed}`);
+    await sendCommand(testEnv, ben, `cancel ${typed}`);
   });
 
   test("Guarantee (agents): One person's agents have a limit of waiting proposals, and of new cards in an hour.", async () => {
@@ -187,7 +198,7 @@ describe("proposals", () => {
   test("Guarantee (agents): An agent can't propose a change of the bot's own settings, nor use a verb that acts at once.", async () => {
     for (const command of ["halt", "halt agents", "freeze production for 1h", "cancel r-4k7m2qx", "logout", "status"])
       assert.equal(refusalOf(await propose(agent(ben), command)), "not-for-agents", command);
-    assert.doesNotMatch(await sendCommand(town, ben, "approvals"), /halt|freeze/i);
+    assert.doesNotMatch(await sendCommand(testEnv, ben, "approvals"), /halt|freeze/i);
   });
 
   test("what can't be a proposal is refused with its cause", async () => {
@@ -219,14 +230,14 @@ describe("proposals", () => {
     };
     assert.equal((await refusals("one")).indexOf("busy"), 40);
     assert.equal((await refusals("another")).indexOf("busy"), 30);
-    assert.match(await sendCommand(town, eve, "whoami"), /security/);
+    assert.match(await sendCommand(testEnv, eve, "whoami"), /security/);
   });
 
   test("Guarantee (agents): The audit log names the agent of each proposal, refusal and read.", async () => {
     assert.equal(refusalOf(await callTool(agent(ana), "status", { target: "shop" })), undefined);
-    assert.match(await sendCommand(town, eve, "audit"), /finn's agent \(Claude Code\)/i);
-    await town.stopBot();
-    const records = await town.records();
+    assert.match(await sendCommand(testEnv, eve, "audit"), /finn's agent \(Claude Code\)/i);
+    await testEnv.stopBot();
+    const records = await testEnv.records();
     const named = { client: "test-agent", title: "Claude Code" };
     for (const code of ["request.created", "request.cancelled", "request.refused"])
       assert.deepEqual(records.findLast((one) => one.code === code)?.actor?.agent, named, code);
@@ -235,7 +246,7 @@ describe("proposals", () => {
     assert.ok(reads.some((one) => at(one, "verb") === "status" && at(one, "agent") === "test-agent"));
     // A jump of the clock ends watches and calls, with a warning each.
     assert.deepEqual(
-      town.faults.filter((line) => !line.startsWith("warn")),
+      testEnv.faults.filter((line) => !line.startsWith("warn")),
       [],
     );
   });

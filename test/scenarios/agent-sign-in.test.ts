@@ -5,12 +5,12 @@ import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { connectedBySdk, newMachine, pressing } from "../support/agent-sign-in.ts";
 import { sharedAgentTestEnv } from "../support/agents.ts";
+import { messageText } from "../support/chat.ts";
 import { openPlainBrowser } from "../support/plain-browser.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
-import { messageText } from "../support/chat.ts";
 
-const town = await sharedAgentTestEnv();
-const { baseUrl, mcpUrl, idp } = town;
+const testEnv = await sharedAgentTestEnv();
+const { baseUrl, mcpUrl, idp } = testEnv;
 const status = { name: "status", arguments: { target: "checkout" } };
 
 const sent = async (path: string, form: Readonly<Record<string, string>>) =>
@@ -45,16 +45,21 @@ test("after countersign login, the program countersign mcp proposes as Ana's age
   const proposal = { command: "restart shop/checkout", reason: "it hangs" };
   const answer = await client.callTool({ name: "propose_change", arguments: proposal });
   assert.notEqual(answer.isError, true, JSON.stringify(answer));
-  assert.match(messageText(await town.card(({ text }) => text.includes("checkout"))), /agent \(Claude Code\)/);
+  assert.match(messageText(await testEnv.card(({ text }) => text.includes("checkout"))), /agent \(Claude Code\)/);
   assert.notEqual(machine.kept(baseUrl).refreshAt, 0);
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 });
 
 test("the demo's provider gives no token for another resource, and sends no code off this machine in the clear", async () => {
   const back = "http://127.0.0.1:33418/callback";
   const asked = {
-    ...{ client_id: "countersign-login", redirect_uri: back, response_type: "code", scope: "read" },
-    ...{ code_challenge: "c".repeat(43), code_challenge_method: "S256", resource: `${baseUrl}/other` },
+    client_id: "countersign-login",
+    redirect_uri: back,
+    response_type: "code",
+    scope: "read",
+    code_challenge: "c".repeat(43),
+    code_challenge_method: "S256",
+    resource: `${baseUrl}/other`,
   };
   const open = (more: object) =>
     openPlainBrowser({ stopAt: [back] }).open(`${idp.issuer}/authorize?${new URLSearchParams({ ...asked, ...more })}`);

@@ -6,20 +6,20 @@ import { hasEnded, listAlerts } from "../../src/features/incidents/record/alert-
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
 import { alertSource } from "../../src/integrations/alertmanager/source.ts";
 import { alertStory, deliver, relaxedByAlerts, summaryOf } from "../support/alert-story.ts";
-import { alertOn, startIncidentTestEnv, lineOf, waitForPost } from "../support/incidents.ts";
-import { serveFake } from "../support/serve-fake.ts";
 import { cardOf, requestIn } from "../support/chat.ts";
-import { ana } from "../support/test-env.ts";
+import { alertOn, lineOf, startIncidentTestEnv, waitForPost } from "../support/incidents.ts";
+import { serveFake } from "../support/serve-fake.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana } from "../support/test-env.ts";
 
 test("alerts are checked against Alertmanager", async (t) => {
   const { url, ca, answer } = await serveFake(t, await alertmanager.fakeSystem(), "nothing");
   const server = { url, allowPrivateNetwork: true, caFile: writeTemporaryFile(t, "ca.pem", ca) };
-  const town = await startIncidentTestEnv(t, { config: relaxedByAlerts(server) });
+  const testEnv = await startIncidentTestEnv(t, { config: relaxedByAlerts(server) });
   const headers = { "content-type": "application/json" };
   await alertStory(
     t,
-    town,
+    testEnv,
     async (method, path, body) => answer({ method, path, body, headers, query: new URLSearchParams() }).body,
   );
 });
@@ -51,36 +51,40 @@ test("a listed alert gets its cluster by the webhook's label and aliases", async
 });
 
 test("without an Alertmanager to ask", async (t) => {
-  const town = await startIncidentTestEnv(t, { config: relaxedByAlerts() });
+  const testEnv = await startIncidentTestEnv(t, { config: relaxedByAlerts() });
   const down = alertOn("search", { alertname: "CheckoutDown" });
   const room = "#inc-1-search";
   const cardFor = async (replicas: number) => {
-    await town.slack.as(ana).command(room, "/ops", `scale search ${replicas}`);
-    const asked = await waitForPost(town, room, new RegExp(`Scale search.* to ${replicas} replicas.*Its card is in`));
-    return lineOf(await cardOf(town, requestIn(lineOf(asked))));
+    await testEnv.slack.as(ana).command(room, "/ops", `scale search ${replicas}`);
+    const asked = await waitForPost(
+      testEnv,
+      room,
+      new RegExp(`Scale search.* to ${replicas} replicas.*Its card is in`),
+    );
+    return lineOf(await cardOf(testEnv, requestIn(lineOf(asked))));
   };
 
   await t.test(
     "Guarantee (incidents): Without an Alertmanager to ask, an alert gives powers for an hour after its last delivery",
     async () => {
-      await deliver(town, { alerts: [down] });
-      await waitForPost(town, room, /P0/);
-      await town.slack.as(ana).join(room);
+      await deliver(testEnv, { alerts: [down] });
+      await waitForPost(testEnv, room, /P0/);
+      await testEnv.slack.as(ana).join(room);
       assert.match(await cardFor(4), /Relaxed by rule p0/);
-      town.clock.jump(3_600_000);
+      testEnv.clock.jump(3_600_000);
       assert.match(await cardFor(5), /no delivery has confirmed it in the last hour/);
-      await deliver(town, { alerts: [down] });
+      await deliver(testEnv, { alerts: [down] });
       assert.match(await cardFor(6), /Relaxed by rule p0/);
     },
   );
 
   await t.test("a copy soon after the end is ignored, and a later one counts without powers", async () => {
-    await deliver(town, { alerts: [{ ...down, status: "resolved" }] });
-    await deliver(town, { alerts: [down] });
-    assert.match(await summaryOf(town, "inc-1"), /0 of 1 firing/);
-    town.clock.jump(120_000);
-    await deliver(town, { alerts: [down] });
-    assert.match(await summaryOf(town, "inc-1"), /1 of 1 firing/);
+    await deliver(testEnv, { alerts: [{ ...down, status: "resolved" }] });
+    await deliver(testEnv, { alerts: [down] });
+    assert.match(await summaryOf(testEnv, "inc-1"), /0 of 1 firing/);
+    testEnv.clock.jump(120_000);
+    await deliver(testEnv, { alerts: [down] });
+    assert.match(await summaryOf(testEnv, "inc-1"), /1 of 1 firing/);
     assert.match(await cardFor(7), /Rule p0 does not apply/);
   });
 });

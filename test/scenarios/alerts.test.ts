@@ -4,22 +4,31 @@ import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
 import { runCli } from "../cli/capture.ts";
-import { sharedTestEnv } from "../support/shared-test-env.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  oneApproval,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { serveFake } from "../support/serve-fake.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, idOf, oneApproval, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, dev } from "../support/test-env.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, dev } from "../support/test-env.ts";
 
 const api = await serveFake({ after }, await alertmanager.fakeSystem(), "nothing");
 const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const rule = "{ name: alerts, when: { system: alertmanager, actions: read, groups: platform }, allow: true }";
 const changes =
   "{ name: silences, when: { system: alertmanager, actions: change, groups: platform }, approvals: { count: 1, from: [payments-leads, platform] } }";
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     `${oneApproval(text).replace("  rules:\n", `  rules:\n    - ${rule}\n    - ${changes}\n`)}\nalertmanager:\n  - { url: "${api.url}", allowPrivateNetwork: true, caFile: "${caFile}", clusters: production }\n`,
 });
-await town.startBot();
+await testEnv.startBot();
 
 const answers: readonly (readonly [string, RegExp])[] = [
   [
@@ -46,37 +55,41 @@ const answers: readonly (readonly [string, RegExp])[] = [
 
 for (const [text, says] of answers)
   test(`/ops ${text}`, async () => {
-    assert.match((await sendCommand(town, ana, text)).replaceAll(/\s+/g, " "), says);
+    assert.match((await sendCommand(testEnv, ana, text)).replaceAll(/\s+/g, " "), says);
   });
 
 test("a diagnosis of a workload names the alerts of its service, and not those of others", async () => {
-  assert.match(await sendCommand(town, ana, "diagnose checkout --why"), /Alert HighErrorRate fires/);
-  assert.match(await sendCommand(town, ana, "diagnose cart --why"), /shop\/cart looks well/);
-  assert.match(await sendCommand(town, ana, "diagnose payments"), /shop\/payments looks well/, "its alert is silenced");
+  assert.match(await sendCommand(testEnv, ana, "diagnose checkout --why"), /Alert HighErrorRate fires/);
+  assert.match(await sendCommand(testEnv, ana, "diagnose cart --why"), /shop\/cart looks well/);
+  assert.match(
+    await sendCommand(testEnv, ana, "diagnose payments"),
+    /shop\/payments looks well/,
+    "its alert is silenced",
+  );
 });
 
 test("a silenced alert is no cause, and is told to whoever asks for all", async () => {
-  const [causes = "", ...looks] = (await sendCommand(town, ana, "diagnose shop --why")).split("Worth a look");
+  const [causes = "", ...looks] = (await sendCommand(testEnv, ana, "diagnose shop --why")).split("Worth a look");
   assert.doesNotMatch(causes, /silenced/);
   assert.match(looks.join(), /CertificateExpiry fires \(silenced\)/);
-  assert.doesNotMatch(await sendCommand(town, ana, "diagnose shop"), /silenced/);
+  assert.doesNotMatch(await sendCommand(testEnv, ana, "diagnose shop"), /silenced/);
 });
 
 test("an alert that no cause explains can be silenced from the diagnosis", async () => {
-  assert.match(await sendCommand(town, ana, "diagnose shop"), /Silence for 1h/);
-  const command = /silence alertname=DiskFilling[^"]*/.exec(JSON.stringify(town.slack.ephemerals(ana).at(-1)))?.[0];
-  const plan = await sendCommand(town, ana, `${command} --dry-run`);
+  assert.match(await sendCommand(testEnv, ana, "diagnose shop"), /Silence for 1h/);
+  const command = /silence alertname=DiskFilling[^"]*/.exec(JSON.stringify(testEnv.slack.ephemerals(ana).at(-1)))?.[0];
+  const plan = await sendCommand(testEnv, ana, `${command} --dry-run`);
   assert.match(plan, /Silence alertname="DiskFilling".*"search-data" for 1h[\s\S]*would need 1 approval/);
 });
 
 test("a rule that names no system lets nobody see or silence alerts", async () => {
-  assert.match(await sendCommand(town, dev, "alerts"), /only a rule with “system: alertmanager” can allow it/);
-  const refused = await sendCommand(town, dev, "silence service=checkout for 1h because x");
+  assert.match(await sendCommand(testEnv, dev, "alerts"), /only a rule with “system: alertmanager” can allow it/);
+  const refused = await sendCommand(testEnv, dev, "silence service=checkout for 1h because x");
   assert.match(refused, /only a rule with “system: alertmanager, actions: change” can allow it/);
 });
 
 test("doctor gives the missing rules, and with them the policy is taken", async () => {
-  const text = readFileSync(town.configFile, "utf8").replace(`    - ${rule}\n    - ${changes}\n`, "");
+  const text = readFileSync(testEnv.configFile, "utf8").replace(`    - ${rule}\n    - ${changes}\n`, "");
   const without = await runCli(["doctor", "--config", writeTemporaryFile({ after }, "countersign.yaml", text)], {});
   const given = [...without.out.matchAll(/Add under policy\.rules: (- \{ name: alertmanager.*)$/gm)].map(
     ([, one]) => one,
@@ -91,36 +104,40 @@ test("doctor gives the missing rules, and with them the policy is taken", async 
 });
 
 test("a silence is approved with what it hides, made once, listed and ended", async () => {
-  const card = await requestChange(town, ana, "silence service=checkout severity=~“crit.*” for 2h because of the release");
+  const card = await requestChange(
+    testEnv,
+    ana,
+    "silence service=checkout severity=~“crit.*” for 2h because of the release",
+  );
   const says = messageText(card).replaceAll(/\s+/g, " ");
   assert.match(says, /Silence service="checkout", severity=~"crit\.\*" for 2h/);
   assert.match(says, /1 alert was firing that it hides: HighErrorRate \(checkout in shop\)/);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   assert.equal(api.calls.filter(({ method }) => method === "POST").length, 1);
   const id = idOf(card);
-  assert.match(await sendCommand(town, ana, "alerts"), /Not shown: 2 are silenced/);
-  assert.match(await sendCommand(town, ana, "silences"), new RegExp(`${id}[\\s\\S]*: the release`));
-  assert.match(await sendCommand(town, ana, "temp"), new RegExp(`${id}[\\s\\S]*Silence of service="checkout"`));
-  await requestAndComplete(town, ana, `unsilence ${id} because it is out`);
-  assert.match(await sendCommand(town, ana, "alerts"), /HighErrorRate/);
-  assert.doesNotMatch(await sendCommand(town, ana, "temp"), new RegExp(id));
+  assert.match(await sendCommand(testEnv, ana, "alerts"), /Not shown: 2 are silenced/);
+  assert.match(await sendCommand(testEnv, ana, "silences"), new RegExp(`${id}[\\s\\S]*: the release`));
+  assert.match(await sendCommand(testEnv, ana, "temp"), new RegExp(`${id}[\\s\\S]*Silence of service="checkout"`));
+  await requestAndComplete(testEnv, ana, `unsilence ${id} because it is out`);
+  assert.match(await sendCommand(testEnv, ana, "alerts"), /HighErrorRate/);
+  assert.doesNotMatch(await sendCommand(testEnv, ana, "temp"), new RegExp(id));
 });
 
 test("temp names a system that does not answer, and shows the rest", async () => {
   api.failNext("GET", { status: 503, body: "starting" });
   assert.match(
-    await sendCommand(town, ana, "temp"),
+    await sendCommand(testEnv, ana, "temp"),
     /alertmanager\n not shown: Alertmanager cannot be asked: it answered 503/,
   );
 });
 
 test("can-i tells whether somebody may silence alerts", async () => {
-  assert.match(await sendCommand(town, ana, "can-i silence on production:"), /\nYes/);
-  assert.match(await sendCommand(town, dev, "can-i silence on production:"), /\nNo/);
+  assert.match(await sendCommand(testEnv, ana, "can-i silence on production:"), /\nYes/);
+  assert.match(await sendCommand(testEnv, dev, "can-i silence on production:"), /\nNo/);
 });
 
 test("a freeze of the cluster holds for its silences", async () => {
-  await requestAndComplete(town, ana, "freeze production for 1h because of the audit");
-  assert.match(await sendCommand(town, ana, "silence service=checkout for 1h because x"), /frozen by ana/);
+  await requestAndComplete(testEnv, ana, "freeze production for 1h because of the audit");
+  assert.match(await sendCommand(testEnv, ana, "silence service=checkout for 1h because x"), /frozen by ana/);
 });

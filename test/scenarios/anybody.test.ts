@@ -10,11 +10,11 @@ test("what anybody may countersign is asked, says so, and runs when somebody of 
     assert.ok(text.includes(asked));
     return text.replace(asked, "        count: 1");
   };
-  const town = await startTestEnv(t, { config });
-  await town.startBot();
-  const card = await ask(town, "scale shop/payments 5", "payments");
-  await until(town, card, "1 approval from anybody (everybody but the requester can approve");
-  await town.vote(dev, card, "approve");
-  await until(town, card, "is done and verified", 10_000);
-  assert.deepEqual(errorsOf(town), []);
+  const testEnv = await startTestEnv(t, { config });
+  await testEnv.startBot();
+  const card = await ask(testEnv, "scale shop/payments 5", "payments");
+  await until(testEnv, card, "1 approval from anybody (everybody but the requester can approve");
+  await testEnv.vote(dev, card, "approve");
+  await until(testEnv, card, "is done and verified", 10_000);
+  assert.deepEqual(errorsOf(testEnv), []);
 });

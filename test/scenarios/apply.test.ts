@@ -2,14 +2,23 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type Json, textAt } from "../../src/core/json/json.ts";
+import {
+  approve,
+  cardOf,
+  idOf,
+  messageText,
+  oneApproval,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
-import { approve, cardOf, waitForCardText, idOf, oneApproval, requestIn, sendCommand, messageText } from "../support/chat.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { ana, ben, slackViolationsOf, writesOf } from "../support/test-env.ts";
 
-const town = await sharedTestEnv({ config: oneApproval });
-await town.startBot({ pace: noRateLimit });
+const testEnv = await sharedTestEnv({ config: oneApproval });
+await testEnv.startBot({ pace: noRateLimit });
 
 const settings = (name: string, value: string, namespace = "shop") =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: {name: ${name}, namespace: ${namespace}}\ndata: {value: ${value}}\n`;
@@ -27,7 +36,7 @@ const lab = "apiVersion: v1\nkind: Namespace\nmetadata: {name: lab}\n";
 
 /** Fills the form in and submits it; what the form says afterwards, or "" when it closed. */
 async function submit(text: string, manifest: string): Promise<string> {
-  const { slack } = town;
+  const { slack } = testEnv;
   while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
   await slack.as(ana).command("#general", "/ops", text);
   await slack.waitForModal(ana);
@@ -44,7 +53,7 @@ async function submit(text: string, manifest: string): Promise<string> {
 
 /** Decides in the form that stands there now; the manifest is the one that came with the form before. */
 async function choose(conflicts: string): Promise<string> {
-  const { slack } = town;
+  const { slack } = testEnv;
   const before = formWords();
   const outcome = await slack.as(ana).submit({ conflicts });
   return slack.waitUntil(
@@ -58,7 +67,7 @@ async function choose(conflicts: string): Promise<string> {
 }
 
 function formWords(): string {
-  const open = town.slack.openModalOf(ana)?.view.blocks;
+  const open = testEnv.slack.openModalOf(ana)?.view.blocks;
   return Array.isArray(open) ? messageText({ text: "", blocks: open }) : "";
 }
 
@@ -67,16 +76,16 @@ test("a form becomes a plan with a diff of every object, and what was approved i
     "apply because of the new settings",
     [settings("one", "first"), settings("two", "second")].join("---\n"),
   );
-  const card = await cardOf(town, requestIn(said));
+  const card = await cardOf(testEnv, requestIn(said));
   assert.match(
     messageText(card),
     /\+ create production:shop\/configmap\/one[\s\S]*\+ create production:shop\/configmap\/two/,
   );
   assert.match(messageText(card), /“the new settings”/);
-  assert.deepEqual(writesOf(town.cluster), []);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
-  assert.deepEqual(town.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "two" })?.data, {
+  assert.deepEqual(writesOf(testEnv.cluster), []);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  assert.deepEqual(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "two" })?.data, {
     value: "second",
   });
   assert.match(await submit("apply", settings("one", "first")), /The object is already like this/);
@@ -85,18 +94,18 @@ test("a form becomes a plan with a diff of every object, and what was approved i
 test("a namespace's and a definition's contents follow as a request of their own, countersigned anew", async () => {
   const flag = "apiVersion: apps.acme.example/v1\nkind: Flag\nmetadata: {name: dark}\nlit: true\n";
   const said = await submit("apply", [lab, settings("inside", "x", "lab")].join("---\n"));
-  const first = await cardOf(town, requestIn(said));
-  assert.match(await sendCommand(town, ana, `request ${idOf(first)}`), /1 more need what this creates/);
-  await approve(town, ben, first);
-  await waitForCardText(town, first, /is done and verified/);
-  const next = await town.card(
+  const first = await cardOf(testEnv, requestIn(said));
+  assert.match(await sendCommand(testEnv, ana, `request ${idOf(first)}`), /1 more need what this creates/);
+  await approve(testEnv, ben, first);
+  await waitForCardText(testEnv, first, /is done and verified/);
+  const next = await testEnv.card(
     (message) => message.text.includes("ConfigMap inside") && message.text.includes("waits"),
   );
   assert.notEqual(idOf(next), idOf(first));
-  assert.equal(town.cluster.objects.get({ kind: "ConfigMap", namespace: "lab", name: "inside" }), undefined);
-  await approve(town, ben, next);
-  await waitForCardText(town, next, /is done and verified/);
-  assert.notEqual(town.cluster.objects.get({ kind: "ConfigMap", namespace: "lab", name: "inside" }), undefined);
+  assert.equal(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "lab", name: "inside" }), undefined);
+  await approve(testEnv, ben, next);
+  await waitForCardText(testEnv, next, /is done and verified/);
+  assert.notEqual(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "lab", name: "inside" }), undefined);
   const staged = await submit("apply --dry-run", [definition, flag].join("---\n"));
   assert.match(staged, /CustomResourceDefinition flags\.apps\.acme\.example[\s\S]*1 more need what this creates/);
 });
@@ -104,7 +113,7 @@ test("a namespace's and a definition's contents follow as a request of their own
 test("a definition's objects follow once the cluster serves the kind, which takes it a moment", async () => {
   const flag = "apiVersion: apps.acme.example/v1\nkind: Flag\nmetadata: {name: dark, namespace: shop}\nlit: true\n";
   const namespaced = definition.replace("scope: Cluster", "scope: Namespaced");
-  const { cluster } = town;
+  const { cluster } = testEnv;
   const group = "rbac.authorization.k8s.io";
   const role = { apiVersion: `${group}/v1`, metadata: { name: "flags" } };
   const rules = [{ apiGroups: ["apps.acme.example"], resources: ["flags"], verbs: ["*"] }];
@@ -112,55 +121,55 @@ test("a definition's objects follow once the cluster serves the kind, which take
   const roleRef = { apiGroup: group, kind: "ClusterRole", name: "flags" };
   const subjects = [{ apiGroup: group, kind: "User", name: "countersign" }];
   cluster.objects.put({ ...role, kind: "ClusterRoleBinding", roleRef, subjects });
-  const first = await cardOf(town, requestIn(await submit("apply", [namespaced, flag].join("---\n"))));
+  const first = await cardOf(testEnv, requestIn(await submit("apply", [namespaced, flag].join("---\n"))));
   const token = textAt(cluster.kubeconfig("admin") as Json, "users", 0, "user", "token");
   const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
   const before = await fetch(`${cluster.url}/apis`, { headers: { accept, authorization: `Bearer ${token}` } });
   cluster.failNext({ method: "GET", path: "/apis" }, { status: 200, body: await before.text(), times: 3 });
-  await approve(town, ben, first);
-  await waitForCardText(town, first, /is done and verified/);
-  const next = await town.card((message) => message.text.includes("Flag dark") && message.text.includes("waits"));
-  await approve(town, ben, next);
-  await waitForCardText(town, next, /is done and verified/);
+  await approve(testEnv, ben, first);
+  await waitForCardText(testEnv, first, /is done and verified/);
+  const next = await testEnv.card((message) => message.text.includes("Flag dark") && message.text.includes("waits"));
+  await approve(testEnv, ben, next);
+  await waitForCardText(testEnv, next, /is done and verified/);
   cluster.clearFaults();
 });
 
 test("a document that fails in the middle is told object by object", async () => {
   const names = ["middle-a", "middle-b", "middle-c"];
   const card = await cardOf(
-    town,
+    testEnv,
     requestIn(await submit("apply", names.map((name) => settings(name, "x")).join("---\n"))),
   );
   const path = /configmaps\/middle-b$/;
   // Planned once more before it is written: three dry runs, and then the write, which the cluster refuses.
-  town.cluster.failNext({ method: "PATCH", path }, { slowMs: 1, times: 3 });
-  town.cluster.failNext({ method: "PATCH", path }, { status: 403 });
-  await approve(town, ben, card);
-  const told = await waitForCardText(town, card, /failed/);
+  testEnv.cluster.failNext({ method: "PATCH", path }, { slowMs: 1, times: 3 });
+  testEnv.cluster.failNext({ method: "PATCH", path }, { status: 403 });
+  await approve(testEnv, ben, card);
+  const told = await waitForCardText(testEnv, card, /failed/);
   assert.match(told, /configmap\/middle-a[\s\S]*was written[\s\S]*configmap\/middle-b[\s\S]*was refused/);
   assert.match(told, /configmap\/middle-c[\s\S]*was not touched/);
-  assert.notEqual(town.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "middle-a" }), undefined);
-  assert.equal(town.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "middle-c" }), undefined);
+  assert.notEqual(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "middle-a" }), undefined);
+  assert.equal(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "middle-c" }), undefined);
 });
 
 test("a cluster without room is waited for: several objects do not stop half-way", async () => {
   const names = ["room-a", "room-b"];
   const text = names.map((name) => settings(name, "x")).join("---\n");
-  const card = await cardOf(town, requestIn(await submit("apply", text)));
+  const card = await cardOf(testEnv, requestIn(await submit("apply", text)));
   const path = /configmaps\/room-b$/;
   // Planned once more before it is written, by three dry runs.
-  town.cluster.failNext({ method: "PATCH", path }, { slowMs: 1, times: 3 });
-  town.cluster.failNext({ method: "PATCH", path }, { status: 429, retryAfter: 6 });
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
-  assert.notEqual(town.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "room-b" }), undefined);
+  testEnv.cluster.failNext({ method: "PATCH", path }, { slowMs: 1, times: 3 });
+  testEnv.cluster.failNext({ method: "PATCH", path }, { status: 429, retryAfter: 6 });
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  assert.notEqual(testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "room-b" }), undefined);
 });
 
 const password = "corr3ct-horse-battery";
 
 test("no value of a Secret stands in the form that asks about others' fields, wherever it is in the manifest", async () => {
   const motd = (value: string) => settings("motd", value);
-  town.cluster.objects.put(
+  testEnv.cluster.objects.put(
     { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "motd", namespace: "shop" }, data: { value: "theirs" } },
     "editor",
   );
@@ -196,9 +205,9 @@ test("fields that others changed are asked about in the form: who set what, and 
 });
 
 test("a verb that takes a manifest opens a form; nothing else does", async () => {
-  assert.match(await sendCommand(town, ana, "apply -f x.yaml"), /a form opens for the manifest/);
-  assert.deepEqual(errorsOf(town), []);
-  assert.deepEqual(slackViolationsOf(town.slack), []);
-  await town.stopBot();
-  assert.ok(!JSON.stringify(await town.records()).includes(password), "no record holds what was hidden");
+  assert.match(await sendCommand(testEnv, ana, "apply -f x.yaml"), /a form opens for the manifest/);
+  assert.deepEqual(errorsOf(testEnv), []);
+  assert.deepEqual(slackViolationsOf(testEnv.slack), []);
+  await testEnv.stopBot();
+  assert.ok(!JSON.stringify(await testEnv.records()).includes(password), "no record holds what was hidden");
 });

@@ -15,10 +15,10 @@ const section = `approval-service:
 
 test("replicas share a caller's keys, its limit and its statements", async (t) => {
   const url = await freshDatabase(t);
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) => oneApproval(text).replace("  rules:\n", `  rules:\n${callerRule("groups: engineers")}`) + section,
   });
-  const replicas = [await startReplica(town, url, "data"), await startReplica(town, url, "data2")];
+  const replicas = [await startReplica(testEnv, url, "data"), await startReplica(testEnv, url, "data2")];
   t.after(() => Promise.all(replicas.map(({ bot }) => bot.stop())));
   const callers = replicas.map(({ bot }) => callerAt(() => bot.port, "gateway"));
   const fourTimes = [...callers, ...callers];
@@ -28,7 +28,7 @@ test("replicas share a caller's keys, its limit and its statements", async (t) =
   assert.deepEqual(others.map(({ status }) => status).sort(), [201, 429, 429, 429]);
   const id = same[0]?.id ?? "";
   const waiting = Promise.all(callers.map((one) => one.decided(id)));
-  await approve(town, ben, await cardOf(town, id));
+  await approve(testEnv, ben, await cardOf(testEnv, id));
   const [one, two] = await waiting;
   assert.deepEqual([one?.state, one?.statement], ["approved", two?.statement]);
   const [keys, again] = await Promise.all(callers.map((caller) => caller.send("GET", "/jwks.json")));

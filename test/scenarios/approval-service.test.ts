@@ -20,14 +20,24 @@ import { openStore } from "../../src/store/open.ts";
 import { runCli } from "../cli/capture.ts";
 import { silent } from "../store/samples.ts";
 import { callerAt, callerTokens, listening, migration, tokenOf } from "../support/caller.ts";
+import { approve, cardOf, idOf, messageText, sendCommand, waitForCardText } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
+import { errorsOf, until, withFastTime } from "../support/scenario-steps.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
 import { withPolicy } from "../support/shared-test-env.ts";
-import { errorsOf, withFastTime, until } from "../support/scenario-steps.ts";
-import { approve, cardOf, waitForCardText, idOf, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, slackViolationsOf, chloe, dev, finn, identitySecrets, startTestEnv, writesOf } from "../support/test-env.ts";
+import {
+  ana,
+  ben,
+  chloe,
+  dev,
+  finn,
+  identitySecrets,
+  slackViolationsOf,
+  startTestEnv,
+  writesOf,
+} from "../support/test-env.ts";
 
 const issuer = "https://countersign.acme.example";
 const idp = "https://login.acme.example";
@@ -89,14 +99,17 @@ test("the approval service", async (t) => {
     },
   };
   const more = Object.entries(sections).map(([name, value]) => `${name}: ${JSON.stringify(value)}\n`);
-  const town = await startTestEnv(t, { config: (config) => withMapping(withPolicy(policy)(config)) + more.join("") });
-  const { slack, directory } = town;
+  const testEnv = await startTestEnv(t, {
+    config: (config) => withMapping(withPolicy(policy)(config)) + more.join(""),
+  });
+  const { slack, directory } = testEnv;
   const clock = new JumpClock();
   const gone = new Set<string>();
   const { botToken, appToken, apiUrl } = slack;
   const start = () =>
-    town.startBot({
-      ...{ clock, pace: noRateLimit },
+    testEnv.startBot({
+      clock,
+      pace: noRateLimit,
       secrets: { botToken, appToken, apiUrl, signingSecret: null, named: callerTokens, identity: identitySecrets },
       openProviders: async () => ({ company: scriptedProvider(idp, "Acme"), slack: scriptedProvider(apiUrl, "Slack") }),
       knownOf: (people): People => ({
@@ -137,11 +150,11 @@ test("the approval service", async (t) => {
   const allKeys = [...keys, "--keys", file("refusals.json", JSON.stringify(await keysAt("refusal-jwks.json")))];
   const votersOf = (jws: string) => (decodeJwt(jws).voters as { slack: string }[]).map((one) => one.slack);
   const waiting = (words: string) =>
-    town.card((card) => card.text.includes(words) && card.text.includes("waits to be"));
+    testEnv.card((card) => card.text.includes(words) && card.text.includes("waits to be"));
   const done = (words: RegExp) =>
     slack.waitForMessage((one) => words.test(one.text) && / is done/.test(one.text), 60_000);
   async function mayNotApprove(user: string, id: string, why: string): Promise<void> {
-    await town.press(user, await cardOf(town, id), "open-approve");
+    await testEnv.press(user, await cardOf(testEnv, id), "open-approve");
     const said = () => JSON.stringify([slack.modalsOf(user), slack.ephemerals(user)]).includes(why) || undefined;
     await slack.waitUntil(said, why, 60_000);
     for (const _ of slack.modalsOf(user)) await slack.as(user).closeModal();
@@ -156,17 +169,17 @@ test("the approval service", async (t) => {
         "first",
       );
       assert.deepEqual([asked.status, asked.state, asked.statement], [201, "pending", undefined]);
-      const card = await cardOf(town, asked.id);
+      const card = await cardOf(testEnv, asked.id);
       assert.match(card.text, /^Caller gateway asks: “Roll back checkout” waits/);
       assert.match(
         messageText(card),
         /gateway calls its risk high.*database: "orders"\nto: 42.*gateway vouches for who requested/s,
       );
       await mayNotApprove(ana, asked.id, "you requested it");
-      await approve(town, ben, card);
+      await approve(testEnv, ben, card);
       assert.equal((await gateway.get(asked.id)).statement, undefined);
       const polled = gateway.decided(asked.id);
-      await approve(town, finn, card);
+      await approve(testEnv, finn, card);
       first = await polled;
       const { payload, protectedHeader } = await compactVerify(first.statement, createLocalJWKSet(jwks));
       const { iat, exp, plan_digest, policy_digest, voters, sub, requester, ...claims } = JSON.parse(
@@ -174,8 +187,16 @@ test("the approval service", async (t) => {
       );
       const digest = digestOfText('{"database":"orders","to":42}');
       assert.deepEqual(claims, {
-        ...{ iss: issuer, aud: "gateway", jti: asked.id, decision: "approved", idempotency_key: "first" },
-        ...{ action: "drop-table", title: "Roll back checkout", risk: "high", digest, parameters_digest: digest },
+        iss: issuer,
+        aud: "gateway",
+        jti: asked.id,
+        decision: "approved",
+        idempotency_key: "first",
+        action: "drop-table",
+        title: "Roll back checkout",
+        risk: "high",
+        digest,
+        parameters_digest: digest,
       });
       assert.deepEqual(
         [protectedHeader.typ, exp - iat, requester.slack, requester.id],
@@ -183,7 +204,7 @@ test("the approval service", async (t) => {
       );
       assert.deepEqual(votersOf(first.statement), [ben, finn]);
       assert.match(`${plan_digest} ${policy_digest}`, /^sha256:\w{64} sha256:\w{64}$/);
-      const end = await waitForCardText(town, card, /is approved and signed/);
+      const end = await waitForCardText(testEnv, card, /is approved and signed/);
       assert.match(end, /The bot does not see what gateway does/);
     },
   );
@@ -210,11 +231,14 @@ test("the approval service", async (t) => {
   await t.test(
     "Guarantee (statements): nobody can type a caller's request in Slack, or sign it by break-glass",
     async () => {
-      assert.match(await sendCommand(town, ana, "statement gateway migrate low"), /no command|Unknown command/i);
+      assert.match(await sendCommand(testEnv, ana, "statement gateway migrate low"), /no command|Unknown command/i);
       const { id } = await gateway.ask();
-      await cardOf(town, id);
-      assert.match(await sendCommand(town, finn, `breakglass ${id} because it is urgent`), /break-glass can't sign one/);
-      assert.match(await sendCommand(town, ana, `cancel ${id}`), /cancelled/i);
+      await cardOf(testEnv, id);
+      assert.match(
+        await sendCommand(testEnv, finn, `breakglass ${id} because it is urgent`),
+        /break-glass can't sign one/,
+      );
+      assert.match(await sendCommand(testEnv, ana, `cancel ${id}`), /cancelled/i);
       assert.equal((await gateway.decided(id)).state, "withdrawn");
     },
   );
@@ -268,10 +292,10 @@ test("the approval service", async (t) => {
     "Guarantee (statements): a denial, an expiry and a withdrawal fail under the key for approvals",
     async () => {
       const [denied, withdrawn, expired] = [await gateway.ask(), await gateway.ask(), await gateway.ask()];
-      await town.vote(ben, await cardOf(town, denied.id), "deny", "not today");
+      await testEnv.vote(ben, await cardOf(testEnv, denied.id), "deny", "not today");
       const once = await gateway.withdraw(withdrawn.id);
       assert.deepEqual(await gateway.withdraw(withdrawn.id), once);
-      await cardOf(town, expired.id);
+      await cardOf(testEnv, expired.id);
       clock.jump(21 * 60_000);
       for (const [state, { id }] of Object.entries({ denied, withdrawn, expired })) {
         const { statement } = await gateway.decided(id);
@@ -292,23 +316,23 @@ test("the approval service", async (t) => {
     "Guarantee (statements): a halt and a freeze hold a statement back, and it names only votes that still count",
     async () => {
       const { id } = await gateway.ask({ action: "drop-index", risk: "high" });
-      const card = await cardOf(town, id);
-      await approve(town, chloe, card);
+      const card = await cardOf(testEnv, id);
+      await approve(testEnv, chloe, card);
       gone.add(chloe);
-      await sendCommand(town, ana, "halt because we look");
+      await sendCommand(testEnv, ana, "halt because we look");
       await done(/^Halt/);
-      for (const voter of [ben, finn]) await approve(town, voter, card);
-      await waitForCardText(town, card, /on hold/);
+      for (const voter of [ben, finn]) await approve(testEnv, voter, card);
+      await waitForCardText(testEnv, card, /on hold/);
       const halted = await gateway.get(id);
       assert.deepEqual([halted.state, halted.statement], ["pending", undefined]);
       assert.match(halted.says, /All changes are halted/);
-      await sendCommand(town, ana, "freeze production for 2h --name move because we move");
+      await sendCommand(testEnv, ana, "freeze production for 2h --name move because we move");
       await done(/^Freeze/);
       assert.equal((await gateway.ask()).refusal?.code, "frozen");
-      await sendCommand(town, ana, "unhalt because we have looked");
-      await withFastTime(clock, until(town, card, /we move/i));
+      await sendCommand(testEnv, ana, "unhalt because we have looked");
+      await withFastTime(clock, until(testEnv, card, /we move/i));
       assert.equal((await gateway.get(id)).statement, undefined);
-      await sendCommand(town, ana, "unfreeze move because we have moved");
+      await sendCommand(testEnv, ana, "unfreeze move because we have moved");
       assert.deepEqual(votersOf((await withFastTime(clock, gateway.decided(id))).statement), [ben, finn]);
       gone.clear();
     },
@@ -319,16 +343,16 @@ test("the approval service", async (t) => {
     async () => {
       hook.status = 307;
       const { id } = await gateway.ask({ callback, digest: digestOf("an image") });
-      const card = await cardOf(town, id);
+      const card = await cardOf(testEnv, id);
       assert.match(messageText(card), /adds a digest of its own, which the bot can't check/);
-      await approve(town, ben, card);
+      await approve(testEnv, ben, card);
       const { statement } = await gateway.decided(id);
       assert.equal(decodeJwt(statement).digest, digestOf("an image"));
       const sent = async (count: number) => {
         while (hook.got.length < count) await new Promise((next) => setTimeout(next, 10));
       };
       await sent(1);
-      await town.stopBot();
+      await testEnv.stopBot();
       const before = hook.got.length;
       hook.status = 204;
       bot = await start();
@@ -343,7 +367,7 @@ test("the approval service", async (t) => {
     const env = { COUNTERSIGN_CALLER_TOKEN: tokenOf("pipeline") };
     const words = ["approval", "ask", "--url", url(), "--action", "migrate", "--who", ana, "--risk", "low", "--title"];
     const denied = runCli([...words, "Please not"], env);
-    await town.vote(ben, await waiting("Please not"), "deny", "not today");
+    await testEnv.vote(ben, await waiting("Please not"), "deny", "not today");
     assert.deepEqual([(await denied).code, (await denied).out], [3, ""]);
     assert.match((await denied).err, /Not approved. r-\w+: denied by ben/i);
     const stopped = runCli([...words, "Stopped"], env);
@@ -366,19 +390,20 @@ test("the approval service", async (t) => {
     program("node", `exec "${process.execPath}" "$@"`);
     program("migrate.sh", 'echo "$1" > migrated');
     const env = {
-      ...{ PATH: `${cwd}:${process.env.PATH}`, TO: "43", GITHUB_SHA: "a".repeat(40), GITHUB_JOB: "migrate" },
-      ...{
-        COUNTERSIGN_URL: url(),
-        COUNTERSIGN_CALLER_TOKEN: tokenOf("pipeline"),
-        GITHUB_SERVER_URL: "https://github.com",
-      },
-      ...{
-        GITHUB_ACTOR: "ben",
-        GITHUB_TRIGGERING_ACTOR: "ANA",
-        GITHUB_REPOSITORY: "acme/shop",
-        GITHUB_RUN_ID: "7",
-        GITHUB_RUN_ATTEMPT: "2",
-      },
+      PATH: `${cwd}:${process.env.PATH}`,
+      TO: "43",
+      GITHUB_SHA: "a".repeat(40),
+      GITHUB_JOB: "migrate",
+
+      COUNTERSIGN_URL: url(),
+      COUNTERSIGN_CALLER_TOKEN: tokenOf("pipeline"),
+      GITHUB_SERVER_URL: "https://github.com",
+
+      GITHUB_ACTOR: "ben",
+      GITHUB_TRIGGERING_ACTOR: "ANA",
+      GITHUB_REPOSITORY: "acme/shop",
+      GITHUB_RUN_ID: "7",
+      GITHUB_RUN_ATTEMPT: "2",
     };
     const workflow = parse(readFileSync("deploy/approval-service/github/migrate.yml", "utf8"));
     const job = (async () => {
@@ -391,7 +416,7 @@ test("the approval service", async (t) => {
     ]);
     assert.match(messageText(card), /to: "43"/);
     await mayNotApprove(ben, idOf(card), "you wrote");
-    await approve(town, finn, card);
+    await approve(testEnv, finn, card);
     await job;
     assert.equal(readFileSync(join(cwd, "migrated"), "utf8"), "43\n");
   });
@@ -400,13 +425,13 @@ test("the approval service", async (t) => {
     const { privateKey, publicKey } = await generateKeyPair("EdDSA");
     const published = JSON.stringify({ keys: [await exportJWK(publicKey)] });
     const service = extAuthz({
-      ...{
-        COUNTERSIGN_URL: url(),
-        COUNTERSIGN_ISSUER: issuer,
-        COUNTERSIGN_CALLER: "gateway",
-        COUNTERSIGN_CALLER_TOKEN: tokenOf("gateway"),
-      },
-      ...{ OIDC_ISSUER: idp, OIDC_AUDIENCE: "mcp", OPEN_TOOLS: "github__get_issue" },
+      COUNTERSIGN_URL: url(),
+      COUNTERSIGN_ISSUER: issuer,
+      COUNTERSIGN_CALLER: "gateway",
+      COUNTERSIGN_CALLER_TOKEN: tokenOf("gateway"),
+      OIDC_ISSUER: idp,
+      OIDC_AUDIENCE: "mcp",
+      OPEN_TOOLS: "github__get_issue",
       OIDC_JWKS_URL: await listening(
         t,
         createServer((_, response) => response.end(published)),
@@ -445,7 +470,7 @@ test("the approval service", async (t) => {
       assert.match(await check(body), /^400/);
     const [, id = ""] = /^403 People must approve.* (r-\w+)/.exec(await merge()) ?? [];
     assert.match(await merge(), new RegExp(id));
-    await approve(town, ben, await cardOf(town, id));
+    await approve(testEnv, ben, await cardOf(testEnv, id));
     assert.equal(decodeJwt((await gateway.decided(id)).statement).sub, `oidc:${idp}#dev-1`);
     assert.match(await merge(8), /^403 People must approve/);
     assert.deepEqual(
@@ -458,8 +483,8 @@ test("the approval service", async (t) => {
   await t.test(
     "Guarantee (statements): each statement has one audit event, and is checked without the bot",
     async () => {
-      await town.stopBot();
-      const records = await town.records();
+      await testEnv.stopBot();
+      const records = await testEnv.records();
       const own = records.filter(({ request }) => request === first.id);
       const story = [
         "request.created",
@@ -480,12 +505,12 @@ test("the approval service", async (t) => {
         [digestOfText(first.statement), decodeJwt(first.statement).plan_digest],
       );
       assert.ok(records.some(({ details }) => details.refusal === "contains-credential"));
-      assert.doesNotMatch(JSON.stringify([records, town.faults]), /hunter2|the-token-of/);
+      assert.doesNotMatch(JSON.stringify([records, testEnv.faults]), /hunter2|the-token-of/);
       const parameters = file("parameters.json", JSON.stringify(migration.parameters, null, 2));
       const words = ["approval", "verify", file("yes.jwt", `${first.statement}\r\n`), ...keys, "--caller", "gateway"];
       assert.equal((await runCli([...words, "--action", "drop-table", "--parameters", parameters])).code, 0);
       assert.equal((await runCli([...words, "--action", "migrate", "--parameters", parameters])).code, 1);
-      assert.deepEqual([writesOf(town.cluster), slackViolationsOf(slack), errorsOf(town)], [[], [], []]);
+      assert.deepEqual([writesOf(testEnv.cluster), slackViolationsOf(slack), errorsOf(testEnv)], [[], [], []]);
     },
   );
 });

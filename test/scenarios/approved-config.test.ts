@@ -11,9 +11,16 @@ import type { Log } from "../../src/core/ports/log.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
 import { silent } from "../store/samples.ts";
+import {
+  approve,
+  oneApproval,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { withMapping } from "../support/linked.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, oneApproval, sendCommand } from "../support/chat.ts";
 import { ana, ben, chloe, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const issuer = "https://id.example.test";
@@ -52,10 +59,10 @@ const withStaging = (text: string): string => {
 const withoutSignIn = (text: string): string =>
   text.replaceAll("groups: engineers }", "groups: engineers, assurance: none }");
 
-function change(town: TestEnv, from: string, to: string): void {
-  const text = readFileSync(town.configFile, "utf8");
+function change(testEnv: TestEnv, from: string, to: string): void {
+  const text = readFileSync(testEnv.configFile, "utf8");
   assert.ok(text.includes(from), from);
-  writeFileSync(town.configFile, text.replace(from, to));
+  writeFileSync(testEnv.configFile, text.replace(from, to));
 }
 
 const unlinked = '      unlinked: { user: "admin" }\n';
@@ -127,22 +134,22 @@ const cases: readonly Case[] = [
 
 for (const one of cases)
   test(`until it is countersigned, and after a restart, the last accepted one rules: ${one.what}`, async (t) => {
-    const town = await startTestEnv(t, { config: (text) => one.config?.(text) ?? text });
+    const testEnv = await startTestEnv(t, { config: (text) => one.config?.(text) ?? text });
     const openProviders = async () => ({
       slack: scriptedProvider("https://slack.example.test", "Slack"),
       company: scriptedProvider(issuer, "Example IdP"),
     });
-    await town.startBot({ openProviders });
-    await town.stopBot();
-    change(town, one.from, one.to);
-    if (one.sections.includes("identity")) change(town, "    impersonation:\n", "    # impersonation:\n");
-    if (one.sections.includes("identity")) change(town, "      user: { claim", "    #  user: { claim");
-    if (one.sections.includes("identity")) change(town, "      groups: { from", "    #  groups: { from");
-    await town.startBot({ openProviders });
-    assert.match(await sendCommand(town, ana, one.type), one.says);
-    assert.match(await sendCommand(town, ana, "policy"), new RegExp(`differs in ${one.sections}\\. To apply it`));
-    await town.stopBot();
-    const offered = (await town.records()).filter(({ code }) => code === "policy.offered");
+    await testEnv.startBot({ openProviders });
+    await testEnv.stopBot();
+    change(testEnv, one.from, one.to);
+    if (one.sections.includes("identity")) change(testEnv, "    impersonation:\n", "    # impersonation:\n");
+    if (one.sections.includes("identity")) change(testEnv, "      user: { claim", "    #  user: { claim");
+    if (one.sections.includes("identity")) change(testEnv, "      groups: { from", "    #  groups: { from");
+    await testEnv.startBot({ openProviders });
+    assert.match(await sendCommand(testEnv, ana, one.type), one.says);
+    assert.match(await sendCommand(testEnv, ana, "policy"), new RegExp(`differs in ${one.sections}\\. To apply it`));
+    await testEnv.stopBot();
+    const offered = (await testEnv.records()).filter(({ code }) => code === "policy.offered");
     assert.deepEqual(
       offered.map(({ details }) => (details.sections as readonly string[]).join(", ")),
       [one.sections],
@@ -160,140 +167,153 @@ function twice(): { readonly log: Log; readonly anew: Promise<void> } {
   return { log: { ...silent, info }, anew: anew.promise };
 }
 
-async function starts(town: TestEnv): Promise<number> {
-  await town.stopBot();
-  return (await town.records()).filter(({ code }) => code === "bot.started").length;
+async function starts(testEnv: TestEnv): Promise<number> {
+  await testEnv.stopBot();
+  return (await testEnv.records()).filter(({ code }) => code === "bot.started").length;
 }
 
 test("who is on call, and what can be granted, hold from the countersignature on, without a restart", async (t) => {
-  const town = await startTestEnv(t, { config: oneApproval });
-  const bot = await town.startBot();
-  change(town, "audit:\n", `${onCall}${access}audit:\n`);
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  const bot = await testEnv.startBot();
+  change(testEnv, "audit:\n", `${onCall}${access}audit:\n`);
   await bot.reload();
-  assert.match(await sendCommand(town, ana, "oncall"), /No on-call schedule is configured/);
-  const card = await requestChange(town, ana, "policy apply because we have shifts now");
-  assert.match(await waitForCardText(town, card, /waits/), /approve what, in access, onCall/);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
-  assert.match(await sendCommand(town, ana, "oncall"), /web[\s\S]*U0CHLOE01/);
-  assert.match(await sendCommand(town, chloe, "whoami"), /On call for[\s\S]*web/);
-  assert.match(await sendCommand(town, ana, "grant me nothing on shop for 1h because x"), /Roles are editor/);
-  assert.equal(await starts(town), 1);
+  assert.match(await sendCommand(testEnv, ana, "oncall"), /No on-call schedule is configured/);
+  const card = await requestChange(testEnv, ana, "policy apply because we have shifts now");
+  assert.match(await waitForCardText(testEnv, card, /waits/), /approve what, in access, onCall/);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  assert.match(await sendCommand(testEnv, ana, "oncall"), /web[\s\S]*U0CHLOE01/);
+  assert.match(await sendCommand(testEnv, chloe, "whoami"), /On call for[\s\S]*web/);
+  assert.match(await sendCommand(testEnv, ana, "grant me nothing on shop for 1h because x"), /Roles are editor/);
+  assert.equal(await starts(testEnv), 1);
 });
 
 test("what a cluster is holds once the bot has started anew by itself; in between nothing is changed", async (t) => {
-  const town = await startTestEnv(t, { config: (text) => oneApproval(withStaging(text)), podReadyMs: 2_000 });
+  const testEnv = await startTestEnv(t, { config: (text) => oneApproval(withStaging(text)), podReadyMs: 2_000 });
   const { log, anew } = twice();
-  await town.startBot({ log });
+  await testEnv.startBot({ log });
   await requestAndComplete(
-    town,
+    testEnv,
     ana,
     "restart production:shop/search because it is watched for a while",
     /is written and being checked/,
   );
-  change(town, "environment: production", "environment: staging");
-  change(town, "    - name: staging-free", "    - name: staging-as-free");
-  const card = await requestChange(town, ana, "policy apply because it is for tests now");
-  assert.match(await waitForCardText(town, card, /waits/), /The bot restarts to apply clusters/);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  change(testEnv, "environment: production", "environment: staging");
+  change(testEnv, "    - name: staging-free", "    - name: staging-as-free");
+  const card = await requestChange(testEnv, ana, "policy apply because it is for tests now");
+  assert.match(await waitForCardText(testEnv, card, /waits/), /The bot restarts to apply clusters/);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   assert.match(
-    await sendCommand(town, ana, "restart production:shop/cart because it hangs"),
+    await sendCommand(testEnv, ana, "restart production:shop/cart because it hangs"),
     /Changes are refused until the bot has restarted to apply new settings \(clusters\[0\]\.environment\)/,
   );
   await anew;
   assert.match(
-    await sendCommand(town, ana, "can-i restart production:shop/cart"),
+    await sendCommand(testEnv, ana, "can-i restart production:shop/cart"),
     /restart runs at once \(rule staging-as-free\)/,
   );
-  assert.equal(await starts(town), 2);
+  assert.equal(await starts(testEnv), 2);
 });
 
 test("another issuer, once accepted, is the one that counts: who was linked before is linked with nobody", async (t) => {
   const moved = "https://new.example.test";
-  const town = await startTestEnv(t, { config: (text) => oneApproval(withoutSignIn(`${withMapping(text)}${identity}`)) });
+  const testEnv = await startTestEnv(t, {
+    config: (text) => oneApproval(withoutSignIn(`${withMapping(text)}${identity}`)),
+  });
   const opened: string[] = [];
   const openProviders: OpenProviders = async ({ config }) => {
     opened.push(config.provider.issuer);
     const slack = scriptedProvider("https://slack.example.test", "Slack");
     return { slack, company: scriptedProvider(config.provider.issuer, config.provider.title) };
   };
-  await town.startBot({ openProviders });
-  change(town, `issuer: "${issuer}"`, `issuer: "${moved}"`);
-  await town.stopBot();
+  await testEnv.startBot({ openProviders });
+  change(testEnv, `issuer: "${issuer}"`, `issuer: "${moved}"`);
+  await testEnv.stopBot();
   const { log, anew } = twice();
-  await town.startBot({ openProviders, log });
+  await testEnv.startBot({ openProviders, log });
   assert.deepEqual(opened, [issuer, issuer], "the file alone changes nothing");
-  const card = await requestChange(town, ana, "policy apply because we have moved");
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  const card = await requestChange(testEnv, ana, "policy apply because we have moved");
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   await anew;
   assert.deepEqual(opened, [issuer, issuer, moved]);
 });
 
 test("what could not be opened is not offered, with what is missing", async (t) => {
-  const town = await startTestEnv(t);
-  await town.startBot();
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
   change(
-    town,
-    /kubeconfig: .*/.exec(readFileSync(town.configFile, "utf8"))?.[0] ?? "",
+    testEnv,
+    /kubeconfig: .*/.exec(readFileSync(testEnv.configFile, "utf8"))?.[0] ?? "",
     "kubeconfig: /nowhere/kubeconfig",
   );
   assert.match(
-    await sendCommand(town, ana, "policy apply because the file is elsewhere"),
+    await sendCommand(testEnv, ana, "policy apply because the file is elsewhere"),
     /can't be applied: ENOENT: .*\/nowhere\/kubeconfig/,
   );
-  await town.stopBot();
-  const text = readFileSync(town.configFile, "utf8");
-  writeFileSync(town.configFile, text);
-  await town.startBot();
-  assert.match(await sendCommand(town, ana, "get pods -n shop"), /cart/, "and after a restart the accepted one is opened");
+  await testEnv.stopBot();
+  const text = readFileSync(testEnv.configFile, "utf8");
+  writeFileSync(testEnv.configFile, text);
+  await testEnv.startBot();
+  assert.match(
+    await sendCommand(testEnv, ana, "get pods -n shop"),
+    /cart/,
+    "and after a restart the accepted one is opened",
+  );
 });
 
 test("what was accepted and cannot be opened any more keeps the bot from starting, and says what to do", async (t) => {
-  const town = await startTestEnv(t);
-  const kept = join(town.directory, "kubeconfig");
-  await town.startBot();
-  await town.stopBot();
-  renameSync(kept, join(town.directory, "moved"));
-  change(town, `kubeconfig: ${JSON.stringify(kept)}`, `kubeconfig: ${JSON.stringify(join(town.directory, "moved"))}`);
-  await assert.rejects(town.startBot(), (error: Error) => {
+  const testEnv = await startTestEnv(t);
+  const kept = join(testEnv.directory, "kubeconfig");
+  await testEnv.startBot();
+  await testEnv.stopBot();
+  renameSync(kept, join(testEnv.directory, "moved"));
+  change(
+    testEnv,
+    `kubeconfig: ${JSON.stringify(kept)}`,
+    `kubeconfig: ${JSON.stringify(join(testEnv.directory, "moved"))}`,
+  );
+  await assert.rejects(testEnv.startBot(), (error: Error) => {
     const line =
       /differs from the accepted settings in clusters\..* write "(accept [0-9a-f]{64})" into .*accept-policy/.exec(
         error.message,
       );
     assert.ok(line?.[1] !== undefined, error.message);
-    writeFileSync(join(town.directory, "data", "accept-policy"), line[1]);
+    writeFileSync(join(testEnv.directory, "data", "accept-policy"), line[1]);
     return true;
   });
-  await town.startBot();
-  assert.match(await sendCommand(town, ana, "policy"), /has the same policy/);
+  await testEnv.startBot();
+  assert.match(await sendCommand(testEnv, ana, "policy"), /has the same policy/);
 });
 
 test("what a version before accepted, which countersigned less, is completed by the file once, as an event", async (t) => {
-  const town = await startTestEnv(t);
-  await town.startBot();
-  await town.stopBot();
-  await changeAccepted(town, (source) => pick(source, ["groups", "policy"]));
-  change(town, "audit:\n", `${access}audit:\n`);
-  await town.startBot();
-  assert.match(await sendCommand(town, ana, "grant me nothing on shop for 1h because x"), /Roles are editor/);
-  await town.stopBot();
-  change(town, access, "");
-  await town.startBot();
-  assert.match(await sendCommand(town, ana, "policy"), /differs in access\./);
-  await town.stopBot();
-  const by = (await town.records()).filter(({ code }) => code === "policy.loaded").map(({ details }) => details.by);
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
+  await testEnv.stopBot();
+  await changeAccepted(testEnv, (source) => pick(source, ["groups", "policy"]));
+  change(testEnv, "audit:\n", `${access}audit:\n`);
+  await testEnv.startBot();
+  assert.match(await sendCommand(testEnv, ana, "grant me nothing on shop for 1h because x"), /Roles are editor/);
+  await testEnv.stopBot();
+  change(testEnv, access, "");
+  await testEnv.startBot();
+  assert.match(await sendCommand(testEnv, ana, "policy"), /differs in access\./);
+  await testEnv.stopBot();
+  const by = (await testEnv.records()).filter(({ code }) => code === "policy.loaded").map(({ details }) => details.by);
   assert.deepEqual(by, [
     "the first start",
     "an upgrade: clusters, identity, access and limits, which are countersigned from now on, as the file has them",
   ]);
 });
 
-async function changeAccepted(town: TestEnv, to: (source: JsonObject) => JsonObject): Promise<void> {
+async function changeAccepted(testEnv: TestEnv, to: (source: JsonObject) => JsonObject): Promise<void> {
   const store = await openStore({
-    directory: join(town.directory, "data"),
-    ...{ clock: systemClock, random: randomBytes, log: silent, seal: hashRecord },
+    directory: join(testEnv.directory, "data"),
+    clock: systemClock,
+    random: randomBytes,
+    log: silent,
+    seal: hashRecord,
   });
   const stored = await store.settings.get("policy");
   assert.ok(isJsonObject(stored));

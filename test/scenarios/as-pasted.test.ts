@@ -1,13 +1,13 @@
 // Tests commands that are pasted with surrounding text, put in a code block, or corrected by editing.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { idOf, oneApproval, messageText } from "../support/chat.ts";
+import { idOf, messageText, oneApproval } from "../support/chat.ts";
 import { ana, startTestEnv } from "../support/test-env.ts";
 
 test("a pasted or corrected command is understood; an edit is answered once, and no change is asked for twice", async (t) => {
-  const town = await startTestEnv(t, { config: oneApproval });
-  const { slack } = town;
-  await town.startBot();
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  const { slack } = testEnv;
+  await testEnv.startBot();
   const answerTo = async (said: () => Promise<{ readonly ts?: string }>) => {
     const before = slack.ephemerals(ana).length;
     const { ts = "" } = await said();

@@ -8,19 +8,19 @@ import { recordSchema } from "../../src/audit/events/schema.ts";
 import { ana, ben, chloe, finn, startTestEnv } from "../support/test-env.ts";
 
 test("every event that a story emits is as its schema says", async (t) => {
-  const town = await startTestEnv(t);
-  const { slack } = town;
-  const bot = await town.startBot();
+  const testEnv = await startTestEnv(t);
+  const { slack } = testEnv;
+  const bot = await testEnv.startBot();
   await slack.as(ana).command("#payments", "/ops", "rollback checkout because it crashes since 42");
-  const card = await town.card(
+  const card = await testEnv.card(
     (message) => message.text.includes("Roll back checkout") && message.text.includes("waits"),
   );
-  await town.vote(ana, card, "approve").catch(() => undefined);
-  await town.vote(ben, card, "approve");
+  await testEnv.vote(ana, card, "approve").catch(() => undefined);
+  await testEnv.vote(ben, card, "approve");
   await slack.waitForMessage(
     (message) => message.ts === card.ts && JSON.stringify(message.blocks).includes("approved"),
   );
-  await town.vote(finn, card, "approve");
+  await testEnv.vote(finn, card, "approve");
   await slack.waitForMessage(
     (message) => message.ts === card.ts && message.text.includes("is done and verified"),
     15_000,
@@ -28,10 +28,10 @@ test("every event that a story emits is as its schema says", async (t) => {
   await slack.as(ana).command("#payments", "/ops", "scale checkout 3 --dry-run");
   await slack.waitForMessage((message) => message.text.includes("Dry run"));
   await slack.as(ana).command("#payments", "/ops", "scale checkout 3");
-  const second = await town.card(
+  const second = await testEnv.card(
     (message) => message.text.includes("Scale checkout") && message.text.includes("waits"),
   );
-  await town.vote(chloe, second, "deny", "not during the sale");
+  await testEnv.vote(chloe, second, "deny", "not during the sale");
   await slack.waitForMessage((message) => message.ts === second.ts && message.text.includes("denied"));
   await slack.as(ana).command("#payments", "/ops", "halt because of a test");
   await slack.waitForMessage(
@@ -39,9 +39,9 @@ test("every event that a story emits is as its schema says", async (t) => {
     10_000,
   );
   await bot.stop();
-  const exported = join(town.directory, "export.jsonl");
+  const exported = join(testEnv.directory, "export.jsonl");
   const ajv = new Ajv2020({ strict: false });
-  const records = await town.records();
+  const records = await testEnv.records();
   const wrong: string[] = [];
   for (const record of records) {
     const validate: ValidateFunction = ajv.compile(recordSchema(record.code));
@@ -67,16 +67,16 @@ test("every event that a story emits is as its schema says", async (t) => {
   ]) {
     assert.ok(codes.has(code), `${code} was recorded`);
   }
-  await town.exportLog(exported);
+  await testEnv.exportLog(exported);
   const verified = await auditCommand(
     [
       "verify",
       "--log",
       exported,
       "--checkpoints",
-      join(town.directory, "checkpoints"),
+      join(testEnv.directory, "checkpoints"),
       "--key",
-      join(town.directory, "data", "keys", "audit.vkey"),
+      join(testEnv.directory, "data", "keys", "audit.vkey"),
     ],
     { lines: null, checkpoints: null, key: null },
   );

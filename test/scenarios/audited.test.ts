@@ -21,13 +21,13 @@ const reads: readonly (readonly [verb: string, text: string])[] = [
 ];
 
 test("Guarantee (audit): Every command and every refused attempt is recorded, except for a published list", async (t) => {
-  const town = await startTestEnv(t);
-  seedDeployment(town.cluster, "theirs");
-  await waitForFirstRevision(town.cluster, "theirs");
-  await town.startBot();
-  const { slack } = town;
+  const testEnv = await startTestEnv(t);
+  seedDeployment(testEnv.cluster, "theirs");
+  await waitForFirstRevision(testEnv.cluster, "theirs");
+  await testEnv.startBot();
+  const { slack } = testEnv;
   for (const [, text] of reads) await slack.as(ana).command("#payments", "/ops", text);
-  const card = await ask(town, "restart shop/theirs", "theirs");
+  const card = await ask(testEnv, "restart shop/theirs", "theirs");
   const refused: readonly (readonly [user: string, text: string])[] = [
     [dev, `cancel ${idOf(card)}`],
     [dev, "delete namespace/shop"],
@@ -40,8 +40,8 @@ test("Guarantee (audit): Every command and every refused attempt is recorded, ex
     await slack.as(user).command("#payments", "/ops", text);
     await slack.waitUntil(() => slack.ephemerals(user)[before], `an answer to ${text}`);
   }
-  await town.stopBot();
-  const records = await town.records();
+  await testEnv.stopBot();
+  const records = await testEnv.records();
   const noted = records
     .filter((record) => record.code === "read.batch")
     .flatMap((record) => listAt(record.details, "reads"))

@@ -8,8 +8,8 @@ import { createNamespace, output, type TestCluster } from "../cluster/test-clust
 import { kubeconfigText } from "../cluster/users.ts";
 import { backUpBoth } from "../support/backup-story.ts";
 import { definitions, sourcesIn } from "../support/backup-tools.ts";
-import { linkedPeople, linkOf, printedRights, viewBinding, withMapping } from "../support/linked.ts";
 import { oneApproval } from "../support/chat.ts";
+import { linkedPeople, linkOf, printedRights, viewBinding, withMapping } from "../support/linked.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "backed-up";

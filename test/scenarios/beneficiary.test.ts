@@ -1,8 +1,8 @@
 // Tests that a person denied by a rule cannot receive that access through anybody's request or any mechanism.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { grantAndApprove, startGrantsEnv } from "../support/grants.ts";
 import { requestChange, sendCommand } from "../support/chat.ts";
+import { grantAndApprove, startGrantsEnv } from "../support/grants.ts";
 import { ana, ben, chloe, dev } from "../support/test-env.ts";
 
 /** Dev is one of the contractors, who asks for nothing himself here. */
@@ -20,20 +20,26 @@ const withContractors = (text: string): string =>
   );
 
 test("an employee can't grant a contractor what contractors are denied, by no credential, and others are granted it", async (t) => {
-  const { town } = await startGrantsEnv(t, withContractors);
+  const { testEnv } = await startGrantsEnv(t, withContractors);
   const denied = /Contractors have no access to production\..*contractors-stay-out/s;
-  assert.match(await sendCommand(town, ana, `grant <@${dev}> read-logs on shop for 1h because of the release`), denied);
-  assert.match(await sendCommand(town, ana, `grant <@${dev}> read-logs on shop for 1h --as token because of it`), denied);
-  assert.match(await sendCommand(town, ana, `grant <@${dev}> see-nodes on production for 1h because of it`), denied);
   assert.match(
-    await sendCommand(town, ana, `delegate <@${dev}> for 1h because of lunch`),
+    await sendCommand(testEnv, ana, `grant <@${dev}> read-logs on shop for 1h because of the release`),
+    denied,
+  );
+  assert.match(
+    await sendCommand(testEnv, ana, `grant <@${dev}> read-logs on shop for 1h --as token because of it`),
+    denied,
+  );
+  assert.match(await sendCommand(testEnv, ana, `grant <@${dev}> see-nodes on production for 1h because of it`), denied);
+  assert.match(
+    await sendCommand(testEnv, ana, `delegate <@${dev}> for 1h because of lunch`),
     /Contractors countersign nothing\./,
   );
-  const wondered = await sendCommand(town, ana, `can-i grant <@${ben}> read-logs on shop for 1h`);
+  const wondered = await sendCommand(testEnv, ana, `can-i grant <@${ben}> read-logs on shop for 1h`);
   assert.match(wondered, new RegExp(`Can approve now:.*${chloe}`, "s"));
   assert.ok(!/Can approve now:.*?Needs/s.exec(wondered)?.[0].includes(ben), "who gains by it can't");
-  await requestChange(town, ana, `grant <@${ben}> read-logs on shop for 1h because of the release`);
-  assert.match(await sendCommand(town, ana, `delegate <@${ben}> for 1h because of lunch`), /can approve for you/);
+  await requestChange(testEnv, ana, `grant <@${ben}> read-logs on shop for 1h because of the release`);
+  assert.match(await sendCommand(testEnv, ana, `delegate <@${ben}> for 1h because of lunch`), /can approve for you/);
 });
 
 const notForLong = (text: string): string =>
@@ -44,9 +50,12 @@ const notForLong = (text: string): string =>
 
 test("more time for a grant is decided by who holds it, as granting it is", async (t) => {
   const here = await startGrantsEnv(t, notForLong);
-  const id = await grantAndApprove(here, `grant <@${dev}> read-logs on shop for 1h because of the release`, [ben, chloe]);
+  const id = await grantAndApprove(here, `grant <@${dev}> read-logs on shop for 1h because of the release`, [
+    ben,
+    chloe,
+  ]);
   const denied = /Contractors have no access to production/;
-  assert.match(await sendCommand(here.town, ana, `extend ${id} for 60m because it takes longer`), denied);
-  assert.match(await sendCommand(here.town, dev, `extend ${id} for 1h because it takes longer`), denied);
-  await requestChange(here.town, dev, `extend ${id} for 30m because it takes longer`);
+  assert.match(await sendCommand(here.testEnv, ana, `extend ${id} for 60m because it takes longer`), denied);
+  assert.match(await sendCommand(here.testEnv, dev, `extend ${id} for 1h because it takes longer`), denied);
+  await requestChange(here.testEnv, dev, `extend ${id} for 30m because it takes longer`);
 });

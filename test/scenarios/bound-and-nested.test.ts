@@ -4,9 +4,17 @@ import { test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { appRights, definition, definitions, revisions, surroundings, website } from "../../demo/gitops/seed.ts";
+import {
+  approve,
+  messageText,
+  oneApproval,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { waitForMatch } from "../support/gitops-story.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, oneApproval, sendCommand, messageText } from "../support/chat.ts";
 import { ana, ben, startTestEnv } from "../support/test-env.ts";
 
 const groups: Readonly<Record<string, string>> = {
@@ -31,8 +39,10 @@ function app(kind: string, name: string, spec: JsonObject, children: readonly st
 const to = (namespace: string) => ({ ...website.spec, destination: { ...website.spec.destination, namespace } });
 
 test("apps and workloads without controllers, on one bot", async (t) => {
-  const town = await startTestEnv(t, { config: (text) => `${oneApproval(text)}limits: { commandsPerMinute: 1000 }\n` });
-  const { objects } = town.cluster;
+  const testEnv = await startTestEnv(t, {
+    config: (text) => `${oneApproval(text)}limits: { commandsPerMinute: 1000 }\n`,
+  });
+  const { objects } = testEnv.cluster;
   const more = ["ApplicationSet", "HelmRelease", "GitRepository"].map((kind) => {
     const [group = "", version = ""] = groups[kind]?.split("/") ?? [];
     return definition(group, version, kind);
@@ -42,7 +52,7 @@ test("apps and workloads without controllers, on one bot", async (t) => {
     { apiGroups: Object.values(groups).map((one) => one.split("/")[0] ?? ""), resources: ["*"], verbs: ["*"] },
   ];
   for (const object of [...definitions, ...more, ...surroundings, { ...role, rules }, ...bindings]) objects.put(object);
-  await town.startBot({ pace: noRateLimit });
+  await testEnv.startBot({ pace: noRateLimit });
 
   await t.test(
     "Guarantee (delivery): A verb that sets something going needs a new approval when that changes",
@@ -72,11 +82,11 @@ test("apps and workloads without controllers, on one bot", async (t) => {
         ["resume shop/paused", "Deployment", "paused", template("paused"), /image: app:v1 → app:v2/],
         ["scale shop/idle 2", "Deployment", "idle", template("idle"), /pod template: app:v1 .* → app:v2/],
       ] as const) {
-        const card = await requestChange(town, ana, command);
+        const card = await requestChange(testEnv, ana, command);
         edit(kind, name, spec);
-        await approve(town, ben, card);
+        await approve(testEnv, ben, card);
         const replaced = () =>
-          town.slack
+          testEnv.slack
             .messages(card.channel)
             .filter(({ ts }) => ts === card.ts)
             .map(messageText)
@@ -112,33 +122,39 @@ test("apps and workloads without controllers, on one bot", async (t) => {
         app("Kustomization", "top-flux", {}, ["Kustomization/top-flux", "Kustomization/stage"]),
       ])
         objects.put(object);
-      const waiting = await requestChange(town, ana, "sync top-free");
-      await requestAndComplete(town, ana, "freeze production/marketing for 2h because of the launch");
+      const waiting = await requestChange(testEnv, ana, "sync top-free");
+      await requestAndComplete(testEnv, ana, "freeze production/marketing for 2h because of the launch");
       for (const name of ["deep", "open", "set", "unread", "remote", "flux"])
-        assert.match(await sendCommand(town, ana, `sync top-${name}`), /the launch/i, name);
-      assert.match(await sendCommand(town, ana, "suspend top-deep"), /the launch/i);
-      assert.doesNotMatch(await sendCommand(town, ana, "sync top-free --dry-run"), /the launch/i);
-      assert.match(await sendCommand(town, ana, "apps top-deep"), /The apps below it deploy to argocd, marketing/);
-      assert.match(await sendCommand(town, ana, "apps top-unread"), /argocd\/absent can't be read/);
+        assert.match(await sendCommand(testEnv, ana, `sync top-${name}`), /the launch/i, name);
+      assert.match(await sendCommand(testEnv, ana, "suspend top-deep"), /the launch/i);
+      assert.doesNotMatch(await sendCommand(testEnv, ana, "sync top-free --dry-run"), /the launch/i);
+      assert.match(await sendCommand(testEnv, ana, "apps top-deep"), /The apps below it deploy to argocd, marketing/);
+      assert.match(await sendCommand(testEnv, ana, "apps top-unread"), /argocd\/absent can't be read/);
 
       objects.put(app("Application", "harmless", to("marketing")));
-      await approve(town, ben, waiting);
-      assert.match(await waitForCardText(town, waiting, /on hold/), /The launch/);
+      await approve(testEnv, ben, waiting);
+      assert.match(await waitForCardText(testEnv, waiting, /on hold/), /The launch/);
     },
   );
 
   await t.test("Guarantee (approvals): A short suspension does not stand for a longer one", async () => {
     objects.put(app("Application", "news", { ...to("shop"), syncPolicy: { automated: {} } }));
-    const long = await requestChange(town, ana, "suspend news for 8h");
-    await requestAndComplete(town, ana, "suspend news for 1h");
-    await approve(town, ben, long);
-    assert.match(await waitForCardText(town, long, /failed|already done/), /Nothing was changed.*already suspended/s);
+    const long = await requestChange(testEnv, ana, "suspend news for 8h");
+    await requestAndComplete(testEnv, ana, "suspend news for 1h");
+    await approve(testEnv, ben, long);
+    assert.match(
+      await waitForCardText(testEnv, long, /failed|already done/),
+      /Nothing was changed.*already suspended/s,
+    );
   });
 
   await t.test("apps names the sync window", async () => {
     const syncWindows = [{ kind: "allow", schedule: "0 0 1 1 *", duration: "1s", applications: ["leaf"] }];
     objects.edit({ kind: "AppProject", namespace: "argocd", name: "default" }, { spec: { syncWindows } });
-    assert.match(await sendCommand(town, ana, "apps leaf"), /blocks all syncs now: it is outside the allow window “0 0 1 1/);
-    assert.doesNotMatch(await sendCommand(town, ana, "apps middle"), /Sync windows/);
+    assert.match(
+      await sendCommand(testEnv, ana, "apps leaf"),
+      /blocks all syncs now: it is outside the allow window “0 0 1 1/,
+    );
+    assert.doesNotMatch(await sendCommand(testEnv, ana, "apps middle"), /Sync windows/);
   });
 });

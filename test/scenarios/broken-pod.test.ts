@@ -11,8 +11,8 @@ import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 const good = "registry.acme.example/shop/ledger:v1";
 
 test("a rollout that waits for a broken pod says so, and the pod is deleted from the card", async (t) => {
-  const town = await startTestEnv(t);
-  const { objects } = town.cluster;
+  const testEnv = await startTestEnv(t);
+  const { objects } = testEnv.cluster;
   const release = (image: string) => objects.put(statefulSet({ namespace: "shop", name: "ledger", image }));
   const states = () =>
     objects
@@ -26,19 +26,19 @@ test("a rollout that waits for a broken pod says so, and the pod is deleted from
   await become("well", "well");
   release(DEMO_BROKEN_IMAGES[0] ?? "");
   await become("well", "Error");
-  await town.startBot();
+  await testEnv.startBot();
 
-  const card = await ask(town, `set image sts/ledger *=${good} because v2 is broken`, "ledger");
-  for (const voter of [ben, finn]) await town.vote(voter, card, "approve");
-  const stuck = await until(town, card, "ledger-1");
+  const card = await ask(testEnv, `set image sts/ledger *=${good} because v2 is broken`, "ledger");
+  for (const voter of [ben, finn]) await testEnv.vote(voter, card, "approve");
+  const stuck = await until(testEnv, card, "ledger-1");
   assert.match(JSON.stringify(stuck.blocks), /is broken, and its StatefulSet replaces it only once it is deleted/);
-  await town.press(ana, card, "run-command");
-  const deletion = await town.card(
+  await testEnv.press(ana, card, "run-command");
+  const deletion = await testEnv.card(
     (one) => one.text.includes("Delete Pod ledger-1") && one.text.includes("waits to be approved"),
   );
   assert.match(JSON.stringify(deletion.blocks), new RegExp(`${idOf(card)} waits for it`));
-  for (const voter of [ben, finn]) await town.vote(voter, deletion, "approve");
-  const done = await until(town, card, "is done and verified");
+  for (const voter of [ben, finn]) await testEnv.vote(voter, deletion, "approve");
+  const done = await until(testEnv, card, "is done and verified");
   assert.doesNotMatch(JSON.stringify(done.blocks), /its StatefulSet replaces/);
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 });

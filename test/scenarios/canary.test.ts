@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryPercent, galleryRoute, seedStorefront } from "../../demo/cluster/seed/storefront.ts";
-import { waitForCanaryText, galleryMetrics } from "../support/canaries.ts";
-import { waitForPost, pressLabel, until } from "../support/incidents.ts";
+import { galleryMetrics, waitForCanaryText } from "../support/canaries.ts";
+import { requestAndComplete, sendCommand } from "../support/chat.ts";
+import { pressLabel, until, waitForPost } from "../support/incidents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { grantPrinted, linkOf, startLinkedTestEnv } from "../support/linked.ts";
 import { jumpWhenIdle, noRateLimit, startApprovedRun } from "../support/runbooks.ts";
-import { requestAndComplete, sendCommand } from "../support/chat.ts";
-import { ana, ben, slackViolationsOf, dev, writesOf } from "../support/test-env.ts";
+import { ana, ben, dev, slackViolationsOf, writesOf } from "../support/test-env.ts";
 
 const minute = 60_000;
 
@@ -16,26 +16,28 @@ test("canaries on one bot", async (t) => {
   const { metrics, config } = await galleryMetrics(t, [
     { name: "by-git", when: { verbs: "apply", names: ["gallery", "thumbnails"] }, deny: "Change it in Git." },
   ]);
-  const town = await startLinkedTestEnv(t, { config });
-  const { cluster, links } = town;
+  const testEnv = await startLinkedTestEnv(t, { config });
+  const { cluster, links } = testEnv;
   const { objects } = cluster;
   seedStorefront(objects, "oidc:readers");
-  await grantPrinted(cluster, town.configFile, ["--namespaces", "storefront"]);
+  await grantPrinted(cluster, testEnv.configFile, ["--namespaces", "storefront"]);
   const clock = new JumpClock();
-  await town.startBot({ clock, pace: noRateLimit });
-  await until(town, () => objects.list("Deployment", "storefront").every(({ status }) => status?.readyReplicas === 2));
-  const pass = (ms: number) => jumpWhenIdle(town, clock, () => ms);
+  await testEnv.startBot({ clock, pace: noRateLimit });
+  await until(testEnv, () =>
+    objects.list("Deployment", "storefront").every(({ status }) => status?.readyReplicas === 2),
+  );
+  const pass = (ms: number) => jumpWhenIdle(testEnv, clock, () => ms);
   const nextLook = () => pass(3_000);
 
   async function running(name: string) {
     metrics.are = "healthy";
     objects.put(galleryRoute(name, 0));
-    const id = await startApprovedRun(town, `canary storefront/${name} v2 --steps 10,100`);
-    await until(town, () => galleryPercent(objects, name) === 10);
+    const id = await startApprovedRun(testEnv, `canary storefront/${name} v2 --steps 10,100`);
+    await until(testEnv, () => galleryPercent(objects, name) === 10);
     await nextLook();
-    const message = await waitForCanaryText(town, id, /Step 1 of 2.*10\/100/);
+    const message = await waitForCanaryText(testEnv, id, /Step 1 of 2.*10\/100/);
     const ends = async (says: RegExp, percent: number) => {
-      await waitForCanaryText(town, id, says);
+      await waitForCanaryText(testEnv, id, says);
       assert.equal(galleryPercent(objects, name), percent);
     };
     return { id, message, ends };
@@ -49,8 +51,8 @@ test("canaries on one bot", async (t) => {
         "switch storefront/thumbnails version=v2",
         "can-i switch storefront/service/thumbnails",
       ])
-        assert.match(await sendCommand(town, ana, command), /Change it in Git/);
-      assert.match(await sendCommand(town, ben, "canary storefront/gallery v2"), /may not use “metrics”/);
+        assert.match(await sendCommand(testEnv, ana, command), /Change it in Git/);
+      assert.match(await sendCommand(testEnv, ben, "canary storefront/gallery v2"), /may not use “metrics”/);
       assert.deepEqual(writesOf(cluster), []);
     },
   );
@@ -59,16 +61,19 @@ test("canaries on one bot", async (t) => {
     "Guarantee (delivery): One approval covers a canary's steps, and a step whose answer is lost is written once",
     async () => {
       const { id, ends } = await running("good");
-      await waitForPost(town, "#platform-approvals", /10% → 100%, 5m each.*100 requests, with at most 1% errors/);
-      assert.match(await sendCommand(town, ana, "canary storefront/good v2 --steps 50"), /still running on this route/);
+      await waitForPost(testEnv, "#platform-approvals", /10% → 100%, 5m each.*100 requests, with at most 1% errors/);
+      assert.match(
+        await sendCommand(testEnv, ana, "canary storefront/good v2 --steps 50"),
+        /still running on this route/,
+      );
       cluster.failNext({ method: "PATCH", path: /good$/ }, { dropReplyAfterEffect: true });
       await pass(5 * minute);
-      await until(town, () => galleryPercent(objects, "good") === 100);
+      await until(testEnv, () => galleryPercent(objects, "good") === 100);
       await nextLook();
       await ends(/Step 2 of 2/, 100);
       await pass(5 * minute);
       await ends(/Passed.*100\/100.*Error rate/, 100);
-      await waitForPost(town, "#general", new RegExp(`is done and verified \\(${id}`));
+      await waitForPost(testEnv, "#general", new RegExp(`is done and verified \\(${id}`));
       assert.equal(writesOf(cluster).length, 2);
     },
   );
@@ -101,8 +106,8 @@ test("canaries on one bot", async (t) => {
 
   await t.test("an approver stops it with the button, and a bystander can't", async () => {
     const { id, message, ends } = await running("stopped");
-    assert.match(await sendCommand(town, dev, `canary stop ${id}`), /Only its requester or its approvers/);
-    await pressLabel(town, ben, message, "Stop");
+    assert.match(await sendCommand(testEnv, dev, `canary stop ${id}`), /Only its requester or its approvers/);
+    await pressLabel(testEnv, ben, message, "Stop");
     await ends(/Went back.*ben stopped it/, 0);
   });
 
@@ -112,11 +117,11 @@ test("canaries on one bot", async (t) => {
       const { ends } = await running("orphan");
       cluster.failNext({ method: "PATCH", path: /orphan$/ }, { dropReplyAfterEffect: true });
       await pass(5 * minute);
-      await until(town, () => galleryPercent(objects, "orphan") === 100);
-      await town.stopBot();
+      await until(testEnv, () => galleryPercent(objects, "orphan") === 100);
+      await testEnv.stopBot();
       links.delete(ana);
       clock.jump(60 * minute);
-      await town.startBot({ clock, pace: noRateLimit });
+      await testEnv.startBot({ clock, pace: noRateLimit });
       await ends(/Went back/, 0);
       links.set(ana, linkOf("ana@acme.example", ["readers"]));
     },
@@ -126,7 +131,7 @@ test("canaries on one bot", async (t) => {
     "Guarantee (delivery): A cancellation, a sign-out, a freeze and a halt each send a canary back",
     async () => {
       const cancelled = await running("cancelled");
-      await sendCommand(town, ana, `cancel ${cancelled.id}`);
+      await sendCommand(testEnv, ana, `cancel ${cancelled.id}`);
       await cancelled.ends(/Went back/, 0);
       const left = await running("left");
       links.delete(ana);
@@ -134,21 +139,21 @@ test("canaries on one bot", async (t) => {
       await left.ends(/Went back.*sign/, 0);
       links.set(ana, linkOf("ana@acme.example", ["readers"]));
       const frozen = await running("frozen");
-      await requestAndComplete(town, ana, "freeze production/storefront for 1h because of the sale");
+      await requestAndComplete(testEnv, ana, "freeze production/storefront for 1h because of the sale");
       await nextLook();
       await frozen.ends(/Went back.*frozen/, 0);
       await pass(61 * minute);
       const halted = await running("halted");
-      await sendCommand(town, ana, "halt because of a test");
-      await waitForPost(town, "#general", /Halt all.*is done and verified/i);
+      await sendCommand(testEnv, ana, "halt because of a test");
+      await waitForPost(testEnv, "#general", /Halt all.*is done and verified/i);
       await nextLook();
       await halted.ends(/Went back.*All changes are halted/, 0);
     },
   );
 
-  await town.stopBot();
-  const codes = (await town.records()).map(({ code }) => code).filter((code) => code.startsWith("canary."));
+  await testEnv.stopBot();
+  const codes = (await testEnv.records()).map(({ code }) => code).filter((code) => code.startsWith("canary."));
   assert.deepEqual(codes, ["canary.step", "canary.passed", "canary.stopped", "canary.step"]);
   assert.ok(writesOf(cluster).every(({ impersonated }) => impersonated?.user === "oidc:ana@acme.example"));
-  assert.deepEqual(slackViolationsOf(town.slack), []);
+  assert.deepEqual(slackViolationsOf(testEnv.slack), []);
 });

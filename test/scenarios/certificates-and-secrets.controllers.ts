@@ -9,9 +9,9 @@ import { buildControllers, externalSecretsSource } from "../cluster/controllers.
 import { filesOfModule } from "../cluster/operator-crds.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import type { TestCluster } from "../cluster/test-cluster.ts";
+import { approve, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { portalAdmin, portalStory } from "../support/real-portal.ts";
 import { eventually, type Round, storeValue } from "../support/secret-story.ts";
-import { approve, requestChange, waitForCardText, sendCommand } from "../support/chat.ts";
 import { ana, ben } from "../support/test-env.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "countersign-controllers-"));
@@ -119,7 +119,10 @@ test("the real controllers renew, refresh and rotate, and the bot reads their re
     // cert-manager replaces a failed request only if the renewal starts in a later second.
     await eventually("a later second", () => Date.now() > failedAt + 1_000);
     await restart();
-    assert.match(await waitForCardText(place, await approved("renew portal/www"), /is done and verified/), /revision 2/);
+    assert.match(
+      await waitForCardText(place, await approved("renew portal/www"), /is done and verified/),
+      /revision 2/,
+    );
     assert.notEqual(await certificate(), old);
   });
 });

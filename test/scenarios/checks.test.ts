@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cronJob, deployment } from "../../demo/cluster/seed/workload.ts";
+import { approve, messageText, requestAndComplete, sendCommand, waitForCardText } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { jumpWhenIdle, grantAccountRights, noRateLimit, withRunbooks } from "../support/runbooks.ts";
+import { grantAccountRights, jumpWhenIdle, noRateLimit, withRunbooks } from "../support/runbooks.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { approve, waitForCardText, requestAndComplete, sendCommand, messageText } from "../support/chat.ts";
 import { ana, ben, slackViolationsOf } from "../support/test-env.ts";
 
 const hourMs = 3_600_000;
@@ -25,18 +25,18 @@ const report = {
   dayOfMonth: 1,
   at: "00:00",
 };
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) => `${withRunbooks({}, rules)(text)}reports: [${JSON.stringify(report)}]\n`,
 });
-const { slack, cluster } = town;
-grantAccountRights(town);
+const { slack, cluster } = testEnv;
+grantAccountRights(testEnv);
 cluster.objects.put(
   cronJob(
     { namespace: "shop", name: "dump", image: "dump:1", labels: { "countersign.dev/backup": "orders" } },
     "0 0 29 2 *",
   ),
 );
-await town.startBot({ clock, pace: noRateLimit });
+await testEnv.startBot({ clock, pace: noRateLimit });
 
 const digest = (count: number) =>
   slack.waitUntil(
@@ -51,42 +51,42 @@ test("an object drifts from what the bot applied", async () => {
   await slack.as(ana).submit({
     manifest: JSON.stringify(deployment({ namespace: "default", name: "web", image: "web:1", replicas: 1 })),
   });
-  const card = await town.card(({ text }) => text.includes("waits to be approved"));
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done/);
-  assert.match(await sendCommand(town, ben, "checks drift default"), /0 new, 0 known, 1 fine/);
-  await requestAndComplete(town, ana, "scale default/web 2");
+  const card = await testEnv.card(({ text }) => text.includes("waits to be approved"));
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done/);
+  assert.match(await sendCommand(testEnv, ben, "checks drift default"), /0 new, 0 known, 1 fine/);
+  await requestAndComplete(testEnv, ana, "scale default/web 2");
   assert.match(
-    await sendCommand(town, ben, "checks drift default"),
+    await sendCommand(testEnv, ben, "checks drift default"),
     /differs from what r-\w+ applied in spec.replicas\nScale to 1/,
   );
-  const whole = await sendCommand(town, ben, "checks monthly");
+  const whole = await sendCommand(testEnv, ben, "checks monthly");
   assert.match(whole, /Monthly check, all clusters: \d+ new, 0 known/);
 });
 
 test("Guarantee (incidents): A person's run of checks never makes a finding known to a scheduled digest", async () => {
-  assert.match(await sendCommand(town, ana, "checks backups shop"), /1 new, 0 known/);
+  assert.match(await sendCommand(testEnv, ana, "checks backups shop"), /1 new, 0 known/);
   for (const [index, counts] of [/1 new, 0 known.*Back up now/s, /0 new, 1 known/].entries()) {
-    await jumpWhenIdle(town, clock, () => 0);
-    await town.stopBot();
+    await jumpWhenIdle(testEnv, clock, () => 0);
+    await testEnv.stopBot();
     clock.jump(untilNextMonth() + 2 * hourMs);
-    await town.startBot({ clock, pace: noRateLimit });
+    await testEnv.startBot({ clock, pace: noRateLimit });
     assert.match(messageText(await digest(index + 1)), counts);
   }
-  assert.match(await sendCommand(town, ana, "checks backups shop"), /0 new, 1 known/);
+  assert.match(await sendCommand(testEnv, ana, "checks backups shop"), /0 new, 1 known/);
   const folded = await digest(2);
   assert.doesNotMatch(messageText(folded), /overdue/);
   const before = slack.ephemerals(ben).length;
-  await town.press(ben, folded, "run-command");
+  await testEnv.press(ben, folded, "run-command");
   const known = await slack.waitUntil(() => slack.ephemerals(ben)[before], "the known findings", 60_000);
   assert.match(messageText(known), /orders is overdue.*Known since.*Back up now/s);
-  assert.match(await sendCommand(town, ben, "checks backups shop"), /1 new, 0 known/);
+  assert.match(await sendCommand(testEnv, ben, "checks backups shop"), /1 new, 0 known/);
 });
 
 test("a schedule has a memory of its own", async () => {
-  await requestAndComplete(town, ana, 'schedule "checks backups shop" daily at 12:00 UTC', /is done/);
+  await requestAndComplete(testEnv, ana, 'schedule "checks backups shop" daily at 12:00 UTC', /is done/);
   for (const [index, counts] of [/1 new, 0 known/, /0 new, 1 known/].entries()) {
-    await jumpWhenIdle(town, clock, () => 24 * hourMs - ((clock.now() + 12 * hourMs) % (24 * hourMs)));
+    await jumpWhenIdle(testEnv, clock, () => 24 * hourMs - ((clock.now() + 12 * hourMs) % (24 * hourMs)));
     assert.match((await digest(index + 3)).text, counts);
   }
   assert.deepEqual(slackViolationsOf(slack), []);

@@ -15,10 +15,10 @@ import { createNamespace, output, type TestCluster } from "../cluster/test-clust
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { companyFiles } from "../docs/company.ts";
+import { approve, idOf, requestChange, saysOf, sendCommand, waitForCardText } from "../support/chat.ts";
 import { linkOf, printedRights } from "../support/linked.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
-import { approve, requestChange, waitForCardText, idOf, saysOf, sendCommand } from "../support/chat.ts";
-import { ana, ben, dev, eve, finn, type BotEnv, startBotEnv } from "../support/test-env.ts";
+import { ana, type BotEnv, ben, dev, eve, finn, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "shop-company";
 /** Dev has no right in the cluster; Eve comes from outside. */
@@ -99,7 +99,9 @@ async function arrive(
   const kubeconfig = await kubeconfigOf(namespace, "bot");
   const home = mkdtempSync(join(tmpdir(), "countersign-real-"));
   const place = await startBotEnv(t, {
-    ...{ directory: home, kubeconfig, context: "bot" },
+    directory: home,
+    kubeconfig,
+    context: "bot",
     config: () => filledIn(home, kubeconfig),
   });
   const rights = await printedRights([

@@ -5,16 +5,24 @@ import { after, test } from "node:test";
 import { stringify } from "yaml";
 import { useCaseName } from "../../src/core/config/access-targets.ts";
 import { at } from "../../src/core/json/json.ts";
-import { fakeDataosResources } from "../../src/integrations/dataos/sample/fake.ts";
 import { fakeDataos, readSales } from "../../src/integrations/dataos/fake.ts";
+import { fakeDataosResources } from "../../src/integrations/dataos/sample/fake.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { linkedPeople, linkOf } from "../support/linked.ts";
 import { jumpWhenIdle, noRateLimit, waitForRunText, withRunbooks } from "../support/runbooks.ts";
-import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { goodToken, serveFake } from "../support/serve-fake.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, idOf, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, slackViolationsOf, dev, finn } from "../support/test-env.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, dev, finn, slackViolationsOf } from "../support/test-env.ts";
 
 const [world, access] = [fakeDataosResources(), fakeDataos()];
 const isGrant = ({ path, body }) => path.includes("/grant/") || body?.type === "grant";
@@ -38,7 +46,7 @@ const rules = [
 ];
 const prices = { currency: "EUR", cpuHour: 0.04, memoryGiBHour: 0.005 };
 const section = stringify({ dataos: [{ url: api.url, allowPrivateNetwork: true, ...reach }], prices });
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) => withRunbooks({}, rules)(text).replace("runbooks: []\n", "") + section,
 });
 
@@ -70,11 +78,11 @@ const knownOf = linkedPeople(
 const [clock, hourMs, dayMs] = [new JumpClock(), 3_600_000, 86_400_000];
 const until = (hour: number) => (hour * hourMs - (clock.now() % dayMs) + dayMs) % dayMs;
 clock.jump(until(12));
-const { slack } = town;
+const { slack } = testEnv;
 const { botToken, appToken, apiUrl } = slack;
 const named = (name: string) => (name === "DATAOS_TOKEN" ? goodToken : undefined);
 const secrets = { botToken, appToken, apiUrl, signingSecret: null, identity: null, named };
-await town.startBot({ clock, pace: noRateLimit, over, knownOf, secrets });
+await testEnv.startBot({ clock, pace: noRateLimit, over, knownOf, secrets });
 
 const kept = (name: string) => world.kept.get(`public/${name}`) ?? assert.fail(name);
 const replicas = () => at(kept("cluster/minerva").resource, "cluster", "minerva", "replicas");
@@ -107,7 +115,7 @@ const answers: readonly (readonly [string, RegExp, string?])[] = [
 ];
 
 for (const [text, says, user = ana] of answers)
-  test(`/ops ${text}`, async () => assert.match(flat(await sendCommand(town, user, text)), says));
+  test(`/ops ${text}`, async () => assert.match(flat(await sendCommand(testEnv, user, text)), says));
 
 test("Guarantee (policy): A rule's limit on replicas holds in DataOS, by every way to scale", async () => {
   for (const text of [
@@ -115,18 +123,21 @@ test("Guarantee (policy): A rule's limit on replicas holds in DataOS, by every w
     'dataos scaling minerva --cron "0 9 * * *" --replicas 9',
     'schedule "dataos-ctl scale -n minerva --replicas 9" daily at 13:00 UTC',
   ])
-    assert.match(await sendCommand(town, ana, text), /9 replicas; rule dataos-changes allows at most 8/, text);
+    assert.match(await sendCommand(testEnv, ana, text), /9 replicas; rule dataos-changes allows at most 8/, text);
 });
 
 test("the card of dataos scale shows what the replicas cost", async () => {
-  const card = await requestChange(town, ana, "dataos scale minerva 8");
-  assert.match(flat(messageText(card)), /Cost per hour: 0.24 EUR → 0.96 EUR .* pods × \(2 cores × 0.04 \+ 8 GiB × 0.005\)/);
-  await sendCommand(town, ana, `cancel ${idOf(card)}`);
+  const card = await requestChange(testEnv, ana, "dataos scale minerva 8");
+  assert.match(
+    flat(messageText(card)),
+    /Cost per hour: 0.24 EUR → 0.96 EUR .* pods × \(2 cores × 0.04 \+ 8 GiB × 0.005\)/,
+  );
+  await sendCommand(testEnv, ana, `cancel ${idOf(card)}`);
 });
 
 test("a failed workflow is run again, and the run is followed to its end", async () => {
   const end = await requestAndComplete(
-    town,
+    testEnv,
     ana,
     "dataos-ctl runtime re-run -t workflow -n orders-nightly because the table is free",
   );
@@ -136,16 +147,16 @@ test("a failed workflow is run again, and the run is followed to its end", async
 
 test("a run that the bot follows can be stopped", async () => {
   world.next.looks = Infinity;
-  const card = await requestChange(town, ana, "dataos run orders-nightly because once more");
-  await approve(town, ben, card);
+  const card = await requestChange(testEnv, ana, "dataos run orders-nightly because once more");
+  await approve(testEnv, ben, card);
   await slack.waitUntil(() => kept("workflow/orders-nightly").run?.number === 3 || undefined, "the run", 60_000);
-  await requestAndComplete(town, ana, "dataos stop orders-nightly because it hangs");
-  assert.match(flat(await waitForCardText(town, card, /failed/)), /The run of orders-nightly was stopped/);
+  await requestAndComplete(testEnv, ana, "dataos stop orders-nightly because it hangs");
+  assert.match(flat(await waitForCardText(testEnv, card, /failed/)), /The run of orders-nightly was stopped/);
 });
 
 test("DataOS' own refusal ends a deletion", async () => {
   assert.match(
-    flat(await requestAndComplete(town, ana, "dataos delete depot lakehouse because x", /failed/)),
+    flat(await requestAndComplete(testEnv, ana, "dataos delete depot lakehouse because x", /failed/)),
     /dependency of public\/workflow\/orders-nightly/,
   );
 });
@@ -155,7 +166,9 @@ async function applied(manifest: string) {
   await slack.as(ana).command("#general", "/ops", "dataos apply -w public because it is new");
   await slack.waitForModal(ana);
   await slack.as(ana).submit({ manifest });
-  const card = await town.card(({ ts, text }) => !before.has(ts) && /DataOS secret .* waits to be approved/.test(text));
+  const card = await testEnv.card(
+    ({ ts, text }) => !before.has(ts) && /DataOS secret .* waits to be approved/.test(text),
+  );
   while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
   return card;
 }
@@ -171,52 +184,52 @@ test("apply shows the difference, and asks again when the resource changed befor
   );
   const theirs = { ...kept("secret/warehouse").resource, description: "theirs" };
   kept("secret/warehouse").resource = theirs;
-  await approve(town, ben, card);
-  const again = await town.card(
+  await approve(testEnv, ben, card);
+  const again = await testEnv.card(
     (one) => /waits to be approved/.test(one.text) && /description: theirs → \(removed\)/.test(messageText(one)),
   );
   assert.equal(kept("secret/warehouse").resource, theirs);
-  await approve(town, ben, again);
-  flat(await waitForCardText(town, again, /is done and verified/));
+  await approve(testEnv, ben, again);
+  flat(await waitForCardText(testEnv, again, /is done and verified/));
   assert.equal(at(kept("secret/warehouse").resource, "secret", "data", "login"), "plum-tree-42");
 });
 
 test("the bot's own schedule scales a cluster and goes back, unless somebody has changed it", async () => {
-  const card = await requestChange(town, ana, 'schedule "dataos scale minerva 5" daily at 13:00 UTC until 15:00');
+  const card = await requestChange(testEnv, ana, 'schedule "dataos scale minerva 5" daily at 13:00 UTC until 15:00');
   flat(messageText(card));
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   const id = idOf(card);
-  await jumpWhenIdle(town, clock, () => until(13));
-  await waitForRunText(town, `${id}-1`, /Step 2:/);
+  await jumpWhenIdle(testEnv, clock, () => until(13));
+  await waitForRunText(testEnv, `${id}-1`, /Step 2:/);
   assert.equal(replicas(), 5);
-  await jumpWhenIdle(town, clock, () => until(15));
-  flat(await waitForRunText(town, `${id}-1`, /is done/));
+  await jumpWhenIdle(testEnv, clock, () => until(15));
+  flat(await waitForRunText(testEnv, `${id}-1`, /is done/));
   assert.equal(replicas(), 2);
-  await jumpWhenIdle(town, clock, () => until(13));
-  await waitForRunText(town, `${id}-2`, /Step 2:/);
-  await requestAndComplete(town, ana, "dataos scale minerva 7 because of the month's end");
-  await jumpWhenIdle(town, clock, () => until(15));
-  flat(await waitForRunText(town, `${id}-2`, /has 7 replicas, not 5/));
+  await jumpWhenIdle(testEnv, clock, () => until(13));
+  await waitForRunText(testEnv, `${id}-2`, /Step 2:/);
+  await requestAndComplete(testEnv, ana, "dataos scale minerva 7 because of the month's end");
+  await jumpWhenIdle(testEnv, clock, () => until(15));
+  flat(await waitForRunText(testEnv, `${id}-2`, /has 7 replicas, not 5/));
   assert.equal(replicas(), 7);
-  await sendCommand(town, ana, `unschedule ${id}`);
+  await sendCommand(testEnv, ana, `unschedule ${id}`);
 });
 
 test("the rule from before still gives a use case, which ends by itself", async () => {
-  await requestAndComplete(town, dev, "grant me sales for 1h because of a report");
+  await requestAndComplete(testEnv, dev, "grant me sales for 1h because of a report");
   assert.partialDeepStrictEqual([...access.grants.values()], [{ grant: { subjects: ["users:id:benexample"] } }]);
   assert.match(
-    await sendCommand(town, ana, `dataos delete grant ${[...access.grants.keys()][0]}`),
+    await sendCommand(testEnv, ana, `dataos delete grant ${[...access.grants.keys()][0]}`),
     /can't be applied or deleted here/,
   );
-  await jumpWhenIdle(town, clock, () => 2 * hourMs);
+  await jumpWhenIdle(testEnv, clock, () => 2 * hourMs);
   await slack.waitUntil(() => access.grants.size === 0 || undefined, "the end of the grant", 60_000);
 });
 
 test("no secret value reached Slack, a log or the data directory", async () => {
-  await town.stopBot();
-  const files = globSync(`${town.directory}/**/*`).filter((file) => statSync(file).isFile());
-  const shown = JSON.stringify([slack.messages("#platform-approvals"), slack.ephemerals(ana), town.faults]);
+  await testEnv.stopBot();
+  const files = globSync(`${testEnv.directory}/**/*`).filter((file) => statSync(file).isFile());
+  const shown = JSON.stringify([slack.messages("#platform-approvals"), slack.ephemerals(ana), testEnv.faults]);
   assert.ok(files.some((file) => readFileSync(file, "latin1").includes("public/secret/warehouse")));
   for (const text of [shown, ...files.map((file) => readFileSync(file, "latin1"))])
     assert.ok(!/plum-tree-42|sample-login-value/.test(text));

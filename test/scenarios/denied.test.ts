@@ -1,8 +1,8 @@
 // Tests that a denied user learns nothing from the refusal: no similar names, no state and no plan.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { sharedTestEnv, withPolicy } from "../support/shared-test-env.ts";
 import { sendCommand } from "../support/chat.ts";
+import { sharedTestEnv, withPolicy } from "../support/shared-test-env.ts";
 import { ana, dev } from "../support/test-env.ts";
 
 const policy = `policy:
@@ -19,8 +19,8 @@ const policy = `policy:
       allow: true
 `;
 
-const town = await sharedTestEnv({ config: withPolicy(policy) });
-await town.startBot();
+const testEnv = await sharedTestEnv({ config: withPolicy(policy) });
+await testEnv.startBot();
 
 const never: readonly (readonly [string, string])[] = [
   ["rollback chekcout", "rollback"],
@@ -33,30 +33,30 @@ const never: readonly (readonly [string, string])[] = [
 ];
 for (const [text, verb] of never)
   test(`${text}, by somebody whom no rule lets, is refused before anything is looked for`, async () => {
-    const answer = await sendCommand(town, dev, text);
+    const answer = await sendCommand(testEnv, dev, text);
     assert.match(answer, new RegExp(`You may not use “${verb}”: no policy rule`));
     assert.doesNotMatch(answer, /Did you mean|already|Dry run|checkout|3 to/);
   });
 
 test("a dry run of what one may not ask for shows no plan", async () => {
-  const [set] = town.cluster.objects.list("StatefulSet", "data");
-  const answer = await sendCommand(town, ana, `restart data/${set?.metadata.name} --dry-run`);
+  const [set] = testEnv.cluster.objects.list("StatefulSet", "data");
+  const answer = await sendCommand(testEnv, ana, `restart data/${set?.metadata.name} --dry-run`);
   assert.match(answer, /You may not use “restart” on production:data/);
   assert.doesNotMatch(answer, /Dry run|restartedAt/);
 });
 
 test("a dry run of what one may only look at does, with the reason", async () => {
-  const answer = await sendCommand(town, ana, "delete cm/checkout-settings -n shop --dry-run");
+  const answer = await sendCommand(testEnv, ana, "delete cm/checkout-settings -n shop --dry-run");
   assert.match(answer, /Dry run: .*It would be refused: .*may-stay/s);
 });
 
 test("a dry run of what one may ask for does, and says by what number it is too much", async () => {
   assert.match(
-    await sendCommand(town, ana, "scale shop/payments 5 --dry-run"),
+    await sendCommand(testEnv, ana, "scale shop/payments 5 --dry-run"),
     /Dry run: Scale payments.*It would need 1 approval from/s,
   );
   assert.match(
-    await sendCommand(town, ana, "scale shop/payments 40 --dry-run"),
+    await sendCommand(testEnv, ana, "scale shop/payments 40 --dry-run"),
     /Dry run: Scale payments.*It would be refused: 40 replicas; rule platform-in-shop allows at most 20/s,
   );
 });

@@ -1,42 +1,45 @@
 // Tests a diagnosis from Slack: the user clicks the fix, others approve it, and the next diagnosis is healthy.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { approve, cardOf, messageText, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
-import { approve, cardOf, waitForCardText, requestIn, sendCommand, messageText } from "../support/chat.ts";
 import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 
 test("from “why is checkout broken” to a rollback that others approve, and back to well", async (t) => {
-  const town = await startTestEnv(t);
-  await town.startBot();
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
   const broken = /shop\/checkout is failing[\s\S]*Release 42 ends with exit code 1: .*PAYMENTS_API_VERSION is not set/;
-  let answer = await sendCommand(town, ana, "why is checkout broken");
+  let answer = await sendCommand(testEnv, ana, "why is checkout broken");
   // The release needs a moment to crash.
   for (let tries = 0; !broken.test(answer) && tries < 100; tries += 1)
-    answer = await sendCommand(town, ana, "why is checkout broken");
+    answer = await sendCommand(testEnv, ana, "why is checkout broken");
   assert.match(answer, broken);
   assert.match(answer, /3 pods of release 41 still run/);
-  assert.match(await sendCommand(town, ana, "diagnose ingress/shop"), /shop\/shop is failing[\s\S]*Release 42 ends with exit/);
-  await sendCommand(town, ana, "why is checkout broken");
-  const shown = town.slack.ephemerals(ana).at(-1);
+  assert.match(
+    await sendCommand(testEnv, ana, "diagnose ingress/shop"),
+    /shop\/shop is failing[\s\S]*Release 42 ends with exit/,
+  );
+  await sendCommand(testEnv, ana, "why is checkout broken");
+  const shown = testEnv.slack.ephemerals(ana).at(-1);
   assert.ok(shown !== undefined);
-  const before = town.slack.ephemerals(ana).length;
-  await town.press(ana, shown, "run-command");
-  const asked = await town.slack.waitUntil(() => town.slack.ephemerals(ana)[before], "the request", 60_000);
+  const before = testEnv.slack.ephemerals(ana).length;
+  await testEnv.press(ana, shown, "run-command");
+  const asked = await testEnv.slack.waitUntil(() => testEnv.slack.ephemerals(ana)[before], "the request", 60_000);
   const id = requestIn(messageText(asked));
-  const card = await cardOf(town, id);
-  await approve(town, ben, card);
-  await approve(town, finn, card);
-  await waitForCardText(town, card, /is done and verified/);
-  assert.match(await sendCommand(town, ana, "why is checkout broken"), /shop\/checkout looks well/);
+  const card = await cardOf(testEnv, id);
+  await approve(testEnv, ben, card);
+  await approve(testEnv, finn, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  assert.match(await sendCommand(testEnv, ana, "why is checkout broken"), /shop\/checkout looks well/);
 });
 
 test("facts are read as the person who asks, and what they may not read is said", async (t) => {
-  const town = await startLinkedTestEnv(t);
-  await town.startBot();
-  town.cluster.forgetRequests();
-  const answer = await sendCommand(town, ana, "diagnose shop/cart");
+  const testEnv = await startLinkedTestEnv(t);
+  await testEnv.startBot();
+  testEnv.cluster.forgetRequests();
+  const answer = await sendCommand(testEnv, ana, "diagnose shop/cart");
   assert.match(answer, /shop\/cart looks well[\s\S]*You may not read: nodes\./);
-  const own = town.cluster
+  const own = testEnv.cluster
     .requests()
     .filter((entry) => entry.impersonated === undefined && entry.user === "countersign");
   const shared = /\/version$|^\/(api|apis)(\/|$)|subjectaccessreviews$/;
@@ -47,13 +50,15 @@ test("facts are read as the person who asks, and what they may not read is said"
 test("whom a rule denies logs, a diagnosis does not show them", async (t) => {
   const denial =
     "    - name: no-logs\n      when: { actions: read, verbs: logs }\n      deny: Logs hold names of customers.\n";
-  const town = await startTestEnv(t, { config: (text) => text.replace(/^ {2}rules:\n/m, (rules) => `${rules}${denial}`) });
-  await town.startBot();
-  assert.match(await sendCommand(town, ana, "logs checkout"), /Logs hold names of customers/);
+  const testEnv = await startTestEnv(t, {
+    config: (text) => text.replace(/^ {2}rules:\n/m, (rules) => `${rules}${denial}`),
+  });
+  await testEnv.startBot();
+  assert.match(await sendCommand(testEnv, ana, "logs checkout"), /Logs hold names of customers/);
   const crashed = /Release 42 ends with exit code 1/;
-  let answer = await sendCommand(town, ana, "diagnose checkout");
+  let answer = await sendCommand(testEnv, ana, "diagnose checkout");
   for (let tries = 0; !crashed.test(answer) && tries < 100; tries += 1)
-    answer = await sendCommand(town, ana, "diagnose checkout");
+    answer = await sendCommand(testEnv, ana, "diagnose checkout");
   assert.match(answer, crashed);
   assert.match(answer, /You may not read: logs\./);
   assert.doesNotMatch(answer, /PAYMENTS_API_VERSION/);

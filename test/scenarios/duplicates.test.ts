@@ -3,13 +3,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";
-import { declareIncident, startIncidentTestEnv, lineOf, waitForPost, withIncidents } from "../support/incidents.ts";
-import { nextCard, seedDeployment, waitForFirstRevision, shop, writesFor } from "../support/scenario-steps.ts";
-import { approve, requestChange, cardOf, waitForCardText, idOf, requestIn, saysOf, sendCommand } from "../support/chat.ts";
+import {
+  approve,
+  cardOf,
+  idOf,
+  requestChange,
+  requestIn,
+  saysOf,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
+import { declareIncident, lineOf, startIncidentTestEnv, waitForPost, withIncidents } from "../support/incidents.ts";
+import { nextCard, seedDeployment, shop, waitForFirstRevision, writesFor } from "../support/scenario-steps.ts";
 import { ana, ben, chloe, dev, eve, finn } from "../support/test-env.ts";
 
 const rule = (name: string, user: string, effect: object) => ({
-  ...{ name, when: { actions: "change", subjects: user }, replaces: "two-people" },
+  name,
+  when: { actions: "change", subjects: user },
+  replaces: "two-people",
   ...effect,
 });
 const rules = [
@@ -18,12 +29,12 @@ const rules = [
 ];
 
 test("one request for one change", async (t) => {
-  const town = await startIncidentTestEnv(t, { config: withIncidents({}, rules) });
-  const { cluster, slack } = town;
+  const testEnv = await startIncidentTestEnv(t, { config: withIncidents({}, rules) });
+  const { cluster, slack } = testEnv;
   /** Finn needs nobody. */
   const run = async (text: string) => {
-    const id = requestIn(await sendCommand(town, finn, text));
-    await waitForPost(town, "#general", new RegExp(`is done and verified \\(${id}\\)`));
+    const id = requestIn(await sendCommand(testEnv, finn, text));
+    await waitForPost(testEnv, "#general", new RegExp(`is done and verified \\(${id}\\)`));
     return id;
   };
   const withRevisions = async (name: string, count: number) => {
@@ -32,7 +43,7 @@ test("one request for one change", async (t) => {
     for (let at = 2; at <= count; at += 1) await run(`set image shop/${name} *=registry.acme.example/shop/web:v${at}`);
   };
   const approveByTwo = async (card) => {
-    for (const user of [ben, chloe]) await approve(town, user, card);
+    for (const user of [ben, chloe]) await approve(testEnv, user, card);
   };
 
   await t.test(
@@ -40,17 +51,20 @@ test("one request for one change", async (t) => {
     async () => {
       await withRevisions("twice", 2);
       const answers = await Promise.all([
-        sendCommand(town, ana, "rollback twice"),
-        sendCommand(town, dev, "rollback shop/deploy/twice --to 1 because it is slow"),
+        sendCommand(testEnv, ana, "rollback twice"),
+        sendCommand(testEnv, dev, "rollback shop/deploy/twice --to 1 because it is slow"),
       ]);
       const id = requestIn(answers[0]);
       assert.equal(requestIn(answers[1]), id);
       const second = answers.findIndex((answer) => answer.includes("already asked for this"));
       assert.notEqual(second, -1);
-      const card = await cardOf(town, id);
-      assert.match(await sendCommand(town, ben, "rollback twice"), new RegExp(`already asked for this: ${id} waits for 2`));
-      if (second === 1) assert.match(await sendCommand(town, dev, `cancel ${id}`), /You can't cancel/);
-      assert.doesNotMatch(await waitForCardText(town, card, /waits/), /U0BEN0001/);
+      const card = await cardOf(testEnv, id);
+      assert.match(
+        await sendCommand(testEnv, ben, "rollback twice"),
+        new RegExp(`already asked for this: ${id} waits for 2`),
+      );
+      if (second === 1) assert.match(await sendCommand(testEnv, dev, `cancel ${id}`), /You can't cancel/);
+      assert.doesNotMatch(await waitForCardText(testEnv, card, /waits/), /U0BEN0001/);
     },
   );
 
@@ -58,26 +72,29 @@ test("one request for one change", async (t) => {
     "Guarantee (approvals): A request that needs fewer approvals does not wait behind a stricter one, which then ends as already done",
     async () => {
       await withRevisions("easier", 2);
-      const strict = await requestChange(town, ana, "rollback easier");
-      const easy = await requestChange(town, eve, "rollback easier");
+      const strict = await requestChange(testEnv, ana, "rollback easier");
+      const easy = await requestChange(testEnv, eve, "rollback easier");
       assert.notEqual(idOf(easy), idOf(strict));
-      await approve(town, ben, easy);
-      await waitForCardText(town, strict, new RegExp(`was already done by ${idOf(easy)}`));
+      await approve(testEnv, ben, easy);
+      await waitForCardText(testEnv, strict, new RegExp(`was already done by ${idOf(easy)}`));
       assert.deepEqual(writesFor(cluster, idOf(strict)), []);
-      assert.match(await sendCommand(town, ana, `audit ${idOf(strict)}`), new RegExp(`already done by ${idOf(easy)}`));
-      assert.match(await sendCommand(town, dev, "rollback easier --to 1"), /already runs revision 1, as revision 3/);
+      assert.match(
+        await sendCommand(testEnv, ana, `audit ${idOf(strict)}`),
+        new RegExp(`already done by ${idOf(easy)}`),
+      );
+      assert.match(await sendCommand(testEnv, dev, "rollback easier --to 1"), /already runs revision 1, as revision 3/);
     },
   );
 
   await t.test("Guarantee (approvals): A restart is never already done", async () => {
     await withRevisions("again", 1);
-    const card = await requestChange(town, ana, "restart again");
-    assert.match(await sendCommand(town, dev, "restart again"), new RegExp(`already asked for this: ${idOf(card)}`));
-    town.clock.jump(2_000);
+    const card = await requestChange(testEnv, ana, "restart again");
+    assert.match(await sendCommand(testEnv, dev, "restart again"), new RegExp(`already asked for this: ${idOf(card)}`));
+    testEnv.clock.jump(2_000);
     await run("restart again");
     await approveByTwo(card);
-    await approveByTwo(await nextCard(town, card));
-    await town.card(({ text }) => text.endsWith(`is done and verified (${idOf(card)})`));
+    await approveByTwo(await nextCard(testEnv, card));
+    await testEnv.card(({ text }) => text.endsWith(`is done and verified (${idOf(card)})`));
     assert.equal(writesFor(cluster, idOf(card)).length, 1);
   });
 
@@ -85,14 +102,17 @@ test("one request for one change", async (t) => {
     "a goal that was reached outside the bot is already done, and the incident does not say failed",
     async () => {
       await withRevisions("outside", 1);
-      const { room } = await declareIncident(town, "outside is slow");
+      const { room } = await declareIncident(testEnv, "outside is slow");
       await slack.as(ana).command(room, "/ops", "scale shop/outside 3");
-      const card = await cardOf(town, requestIn(lineOf(await waitForPost(town, room, /Scale outside.*Its card is in/))));
+      const card = await cardOf(
+        testEnv,
+        requestIn(lineOf(await waitForPost(testEnv, room, /Scale outside.*Its card is in/))),
+      );
       const live = cluster.objects.get(shop("outside"));
       cluster.objects.put({ ...live, spec: { ...live.spec, replicas: 3 } });
       await approveByTwo(card);
-      await waitForCardText(town, card, /was already done \(/);
-      await waitForPost(town, room, /Lead:.*Scale outside.*was already done/);
+      await waitForCardText(testEnv, card, /was already done \(/);
+      await waitForPost(testEnv, room, /Lead:.*Scale outside.*was already done/);
     },
   );
 
@@ -100,22 +120,22 @@ test("one request for one change", async (t) => {
     "Guarantee (approvals): A rollback that is planned again keeps the revision that was asked for",
     async () => {
       await withRevisions("kept", 2);
-      const card = await requestChange(town, ana, "rollback kept");
+      const card = await requestChange(testEnv, ana, "rollback kept");
       await run("set image shop/kept *=registry.acme.example/shop/web:v3");
       await approveByTwo(card);
-      assert.match((await nextCard(town, card)).text, /from revision 3 to 1 \(web:v1\)/);
+      assert.match((await nextCard(testEnv, card)).text, /from revision 3 to 1 \(web:v1\)/);
     },
   );
 
   await t.test(
     "Guarantee (approvals): Going to a revision that was rolled back is a high risk, and history marks it",
     async () => {
-      const { id, room } = await declareIncident(town, "checkout is failing", finn);
+      const { id, room } = await declareIncident(testEnv, "checkout is failing", finn);
       await slack.as(finn).command(room, "/ops", "rollback checkout");
-      const by = requestIn((await waitForPost(town, room, /Roll back checkout.* is done and verified \(/)).text);
+      const by = requestIn((await waitForPost(testEnv, room, /Roll back checkout.* is done and verified \(/)).text);
       const says = new RegExp(`Revision 42 had no ready pod and was rolled back in ${id} by ${by}`);
-      assert.match(await sendCommand(town, ana, "rollback checkout --dry-run"), says);
-      const history = await sendCommand(town, ana, "history checkout");
+      assert.match(await sendCommand(testEnv, ana, "rollback checkout --dry-run"), says);
+      const history = await sendCommand(testEnv, ana, "history checkout");
       assert.match(history, says);
       assert.deepEqual(history.match(/\d+ \(bad\)/g), ["42 (bad)"]);
     },
@@ -125,18 +145,19 @@ test("one request for one change", async (t) => {
     "Guarantee (incidents): A private request is not named as the first, as the one that did it, or in a risk",
     async () => {
       await withRevisions("quiet", 2);
-      const { id, room } = await declareIncident(town, "a key has leaked --private", eve);
+      const { id, room } = await declareIncident(testEnv, "a key has leaked --private", eve);
       await slack.as(eve).command(room, "/ops", "rollback shop/quiet");
-      const hidden = requestIn(lineOf(await waitForPost(town, room, /Roll back quiet.*waits to be approved \(/)));
-      const card = await requestChange(town, ana, "rollback quiet");
+      const hidden = requestIn(lineOf(await waitForPost(testEnv, room, /Roll back quiet.*waits to be approved \(/)));
+      const card = await requestChange(testEnv, ana, "rollback quiet");
       const copy = await slack.waitUntil(
         () => slack.directMessages(ben).find(saysOf(hidden, "waits to be approved")),
         "its copy",
         30_000,
       );
-      await approve(town, ben, copy);
+      await approve(testEnv, ben, copy);
       const words =
-        (await waitForCardText(town, card, /was already done/)) + (await sendCommand(town, ana, "rollback quiet --dry-run"));
+        (await waitForCardText(testEnv, card, /was already done/)) +
+        (await sendCommand(testEnv, ana, "rollback quiet --dry-run"));
       assert.match(words, /Revision 2 was rolled back\./);
       assert.doesNotMatch(words + lineOf(card), new RegExp(`${hidden}|${id}`));
     },
@@ -147,11 +168,11 @@ test("one request for one change", async (t) => {
     async () => {
       await withRevisions("unsure", 1);
       const command = `set image shop/unsure *=${[...DEMO_BROKEN_IMAGES][0]}`;
-      const card = await requestChange(town, ana, command);
-      const other = requestIn(await sendCommand(town, finn, command));
-      await waitForPost(town, "#general", new RegExp(`is written and being checked \\(${other}\\)`));
+      const card = await requestChange(testEnv, ana, command);
+      const other = requestIn(await sendCommand(testEnv, finn, command));
+      await waitForPost(testEnv, "#general", new RegExp(`is written and being checked \\(${other}\\)`));
       await approveByTwo(card);
-      assert.match(await waitForCardText(town, card, /on hold/), new RegExp(`Waiting for the result of ${other}`));
+      assert.match(await waitForCardText(testEnv, card, /on hold/), new RegExp(`Waiting for the result of ${other}`));
     },
   );
 });

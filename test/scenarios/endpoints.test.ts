@@ -4,24 +4,32 @@ import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { fakeEndpoint } from "../../src/integrations/endpoints/fake.ts";
 import { runCli } from "../cli/capture.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  oneApproval,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { serveFake } from "../support/serve-fake.ts";
 import { withFastTime } from "../support/scenario-steps.ts";
-import { approve, requestChange, waitForCardText, idOf, oneApproval, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, dev } from "../support/test-env.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, dev } from "../support/test-env.ts";
 
 const api = await serveFake({ after }, fakeEndpoint, "nothing");
 const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const rule =
   "{ name: calls, when: { system: endpoints, actions: change, groups: platform }, approvals: { count: 1, from: [payments-leads, platform] } }";
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     `${oneApproval(text).replace("  rules:\n", `  rules:\n    - ${rule}\n`)}\nendpoints:\n  - { name: shop, url: "${api.url}/admin", allowPrivateNetwork: true, caFile: "${caFile}", clusters: production }\n`,
 });
 const clock = new JumpClock();
-await town.startBot({ clock });
+await testEnv.startBot({ clock });
 
 for (const [text, says] of [
   ["call HEAD /x", /not “HEAD”/],
@@ -31,19 +39,19 @@ for (const [text, says] of [
   ["call GET /x --body {}", /cannot have a --body/],
   ["call POST /x --instance shpo", /--instance shop/],
 ] as const)
-  test(`/ops ${text}`, async () => assert.match(await sendCommand(town, ana, `${text} because x`), says));
+  test(`/ops ${text}`, async () => assert.match(await sendCommand(testEnv, ana, `${text} because x`), says));
 
 test("nobody calls without a rule that names the system", async () => {
-  assert.match(await sendCommand(town, dev, "call GET /x because x"), /system: endpoints, actions: change/);
+  assert.match(await sendCommand(testEnv, dev, "call GET /x because x"), /system: endpoints, actions: change/);
 });
 
 test("get endpoints still asks Kubernetes", async () => {
-  assert.match(await sendCommand(town, ana, "get endpoints -n shop"), /endpoints on production in shop/);
+  assert.match(await sendCommand(testEnv, ana, "get endpoints -n shop"), /endpoints on production in shop/);
 });
 
 test("doctor calls no endpoint without a checkPath, and says so", async () => {
   const before = api.calls.length;
-  const text = readFileSync(town.configFile, "utf8").replace(`    - ${rule}\n`, "");
+  const text = readFileSync(testEnv.configFile, "utf8").replace(`    - ${rule}\n`, "");
   const { out } = await runCli(["doctor", "--config", writeTemporaryFile({ after }, "countersign.yaml", text)], {});
   assert.match(out, /Endpoint shop.*not checked/);
   assert.doesNotMatch(out, /system: endpoints, actions: read/);
@@ -52,13 +60,17 @@ test("doctor calls no endpoint without a checkPath, and says so", async () => {
 
 test("a call is sent once it is approved, and its end does not claim that it was verified", async () => {
   const before = api.calls.length;
-  const card = await requestChange(town, ana, `call POST /flush?all=1 --body '{"region": "eu", "n": 2}' because it is stale`);
+  const card = await requestChange(
+    testEnv,
+    ana,
+    `call POST /flush?all=1 --body '{"region": "eu", "n": 2}' because it is stale`,
+  );
   assert.match(messageText(card), /body: .*region/);
   assert.equal(api.calls.length, before);
-  await approve(town, ben, card);
-  const end = await waitForCardText(town, card, /was answered, not read back/);
+  await approve(testEnv, ben, card);
+  const end = await waitForCardText(testEnv, card, /was answered, not read back/);
   assert.match(end, /Endpoint shop answered 200: “.*ok.*”\. What it changed was not read back/);
-  assert.doesNotMatch(end + (await sendCommand(town, ana, `request ${idOf(card)}`)), /verified|was checked/);
+  assert.doesNotMatch(end + (await sendCommand(testEnv, ana, `request ${idOf(card)}`)), /verified|was checked/);
   assert.deepEqual(
     api.calls
       .slice(before)
@@ -69,8 +81,11 @@ test("a call is sent once it is approved, and its end does not claim that it was
 
 test("a call whose answer is lost is not sent again", async () => {
   api.failNext("PUT", "cut-after");
-  const card = await requestChange(town, ana, "call PUT /mode because of the release");
-  await approve(town, ben, card);
-  assert.match(await withFastTime(clock, waitForCardText(town, card, /a person must look/)), /Outcome unknown.*Endpoint shop/);
+  const card = await requestChange(testEnv, ana, "call PUT /mode because of the release");
+  await approve(testEnv, ben, card);
+  assert.match(
+    await withFastTime(clock, waitForCardText(testEnv, card, /a person must look/)),
+    /Outcome unknown.*Endpoint shop/,
+  );
   assert.equal(api.calls.filter(({ method }) => method === "PUT").length, 1);
 });

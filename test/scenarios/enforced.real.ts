@@ -12,9 +12,9 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
+import { idOf, requestAndComplete, requestChange, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { accountUser, noRateLimit, waitForRunText, startApprovedRun, withRunbooks } from "../support/runbooks.ts";
-import { requestChange, requestAndComplete, idOf, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
+import { accountUser, noRateLimit, startApprovedRun, waitForRunText, withRunbooks } from "../support/runbooks.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "enforced";
@@ -173,7 +173,10 @@ test("a namespace that is enforced", async (t) => {
         `run ${namespace}/cronjob/nightly`,
         `delete ${namespace}/cronjob/nightly`,
       ])
-        assert.match(await requestAndComplete(place, ana, command, /is done and verified|failed/), /is done and verified/);
+        assert.match(
+          await requestAndComplete(place, ana, command, /is done and verified|failed/),
+          /is done and verified/,
+        );
       assert.deepEqual(
         altered.map((one) => JSON.parse(one).response.allowed),
         [false, false],

@@ -16,16 +16,16 @@ const users = defaultUsers.map((user) => {
 });
 
 test("whoever is a member of the workspace asks by command and mention, votes and uses forms; others of the organisation don't", async (t) => {
-  const town = await startTestEnv(t, { slack: { enterprise, users } });
-  await town.startBot();
-  const { slack } = town;
-  const card = await ask(town, "rollback checkout because it crashes", "checkout");
+  const testEnv = await startTestEnv(t, { slack: { enterprise, users } });
+  await testEnv.startBot();
+  const { slack } = testEnv;
+  const card = await ask(testEnv, "rollback checkout because it crashes", "checkout");
   await slack.as(dev).click({ channel: card.channel, ts: card.ts }, actionIdOf(card, "open-approve"));
   const refused = await slack.waitForModal(dev);
   assert.match(JSON.stringify(refused.view), /another workspace's account/);
   await slack.as(ben).say("#payments", `<@${slack.botUser}> request ${idOf(card)}`);
   await slack.waitForMessage(({ ephemeralTo, text }) => ephemeralTo === ben && text.includes(idOf(card)));
-  await town.vote(ben, card, "approve");
-  await town.vote(chloe, card, "approve");
-  await until(town, card, "is done and verified");
+  await testEnv.vote(ben, card, "approve");
+  await testEnv.vote(chloe, card, "approve");
+  await until(testEnv, card, "is done and verified");
 });

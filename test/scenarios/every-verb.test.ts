@@ -17,11 +17,11 @@ import { verbs } from "../../src/commands/index.ts";
 import { singularOf } from "../../src/core/kube/kube.ts";
 import { makeMatch, makePlace, makeRule } from "../approvals/make.ts";
 import { releaseIn, releases } from "../released/releases.ts";
-import { approve, cardOf, waitForCardText, requestIn, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
-import { ana, ben, chloe, eve, finn } from "../support/test-env.ts";
+import { approve, cardOf, requestIn, sendCommand, sendCommandUntilSettled, waitForCardText } from "../support/chat.ts";
 import { entryPoints } from "../support/entry-points.ts";
-import { sharedWholeDemo } from "../support/whole-demo.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, chloe, eve, finn } from "../support/test-env.ts";
+import { sharedWholeDemo } from "../support/whole-demo.ts";
 
 const changing = [...verbs.values()].filter(({ kind }) => kind === "change");
 
@@ -101,14 +101,14 @@ const { PATH } = process.env;
 process.env.PATH = `${dirname(writeTemporaryFile({ after }, "helm", ""))}${delimiter}${PATH}`;
 after(() => Object.assign(process.env, { PATH }));
 
-const town = await sharedWholeDemo((config) => ({
+const testEnv = await sharedWholeDemo((config) => ({
   ...config,
   policy: { rules },
   runbooks: [...config.runbooks, ...runbooks],
   limits: { commandsPerMinute: 1000 },
   agents: { ...config.agents, limits: { callsPerMinute: 1000, callsPerMinuteOfAgent: 1000 } },
 }));
-const { objects } = town.cluster;
+const { objects } = testEnv.cluster;
 const apiGroup = "rbac.authorization.k8s.io";
 objects.put({
   apiVersion: `${apiGroup}/v1`,
@@ -133,13 +133,13 @@ const people = [ana, ben, chloe, finn];
 let turn = 0;
 
 async function setUp(command) {
-  const id = requestIn(await sendCommand(town, ana, `${command} because a test needs it`));
+  const id = requestIn(await sendCommand(testEnv, ana, `${command} because a test needs it`));
   if (alwaysApproved.some((verb) => command.startsWith(verb))) {
-    const card = await cardOf(town, id);
-    await approve(town, ben, card);
-    await waitForCardText(town, card, /done/);
+    const card = await cardOf(testEnv, id);
+    await approve(testEnv, ben, card);
+    await waitForCardText(testEnv, card, /done/);
   }
-  const shown = await sendCommandUntilSettled(town, ana, `request ${id}`, /^(?![^\n]*\(done\))/);
+  const shown = await sendCommandUntilSettled(testEnv, ana, `request ${id}`, /^(?![^\n]*\(done\))/);
   return (text) =>
     text.replace("r-4k7m2qx", id).replace(/\b(fz|up)-\w+/, (_, kind) => new RegExp(`${kind}-\\w+`).exec(shown)?.[0]);
 }
@@ -155,17 +155,24 @@ async function tryVerb(verb) {
       const reason = `way ${way} ${runbookOf(name, index)}`;
       return [
         reason,
-        entryPoints[way]({ town, user, command, reason, manifest: manifests[name], runbook: runbookOf(name, index) }),
+        entryPoints[way]({
+          testEnv,
+          user,
+          command,
+          reason,
+          manifest: manifests[name],
+          runbook: runbookOf(name, index),
+        }),
       ];
     };
-    const before = town.cluster.requests().at(-1);
+    const before = testEnv.cluster.requests().at(-1);
     const [reason, typed] = by("typed");
     const answer = await typed;
     if (!answer.includes(stop)) {
       refusals.push(`${command}: ${answer.split("\n")[0]}`);
       continue;
     }
-    const log = town.cluster.requests();
+    const log = testEnv.cluster.requests();
     const calls = log.slice(log.lastIndexOf(before) + 1).filter(({ query }) => query.has("dryRun"));
     const about = { verb, command, calls, typed: reason };
     tried.set(reason, { ...about, way: "typed" });
@@ -195,8 +202,8 @@ for (const verb of [...changing.filter((one) => !later.includes(one)), ...later]
 
 const asked = [];
 test("the audit log has the question of each", async () => {
-  await town.stopBot();
-  const questions = (await town.records()).flatMap(({ details }) => questionFrom(details) ?? []);
+  await testEnv.stopBot();
+  const questions = (await testEnv.records()).flatMap(({ details }) => questionFrom(details) ?? []);
   for (const [reason, one] of tried) {
     const question = questions.find((each) => each.reason === reason);
     assert.ok(question !== undefined, reason);
@@ -247,7 +254,7 @@ function matchesFor({ verb, command, calls, target }) {
   ].filter((match, index, list) => list.findIndex((one) => JSON.stringify(one) === JSON.stringify(match)) === index);
 }
 
-const loaded = readConfig(town.configFile);
+const loaded = readConfig(testEnv.configFile);
 const allowing = { ...loaded.policy, rules: loaded.policy.rules.filter(({ name }) => name !== "stop") };
 const withRule = (match, effect) => ({ ...allowing, rules: [...allowing.rules, makeRule("it", match, effect)] });
 const denying = (match) => withRule(match, { kind: "deny", reason: "No." });
@@ -322,7 +329,7 @@ test("`policy why` and `policy test` refuse what the command is refused, without
       // These have no target, or one that a plan of several steps leaves alone.
       if ((places.length === 0 && verb.system === undefined) || verb.name === "rotate") return [];
       const given = { verb: verb.name, args: question.args, places, risks: [], dryRun: false, now: question.now };
-      const supposed = questionFor(loaded, { ...given, who: { groups: ["engineers"], assurance: "linked" } });
+      const simulated = questionFor(loaded, { ...given, who: { groups: ["engineers"], assurance: "linked" } });
       // Only a plan tells which further verbs it needs, and what an app deploys.
       const declared = question.steps?.filter((step) => verb.alsoDecidedAs?.includes(step.verb)) ?? [];
       const known = { ...question, steps: declared };
@@ -334,7 +341,7 @@ test("`policy why` and `policy test` refuse what the command is refused, without
         { labels: { guarded: "yes" } },
       ]);
       return [...byVerb, ...byPlace.filter((match) => !(match.labels && isUnlabelled))].flatMap((match) => {
-        const [real, guess] = [known, supposed].map((one) => decidePolicy(denying(match), one).kind);
+        const [real, guess] = [known, simulated].map((one) => decidePolicy(denying(match), one).kind);
         return real === guess
           ? []
           : [`${command}: ${JSON.stringify(match)} gives ${real}, and ${guess} without a plan`];

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { runCli } from "../cli/capture.ts";
-import { requestChange, waitForCardText, idOf, sendCommand } from "../support/chat.ts";
+import { idOf, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { ana, ben, chloe, dev, eve, startTestEnv } from "../support/test-env.ts";
 
 const stays = `    - name: payments-stays
@@ -19,11 +19,11 @@ const config = (text: string) => text.replace("    - name: dangerous-pods\n", `$
 const canNow = (answer: string): string => answer.split("Can approve now:")[1] ?? "";
 
 test("why tells the rules with what each found, who voted, what is missing and who could give it, until the end", async (t) => {
-  const town = await startTestEnv(t, { config });
-  await town.startBot();
-  const card = await requestChange(town, ana, "scale shop/payments 9 because OPS-7 the sale");
+  const testEnv = await startTestEnv(t, { config });
+  await testEnv.startBot();
+  const card = await requestChange(testEnv, ana, "scale shop/payments 9 because OPS-7 the sale");
   const id = idOf(card);
-  const first = await sendCommand(town, dev, `why ${id}`);
+  const first = await sendCommand(testEnv, dev, `why ${id}`);
   assert.match(first, /Scale payments in shop on production from 3 to 9 replicas is pending/);
   assert.match(first, /Decided by the rules two-people, big\./);
   assert.match(first, /✓ two-people matches and asks for approvals\n {2}✓ action: change; the rule asks for change/);
@@ -38,8 +38,8 @@ test("why tells the rules with what each found, who voted, what is missing and w
     [true, true, true, false],
   );
 
-  await town.vote(ben, card, "approve", "it is the sale");
-  const second = await sendCommand(town, dev, `why ${id}`);
+  await testEnv.vote(ben, card, "approve", "it is the sale");
+  const second = await sendCommand(testEnv, dev, `why ${id}`);
   assert.ok(second.includes(ben), "who has voted is named");
   assert.match(second, /Still needed: 1 approval from payments-leads or platform and 1 approval from security/);
   assert.deepEqual(
@@ -47,47 +47,47 @@ test("why tells the rules with what each found, who voted, what is missing and w
     [false, true],
   );
 
-  await town.vote(chloe, card, "deny", "not tonight");
-  await waitForCardText(town, card, /denied/);
-  const last = await sendCommand(town, dev, `why ${id}`);
+  await testEnv.vote(chloe, card, "deny", "not tonight");
+  await waitForCardText(testEnv, card, /denied/);
+  const last = await sendCommand(testEnv, dev, `why ${id}`);
   assert.match(last, /is denied by .*\./);
   assert.match(last, /not tonight/);
   assert.match(last, /It needed 2 approvals from payments-leads or platform and 1 approval from security\.\n/);
   assert.doesNotMatch(last, /It needs|Still needed|Can approve now/);
-  assert.match(await sendCommand(town, dev, "why r-0000000"), /There is no request r-0000000/);
-  assert.deepEqual(town.faults, []);
+  assert.match(await sendCommand(testEnv, dev, "why r-0000000"), /There is no request r-0000000/);
+  assert.deepEqual(testEnv.faults, []);
 });
 
 test("can-i answers by the labels that the object has, and names the rule that would deny", async (t) => {
-  const town = await startTestEnv(t, { config });
-  await town.startBot();
-  const no = await sendCommand(town, ana, "can-i restart shop/payments");
+  const testEnv = await startTestEnv(t, { config });
+  await testEnv.startBot();
+  const no = await sendCommand(testEnv, ana, "can-i restart shop/payments");
   assert.match(no, /No: Payments restarts by itself\. \(rule payments-stays\)/);
   assert.match(no, /✓ label team: payments; the rule asks for payments/);
-  const yes = await sendCommand(town, ana, "can-i restart shop/cart");
+  const yes = await sendCommand(testEnv, ana, "can-i restart shop/cart");
   assert.match(yes, /Yes, after approval \(rule two-people/);
   assert.match(yes, /✗ label team: storefront; the rule asks for payments/);
   assert.match(
-    await sendCommand(town, ana, "can-i restart shop/"),
+    await sendCommand(testEnv, ana, "can-i restart shop/"),
     /No: Payments restarts by itself\./,
     "any of them may be payments",
   );
-  const twoWords = await sendCommand(town, ana, "can-i set-image shop/cart");
+  const twoWords = await sendCommand(testEnv, ana, "can-i set-image shop/cart");
   assert.match(twoWords, /Yes, after approval \(rule two-people/);
-  assert.match(await sendCommand(town, ana, "can-i policy-apply"), /Yes, after approval \(rule two-people/);
-  assert.match(await sendCommand(town, ana, "can-i help"), /Yes: everybody may use help/);
+  assert.match(await sendCommand(testEnv, ana, "can-i policy-apply"), /Yes, after approval \(rule two-people/);
+  assert.match(await sendCommand(testEnv, ana, "can-i help"), /Yes: everybody may use help/);
 });
 
 test("who may ask for a change may ask about it, where the rule that asks for approvals is not about changes alone", async (t) => {
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) => text.replace("when: { actions: change, groups: engineers }", "when: { groups: engineers }"),
   });
-  await town.startBot();
+  await testEnv.startBot();
   assert.match(
-    await sendCommand(town, ana, "get pods -n shop"),
+    await sendCommand(testEnv, ana, "get pods -n shop"),
     /“get” only reads, so it can't wait for the approvals that rule/,
   );
-  const answer = await sendCommand(town, ana, "can-i scale shop/cart");
+  const answer = await sendCommand(testEnv, ana, "can-i scale shop/cart");
   assert.match(answer, /Yes, after approval \(rule two-people/);
   assert.deepEqual(
     [ben, ana].map((user) => canNow(answer).includes(user)),
@@ -97,12 +97,12 @@ test("who may ask for a change may ask about it, where the rule that asks for ap
 });
 
 test("replay of what people asked: a rule that goes, one that comes, and a fresh sign-in that is not asked for any more", async (t) => {
-  const town = await startTestEnv(t, { config });
-  await town.startBot();
-  const big = await requestChange(town, ana, "scale shop/payments 9 because OPS-7 the sale");
-  const small = await requestChange(town, ana, "scale shop/cart 4");
-  assert.match(await sendCommand(town, eve, "restart shop/payments"), /Payments restarts by itself/);
-  const { configFile } = town;
+  const testEnv = await startTestEnv(t, { config });
+  await testEnv.startBot();
+  const big = await requestChange(testEnv, ana, "scale shop/payments 9 because OPS-7 the sale");
+  const small = await requestChange(testEnv, ana, "scale shop/cart 4");
+  assert.match(await sendCommand(testEnv, eve, "restart shop/payments"), /Payments restarts by itself/);
+  const { configFile } = testEnv;
   const edit = (from: string, to: string) => {
     const text = readFileSync(configFile, "utf8");
     assert.ok(text.includes(from), from);

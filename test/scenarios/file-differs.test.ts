@@ -7,23 +7,23 @@ import { runCli } from "../cli/capture.ts";
 import { startTestEnv } from "../support/test-env.ts";
 
 test("log and doctor name each field in which the file differs from what rules, and the line that accepts it", async (t) => {
-  const town = await startTestEnv(t);
-  const { slack, directory, configFile } = town;
+  const testEnv = await startTestEnv(t);
+  const { slack, directory, configFile } = testEnv;
   const env = { SLACK_BOT_TOKEN: slack.botToken, SLACK_APP_TOKEN: slack.appToken, SLACK_API_URL: slack.apiUrl };
   const doctor = async () => (await runCli(["doctor", "--config", configFile], env)).out;
-  await town.startBot();
-  await town.stopBot();
+  await testEnv.startBot();
+  await testEnv.stopBot();
   assert.match(await doctor(), /^ok {4}accepted configuration: The file matches the accepted settings\.$/m);
 
   const [old, moved] = [join(directory, "kubeconfig"), join(directory, "kubeconfig-moved")];
   copyFileSync(old, moved);
   writeFileSync(configFile, readFileSync(configFile, "utf8").replaceAll(old, moved));
   const differs = `clusters[0].kubeconfig: "${old}" in force, "${moved}" in the file`;
-  await town.startBot();
+  await testEnv.startBot();
   const told =
-    town.faults.find((fault) => fault.includes("the configuration file differs from the accepted settings")) ?? "";
+    testEnv.faults.find((fault) => fault.includes("the configuration file differs from the accepted settings")) ?? "";
   assert.ok(told.startsWith("warn") && told.includes(JSON.stringify(differs).slice(1, -1)), told);
-  await town.stopBot();
+  await testEnv.stopBot();
   const looked = await doctor();
   assert.match(
     looked,
@@ -39,6 +39,6 @@ test("log and doctor name each field in which the file differs from what rules, 
     /^FAIL {2}accepted configuration: .* The bot can't start with the accepted settings: .*kubeconfig/m,
   );
   writeFileSync(String(line[2]), `${line[1]}\n`);
-  await town.startBot();
+  await testEnv.startBot();
   assert.match(await doctor(), /^ok {4}accepted configuration: /m);
 });

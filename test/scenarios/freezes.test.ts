@@ -3,9 +3,27 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import { momentText } from "../../src/core/time/zone.ts";
+import {
+  approve,
+  cardOf,
+  idOf,
+  oneApproval,
+  requestChange,
+  requestIn,
+  saysOf,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { errorsOf, faultOnce, isWriteTo, seedDeployment, waitForFirstRevision, advanceTime, writesFor } from "../support/scenario-steps.ts";
-import { approve, requestChange, cardOf, waitForCardText, idOf, oneApproval, requestIn, saysOf, sendCommand } from "../support/chat.ts";
+import {
+  advanceTime,
+  errorsOf,
+  faultOnce,
+  isWriteTo,
+  seedDeployment,
+  waitForFirstRevision,
+  writesFor,
+} from "../support/scenario-steps.ts";
 import { ana, ben, eve, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const freezeRule = `    - name: freeze-at-once
@@ -16,18 +34,18 @@ const freezeRule = `    - name: freeze-at-once
 const withFreeze = (text: string): string =>
   oneApproval(text).replace("    - name: halt-at-once", `${freezeRule}    - name: halt-at-once`);
 
-async function arrive(t: TestContext, names: readonly string[]): Promise<{ town: TestEnv; clock: JumpClock }> {
-  const town = await startTestEnv(t, { config: withFreeze });
-  for (const name of names) seedDeployment(town.cluster, name);
-  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
+async function arrive(t: TestContext, names: readonly string[]): Promise<{ testEnv: TestEnv; clock: JumpClock }> {
+  const testEnv = await startTestEnv(t, { config: withFreeze });
+  for (const name of names) seedDeployment(testEnv.cluster, name);
+  await waitForFirstRevision(testEnv.cluster, names.at(-1) ?? "");
   const clock = new JumpClock();
-  await town.startBot({ clock });
-  return { town, clock };
+  await testEnv.startBot({ clock });
+  return { testEnv, clock };
 }
 
-async function done(town: TestEnv, text: string): Promise<string> {
-  const id = requestIn(await sendCommand(town, eve, text));
-  await town.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000);
+async function done(testEnv: TestEnv, text: string): Promise<string> {
+  const id = requestIn(await sendCommand(testEnv, eve, text));
+  await testEnv.slack.waitForMessage(saysOf(id, "is done and verified"), 60_000);
   return id;
 }
 
@@ -36,55 +54,61 @@ const minute = 60_000;
 const lookOfTheWrite = 3;
 
 test("Guarantee (emergencies): A freeze refuses new changes, holds approved ones back, and ends at its time", async (t) => {
-  const { town, clock } = await arrive(t, ["one", "two"]);
-  const early = await requestChange(town, ana, "restart shop/two");
-  await done(town, "freeze production/shop for 10m --name migration because payment migration");
+  const { testEnv, clock } = await arrive(t, ["one", "two"]);
+  const early = await requestChange(testEnv, ana, "restart shop/two");
+  await done(testEnv, "freeze production/shop for 10m --name migration because payment migration");
   assert.match(
-    await sendCommand(town, ana, "restart shop/one"),
+    await sendCommand(testEnv, ana, "restart shop/one"),
     /blocked by a freeze: payment migration \(frozen by eve.*until 20.*called migration/s,
   );
-  assert.match(await sendCommand(town, ana, "restart shop/one --dry-run"), /Freeze migration stops it now: payment migration/);
   assert.match(
-    await sendCommand(town, ana, "can-i restart shop/one"),
+    await sendCommand(testEnv, ana, "restart shop/one --dry-run"),
+    /Freeze migration stops it now: payment migration/,
+  );
+  assert.match(
+    await sendCommand(testEnv, ana, "can-i restart shop/one"),
     /No: payment migration \(frozen by eve.*\(freeze migration\)/s,
   );
-  assert.match(await sendCommand(town, ana, "freezes"), /Frozen now.*migration.*production\/shop.*until.*payment migration/s);
-  await approve(town, ben, early);
-  await waitForCardText(town, early, /is approved/);
-  await advanceTime({ town, clock }, 4_000);
-  assert.equal(writesOf(town.cluster).length, 0, "what is approved waits for the end of the freeze");
-  await advanceTime({ town, clock }, 10 * minute);
-  await waitForCardText(town, early, /is done and verified/);
-  assert.match(await sendCommand(town, ana, "freezes"), /Nothing is frozen/);
-  await advanceTime({ town, clock }, minute);
-  await town.stopBot();
-  const ended = (await town.records()).filter((record) => record.code === "freeze.ended");
+  assert.match(
+    await sendCommand(testEnv, ana, "freezes"),
+    /Frozen now.*migration.*production\/shop.*until.*payment migration/s,
+  );
+  await approve(testEnv, ben, early);
+  await waitForCardText(testEnv, early, /is approved/);
+  await advanceTime({ testEnv, clock }, 4_000);
+  assert.equal(writesOf(testEnv.cluster).length, 0, "what is approved waits for the end of the freeze");
+  await advanceTime({ testEnv, clock }, 10 * minute);
+  await waitForCardText(testEnv, early, /is done and verified/);
+  assert.match(await sendCommand(testEnv, ana, "freezes"), /Nothing is frozen/);
+  await advanceTime({ testEnv, clock }, minute);
+  await testEnv.stopBot();
+  const ended = (await testEnv.records()).filter((record) => record.code === "freeze.ended");
   assert.deepEqual(
     ended.map((record) => record.details.freeze),
     ["migration"],
   );
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 });
 
 test("a freeze that comes in the middle stops the next write, and says what was done and what was not", async (t) => {
-  const { town } = await arrive(t, ["one"]);
+  const { testEnv } = await arrive(t, ["one"]);
   const manifest = ["first", "second"]
     .map((name) => `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name}, namespace: shop }\ndata: { a: "1" }`)
     .join("\n---\n");
-  await town.slack.as(ana).command("#payments", "/ops", "apply");
-  await town.slack.waitForModal(ana);
-  await town.slack.as(ana).submit({ manifest, cluster: "production", reason: "config" });
-  const card = await town.card((message) => message.text.includes("waits to be approved"));
+  await testEnv.slack.as(ana).command("#payments", "/ops", "apply");
+  await testEnv.slack.waitForModal(ana);
+  await testEnv.slack.as(ana).submit({ manifest, cluster: "production", reason: "config" });
+  const card = await testEnv.card((message) => message.text.includes("waits to be approved"));
   const frozen: Promise<string>[] = [];
-  faultOnce(town.cluster, isWriteTo("configmaps"), { slowMs: 1_500 }, () => {
-    frozen.push(done(town, "freeze production/shop because something is wrong"));
+  faultOnce(testEnv.cluster, isWriteTo("configmaps"), { slowMs: 1_500 }, () => {
+    frozen.push(done(testEnv, "freeze production/shop because something is wrong"));
   });
-  await approve(town, ben, card);
-  const end = await waitForCardText(town, card, /failed/);
+  await approve(testEnv, ben, card);
+  const end = await waitForCardText(testEnv, card, /failed/);
   assert.match(end, /1 of 2 changes were written, 1 were not.*frozen \(fz-.*something is wrong/s);
   assert.match(end, /first.*was written.*second.*was (refused|not touched)/s);
   await Promise.all(frozen);
-  assert.equal(writesFor(town.cluster, idOf(card)).length, 1);
+  assert.equal(writesFor(testEnv.cluster, idOf(card)).length, 1);
 });
 
 test("Guarantee (emergencies): A freeze or halt stops even a change that is about to be written", async (t) => {
@@ -92,8 +116,8 @@ test("Guarantee (emergencies): A freeze or halt stops even a change that is abou
     ["freeze production because stop", /Nothing was written.*are frozen/s],
     ["halt because stop", /Nothing was written.*halted/s],
   ] as const) {
-    const { town } = await arrive(t, ["late"]);
-    const card = await requestChange(town, ana, "restart shop/late");
+    const { testEnv } = await arrive(t, ["late"]);
+    const card = await requestChange(testEnv, ana, "restart shop/late");
     let reads = 0;
     const stopped: Promise<string>[] = [];
     // The last look before the write: the claim's own comes first.
@@ -101,27 +125,30 @@ test("Guarantee (emergencies): A freeze or halt stops even a change that is abou
       if (entry.method === "GET" && entry.path.endsWith("/deployments/late")) reads += 1;
       return reads === lookOfTheWrite && stopped.length === 0;
     };
-    faultOnce(town.cluster, isLast, { slowMs: 1_500 }, () => stopped.push(done(town, command)));
-    await approve(town, ben, card);
-    assert.match(await waitForCardText(town, card, /failed/), says);
+    faultOnce(testEnv.cluster, isLast, { slowMs: 1_500 }, () => stopped.push(done(testEnv, command)));
+    await approve(testEnv, ben, card);
+    assert.match(await waitForCardText(testEnv, card, /failed/), says);
     await Promise.all(stopped);
-    assert.equal(writesFor(town.cluster, idOf(card)).length, 0);
-    await town.stopBot();
-    const codes = (await town.records()).filter(({ request }) => request === idOf(card)).map(({ code }) => code);
+    assert.equal(writesFor(testEnv.cluster, idOf(card)).length, 0);
+    await testEnv.stopBot();
+    const codes = (await testEnv.records()).filter(({ request }) => request === idOf(card)).map(({ code }) => code);
     assert.ok(codes.includes("write.intended"), "it came after the intent");
   }
 });
 
 test("unfreezing needs a second person, is asked for once, and wrong words change nothing", async (t) => {
-  const { town } = await arrive(t, ["one"]);
-  await done(town, "freeze production because 1");
-  const name = /fz-[0-9a-z]{4}/.exec(await sendCommand(town, ana, "freezes"))?.[0] ?? "";
-  const card = await cardOf(town, requestIn(await sendCommand(town, ana, `unfreeze ${name} because it was nothing`)));
-  assert.match(await sendCommand(town, eve, `unfreeze ${name} because me too`), /already asked for this/);
-  assert.match(await sendCommand(town, ana, "restart shop/one"), /frozen by eve/, "still frozen while it waits");
-  await approve(town, finn, card);
-  await waitForCardText(town, card, /is done and verified/);
-  requestIn(await sendCommand(town, ana, "restart shop/one"));
+  const { testEnv } = await arrive(t, ["one"]);
+  await done(testEnv, "freeze production because 1");
+  const name = /fz-[0-9a-z]{4}/.exec(await sendCommand(testEnv, ana, "freezes"))?.[0] ?? "";
+  const card = await cardOf(
+    testEnv,
+    requestIn(await sendCommand(testEnv, ana, `unfreeze ${name} because it was nothing`)),
+  );
+  assert.match(await sendCommand(testEnv, eve, `unfreeze ${name} because me too`), /already asked for this/);
+  assert.match(await sendCommand(testEnv, ana, "restart shop/one"), /frozen by eve/, "still frozen while it waits");
+  await approve(testEnv, finn, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  requestIn(await sendCommand(testEnv, ana, "restart shop/one"));
   for (const [words, says] of [
     ["freeze prodction", /no environment or cluster is named “prodction”.*\/ops freeze production$/s],
     ["freeze production/shp for 2h", /no namespace “shp”.*shop/s],
@@ -135,8 +162,8 @@ test("unfreezing needs a second person, is asked for once, and wrong words chang
     ["freeze production/shop/checkout", /not “production\/shop\/checkout”/],
     ["unfreeze nothing", /There is no freeze “nothing”/],
   ] as const)
-    assert.match(await sendCommand(town, ana, words), says, words);
-  assert.match(await sendCommand(town, ana, "freezes"), /Nothing is frozen/);
+    assert.match(await sendCommand(testEnv, ana, words), says, words);
+  assert.match(await sendCommand(testEnv, ana, "freezes"), /Nothing is frozen/);
 });
 
 const day = 86_400_000;
@@ -156,17 +183,17 @@ function withCalendars(text: string): string {
 }
 
 test("a freeze on the next days of a calendar begins and ends by the calendar's zone, and freezes tells them all", async (t) => {
-  const town = await startTestEnv(t, { config: withCalendars });
-  seedDeployment(town.cluster, "one");
-  await waitForFirstRevision(town.cluster, "one");
+  const testEnv = await startTestEnv(t, { config: withCalendars });
+  seedDeployment(testEnv.cluster, "one");
+  await waitForFirstRevision(testEnv.cluster, "one");
   const clock = new JumpClock();
-  await town.startBot({ clock });
+  await testEnv.startBot({ clock });
   const [from, until] = [`${berlinDay(3)} 00:00`, `${berlinDay(5)} 00:00`];
   const told = new RegExp(
     `Nothing is frozen now.*Next.*peace.*Europe/Berlin: ${from} until ${until}; ${berlinDay(20)} 00:00 until ${berlinDay(21)} 00:00`,
     "s",
   );
-  assert.match(await sendCommand(town, ana, "freezes"), told);
+  assert.match(await sendCommand(testEnv, ana, "freezes"), told);
   for (const [words, says] of [
     [
       "freeze production --calendar seson because x",
@@ -176,14 +203,17 @@ test("a freeze on the next days of a calendar begins and ends by the calendar's 
     ["freeze production --calendar far because x", /more than 31 days ahead.*policy/s],
     ["freeze production for 2h --calendar season because x", /already sets when the freeze begins and ends/],
   ] as const)
-    assert.match(await sendCommand(town, eve, words), says, words);
-  await done(town, "freeze production/shop --calendar season --name season because the season begins");
-  assert.match(await sendCommand(town, ana, "freezes"), /season.*production\/shop.*UTC: .*the season begins|season.*UTC: /s);
-  assert.match(await sendCommand(town, ana, "temp"), /season.*Freeze of production\/shop: .*from.*until/s);
-  requestIn(await sendCommand(town, ana, "restart shop/one"));
-  await advanceTime({ town, clock }, 3 * day + 60_000);
-  assert.match(await sendCommand(town, ana, "restart shop/one"), /the season begins \(frozen by eve/);
-  await advanceTime({ town, clock }, 2 * day);
-  requestIn(await sendCommand(town, ana, "restart shop/one"));
-  assert.deepEqual(errorsOf(town), []);
+    assert.match(await sendCommand(testEnv, eve, words), says, words);
+  await done(testEnv, "freeze production/shop --calendar season --name season because the season begins");
+  assert.match(
+    await sendCommand(testEnv, ana, "freezes"),
+    /season.*production\/shop.*UTC: .*the season begins|season.*UTC: /s,
+  );
+  assert.match(await sendCommand(testEnv, ana, "temp"), /season.*Freeze of production\/shop: .*from.*until/s);
+  requestIn(await sendCommand(testEnv, ana, "restart shop/one"));
+  await advanceTime({ testEnv, clock }, 3 * day + 60_000);
+  assert.match(await sendCommand(testEnv, ana, "restart shop/one"), /the season begins \(frozen by eve/);
+  await advanceTime({ testEnv, clock }, 2 * day);
+  requestIn(await sendCommand(testEnv, ana, "restart shop/one"));
+  assert.deepEqual(errorsOf(testEnv), []);
 });

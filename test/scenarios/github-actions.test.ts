@@ -4,12 +4,20 @@ import { createHmac } from "node:crypto";
 import { test } from "node:test";
 import { commitOf, type SampleRun } from "../../src/integrations/github-actions/sample.ts";
 import { app, appKey, startGithub } from "../integrations/github-actions/server.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  oneApproval,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
-import { approve, requestChange, waitForCardText, idOf, oneApproval, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, slackViolationsOf, chloe, finn, startTestEnv, writesOf } from "../support/test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, chloe, finn, slackViolationsOf, startTestEnv, writesOf } from "../support/test-env.ts";
 
 const secret = "the-secret-of-the-webhook";
 const rules = `  rules:
@@ -42,14 +50,18 @@ test("GitHub Actions from Slack", async (t) => {
     // No poll comes unless the test moves the clock.
     protects: { environments: ["production"], webhookSecretEnv: "HOOK", pollEvery: "20m", adoptWithin: "30m" },
   };
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) => `${oneApproval(text).replace("  rules:\n", rules)}github-actions: ${JSON.stringify([section])}\n`,
   });
-  const { slack } = town;
+  const { slack } = testEnv;
   const { botToken, appToken, apiUrl } = slack;
   const clock = new JumpClock();
   const named = (name: string) => ({ HOOK: secret, APP_KEY: appKey })[name];
-  const bot = await town.startBot({ clock, pace: noRateLimit, secrets: { botToken, appToken, apiUrl, signingSecret: null, named } });
+  const bot = await testEnv.startBot({
+    clock,
+    pace: noRateLimit,
+    secrets: { botToken, appToken, apiUrl, signingSecret: null, named },
+  });
 
   async function deliver({ id }: Pick<SampleRun, "id">, { key = secret, more = "" } = {}): Promise<number> {
     const body = JSON.stringify({
@@ -65,14 +77,14 @@ test("GitHub Actions from Slack", async (t) => {
     return response.status;
   }
   const cardFor = (run: number) =>
-    town.card(({ text }) => text.includes(`run ${run} `) && text.includes("waits to be approved"));
-  const offerFor = (run: number) => town.card(({ text }) => text.includes(`needs a requester: run ${run} `));
+    testEnv.card(({ text }) => text.includes(`run ${run} `) && text.includes("waits to be approved"));
+  const offerFor = (run: number) => testEnv.card(({ text }) => text.includes(`needs a requester: run ${run} `));
   const reviews = (run: number) =>
     posts(`/${run}/deployment_protection_rule`).map((body) => (body as { state: string }).state);
   const rejected = (run: number) =>
     slack.waitForMessage(({ text }) => text.includes(`run ${run} `) && text.includes("is rejected in GitHub"), 60_000);
   async function mayNotApprove(user: string, card: Awaited<ReturnType<typeof cardFor>>, why: string): Promise<void> {
-    await town.press(user, card, "open-approve");
+    await testEnv.press(user, card, "open-approve");
     await slack.waitUntil(
       () => JSON.stringify([slack.modalsOf(user), slack.ephemerals(user)]).includes(why) || undefined,
       why,
@@ -88,31 +100,31 @@ test("GitHub Actions from Slack", async (t) => {
       assert.match(messageText(card), /2 commits since the last deployment.*Retry the payment.*Round the tax/s);
       await mayNotApprove(ana, card, "you requested it");
       assert.deepEqual(reviews(104), []);
-      await approve(town, ben, card);
-      assert.match(await waitForCardText(town, card, /is done/), /Run 104 ended: success/);
+      await approve(testEnv, ben, card);
+      assert.match(await waitForCardText(testEnv, card, /is done/), /Run 104 ended: success/);
       assert.deepEqual(reviews(104), ["approved"]);
     },
   );
 
   await t.test("runs and a failed step are shown", async () => {
-    assert.match(await sendCommand(town, ana, "workflows --failed"), /ci.*failure/);
-    assert.match(await sendCommand(town, ana, "workflow show 102"), /Run npm test.*expected 19.99/s);
+    assert.match(await sendCommand(testEnv, ana, "workflows --failed"), /ci.*failure/);
+    assert.match(await sendCommand(testEnv, ana, "workflow show 102"), /Run npm test.*expected 19.99/s);
   });
 
   await t.test("Guarantee (delivery): a workflow whose branch has moved needs new approvals", async () => {
     await slack.as(finn).command("#general", "/ops", "workflow run deploy.yml strategy=canary");
     await slack.waitForModal(finn);
     assert.ok((await slack.as(finn).submit({ "version=": "2.0 beta" })).ok);
-    const card = await town.card(({ text }) => /Run deploy.*waits to be approved/.test(text));
+    const card = await testEnv.card(({ text }) => /Run deploy.*waits to be approved/.test(text));
     repo.commits.push(commitOf("Pushed after the request"));
-    await approve(town, ben, card);
-    const next = await town.card(
+    await approve(testEnv, ben, card);
+    const next = await testEnv.card(
       ({ text }) => text.includes(repo.head().slice(0, 7)) && text.includes("waits to be approved"),
     );
     assert.deepEqual(posts("/dispatches"), []);
     repo.readsPerRun = Number.POSITIVE_INFINITY;
-    await approve(town, ben, next);
-    await town.card((one) => messageText(one).includes("Run 105 is in progress"));
+    await approve(testEnv, ben, next);
+    await testEnv.card((one) => messageText(one).includes("Run 105 is in progress"));
     const inputs = {
       version: "2.0 beta",
       target: "staging",
@@ -128,7 +140,7 @@ test("GitHub Actions from Slack", async (t) => {
     "Guarantee (delivery): whoever started a run through the bot can't approve its deployment after another person adopts it",
     async () => {
       await deliver(repo.deploy(repo.runs[0] ?? assert.fail()));
-      await town.press(chloe, await offerFor(105), "run-command");
+      await testEnv.press(chloe, await offerFor(105), "run-command");
       const card = await cardFor(105);
       await mayNotApprove(finn, card, "you triggered the run");
       await mayNotApprove(chloe, card, "you requested it");
@@ -137,22 +149,22 @@ test("GitHub Actions from Slack", async (t) => {
   );
 
   await t.test("a run that the bot still follows can be cancelled", async () => {
-    const card = await requestChange(town, ana, "workflow cancel 105");
-    await approve(town, ben, card);
-    assert.match(await waitForCardText(town, card, /is done/), /Run 105 ended: cancelled/);
+    const card = await requestChange(testEnv, ana, "workflow cancel 105");
+    await approve(testEnv, ben, card);
+    assert.match(await waitForCardText(testEnv, card, /is done/), /Run 105 ended: cancelled/);
   });
 
   await t.test("Guarantee (delivery): a CI result is read again before execution", async () => {
-    assert.match(await sendCommand(town, ana, "can-i restart checkout"), /No: Main is not green/);
+    assert.match(await sendCommand(testEnv, ana, "can-i restart checkout"), /No: Main is not green/);
     const run = repo.start({ workflow: "ci.yml", state: "success" });
-    assert.match(await sendCommand(town, ana, "can-i restart checkout"), /Yes, after approval/);
-    assert.match(await sendCommand(town, ana, "workflow rerun 101"), /The commit is not green/);
-    await requestChange(town, ana, "workflow rerun 105");
-    const card = await requestChange(town, ana, "restart checkout");
+    assert.match(await sendCommand(testEnv, ana, "can-i restart checkout"), /Yes, after approval/);
+    assert.match(await sendCommand(testEnv, ana, "workflow rerun 101"), /The commit is not green/);
+    await requestChange(testEnv, ana, "workflow rerun 105");
+    const card = await requestChange(testEnv, ana, "restart checkout");
     run.state = "failure";
-    await approve(town, ben, card);
-    await town.card((one) => one.ts === card.ts && messageText(one).includes("Main is not green"));
-    assert.deepEqual(writesOf(town.cluster), []);
+    await approve(testEnv, ben, card);
+    await testEnv.card((one) => one.ts === card.ts && messageText(one).includes("Main is not green"));
+    assert.deepEqual(writesOf(testEnv.cluster), []);
   });
 
   const waiting = (actor: string) => repo.deploy(repo.start({ actor }));
@@ -172,10 +184,13 @@ test("GitHub Actions from Slack", async (t) => {
       await Promise.all([deliver(expired), deliver(unadopted)]);
       await offerFor(unadopted.id);
       const [card, other] = [await cardFor(denied.id), await cardFor(expired.id)];
-      await town.vote(ben, card, "deny", "not today");
-      assert.match(await sendCommand(town, chloe, `workflow deploy ${denied.id} production`), /already has the request/);
+      await testEnv.vote(ben, card, "deny", "not today");
+      assert.match(
+        await sendCommand(testEnv, chloe, `workflow deploy ${denied.id} production`),
+        /already has the request/,
+      );
       clock.jump(31 * 60_000);
-      await Promise.all([rejected(denied.id), rejected(unadopted.id), waitForCardText(town, other, /expired/)]);
+      await Promise.all([rejected(denied.id), rejected(unadopted.id), waitForCardText(testEnv, other, /expired/)]);
       await deliver(expired, { more: "the poll may have come before the expiry" });
       await rejected(expired.id);
       for (const { id } of [denied, expired, unadopted]) assert.deepEqual(reviews(id), ["rejected"]);
@@ -183,12 +198,12 @@ test("GitHub Actions from Slack", async (t) => {
   );
 
   await t.test("Guarantee (delivery): a repeated delivery of GitHub's webhook has no second effect", async () => {
-    await town.stopBot();
-    const records = (await town.records()).filter(({ details }) =>
+    await testEnv.stopBot();
+    const records = (await testEnv.records()).filter(({ details }) =>
       JSON.stringify(details).includes(`run ${denied.id} `),
     );
     for (const wanted of ["request.created", "deployment.rejected"])
       assert.equal(records.filter(({ code }) => code === wanted).length, 1);
   });
-  assert.deepEqual([...errorsOf(town), ...slackViolationsOf(slack)], []);
+  assert.deepEqual([...errorsOf(testEnv), ...slackViolationsOf(slack)], []);
 });

@@ -4,16 +4,16 @@ import { type TestContext, test } from "node:test";
 import type { Link, Person } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import { type GitHubState, fakeGitHub } from "../../src/integrations/github/fake.ts";
+import { fakeGitHub, type GitHubState } from "../../src/integrations/github/fake.ts";
 import { runCli } from "../cli/capture.ts";
+import { approve, idOf, messageText, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { withMapping } from "../support/linked.ts";
+import { advanceTime, errorsOf, rateLimitRefillMs } from "../support/scenario-steps.ts";
 import { goodToken, serveFake } from "../support/serve-fake.ts";
-import { rateLimitRefillMs, errorsOf, advanceTime } from "../support/scenario-steps.ts";
-import { approve, requestChange, waitForCardText, idOf, sendCommand, messageText } from "../support/chat.ts";
-import type { TlsApi } from "../support/tls-api.ts";
-import { ana, ben, chloe, dev, eve, identitySecrets, startTestEnv, type TestEnv } from "../support/test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, chloe, dev, eve, identitySecrets, startTestEnv, type TestEnv } from "../support/test-env.ts";
+import type { TlsApi } from "../support/tls-api.ts";
 
 const hour = 3_600_000;
 
@@ -59,7 +59,7 @@ function signedIn(directory: People): People {
 }
 
 interface Here {
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly clock: JumpClock;
   readonly github: GitHubState & TlsApi;
 }
@@ -67,66 +67,71 @@ interface Here {
 async function arrive(t: TestContext): Promise<Here> {
   const github = await serveFake(t, fakeGitHub());
   const caFile = writeTemporaryFile(t, "ca.pem", github.ca);
-  const town = await startTestEnv(t, { config: (text) => withMapping(`${text}${sections(github, caFile)}`) });
+  const testEnv = await startTestEnv(t, { config: (text) => withMapping(`${text}${sections(github, caFile)}`) });
   const clock = new JumpClock();
-  const { botToken, appToken, apiUrl } = town.slack;
+  const { botToken, appToken, apiUrl } = testEnv.slack;
   const named = (name: string) => (name === "GITHUB_TOKEN" ? goodToken : undefined);
   const secrets = { botToken, appToken, signingSecret: null, apiUrl, identity: identitySecrets, named };
-  await town.startBot({ clock, knownOf: signedIn, secrets });
-  return { town, clock, github };
+  await testEnv.startBot({ clock, knownOf: signedIn, secrets });
+  return { testEnv, clock, github };
 }
 
-async function asked({ town, clock }: Here, text: string) {
-  const card = await requestChange(town, ana, text);
-  await approve(town, ben, card);
+async function asked({ testEnv, clock }: Here, text: string) {
+  const card = await requestChange(testEnv, ana, text);
+  await approve(testEnv, ben, card);
   clock.jump(rateLimitRefillMs);
-  await approve(town, chloe, card);
-  await waitForCardText(town, card, /is done and verified/);
+  await approve(testEnv, chloe, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   return card;
 }
 
 test("two votes make a member of a team, its time takes them out, and so does revoke; each is said after reading back", async (t) => {
   const here = await arrive(t);
-  const { town, clock, github } = here;
-  const card = await requestChange(town, ana, `grant <@${dev}> breakers for 1h because of a release`);
+  const { testEnv, clock, github } = here;
+  const card = await requestChange(testEnv, ana, `grant <@${dev}> breakers for 1h because of a release`);
   assert.match(messageText(card), /\+ add ana.*member of breakers on github/);
   assert.match(messageText(card), /membership-change/);
-  await approve(town, ben, card);
+  await approve(testEnv, ben, card);
   assert.equal(github.team.size, 0, "one vote of two gives nothing");
   clock.jump(rateLimitRefillMs);
-  await approve(town, chloe, card);
-  await waitForCardText(town, card, /is done and verified/);
+  await approve(testEnv, chloe, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   assert.deepEqual([...github.team], ["ana"]);
 
   github.logins.set("101", "ana-renamed");
   github.team.delete("ana");
   github.team.add("ana-renamed");
   await advanceTime(here, hour + 60_000);
-  await town.slack.waitUntil(() => (github.team.size === 0 ? true : undefined), "out again", 60_000);
+  await testEnv.slack.waitUntil(() => (github.team.size === 0 ? true : undefined), "out again", 60_000);
   clock.jump(rateLimitRefillMs);
-  await town.slack.waitForMessage((message) => /Read back: no member of breakers on github/.test(messageText(message)));
+  await testEnv.slack.waitForMessage((message) =>
+    /Read back: no member of breakers on github/.test(messageText(message)),
+  );
 
   const again = await asked(here, `grant <@${dev}> breakers for 1h because of a release`);
   assert.deepEqual([...github.team], ["ana-renamed"]);
-  assert.match(await sendCommand(town, dev, `revoke ${idOf(again)}`), /is revoked:/);
+  assert.match(await sendCommand(testEnv, dev, `revoke ${idOf(again)}`), /is revoked:/);
   assert.equal(github.team.size, 0);
 
-  assert.match(await sendCommand(town, ana, `grant <@${eve}> breakers for 1h because x`), /has no account number 999/);
-  assert.match(await sendCommand(town, ana, "grant me breakers for 1h because x"), /has no github_id/);
-  assert.deepEqual(errorsOf(town), []);
-  await town.stopBot();
-  const records = JSON.stringify(await town.records());
-  assert.ok(
-    !records.includes(goodToken) && !JSON.stringify(town.slack.messages("#platform-approvals")).includes(goodToken),
+  assert.match(
+    await sendCommand(testEnv, ana, `grant <@${eve}> breakers for 1h because x`),
+    /has no account number 999/,
   );
-  const codes = (await town.records()).filter((record) => record.request === idOf(card)).map(({ code }) => code);
+  assert.match(await sendCommand(testEnv, ana, "grant me breakers for 1h because x"), /has no github_id/);
+  assert.deepEqual(errorsOf(testEnv), []);
+  await testEnv.stopBot();
+  const records = JSON.stringify(await testEnv.records());
+  assert.ok(
+    !records.includes(goodToken) && !JSON.stringify(testEnv.slack.messages("#platform-approvals")).includes(goodToken),
+  );
+  const codes = (await testEnv.records()).filter((record) => record.request === idOf(card)).map(({ code }) => code);
   assert.equal(codes.at(-1), "grant.ended");
 });
 
 test("doctor says how a target stands; without its variable the bot does not start, and says which", async (t) => {
-  const { town, github } = await arrive(t);
+  const { testEnv, github } = await arrive(t);
   const doctor = async (token: string) => {
-    const { out } = await runCli(["doctor", "--config", town.configFile], { GITHUB_TOKEN: token });
+    const { out } = await runCli(["doctor", "--config", testEnv.configFile], { GITHUB_TOKEN: token });
     assert.ok(token === "" || !out.includes(token));
     return out;
   };
@@ -135,6 +140,6 @@ test("doctor says how a target stands; without its variable the bot does not sta
   assert.match(await doctor(""), /^FAIL {2}access target github: GITHUB_TOKEN is not set/m);
   github.slugs.delete("breakers");
   assert.match(await doctor(goodToken), /^FAIL {2}access target github: .*shows no team breakers/m);
-  await town.stopBot();
-  await assert.rejects(town.startBot(), /GITHUB_TOKEN is not set: the access target github needs it/);
+  await testEnv.stopBot();
+  await assert.rejects(testEnv.startBot(), /GITHUB_TOKEN is not set: the access target github needs it/);
 });

@@ -11,10 +11,10 @@ import { startTestCluster } from "../cluster/start.ts";
 import { output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
+import { oneApproval } from "../support/chat.ts";
 import { gitOpsStory } from "../support/gitops-story.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { oneApproval } from "../support/chat.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 let cluster: TestCluster;

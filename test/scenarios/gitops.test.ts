@@ -6,11 +6,19 @@ import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { appRights, website } from "../../demo/gitops/seed.ts";
 import { seedApps, startControllers } from "../../demo/gitops/start.ts";
 import { textAt } from "../../src/core/json/json.ts";
-import { waitForMatch, gitOpsStory } from "../support/gitops-story.ts";
+import {
+  approve,
+  messageText,
+  oneApproval,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
+import { gitOpsStory, waitForMatch } from "../support/gitops-story.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
 import { jumpWhenIdle, noRateLimit } from "../support/runbooks.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, oneApproval, sendCommand, messageText } from "../support/chat.ts";
 import { ana, ben } from "../support/test-env.ts";
 
 const rules = `  rules:
@@ -19,18 +27,18 @@ const rules = `  rules:
 `;
 
 test("GitOps on one bot", async (t) => {
-  const town = await startLinkedTestEnv(t, {
+  const testEnv = await startLinkedTestEnv(t, {
     config: (text) => `${oneApproval(text).replace("  rules:\n", rules)}limits: { commandsPerMinute: 1000 }\n`,
     rbac: ["--watch-apps", "--kinds", "deployments.apps"],
   });
-  const { cluster } = town;
+  const { cluster } = testEnv;
   const { objects } = cluster;
   const errors: unknown[] = [];
-  const controllers = await startControllers(seedApps(cluster, town.directory), 100, (error) => errors.push(error));
+  const controllers = await startControllers(seedApps(cluster, testEnv.directory), 100, (error) => errors.push(error));
   t.after(controllers.stop);
   for (const object of appRights("oidc:readers", ["get", "list"])) objects.put(object);
   const clock = new JumpClock();
-  await town.startBot({ pace: noRateLimit, clock });
+  await testEnv.startBot({ pace: noRateLimit, clock });
   const where = (kind: string, name = "website") => ({
     kind,
     name,
@@ -47,21 +55,22 @@ test("GitOps on one bot", async (t) => {
 
   await t.test(
     "Guarantee (delivery): A change that Argo CD would revert is refused, and a rollback goes through Argo CD",
-    () => gitOpsStory(town, json),
+    () => gitOpsStory(testEnv, json),
   );
 
   await t.test(
     "Guarantee (delivery): Rules about rollback and apply hold for a sync that does their work",
     async () => {
       label("Application", { pinned: "yes" });
-      assert.match(await sendCommand(town, ben, "rollback marketing/website"), /It is pinned/);
-      assert.match(await sendCommand(town, ben, "sync website --to 4f2a9c1 for 1h"), /It is pinned/);
+      assert.match(await sendCommand(testEnv, ben, "rollback marketing/website"), /It is pinned/);
+      assert.match(await sendCommand(testEnv, ben, "sync website --to 4f2a9c1 for 1h"), /It is pinned/);
       label("Application", { pinned: null });
       label("Application", { sealed: "yes" });
-      for (const verb of ["sync", "suspend"]) assert.match(await sendCommand(town, ben, `${verb} website`), /It is sealed/);
+      for (const verb of ["sync", "suspend"])
+        assert.match(await sendCommand(testEnv, ben, `${verb} website`), /It is sealed/);
       objects.edit(where("Application"), { spec: { syncPolicy: { automated: null } } });
       assert.match(
-        await sendCommand(town, ben, "rollback marketing/website --dry-run"),
+        await sendCommand(testEnv, ben, "rollback marketing/website --dry-run"),
         /Only the workload is rolled back.*It is sealed/,
       );
       objects.edit(where("Application"), { spec: website.spec });
@@ -76,18 +85,18 @@ test("GitOps on one bot", async (t) => {
       await waitForMatch(image, () => JSON.stringify(objects.list("ReplicaSet", "shop")), new RegExp(image));
     }
     assert.match(
-      await sendCommand(town, ben, "rollback shop/deployment/blog --dry-run"),
+      await sendCommand(testEnv, ben, "rollback shop/deployment/blog --dry-run"),
       /Only the workload is rolled back. Helm release blog owns blog. The bot can't/,
     );
   });
 
   await t.test("an object without an owner costs no call, and a field that is not in Git may change", async () => {
     // The job of the ended suspension reads the app once more.
-    await waitForMatch("the suspension is over", () => sendCommand(town, ben, "temp"), /^(?!.*website)/s);
+    await waitForMatch("the suspension is over", () => sendCommand(testEnv, ben, "temp"), /^(?!.*website)/s);
     cluster.forgetRequests();
-    assert.match(await sendCommand(town, ben, "restart shop/search --dry-run"), /Restart search/);
+    assert.match(await sendCommand(testEnv, ben, "restart shop/search --dry-run"), /Restart search/);
     assert.doesNotMatch(callsOfBot(), /applications/);
-    assert.match(await sendCommand(town, ben, "restart marketing/website --dry-run"), /Restart website/);
+    assert.match(await sendCommand(testEnv, ben, "restart marketing/website --dry-run"), /Restart website/);
   });
 
   await t.test("the card names the operator that controls a workload, also for a scale and a deletion", async () => {
@@ -108,7 +117,7 @@ test("GitOps on one bot", async (t) => {
       ["scale shop/queue 5", /ConfigMap operator controls queue and may overwrite this change/],
       ["delete shop/deployment/queue", /ConfigMap operator controls queue and may create it again/],
     ] as const)
-      assert.match(await sendCommand(town, ben, `${command} --dry-run`), says);
+      assert.match(await sendCommand(testEnv, ben, `${command} --dry-run`), says);
   });
 
   await t.test("resume on the workload of an app points to unsuspend", async () => {
@@ -117,18 +126,18 @@ test("GitOps on one bot", async (t) => {
       ["newsletter", /End the suspension of Flux Kustomization newsletter/],
     ] as const) {
       const [, command] =
-        /\/ops (unsuspend [\w:/-]+)/.exec(await sendCommand(town, ben, `resume marketing/${workload}`)) ?? [];
-      assert.match(await sendCommand(town, ben, `${command} --dry-run`), says);
+        /\/ops (unsuspend [\w:/-]+)/.exec(await sendCommand(testEnv, ben, `resume marketing/${workload}`)) ?? [];
+      assert.match(await sendCommand(testEnv, ben, `${command} --dry-run`), says);
     }
   });
 
   await t.test("Guarantee (delivery): The watch on apps shows nothing to somebody who may not list them", async () => {
     cluster.forgetRequests();
-    assert.match(await sendCommand(town, ben, "apps"), /^Apps: 1 suspended, 1 in sync/);
+    assert.match(await sendCommand(testEnv, ben, "apps"), /^Apps: 1 suspended, 1 in sync/);
     assert.doesNotMatch(callsOfBot(), /applications/);
     objects.delete({ kind: "ClusterRoleBinding", name: "acme:apps" });
-    assert.match(await sendCommand(town, ben, "apps"), /^Apps \(incomplete\): no Argo CD/);
-    assert.match(await sendCommand(town, ben, "scale marketing/website 3 --dry-run"), /Scale website.*owns it/s);
+    assert.match(await sendCommand(testEnv, ben, "apps"), /^Apps \(incomplete\): no Argo CD/);
+    assert.match(await sendCommand(testEnv, ben, "scale marketing/website 3 --dry-run"), /Scale website.*owns it/s);
     for (const object of appRights("oidc:readers", ["get", "list"])) objects.put(object);
   });
 
@@ -136,36 +145,39 @@ test("GitOps on one bot", async (t) => {
     "Guarantee (delivery): A sync that fails or that no controller picks up is never reported as done",
     async () => {
       objects.edit(where("Application"), { spec: { syncPolicy: { automated: null } } });
-      assert.match(await requestAndComplete(town, ana, `sync website --to ${"0".repeat(40)}`, /failed/), /unable to resolve/);
+      assert.match(
+        await requestAndComplete(testEnv, ana, `sync website --to ${"0".repeat(40)}`, /failed/),
+        /unable to resolve/,
+      );
       await controllers.stop();
-      const card = await requestChange(town, ana, "sync website");
-      await approve(town, ben, card);
+      const card = await requestChange(testEnv, ana, "sync website");
+      await approve(testEnv, ben, card);
       await waitForMatch(
         "the sync is followed",
         () =>
-          town.slack
+          testEnv.slack
             .messages(card.channel)
             .filter(({ ts }) => ts >= card.ts)
             .map(messageText)
             .join(),
         /has not reported on this sync/,
       );
-      assert.match(await sendCommand(town, ben, "sync website"), /already syncing/);
-      await jumpWhenIdle(town, clock, () => 21 * 60_000);
-      await waitForCardText(town, card, /not confirmed/);
+      assert.match(await sendCommand(testEnv, ben, "sync website"), /already syncing/);
+      await jumpWhenIdle(testEnv, clock, () => 21 * 60_000);
+      await waitForCardText(testEnv, card, /not confirmed/);
     },
   );
 
   await t.test(
     "Guarantee (delivery): A freeze holds for apps that deploy to its namespace, and a suspension still ends on time",
     async () => {
-      await requestAndComplete(town, ana, "freeze production/marketing for 2h because of the launch");
-      assert.match(await sendCommand(town, ana, "unsuspend newsletter"), /the launch/);
-      await town.stopBot();
-      town.links.delete(ana);
+      await requestAndComplete(testEnv, ana, "freeze production/marketing for 2h because of the launch");
+      assert.match(await sendCommand(testEnv, ana, "unsuspend newsletter"), /the launch/);
+      await testEnv.stopBot();
+      testEnv.links.delete(ana);
       assert.match(json("Kustomization", "newsletter"), /"suspend":true/);
       clock.jump(10 * 60_000);
-      await town.startBot({ pace: noRateLimit, clock });
+      await testEnv.startBot({ pace: noRateLimit, clock });
       await waitForMatch("the suspension ends", () => json("Kustomization", "newsletter"), /^(?!.*"suspend":)/);
     },
   );

@@ -10,9 +10,18 @@ import type { Request } from "../../src/core/records/request.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
 import { silent } from "../store/samples.ts";
+import {
+  approve,
+  cardOf,
+  idOf,
+  messageText,
+  oneApproval,
+  requestChange,
+  requestIn,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { faultOnce } from "../support/scenario-steps.ts";
-import { approve, requestChange, cardOf, waitForCardText, idOf, oneApproval, requestIn, messageText } from "../support/chat.ts";
 import { ana, ben, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const settings = (name: string) =>
@@ -21,8 +30,11 @@ const isCreation = ({ method, path, query }: RequestEntry): boolean =>
   method !== "GET" && path.includes("/configmaps/") && !query.has("dryRun");
 
 /** As the stopped bot left it, and when its jobs are due. */
-async function left(town: TestEnv, id: string): Promise<{ readonly request: Request; readonly due: readonly string[] }> {
-  const directory = join(town.directory, "data");
+async function left(
+  testEnv: TestEnv,
+  id: string,
+): Promise<{ readonly request: Request; readonly due: readonly string[] }> {
+  const directory = join(testEnv.directory, "data");
   const how = { directory, random: randomBytes, seal: hashRecord };
   const store = await openStore({ ...how, clock: systemClock, log: silent });
   try {
@@ -36,8 +48,8 @@ async function left(town: TestEnv, id: string): Promise<{ readonly request: Requ
   }
 }
 
-async function asked(town: TestEnv): Promise<string> {
-  const { slack } = town;
+async function asked(testEnv: TestEnv): Promise<string> {
+  const { slack } = testEnv;
   await slack.as(ana).command("#general", "/ops", "apply");
   await slack.waitForModal(ana);
   await slack.as(ana).submit({ manifest: ["one", "two", "three"].map(settings).join("---\n") });
@@ -46,36 +58,36 @@ async function asked(town: TestEnv): Promise<string> {
 }
 
 test("an execution that takes longer than the stop waits is handed over between two changes, and gone on with at once", async (t) => {
-  const town = await startTestEnv(t, { config: oneApproval });
+  const testEnv = await startTestEnv(t, { config: oneApproval });
   const clock = new JumpClock();
-  const bot = await town.startBot({ clock });
-  const card = await cardOf(town, requestIn(await asked(town)));
+  const bot = await testEnv.startBot({ clock });
+  const card = await cardOf(testEnv, requestIn(await asked(testEnv)));
   const first = Promise.withResolvers<void>();
-  faultOnce(town.cluster, isCreation, { slowMs: 1_500 }, first.resolve);
-  await approve(town, ben, card);
+  faultOnce(testEnv.cluster, isCreation, { slowMs: 1_500 }, first.resolve);
+  await approve(testEnv, ben, card);
   await first.promise;
   // By the time that the second one arrives the bot has long been stopping.
-  faultOnce(town.cluster, isCreation, { slowMs: 1 }, () => clock.jump(6_000));
+  faultOnce(testEnv.cluster, isCreation, { slowMs: 1 }, () => clock.jump(6_000));
   await bot.stop();
-  assert.equal(writesOf(town.cluster).length, 2);
-  const { request, due } = await left(town, idOf(card));
+  assert.equal(writesOf(testEnv.cluster).length, 2);
+  const { request, due } = await left(testEnv, idOf(card));
   assert.equal(request.state, "executing");
   assert.ok((request.execution?.leaseUntil ?? 0) <= clock.now(), "nobody waits for its lease");
   assert.ok(due.includes("recover"));
-  await town.startBot({ clock });
-  await waitForCardText(town, card, /is done and verified/);
-  assert.equal(writesOf(town.cluster).length, 3);
+  await testEnv.startBot({ clock });
+  await waitForCardText(testEnv, card, /is done and verified/);
+  assert.equal(writesOf(testEnv.cluster).length, 3);
 });
 
 test("a result that is still watched is handed over", async (t) => {
-  const town = await startTestEnv(t, { config: oneApproval, podReadyMs: 60_000 });
+  const testEnv = await startTestEnv(t, { config: oneApproval, podReadyMs: 60_000 });
   const clock = new JumpClock();
-  const bot = await town.startBot({ clock });
-  const card = await requestChange(town, ana, "restart cart because of a leak");
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /being checked/);
+  const bot = await testEnv.startBot({ clock });
+  const card = await requestChange(testEnv, ana, "restart cart because of a leak");
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /being checked/);
   await bot.stop();
-  const { request, due } = await left(town, idOf(card));
+  const { request, due } = await left(testEnv, idOf(card));
   assert.equal(request.state, "verifying");
   assert.ok((request.execution?.leaseUntil ?? 0) <= clock.now());
   assert.ok(due.includes("recover"));

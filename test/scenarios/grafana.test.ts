@@ -3,21 +3,21 @@ import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { at, type Json, listAt, textAt } from "../../src/core/json/json.ts";
 import { fakeGrafana } from "../../src/integrations/grafana/fake.ts";
-import { sharedTestEnv } from "../support/shared-test-env.ts";
+import { approve, idOf, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { serveFake } from "../support/serve-fake.ts";
-import { approve, requestChange, waitForCardText, idOf, sendCommand } from "../support/chat.ts";
-import { ana, ben, dev, finn } from "../support/test-env.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, dev, finn } from "../support/test-env.ts";
 
 const api = await serveFake({ after }, fakeGrafana(), "nothing");
 const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const rule = "{ name: dashboards, when: { system: grafana, groups: platform }, allow: true }";
 const server = `{ url: "${api.url}", allowPrivateNetwork: true, caFile: "${caFile}", page: "https://grafana.example.com/g/"`;
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     `${text.replace("  rules:\n", `  rules:\n    - ${rule}\n`)}\ngrafana:\n  - ${server}, clusters: production, annotations: true }\n`,
 });
-await town.startBot();
+await testEnv.startBot();
 
 const filled =
   /https:\/\/grafana\.example\.com\/g\/d\/mixin-3\?from=\d{13}&to=\d{13}&var-namespace=shop&var-type=deployment&var-workload=checkout[\s|]/;
@@ -33,22 +33,22 @@ const answers: readonly (readonly [string, RegExp])[] = [
 
 for (const [text, says] of answers)
   test(`/ops ${text}: ${says.source.slice(0, 30)}`, async () => {
-    assert.match((await sendCommand(town, ana, text)).replaceAll(/\s+/g, " "), says);
+    assert.match((await sendCommand(testEnv, ana, text)).replaceAll(/\s+/g, " "), says);
   });
 
 test("a diagnosis links to the workload's dashboard, for whom a rule lets read there, and asks Grafana nothing", async () => {
-  assert.match(await sendCommand(town, ana, "dashboards checkout"), filled);
-  assert.match(await sendCommand(town, ana, "diagnose checkout"), new RegExp(`${filled.source}Grafana`));
-  assert.doesNotMatch(await sendCommand(town, dev, "diagnose checkout"), /grafana/i);
+  assert.match(await sendCommand(testEnv, ana, "dashboards checkout"), filled);
+  assert.match(await sendCommand(testEnv, ana, "diagnose checkout"), new RegExp(`${filled.source}Grafana`));
+  assert.doesNotMatch(await sendCommand(testEnv, dev, "diagnose checkout"), /grafana/i);
 });
 
 test("a change that was verified is annotated once, with who asked and who approved", async () => {
   assert.deepEqual(api.annotations, []);
-  const card = await requestChange(town, ana, "rollback checkout because it crashes");
-  await approve(town, ben, card);
-  await approve(town, finn, card);
-  await waitForCardText(town, card, /is done and verified/);
-  const found: Json = await town.slack.waitUntil(() => api.annotations[0], "the annotation", 60_000);
+  const card = await requestChange(testEnv, ana, "rollback checkout because it crashes");
+  await approve(testEnv, ben, card);
+  await approve(testEnv, finn, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  const found: Json = await testEnv.slack.waitUntil(() => api.annotations[0], "the annotation", 60_000);
   const id = idOf(card);
   const tags = ["countersign", `request:${id}`, "rollback", "production", "shop", "checkout"];
   assert.deepEqual(listAt(found, "tags"), tags);

@@ -5,17 +5,24 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
-import { bindingOf, clusterName, type GrantsEnv, grantAndApprove, mayReadPods, startGrantsEnv } from "../support/grants.ts";
-import { rateLimitRefillMs, faultOnce, withFastTime, isWriteTo, advanceTime } from "../support/scenario-steps.ts";
-import { approve, requestChange, waitForCardText, idOf, sendCommand } from "../support/chat.ts";
+import { approve, idOf, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
+import {
+  bindingOf,
+  clusterName,
+  type GrantsEnv,
+  grantAndApprove,
+  mayReadPods,
+  startGrantsEnv,
+} from "../support/grants.ts";
+import { advanceTime, faultOnce, isWriteTo, rateLimitRefillMs, withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben, chloe, dev, eve, writesOf } from "../support/test-env.ts";
 
 const hour = 3_600_000;
-const devMay = ({ town }: GrantsEnv) => mayReadPods(town.cluster, clusterName(dev));
+const devMay = ({ testEnv }: GrantsEnv) => mayReadPods(testEnv.cluster, clusterName(dev));
 
-async function isGone({ town }: GrantsEnv, id: string): Promise<void> {
-  await town.slack.waitUntil(
-    () => (bindingOf(town.cluster, id) === undefined ? true : undefined),
+async function isGone({ testEnv }: GrantsEnv, id: string): Promise<void> {
+  await testEnv.slack.waitUntil(
+    () => (bindingOf(testEnv.cluster, id) === undefined ? true : undefined),
     `${id} gone`,
     10_000,
   );
@@ -23,10 +30,10 @@ async function isGone({ town }: GrantsEnv, id: string): Promise<void> {
 
 test("Guarantee (access): A kubeconfig is handed over once, to its owner only, and ends with the access", async (t) => {
   const here = await startGrantsEnv(t);
-  const { town } = here;
+  const { testEnv } = here;
   const id = await grantAndApprove(here, `grant <@${dev}> read-logs on shop for 1h --as token because of an alarm`);
   const account = `system:serviceaccount:monitoring:countersign-grant-${id}`;
-  assert.equal(await mayReadPods(town.cluster, account), true);
+  assert.equal(await mayReadPods(testEnv.cluster, account), true);
   assert.equal(await devMay(here), false, "their own credentials gain nothing");
   const bens = await here.mint(id, ben);
   assert.match(String("message" in bens && bens.message), /it belongs to/);
@@ -37,78 +44,81 @@ test("Guarantee (access): A kubeconfig is handed over once, to its owner only, a
   assert.ok(made !== undefined && "kubeconfig" in made);
   const token = /"token": "([^"]+)"/.exec(made.kubeconfig)?.[1] ?? "";
   const pods = () =>
-    fetch(`${town.cluster.url}/api/v1/namespaces/shop/pods`, { headers: { authorization: `Bearer ${token}` } });
+    fetch(`${testEnv.cluster.url}/api/v1/namespaces/shop/pods`, { headers: { authorization: `Bearer ${token}` } });
   assert.equal((await pods()).status, 200);
-  const grant = (await town.slack.waitUntil(() => bindingOf(town.cluster, id), "its binding")).metadata;
+  const grant = (await testEnv.slack.waitUntil(() => bindingOf(testEnv.cluster, id), "its binding")).metadata;
   const started = Date.parse(grant.creationTimestamp ?? "");
   assert.ok(
     made.expiresAt <= started + hour && made.expiresAt > started + hour - 10_000,
     `${made.expiresAt - started}`,
   );
   assert.match(JSON.stringify(await here.mint(id, dev)), /already-handed-over/);
-  await sendCommand(town, dev, `done ${id}`);
+  await sendCommand(testEnv, dev, `done ${id}`);
   await isGone(here, id);
   assert.equal((await pods()).status, 401, "the token ended with the Secret that it is bound to");
   assert.equal(
-    town.cluster.objects.get({ kind: "ServiceAccount", namespace: "monitoring", name: `countersign-grant-${id}` }),
+    testEnv.cluster.objects.get({ kind: "ServiceAccount", namespace: "monitoring", name: `countersign-grant-${id}` }),
     undefined,
   );
-  await town.stopBot();
-  const records = JSON.stringify(await town.records());
+  await testEnv.stopBot();
+  const records = JSON.stringify(await testEnv.records());
   assert.ok(records.includes("grant.handed-over") && !records.includes(token), "recorded, without the token");
   assert.deepEqual(
-    town.faults.filter((line) => line.includes(token)),
+    testEnv.faults.filter((line) => line.includes(token)),
     [],
   );
 });
 
 test("a ten-minute token is fetched as long as it lasts; until then it waits sealed, and no store, log or record holds it", async (t) => {
   const here = await startGrantsEnv(t);
-  const { town, clock } = here;
+  const { testEnv, clock } = here;
   const id = await grantAndApprove(here, "grant me read-logs on shop for 10m --as token because of an alarm");
-  assert.deepEqual(storesWithTokens(town), []);
+  assert.deepEqual(storesWithTokens(testEnv), []);
   await advanceTime(here, 9 * 60_000);
   const made = await here.mint(id, ana);
   assert.ok("kubeconfig" in made, JSON.stringify(made));
   assert.match(made.kubeconfig, /"token": "eyJ/);
-  assert.deepEqual(storesWithTokens(town), []);
-  await sendCommand(town, ana, `done ${id}`);
+  assert.deepEqual(storesWithTokens(testEnv), []);
+  await sendCommand(testEnv, ana, `done ${id}`);
   await isGone(here, id);
   clock.jump(rateLimitRefillMs);
-  await town.stopBot();
-  const ours = (await town.records()).filter(({ request }) => request === id);
+  await testEnv.stopBot();
+  const ours = (await testEnv.records()).filter(({ request }) => request === id);
   const makes = ours.filter(({ details }) => String(details.object).endsWith("/token")).map(({ code }) => code);
   assert.deepEqual(makes, ["write.intended", "write.done"], "recorded before it was made, and after");
-  assert.ok(!JSON.stringify(await town.records()).includes("eyJ"));
+  assert.ok(!JSON.stringify(await testEnv.records()).includes("eyJ"));
   assert.deepEqual(
-    town.faults.filter((line) => line.includes("eyJ")),
+    testEnv.faults.filter((line) => line.includes("eyJ")),
     [],
   );
 });
 
 test("what ends unfetched is fetched by nobody, and its token is erased at once", async (t) => {
   const here = await startGrantsEnv(t);
-  const { town } = here;
+  const { testEnv } = here;
   const id = await grantAndApprove(here, "grant me read-logs on shop for 30m --as token because of an alarm");
-  await sendCommand(town, ana, `revoke ${id}`);
+  await sendCommand(testEnv, ana, `revoke ${id}`);
   assert.match(JSON.stringify(await here.mint(id, ana)), /"grant-over"/);
-  assert.equal(tokensIn(town), 0);
+  assert.equal(tokensIn(testEnv), 0);
 });
 
 test("where no token can be made nothing is given, and what was made by then is taken back", async (t) => {
   const here = await startGrantsEnv(t);
-  const { town, clock } = here;
-  const card = await requestChange(town, ana, "grant me read-logs on shop for 30m --as token because of an alarm");
-  town.cluster.failNext({ method: "POST", path: /\/token$/ }, { status: 500 });
-  await approve(town, ben, card);
+  const { testEnv, clock } = here;
+  const card = await requestChange(testEnv, ana, "grant me read-logs on shop for 30m --as token because of an alarm");
+  testEnv.cluster.failNext({ method: "POST", path: /\/token$/ }, { status: 500 });
+  await approve(testEnv, ben, card);
   clock.jump(rateLimitRefillMs);
-  await approve(town, chloe, card);
-  const failed = await withFastTime(clock, waitForCardText(town, card, /failed/));
+  await approve(testEnv, chloe, card);
+  const failed = await withFastTime(clock, waitForCardText(testEnv, card, /failed/));
   assert.match(failed, /No token was made: Cluster production is unreachable/);
   const account = { kind: "ServiceAccount", namespace: "monitoring", name: `countersign-grant-${idOf(card)}` };
-  await town.slack.waitUntil(() => (town.cluster.objects.get(account) === undefined ? true : undefined), "it is gone");
-  assert.equal(bindingOf(town.cluster, idOf(card)), undefined);
-  assert.equal(tokensIn(town), 0);
+  await testEnv.slack.waitUntil(
+    () => (testEnv.cluster.objects.get(account) === undefined ? true : undefined),
+    "it is gone",
+  );
+  assert.equal(bindingOf(testEnv.cluster, idOf(card)), undefined);
+  assert.equal(tokensIn(testEnv), 0);
 });
 
 test("a freeze that comes right before the token is asked for stops it, and what was made by then is taken back", async (t) => {
@@ -117,9 +127,9 @@ test("a freeze that comes right before the token is asked for stops it, and what
   const here = await startGrantsEnv(t, (text) =>
     text.replace("    - name: halt-at-once", `${rule}    - name: halt-at-once`),
   );
-  const { town, clock } = here;
-  const card = await requestChange(town, ana, "grant me read-logs on shop for 30m --as token because of an alarm");
-  await approve(town, ben, card);
+  const { testEnv, clock } = here;
+  const card = await requestChange(testEnv, ana, "grant me read-logs on shop for 30m --as token because of an alarm");
+  await approve(testEnv, ben, card);
   clock.jump(rateLimitRefillMs);
   const secret = `/secrets/countersign-grant-${idOf(card)}`;
   const frozen: Promise<string>[] = [];
@@ -128,48 +138,51 @@ test("a freeze that comes right before the token is asked for stops it, and what
     isMade ||= isWriteTo("secrets")(entry);
     return isMade && entry.method === "GET" && entry.path.endsWith(secret);
   };
-  faultOnce(town.cluster, isAnchorRead, { slowMs: 1_500 }, () => {
-    frozen.push(sendCommand(town, eve, "freeze production/shop because something is wrong"));
+  faultOnce(testEnv.cluster, isAnchorRead, { slowMs: 1_500 }, () => {
+    frozen.push(sendCommand(testEnv, eve, "freeze production/shop because something is wrong"));
   });
-  await approve(town, chloe, card);
+  await approve(testEnv, chloe, card);
   assert.match(
-    await waitForCardText(town, card, /failed/),
+    await waitForCardText(testEnv, card, /failed/),
     /No token was made: Changes there are frozen \(fz-.*something is wrong/,
   );
   await Promise.all(frozen);
   assert.equal(frozen.length, 1);
   assert.deepEqual(
-    writesOf(town.cluster).filter(({ path }) => path.endsWith("/token")),
+    writesOf(testEnv.cluster).filter(({ path }) => path.endsWith("/token")),
     [],
   );
-  assert.equal(bindingOf(town.cluster, idOf(card)), undefined);
+  assert.equal(bindingOf(testEnv.cluster, idOf(card)), undefined);
 });
 
 test("an extension of a token takes ten minutes at least, and makes another one that is fetched once", async (t) => {
   const here = await startGrantsEnv(t);
-  const { town, clock } = here;
+  const { testEnv, clock } = here;
   const id = await grantAndApprove(here, `grant me read-logs on shop for 30m --as token because of an alarm`);
   assert.ok("kubeconfig" in (await here.mint(id, ana)));
-  assert.match(await sendCommand(town, ana, `extend ${id} for 9m because of more`), /makes no token for less than 10m/);
-  const card = await requestChange(town, ana, `extend ${id} for 1h because it takes longer`);
-  await approve(town, ben, card);
+  assert.match(
+    await sendCommand(testEnv, ana, `extend ${id} for 9m because of more`),
+    /makes no token for less than 10m/,
+  );
+  const card = await requestChange(testEnv, ana, `extend ${id} for 1h because it takes longer`);
+  await approve(testEnv, ben, card);
   clock.jump(rateLimitRefillMs);
-  await approve(town, chloe, card);
-  await waitForCardText(town, card, /is done and verified/);
+  await approve(testEnv, chloe, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   const longer = await here.mint(id, ana);
   assert.ok("kubeconfig" in longer && longer.expiresAt > Date.now() + 80 * 60_000);
   assert.match(JSON.stringify(await here.mint(id, ana)), /already-handed-over/);
 });
 
 /** What a dump of the database would be searched for; the log in memory is the bot's, not the store's. */
-function storesWithTokens({ directory }: GrantsEnv["town"]): readonly string[] {
+function storesWithTokens({ directory }: GrantsEnv["testEnv"]): readonly string[] {
   const files = readdirSync(directory, { recursive: true }).map(String);
   const stores = files.filter((name) => name.includes("store.db"));
   assert.ok(stores.length > 0);
   return stores.filter((name) => readFileSync(join(directory, name), "latin1").includes("eyJ"));
 }
 
-function tokensIn({ directory }: GrantsEnv["town"]): number {
+function tokensIn({ directory }: GrantsEnv["testEnv"]): number {
   const file =
     readdirSync(directory, { recursive: true })
       .map(String)

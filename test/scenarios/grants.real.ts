@@ -10,9 +10,9 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
+import { approve, idOf, messageText, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { approve, requestChange, waitForCardText, idOf, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, dev, finn, type BotEnv, startBotEnv } from "../support/test-env.ts";
+import { ana, type BotEnv, ben, dev, finn, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "granted";
 const devThere = "oidc:dev@acme.example";

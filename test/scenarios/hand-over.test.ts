@@ -6,10 +6,10 @@ import { test } from "node:test";
 import { TEAM } from "../../demo/slack/seed.ts";
 import type { IdentityConfig } from "../../src/core/config/config.ts";
 import { openBrowser } from "../support/browser.ts";
-import { grantAndApprove, waitForDirectMessage, startGrantsEnv } from "../support/grants.ts";
-import { scriptedProvider } from "../support/scripted-provider.ts";
+import { messageText, sendCommand } from "../support/chat.ts";
+import { grantAndApprove, startGrantsEnv, waitForDirectMessage } from "../support/grants.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
-import { sendCommand, messageText } from "../support/chat.ts";
+import { scriptedProvider } from "../support/scripted-provider.ts";
 import { actionIdOf, ben, dev } from "../support/test-env.ts";
 
 const baseUrl = "https://ops.example.test";
@@ -19,11 +19,20 @@ const issuer = "https://id.example.test";
 const identity: IdentityConfig = {
   baseUrl,
   provider: {
-    ...{ title: "Example IdP", issuer, clientId: "countersign", clientSecretEnv: "A", scopes: ["openid"] },
-    ...{ groupsClaim: null, claims: [], signingAlgorithm: "RS256", asksUserinfo: false },
+    title: "Example IdP",
+    issuer,
+    clientId: "countersign",
+    clientSecretEnv: "A",
+    scopes: ["openid"],
+    groupsClaim: null,
+    claims: [],
+    signingAlgorithm: "RS256",
+    asksUserinfo: false,
   },
   slack: { clientId: "1.2", clientSecretEnv: "B" },
-  ...{ groupMaxAgeMs: 43_200_000, stepUpFreshForMs: 900_000, allowHttpLoopback: false },
+  groupMaxAgeMs: 43_200_000,
+  stepUpFreshForMs: 900_000,
+  allowHttpLoopback: false,
 };
 
 test("the button in the holder's message, a sign-in, one page: the kubeconfig works, and is found nowhere else", async (t) => {
@@ -36,7 +45,7 @@ test("the button in the holder's message, a sign-in, one page: the kubeconfig wo
     openProviders: async () => ({ slack, company }),
     log: { debug: note, info: note, warn: note, error: note },
   }));
-  const { town, port } = here;
+  const { testEnv, port } = here;
   const signsIn = (user: string, subject: string) => {
     slack.signsIn = { slack: { teamId: TEAM.id, userId: user }, name: user };
     company.signsIn = { subject, name: `${subject}@example.com` };
@@ -45,18 +54,18 @@ test("the button in the holder's message, a sign-in, one page: the kubeconfig wo
   const linkIn = (words: string) => /https:\/\/ops\.example\.test\/login\?s=[\w-]{43}/.exec(words)?.[0] ?? "";
   signsIn(dev, "dev");
   const devs = browser();
-  const linked = await devs.submit(await devs.click(await devs.open(linkIn(await sendCommand(town, dev, "login")))));
+  const linked = await devs.submit(await devs.click(await devs.open(linkIn(await sendCommand(testEnv, dev, "login")))));
   assert.match(linked.text, /You are signed in/);
 
   const id = await grantAndApprove(here, `grant <@${dev}> read-logs on shop for 1h --as token because of an alarm`);
   const told = await waitForDirectMessage(here, dev, /You have read-logs in shop on production/);
   assert.match(messageText(told), /Get your kubeconfig/);
-  const before = town.slack.ephemerals(dev).length;
-  await town.slack.as(dev).click({ channel: told.channel, ts: told.ts }, actionIdOf(told, "run-command"));
-  const answer = await town.slack.waitUntil(() => town.slack.ephemerals(dev)[before], "the link", 60_000);
+  const before = testEnv.slack.ephemerals(dev).length;
+  await testEnv.slack.as(dev).click({ channel: told.channel, ts: told.ts }, actionIdOf(told, "run-command"));
+  const answer = await testEnv.slack.waitUntil(() => testEnv.slack.ephemerals(dev)[before], "the link", 60_000);
   assert.match(messageText(answer), /The page shows the kubeconfig once/);
   const url = linkIn(messageText(answer));
-  assert.match(await sendCommand(town, ben, `fetch ${id}`), /it belongs to /);
+  assert.match(await sendCommand(testEnv, ben, `fetch ${id}`), /it belongs to /);
 
   const own = browser();
   const consent = await own.click(await own.open(url));
@@ -65,22 +74,25 @@ test("the button in the holder's message, a sign-in, one page: the kubeconfig wo
   assert.equal(done.status, 200, done.text);
   const token = /&quot;token&quot;: &quot;([^&]+)&quot;/.exec(done.html)?.[1] ?? "";
   assert.ok(token.length > 20, done.html);
-  const pods = await fetch(`${town.cluster.url}/api/v1/namespaces/shop/pods`, {
+  const pods = await fetch(`${testEnv.cluster.url}/api/v1/namespaces/shop/pods`, {
     headers: { authorization: `Bearer ${token}` },
   });
   assert.equal(pods.status, 200);
-  assert.match(await sendCommand(town, dev, `fetch ${id}`), /already got the kubeconfig of .*only once[\s\S]*revoke r-/);
+  assert.match(
+    await sendCommand(testEnv, dev, `fetch ${id}`),
+    /already got the kubeconfig of .*only once[\s\S]*revoke r-/,
+  );
 
-  await town.stopBot();
+  await testEnv.stopBot();
   const channels = ["#general", "#platform-approvals", "#countersign-audit", told.channel];
-  const said = [...channels.map((name) => town.slack.messages(name)), ...[dev, ben].map(town.slack.ephemerals)];
+  const said = [...channels.map((name) => testEnv.slack.messages(name)), ...[dev, ben].map(testEnv.slack.ephemerals)];
   assert.ok(said.flat().length > 5 && !JSON.stringify(said).includes(token), "Slack");
   assert.ok(lines.length > 0 && !lines.join("\n").includes(token), "logs");
-  const records = JSON.stringify(await town.records());
+  const records = JSON.stringify(await testEnv.records());
   assert.ok(records.includes("grant.handed-over") && !records.includes(token), "audit");
-  for (const file of readdirSync(town.directory, { recursive: true, withFileTypes: true }).filter((one) =>
+  for (const file of readdirSync(testEnv.directory, { recursive: true, withFileTypes: true }).filter((one) =>
     one.isFile(),
   ))
     assert.ok(!readFileSync(join(file.parentPath, file.name), "latin1").includes(token), file.name);
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 });

@@ -7,29 +7,31 @@ import { helmSample, revisionSecret } from "../../demo/cluster/seed/helm.ts";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { repository } from "../../demo/gitops/seed.ts";
 import { seedApps, startControllers } from "../../demo/gitops/start.ts";
+import { oneApproval, sendCommand } from "../support/chat.ts";
 import { waitForMatch } from "../support/gitops-story.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { oneApproval, sendCommand } from "../support/chat.ts";
-import { ana, startTestEnv } from "../support/test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, startTestEnv } from "../support/test-env.ts";
 
 test("releases on one bot", async (t) => {
   // Planning a rollback only looks whether the program exists.
   const { PATH } = process.env;
   process.env.PATH = `${dirname(writeTemporaryFile(t, "helm", ""))}${delimiter}${PATH}`;
   t.after(() => Object.assign(process.env, { PATH }));
-  const town = await startTestEnv(t, { config: oneApproval });
-  const { objects } = town.cluster;
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  const { objects } = testEnv.cluster;
   const apiGroup = "rbac.authorization.k8s.io";
   objects.put({
-    ...{ apiVersion: `${apiGroup}/v1`, kind: "ClusterRoleBinding", metadata: { name: "everything" } },
+    apiVersion: `${apiGroup}/v1`,
+    kind: "ClusterRoleBinding",
+    metadata: { name: "everything" },
     roleRef: { apiGroup, kind: "ClusterRole", name: "cluster-admin" },
     subjects: [{ apiGroup, kind: "User", name: "countersign" }],
   });
   for (const object of helmSample()) objects.put(object);
-  const controllers = await startControllers(seedApps(town.cluster, town.directory), 100, assert.ifError);
+  const controllers = await startControllers(seedApps(testEnv.cluster, testEnv.directory), 100, assert.ifError);
   t.after(controllers.stop);
-  await town.startBot({ pace: noRateLimit });
+  await testEnv.startBot({ pace: noRateLimit });
   const release = (name: string, revisions: readonly JsonObject[][]) => {
     for (const [index, all] of revisions.entries())
       objects.put(
@@ -48,9 +50,9 @@ test("releases on one bot", async (t) => {
         await waitForMatch(image, () => JSON.stringify(objects.list("ReplicaSet", "web")), new RegExp(image));
       }
       release("pair", [["front:v2", "back:v1"].map(workload), ["front:v2", "back:v2"].map(workload)]);
-      assert.match(await sendCommand(town, ana, "rollback web/deployment/back --dry-run"), /by helm rollback/);
+      assert.match(await sendCommand(testEnv, ana, "rollback web/deployment/back --dry-run"), /by helm rollback/);
       assert.match(
-        await sendCommand(town, ana, "rollback web/deployment/front --dry-run"),
+        await sendCommand(testEnv, ana, "rollback web/deployment/front --dry-run"),
         /Only the workload.*same pod template for front/,
       );
     },
@@ -66,7 +68,7 @@ test("releases on one bot", async (t) => {
       () => JSON.stringify(objects.list("Application")),
       /^(?=.*"Healthy")(?=.*"Synced")/s,
     );
-    assert.match(await sendCommand(town, ana, "helm rollback website -n web"), /website would revert \S+image/);
+    assert.match(await sendCommand(testEnv, ana, "helm rollback website -n web"), /website would revert \S+image/);
   });
   await controllers.stop();
 });

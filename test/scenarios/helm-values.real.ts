@@ -11,8 +11,8 @@ import { programsFor } from "../cluster/build.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
+import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { approve, requestChange, waitForCardText, oneApproval, sendCommand, messageText } from "../support/chat.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "helm-values";

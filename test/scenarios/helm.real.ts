@@ -13,10 +13,19 @@ import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  oneApproval,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, idOf, oneApproval, sendCommand, messageText } from "../support/chat.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "helm-releases";
@@ -187,7 +196,10 @@ test("Guarantee (delivery): Helm runs as the person, with the approved group and
   });
 
   await t.test("an upgrade that the server rejects has failed", async () => {
-    assert.match(await requestAndComplete(place, ana, `helm upgrade ${web} --set replicas=-1`, ended), /Revision 6 is failed/);
+    assert.match(
+      await requestAndComplete(place, ana, `helm upgrade ${web} --set replicas=-1`, ended),
+      /Revision 6 is failed/,
+    );
   });
 
   await place.stopBot();
@@ -204,21 +216,21 @@ test("Guarantee (delivery): Helm runs as the person, with the approved group and
         kubeconfig,
         kubeconfigText(cluster, [{ context: "bot", user: "bot", token: cluster.tokenOf("admin") }], "bot"),
       );
-      const town = await startBotEnv(t, { directory, kubeconfig, context: "bot", config: oneApproval });
+      const testEnv = await startBotEnv(t, { directory, kubeconfig, context: "bot", config: oneApproval });
       let aheadMs = 0;
-      const bot = new CrashingBot(town, () => Date.now() + aheadMs);
+      const bot = new CrashingBot(testEnv, () => Date.now() + aheadMs);
       t.after(() => bot.end());
       await bot.start();
-      const card = await requestChange(town, ana, `helm upgrade ${web} --set endless=true,tag=v9`);
-      await approve(town, ben, card);
+      const card = await requestChange(testEnv, ana, `helm upgrade ${web} --set endless=true,tag=v9`);
+      await approve(testEnv, ben, card);
       await there("wait", "--for=create", "pod/endless", "--timeout=90s");
       bot.kill();
       await bot.gone();
       aheadMs = 30_000;
       await bot.start();
-      assert.match(await waitForCardText(town, card, ended), /Not confirmed. Revision 8 is pending-upgrade/);
+      assert.match(await waitForCardText(testEnv, card, ended), /Not confirmed. Revision 8 is pending-upgrade/);
       assert.match(
-        await sendCommand(town, ben, `helm rollback ${web}`),
+        await sendCommand(testEnv, ben, `helm rollback ${web}`),
         new RegExp(`revision 8.*request ${idOf(card)} of ana`),
       );
       assert.equal(await running(), "1 registry.test/app:v1");

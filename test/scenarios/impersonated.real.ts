@@ -14,9 +14,17 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
+import {
+  approve,
+  cardOf,
+  oneApproval,
+  requestAndComplete,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
-import { approve, cardOf, waitForCardText, requestAndComplete, oneApproval, requestIn, sendCommand } from "../support/chat.ts";
-import { ana, ben, type BotEnv, startBotEnv } from "../support/test-env.ts";
+import { ana, type BotEnv, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "as-people";
 const bot = `system:serviceaccount:${namespace}:bot`;
@@ -124,7 +132,9 @@ function changeBy({ name, params, examples }: AnyAction): string {
 test("Guarantee (kubernetes): The cluster's own audit log names the person for each call, and each write has one entry in the bot's", async (t) => {
   const kubeconfig = await prepare();
   const place = await startBotEnv(t, {
-    ...{ directory: mkdtempSync(join(tmpdir(), "countersign-real-")), kubeconfig, context: "bot" },
+    directory: mkdtempSync(join(tmpdir(), "countersign-real-")),
+    kubeconfig,
+    context: "bot",
     config: (text) =>
       withMapping(oneApproval(text)).replace(
         "  rules:\n",

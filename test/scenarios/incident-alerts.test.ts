@@ -2,15 +2,24 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { systemClock } from "../../demo/slack/clock.ts";
-import { alertOn, declareIncident, startIncidentTestEnv, lineOf, waitForPost, until, webhookToken } from "../support/incidents.ts";
-import { accountUser } from "../support/runbooks.ts";
 import { sendCommand } from "../support/chat.ts";
+import {
+  alertOn,
+  declareIncident,
+  lineOf,
+  startIncidentTestEnv,
+  until,
+  waitForPost,
+  webhookToken,
+} from "../support/incidents.ts";
+import { accountUser } from "../support/runbooks.ts";
 import { ana, ben, writesOf } from "../support/test-env.ts";
 
 test("alerts by the webhook", async (t) => {
-  const town = await startIncidentTestEnv(t);
-  const { slack, fire } = town;
-  const show = async (number: number) => (await sendCommand(town, ana, `incident show inc-${number}`)).replaceAll(/\s+/g, " ");
+  const testEnv = await startIncidentTestEnv(t);
+  const { slack, fire } = testEnv;
+  const show = async (number: number) =>
+    (await sendCommand(testEnv, ana, `incident show inc-${number}`)).replaceAll(/\s+/g, " ");
   const room = "#inc-1-checkout";
   const annotations = {
     summary: "31% of requests fail <!channel>",
@@ -28,20 +37,20 @@ test("alerts by the webhook", async (t) => {
   await t.test(
     "Guarantee (incidents): An alert's evidence is read as the configured account, and its mend waits for a person",
     async () => {
-      town.cluster.forgetRequests();
+      testEnv.cluster.forgetRequests();
       assert.equal(await fire([first]), 200);
-      await waitForPost(town, room, /P1 checkout: 31% of requests fail.*The severity is a proposal/);
-      await waitForPost(town, room, /checkout is failing.*Roll back to 41.*Not affected/);
-      assert.doesNotMatch((await waitForPost(town, room, /Alert HighErrorRate.*Runbook/)).text, /<!channel>/);
-      await until(town, () => slack.channel(room).members.includes(ben) && slack.channel(room).bookmarks.length > 0);
+      await waitForPost(testEnv, room, /P1 checkout: 31% of requests fail.*The severity is a proposal/);
+      await waitForPost(testEnv, room, /checkout is failing.*Roll back to 41.*Not affected/);
+      assert.doesNotMatch((await waitForPost(testEnv, room, /Alert HighErrorRate.*Runbook/)).text, /<!channel>/);
+      await until(testEnv, () => slack.channel(room).members.includes(ben) && slack.channel(room).bookmarks.length > 0);
       assert.deepEqual(
         slack.channel(room).bookmarks.map(({ title }) => title),
         ["Runbook"],
       );
-      const logs = town.cluster.requests().filter(({ path }) => path.endsWith("/log"));
+      const logs = testEnv.cluster.requests().filter(({ path }) => path.endsWith("/log"));
       assert.deepEqual([...new Set(logs.map(({ impersonated }) => impersonated?.user))], [accountUser]);
-      assert.deepEqual(writesOf(town.cluster), []);
-      assert.doesNotMatch(await sendCommand(town, ana, "approvals"), /Roll back/);
+      assert.deepEqual(writesOf(testEnv.cluster), []);
+      assert.doesNotMatch(await sendCommand(testEnv, ana, "approvals"), /Roll back/);
     },
   );
 
@@ -63,16 +72,16 @@ test("alerts by the webhook", async (t) => {
       await fire([alertOn("payments"), first]);
       assert.match(await show(1), /1 of 1 firing.*Linked: inc-2, inc-3/);
       assert.match(await show(3), /Linked: inc-2, inc-1/);
-      await waitForPost(town, "#inc-3-payments", /Lead:/);
-      assert.match(await sendCommand(town, ana, "incident merge inc-3 into inc-1"), /Merged/);
-      await waitForPost(town, "#inc-3-payments", new RegExp(`Go on in ${slack.channel(room).id}`));
+      await waitForPost(testEnv, "#inc-3-payments", /Lead:/);
+      assert.match(await sendCommand(testEnv, ana, "incident merge inc-3 into inc-1"), /Merged/);
+      await waitForPost(testEnv, "#inc-3-payments", new RegExp(`Go on in ${slack.channel(room).id}`));
       await fire([alertOn("payments", { alertname: "CheckoutDown" })]);
       assert.match(
         await show(1),
         /P1.*3 of 3 firing.*is a proposal.*Includes inc-3/,
         "a listed alert of another service sets nothing",
       );
-      assert.match(await sendCommand(town, ana, "incident timeline inc-1"), /\(inc-3\) Alert HighErrorRate began/);
+      assert.match(await sendCommand(testEnv, ana, "incident timeline inc-1"), /\(inc-3\) Alert HighErrorRate began/);
     },
   );
 
@@ -85,16 +94,16 @@ test("alerts by the webhook", async (t) => {
       status: "resolved",
     }));
     await Promise.all([fire(ended), fire(ended)]);
-    await waitForPost(town, room, /No alert of inc-1 fires any more/);
+    await waitForPost(testEnv, room, /No alert of inc-1 fires any more/);
     assert.match(await show(1), /Who leads.*0 of 4 firing/);
   });
 
   await t.test(
     "after its incident a known alert opens none, also after a restart, and a new start of it does",
     async () => {
-      await sendCommand(town, ana, "incident resolve inc-1");
-      await town.stopBot();
-      await town.start();
+      await sendCommand(testEnv, ana, "incident resolve inc-1");
+      await testEnv.stopBot();
+      await testEnv.start();
       await fire([first]);
       assert.match(await show(4), /There is no incident/);
       await fire([{ ...first, startsAt: new Date().toISOString() }]);
@@ -103,9 +112,9 @@ test("alerts by the webhook", async (t) => {
   );
 
   await t.test("an outage does not hide in a private incident", async () => {
-    await declareIncident(town, "search leaks data --private");
+    await declareIncident(testEnv, "search leaks data --private");
     await fire([alertOn("search")]);
-    assert.doesNotMatch(lineOf(await waitForPost(town, "#inc-6-search", /Lead:/)), /inc-5/);
+    assert.doesNotMatch(lineOf(await waitForPost(testEnv, "#inc-6-search", /Lead:/)), /inc-5/);
   });
 
   await t.test("a new start of an alert ends its earlier one, whose end Alertmanager never sends", async () => {
@@ -114,20 +123,20 @@ test("alerts by the webhook", async (t) => {
     await fire([alertOn("search", {}, { status: "resolved", startsAt: "2020-01-01T00:00:00Z" })]);
     assert.match(await show(6), /1 of 2 firing/);
     await fire([{ ...again, status: "resolved" }]);
-    await waitForPost(town, "#inc-6-search", /No alert of inc-6 fires any more/);
+    await waitForPost(testEnv, "#inc-6-search", /No alert of inc-6 fires any more/);
   });
 
   await t.test("odd labels and times still open an incident with its alert", async () => {
     const labels = { alertname: "__proto__", cluster: "--share <!here>", namespace: "a b", severity: "constructor" };
     assert.equal(await fire([alertOn("odd", labels, { startsAt: "0001-01-01T00:00:00Z" })]), 200);
-    await waitForPost(town, "#inc-7-odd", /Alert .*proto.*Since/);
-    await waitForPost(town, "#inc-7-odd", /There is no diagnosis/);
+    await waitForPost(testEnv, "#inc-7-odd", /Alert .*proto.*Since/);
+    await waitForPost(testEnv, "#inc-7-odd", /There is no diagnosis/);
   });
 
   await t.test("an alert's dashboard is linked and bookmarked beside its runbook", async () => {
     await fire([alertOn("mail", {}, { annotations: { ...annotations, dashboard: "https://grafana.example/d/mail" } })]);
-    await waitForPost(town, "#inc-8-mail", /Alert HighErrorRate.*Runbook.*Dashboard/);
-    await until(town, () => slack.channel("#inc-8-mail").bookmarks.length === 2);
+    await waitForPost(testEnv, "#inc-8-mail", /Alert HighErrorRate.*Runbook.*Dashboard/);
+    await until(testEnv, () => slack.channel("#inc-8-mail").bookmarks.length === 2);
     assert.deepEqual(
       slack.channel("#inc-8-mail").bookmarks.map(({ link }) => link),
       ["https://wiki.example/errors", "https://grafana.example/d/mail"],
@@ -137,18 +146,20 @@ test("alerts by the webhook", async (t) => {
 
 test("Guarantee (incidents): Forty incidents at once wait for Slack's limit, and each gets its channel", async (t) => {
   let now = () => Date.now();
-  const town = await startIncidentTestEnv(t, { slack: { limits: "on", clock: { ...systemClock, now: () => now() } } });
-  const { slack, clock } = town;
+  const testEnv = await startIncidentTestEnv(t, {
+    slack: { limits: "on", clock: { ...systemClock, now: () => now() } },
+  });
+  const { slack, clock } = testEnv;
   now = () => clock.now();
   const names = Array.from({ length: 40 }, (_, index) => `app${index + 1}`);
   const rooms = () => names.flatMap((name, index) => slack.channel(`#inc-${index + 1}-${name}`) ?? []);
-  await town.fire(names.map((name) => alertOn(name, { cluster: "elsewhere" })));
+  await testEnv.fire(names.map((name) => alertOn(name, { cluster: "elsewhere" })));
   await until(
-    town,
+    testEnv,
     () => slack.calls().filter(({ method }) => method === "conversations.create").length > rooms().length,
   );
   assert.ok(rooms().length < 40);
-  await until(town, () => slack.directMessages(ben).length > 0);
+  await until(testEnv, () => slack.directMessages(ben).length > 0);
   const hand = setInterval(() => clock.jump(3_000), 100);
   t.after(async () => clearInterval(hand));
   const isReady = ({ id, members }) =>

@@ -3,8 +3,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import { checkChecklistCommand } from "../../src/dispatch/parse/report-command.ts";
-import { declareIncident, startIncidentTestEnv, lineOf, waitForPost, pressLabel, waitForEphemeral, withIncidents } from "../support/incidents.ts";
 import { sendCommand } from "../support/chat.ts";
+import {
+  declareIncident,
+  lineOf,
+  pressLabel,
+  startIncidentTestEnv,
+  waitForEphemeral,
+  waitForPost,
+  withIncidents,
+} from "../support/incidents.ts";
 import { ana } from "../support/test-env.ts";
 
 const builtIn = {
@@ -14,18 +22,21 @@ const builtIn = {
 };
 
 test("each item of the built-in checklists ticks, also where its query finds nothing", async (t) => {
-  const town = await startIncidentTestEnv(t, { slack: { limits: "off" } });
-  const { id, room } = await declareIncident(town, "checkout is failing");
+  const testEnv = await startIncidentTestEnv(t, { slack: { limits: "off" } });
+  const { id, room } = await declareIncident(testEnv, "checkout is failing");
   for (const [name, items] of Object.entries(builtIn)) {
-    await sendCommand(town, ana, `incident checklist ${id} ${name}`);
-    const checklist = await waitForPost(town, room, new RegExp(`^Checklist ${name}`));
+    await sendCommand(testEnv, ana, `incident checklist ${id} ${name}`);
+    const checklist = await waitForPost(testEnv, room, new RegExp(`^Checklist ${name}`));
     for (const item of items.filter((title) => !lineOf(checklist).includes(`${title} (ana)`)))
-      await pressLabel(town, ana, checklist, item);
-    await waitForPost(town, room, new RegExp(`^Checklist ${name}: ${items.length} of ${items.length} done`));
+      await pressLabel(testEnv, ana, checklist, item);
+    await waitForPost(testEnv, room, new RegExp(`^Checklist ${name}: ${items.length} of ${items.length} done`));
   }
-  assert.doesNotMatch(lineOf(await waitForPost(town, room, /^\d+ pods on production/)), /monitoring/);
-  await waitForPost(town, room, /has no matching lines/);
-  assert.match(await sendCommand(town, ana, `incident timeline ${id}`), /ran “logs --grep\W+timeout”: .*no matching lines/);
+  assert.doesNotMatch(lineOf(await waitForPost(testEnv, room, /^\d+ pods on production/)), /monitoring/);
+  await waitForPost(testEnv, room, /has no matching lines/);
+  assert.match(
+    await sendCommand(testEnv, ana, `incident timeline ${id}`),
+    /ran “logs --grep\W+timeout”: .*no matching lines/,
+  );
 });
 
 test("configured checklists replace the built-in ones, and the title chooses one", async (t) => {
@@ -40,22 +51,24 @@ test("configured checklists replace the built-in ones, and the title chooses one
       ],
     },
   ];
-  const town = await startIncidentTestEnv(t, { config: withIncidents({ checklists }) });
-  const { id, room } = await declareIncident(town, "checkout fails since the deploy");
-  await pressLabel(town, ana, await waitForPost(town, room, /^Checklist release: 0 of 2/), "Which releases?");
-  await waitForPost(town, room, /4 revisions of .*checkout/);
-  const checklist = await waitForPost(town, room, /^Checklist release: 1 of 2/);
-  await waitForEphemeral(town, ana, /ana/i, () => town.slack.as(ana).command(room, "/ops", "whoami"));
-  await waitForEphemeral(town, ana, /approv/i, () => pressLabel(town, ana, checklist, "What waits?"));
-  await waitForPost(town, room, /^Checklist release: 2 of 2/);
-  const timeline = await sendCommand(town, ana, `incident timeline ${id}`);
+  const testEnv = await startIncidentTestEnv(t, { config: withIncidents({ checklists }) });
+  const { id, room } = await declareIncident(testEnv, "checkout fails since the deploy");
+  await pressLabel(testEnv, ana, await waitForPost(testEnv, room, /^Checklist release: 0 of 2/), "Which releases?");
+  await waitForPost(testEnv, room, /4 revisions of .*checkout/);
+  const checklist = await waitForPost(testEnv, room, /^Checklist release: 1 of 2/);
+  await waitForEphemeral(testEnv, ana, /ana/i, () => testEnv.slack.as(ana).command(room, "/ops", "whoami"));
+  await waitForEphemeral(testEnv, ana, /approv/i, () => pressLabel(testEnv, ana, checklist, "What waits?"));
+  await waitForPost(testEnv, room, /^Checklist release: 2 of 2/);
+  const timeline = await sendCommand(testEnv, ana, `incident timeline ${id}`);
   assert.match(timeline, /ran “approvals”\./);
   assert.doesNotMatch(timeline, /whoami/);
-  assert.match(await sendCommand(town, ana, `incident checklist ${id} performance`), /There is no checklist/);
+  assert.match(await sendCommand(testEnv, ana, `incident checklist ${id} performance`), /There is no checklist/);
 });
 
 test("an item may leave out its target, but no other word", () => {
-  for (const command of ["logs --grep error", "top pods", "history"]) assert.equal(checkChecklistCommand(command, verbs), null);
-  for (const command of ["top", "logs --since soon"]) assert.match(checkChecklistCommand(command, verbs) ?? "", /missing or wrong/);
+  for (const command of ["logs --grep error", "top pods", "history"])
+    assert.equal(checkChecklistCommand(command, verbs), null);
+  for (const command of ["top", "logs --since soon"])
+    assert.match(checkChecklistCommand(command, verbs) ?? "", /missing or wrong/);
   assert.match(checkChecklistCommand("restart", verbs) ?? "", /Items can only read/);
 });

@@ -2,41 +2,51 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { scopesWithoutIncidents } from "../../demo/slack/web-api/scopes.ts";
-import { declareIncident, startIncidentTestEnv, waitForPost, pressLabel, until, waitForEphemeral, withIncidents } from "../support/incidents.ts";
-import { jumpWhenIdle } from "../support/runbooks.ts";
 import { sendCommand } from "../support/chat.ts";
+import {
+  declareIncident,
+  pressLabel,
+  startIncidentTestEnv,
+  until,
+  waitForEphemeral,
+  waitForPost,
+  withIncidents,
+} from "../support/incidents.ts";
+import { jumpWhenIdle } from "../support/runbooks.ts";
 import { ana, ben, dev, finn } from "../support/test-env.ts";
 
 const minuteMs = 60_000;
 
 test("nobody leads: the next schedule is called, then everybody, and the overdue update is asked for", async (t) => {
-  const town = await startIncidentTestEnv(t);
-  const { slack, clock } = town;
-  const { room } = await declareIncident(town, "checkout is down --severity sev0");
-  await waitForPost(town, room, /Not affected/);
-  await until(town, () => slack.directMessages(ben).length === 1);
+  const testEnv = await startIncidentTestEnv(t);
+  const { slack, clock } = testEnv;
+  const { room } = await declareIncident(testEnv, "checkout is down --severity sev0");
+  await waitForPost(testEnv, room, /Not affected/);
+  await until(testEnv, () => slack.directMessages(ben).length === 1);
   assert.deepEqual(slack.directMessages(finn), []);
-  await jumpWhenIdle(town, clock, () => 5 * minuteMs);
-  await waitForPost(town, room, /Nobody leads after 5m\. Calling finn, on call for secondary/);
-  await until(town, () => slack.channel(room).members.includes(finn) && slack.directMessages(finn).length === 1);
-  await jumpWhenIdle(town, clock, () => 5 * minuteMs);
-  await waitForPost(town, "#general", /Nobody leads after 1\dm.*I lead/);
-  await sendCommand(town, dev, "incident role inc-1 comms");
-  await jumpWhenIdle(town, clock, () => 20 * minuteMs);
-  await waitForPost(town, room, new RegExp(`${dev} An update on inc-1 is overdue`));
+  await jumpWhenIdle(testEnv, clock, () => 5 * minuteMs);
+  await waitForPost(testEnv, room, /Nobody leads after 5m\. Calling finn, on call for secondary/);
+  await until(testEnv, () => slack.channel(room).members.includes(finn) && slack.directMessages(finn).length === 1);
+  await jumpWhenIdle(testEnv, clock, () => 5 * minuteMs);
+  await waitForPost(testEnv, "#general", /Nobody leads after 1\dm.*I lead/);
+  await sendCommand(testEnv, dev, "incident role inc-1 comms");
+  await jumpWhenIdle(testEnv, clock, () => 20 * minuteMs);
+  await waitForPost(testEnv, room, new RegExp(`${dev} An update on inc-1 is overdue`));
 });
 
 test("a configured response time takes the place of the default", async (t) => {
-  const town = await startIncidentTestEnv(t, { config: withIncidents({ severities: { P2: { respondWithin: "10m" } } }) });
-  const { room } = await declareIncident(town, "checkout is down");
-  await until(town, () => town.slack.directMessages(ben).length === 1);
-  await jumpWhenIdle(town, town.clock, () => 10 * minuteMs);
-  await waitForPost(town, room, /Nobody leads after 10m\. Calling finn/);
+  const testEnv = await startIncidentTestEnv(t, {
+    config: withIncidents({ severities: { P2: { respondWithin: "10m" } } }),
+  });
+  const { room } = await declareIncident(testEnv, "checkout is down");
+  await until(testEnv, () => testEnv.slack.directMessages(ben).length === 1);
+  await jumpWhenIdle(testEnv, testEnv.clock, () => 10 * minuteMs);
+  await waitForPost(testEnv, room, /Nobody leads after 10m\. Calling finn/);
 });
 
 test("other ways in, and bad days", async (t) => {
-  const town = await startIncidentTestEnv(t);
-  const { slack } = town;
+  const testEnv = await startIncidentTestEnv(t);
+  const { slack } = testEnv;
   const submitted = async (user: string, fields: object) => {
     const { view } = await slack.waitForModal(user);
     assert.equal(view.blocks.filter(({ type }) => type === "input").length, 1);
@@ -45,18 +55,18 @@ test("other ways in, and bad days", async (t) => {
 
   await t.test("a slip of the finger declares nothing", async () => {
     for (const words of ["resovle", "close inc-3", "status", "inc-3", `lead <@${ben}>`])
-      assert.match(await sendCommand(town, ana, `incident ${words}`), /There is no command/, words);
+      assert.match(await sendCommand(testEnv, ana, `incident ${words}`), /There is no command/, words);
     for (const flag of ["--privat", "-privat", "--pirvate"])
-      assert.doesNotMatch(await sendCommand(town, ana, `incident a key has leaked ${flag}`), /is declared/, flag);
-    assert.match(await sendCommand(town, ana, `incident ${"very ".repeat(40)}bad`), /the limit is 150/);
-    assert.match(await sendCommand(town, ana, "note hello"), /This channel belongs to no incident/);
+      assert.doesNotMatch(await sendCommand(testEnv, ana, `incident a key has leaked ${flag}`), /is declared/, flag);
+    assert.match(await sendCommand(testEnv, ana, `incident ${"very ".repeat(40)}bad`), /the limit is 150/);
+    assert.match(await sendCommand(testEnv, ana, "note hello"), /This channel belongs to no incident/);
   });
 
   await t.test("the shortcut on Alertmanager's own message asks for one field, already filled in", async () => {
     const alert = slack.webhook("#payments", { text: "[FIRING:1] cart is slow" });
     await slack.as(dev).messageShortcut("declare_incident", alert);
     await submitted(dev, {});
-    await waitForPost(town, "#inc-1-cart", /Checklist performance/);
+    await waitForPost(testEnv, "#inc-1-cart", /Checklist performance/);
   });
 
   await t.test("Guarantee (incidents): A button alone sets no severity", async () => {
@@ -75,9 +85,9 @@ test("other ways in, and bad days", async (t) => {
         blocks: [{ type: "actions", elements: [button] }],
       }),
     });
-    await pressLabel(town, ben, await waitForPost(town, "#general", /Forged/), "Log");
+    await pressLabel(testEnv, ben, await waitForPost(testEnv, "#general", /Forged/), "Log");
     await slack.waitForModal(ben);
-    assert.match(await sendCommand(town, ana, "incident show inc-1"), /P2[\s\S]*is a proposal/);
+    assert.match(await sendCommand(testEnv, ana, "incident show inc-1"), /P2[\s\S]*is a proposal/);
   });
 
   await t.test("App Home has the button, and a title that names no service is asked for one", async () => {
@@ -87,28 +97,28 @@ test("other ways in, and bad days", async (t) => {
     await slack.as(finn).click("home", button.action_id);
     await submitted(finn, { what: "Zahlungen stören 💥" });
     const room = "#inc-2-zahlungen-storen";
-    await waitForPost(town, room, /Which service is it/);
-    await waitForPost(town, "#platform-approvals", /Incident inc-2/);
-    await sendCommand(town, finn, "incident service inc-2 payments");
-    await waitForPost(town, room, /shop\/payments looks well/);
-    await waitForEphemeral(town, finn, /This is the channel of inc-2/, () =>
+    await waitForPost(testEnv, room, /Which service is it/);
+    await waitForPost(testEnv, "#platform-approvals", /Incident inc-2/);
+    await sendCommand(testEnv, finn, "incident service inc-2 payments");
+    await waitForPost(testEnv, room, /shop\/payments looks well/);
+    await waitForEphemeral(testEnv, finn, /This is the channel of inc-2/, () =>
       slack.as(finn).command(room, "/ops", "note inc-1 was the same"),
     );
   });
 
   await t.test("Guarantee (incidents): An incident opens while its own cluster is down", async () => {
-    await town.cluster.stop();
-    const { room } = await declareIncident(town, "nothing answers --on shop/search");
-    await waitForPost(town, room, /There is no diagnosis. Cluster production is unreachable/);
-    await until(town, () => slack.channel(room).members.includes(ben) && slack.channel(room).pins.length === 1);
-    assert.match(await sendCommand(town, dev, "incident search is gone"), /inc-3 is already open/);
+    await testEnv.cluster.stop();
+    const { room } = await declareIncident(testEnv, "nothing answers --on shop/search");
+    await waitForPost(testEnv, room, /There is no diagnosis. Cluster production is unreachable/);
+    await until(testEnv, () => slack.channel(room).members.includes(ben) && slack.channel(room).pins.length === 1);
+    assert.match(await sendCommand(testEnv, dev, "incident search is gone"), /inc-3 is already open/);
   });
 
   await t.test("an app of the old manifest runs the incident in place, and names the scope", async () => {
     slack.setApp({ scopes: scopesWithoutIncidents });
-    assert.match(await sendCommand(town, ana, "incident the office is on fire"), /inc-4 is declared/);
-    await waitForPost(town, "#general", /inc-4 has no channel of its own.*channels:manage/);
-    assert.match(await sendCommand(town, ana, "incident resolve inc-4"), /inc-4 is resolved/);
-    await waitForPost(town, "#general", /ana resolved it/);
+    assert.match(await sendCommand(testEnv, ana, "incident the office is on fire"), /inc-4 is declared/);
+    await waitForPost(testEnv, "#general", /inc-4 has no channel of its own.*channels:manage/);
+    assert.match(await sendCommand(testEnv, ana, "incident resolve inc-4"), /inc-4 is resolved/);
+    await waitForPost(testEnv, "#general", /ana resolved it/);
   });
 });

@@ -3,14 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
+import { approve, cardOf, idOf, requestAndComplete, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { bindingOf, clusterNamesOf, startGrantsTestEnv } from "../support/grants.ts";
-import { declareIncident, lineOf, waitForPost, waitForEphemeral } from "../support/incidents.ts";
+import { declareIncident, lineOf, waitForEphemeral, waitForPost } from "../support/incidents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { accountUser, grantAccountRights, noRateLimit, replicasOf } from "../support/runbooks.ts";
 import { serveFake } from "../support/serve-fake.ts";
-import { approve, cardOf, waitForCardText, requestAndComplete, idOf, requestIn, sendCommand } from "../support/chat.ts";
-import { ana, ben, chloe, finn } from "../support/test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, chloe, finn } from "../support/test-env.ts";
 
 const one = { count: 1, from: "payments-leads" };
 const rules = [
@@ -35,41 +35,43 @@ test("powers begin and end with the incident", async (t) => {
     accounts: [{ name: "runbooks", title: "Runbooks", user: accountUser }],
     runbooks: [{ name: "grow", title: "Grow", version: 1, account: "runbooks", namespace: "shop", steps }],
     limits: { commandsPerMinute: 1000, votesPerMinute: 1000 },
-    alertmanager: [{ url, allowPrivateNetwork: true, caFile: writeTemporaryFile(t, "ca.pem", ca), clusters: "production" }],
+    alertmanager: [
+      { url, allowPrivateNetwork: true, caFile: writeTemporaryFile(t, "ca.pem", ca), clusters: "production" },
+    ],
   };
   const more = rules.map((rule) => `    - ${JSON.stringify(rule)}\n`).join("");
-  const town = await startGrantsTestEnv(
+  const testEnv = await startGrantsTestEnv(
     t,
     (text) => text.replace("  rules:\n", `  rules:\n${more}`) + stringify(sections),
   );
-  grantAccountRights(town);
+  grantAccountRights(testEnv);
   const clock = new JumpClock();
-  await town.startBot({ clock, pace: noRateLimit, clusterNamesOf });
-  const { id, room } = await declareIncident(town, "checkout is failing --severity P0");
-  const type = (text: string) => town.slack.as(ana).command(room, "/ops", text);
+  await testEnv.startBot({ clock, pace: noRateLimit, clusterNamesOf });
+  const { id, room } = await declareIncident(testEnv, "checkout is failing --severity P0");
+  const type = (text: string) => testEnv.slack.as(ana).command(room, "/ops", text);
   const askHere = async (text: string, title: string) => {
     await type(text);
-    return cardOf(town, requestIn(lineOf(await waitForPost(town, room, new RegExp(`${title}.*Its card is in`)))));
+    return cardOf(testEnv, requestIn(lineOf(await waitForPost(testEnv, room, new RegExp(`${title}.*Its card is in`)))));
   };
   const doneHere = async (text: string, title: string) => {
     const card = await askHere(text, title);
-    await approve(town, ben, card);
-    await waitForCardText(town, card, /is done and verified/);
+    await approve(testEnv, ben, card);
+    await waitForCardText(testEnv, card, /is done and verified/);
     return card;
   };
-  const rate = (severity: string) => sendCommand(town, chloe, `incident severity ${id} ${severity}`);
+  const rate = (severity: string) => sendCommand(testEnv, chloe, `incident severity ${id} ${severity}`);
 
   await t.test("the requester's own P0 restricts everywhere and relaxes nothing", async () => {
-    assert.match(await sendCommand(town, ana, "pause search"), /Not during an incident/);
+    assert.match(await sendCommand(testEnv, ana, "pause search"), /Not during an incident/);
     await askHere("scale cart 7", "to 7");
-    await waitForPost(town, "#platform-approvals", /2 approvals.*p0 does not apply: ana.* but requested this/is);
+    await waitForPost(testEnv, "#platform-approvals", /2 approvals.*p0 does not apply: ana.* but requested this/is);
   });
 
   await t.test("once Chloe confirms it, one approval is enough", async () => {
     await rate("P0");
-    await waitForEphemeral(town, ana, /after approval \(rule p0\)/, () => type("can-i scale cart"));
+    await waitForEphemeral(testEnv, ana, /after approval \(rule p0\)/, () => type("can-i scale cart"));
     const card = await doneHere("scale cart 4", "to 4");
-    for (const words of [lineOf(card), await sendCommand(town, ana, `why ${idOf(card)}`)])
+    for (const words of [lineOf(card), await sendCommand(testEnv, ana, `why ${idOf(card)}`)])
       assert.match(words, /Relaxed by rule p0: chloe.* set inc-1 to P0/i);
   });
 
@@ -77,69 +79,69 @@ test("powers begin and end with the incident", async (t) => {
     "Guarantee (incidents): After a downgrade, waiting requests and runbook steps need the usual approvals",
     async () => {
       const run = await askHere("run grow", "[Gg]row");
-      await approve(town, ben, run);
-      await waitForPost(town, room, /More\?.*Confirm/);
+      await approve(testEnv, ben, run);
+      await waitForPost(testEnv, room, /More\?.*Confirm/);
       const card = await askHere("scale cart 6", "to 6");
       await rate("P1");
-      await waitForPost(town, "#platform-approvals", /to 6.*Waiting for.*2 approvals.*inc-1 is P1, not P0/);
-      await approve(town, ben, card);
-      assert.match(await sendCommand(town, ana, `why ${idOf(card)}`), /is pending/);
-      await approve(town, finn, card);
-      await waitForCardText(town, card, /is done and verified/);
-      await sendCommand(town, ben, `confirm ${idOf(run)}`);
-      await waitForPost(town, "#platform-approvals", /Step “second”.*inc-1 is P1, not P0/);
-      assert.equal(replicasOf(town, "search"), 3);
+      await waitForPost(testEnv, "#platform-approvals", /to 6.*Waiting for.*2 approvals.*inc-1 is P1, not P0/);
+      await approve(testEnv, ben, card);
+      assert.match(await sendCommand(testEnv, ana, `why ${idOf(card)}`), /is pending/);
+      await approve(testEnv, finn, card);
+      await waitForCardText(testEnv, card, /is done and verified/);
+      await sendCommand(testEnv, ben, `confirm ${idOf(run)}`);
+      await waitForPost(testEnv, "#platform-approvals", /Step “second”.*inc-1 is P1, not P0/);
+      assert.equal(replicasOf(testEnv, "search"), 3);
     },
   );
 
   await t.test("one approval is not enough once Chloe has left the approvers", async () => {
     await rate("P0");
     const card = await askHere("scale search 8", "to 8");
-    town.slack.setUsergroup("S0PAYLEAD", { users: [ben] });
+    testEnv.slack.setUsergroup("S0PAYLEAD", { users: [ben] });
     // Slack's last answer is trusted for a few seconds, as it is for voters.
     clock.jump(30_000);
-    await approve(town, ben, card);
-    await waitForPost(town, card.channel, /to 8.*Waiting for.*can't approve under this rule/);
-    assert.equal(replicasOf(town, "search"), 3);
+    await approve(testEnv, ben, card);
+    await waitForPost(testEnv, card.channel, /to 8.*Waiting for.*can't approve under this rule/);
+    assert.equal(replicasOf(testEnv, "search"), 3);
   });
 
   await t.test(
     "Guarantee (incidents): Grants and silences end with their incident, also after a merge, a failure and a restart",
     async () => {
-      await sendCommand(town, ben, `incident severity ${id} P0`);
+      await sendCommand(testEnv, ben, `incident severity ${id} P0`);
       const grant = await doneHere(`grant <@${ana}> read-logs on production:shop/ for 2h because x`, "read-logs");
       const silence = await doneHere("silence service=checkout for 2h because x", "Silence.*checkout");
       const late = await askHere("silence service=cart for 2h because x", "Silence.*cart");
       for (const card of [grant, silence]) assert.match(lineOf(card), /It ends early if inc-1 is resolved/);
-      await requestAndComplete(town, ana, "silence service=other for 2h because x");
-      const survivor = await declareIncident(town, "payments is slow");
-      await sendCommand(town, ana, `incident merge ${id} into ${survivor.id}`);
-      await waitForPost(town, survivor.room, /grants and silences now end with inc-2/);
-      assert.ok(bindingOf(town.cluster, idOf(grant)));
+      await requestAndComplete(testEnv, ana, "silence service=other for 2h because x");
+      const survivor = await declareIncident(testEnv, "payments is slow");
+      await sendCommand(testEnv, ana, `incident merge ${id} into ${survivor.id}`);
+      await waitForPost(testEnv, survivor.room, /grants and silences now end with inc-2/);
+      assert.ok(bindingOf(testEnv.cluster, idOf(grant)));
 
       deletes = "pretend";
-      await sendCommand(town, ana, `incident resolve ${survivor.id}`);
-      await waitForPost(town, survivor.room, new RegExp(`${idOf(grant)}\\) ended with inc-2`));
-      assert.ok(!bindingOf(town.cluster, idOf(grant)));
-      await waitForPost(town, survivor.room, /Silence.*has not ended yet. It is still in force/);
-      assert.match(await sendCommand(town, ana, `incident timeline ${survivor.id}`), /Silence.*is being ended/);
-      await approve(town, ben, late);
-      await waitForPost(town, "#platform-approvals", /Nothing was changed: It ends with inc-2, which is resolved/);
+      await sendCommand(testEnv, ana, `incident resolve ${survivor.id}`);
+      await waitForPost(testEnv, survivor.room, new RegExp(`${idOf(grant)}\\) ended with inc-2`));
+      assert.ok(!bindingOf(testEnv.cluster, idOf(grant)));
+      await waitForPost(testEnv, survivor.room, /Silence.*has not ended yet. It is still in force/);
+      assert.match(await sendCommand(testEnv, ana, `incident timeline ${survivor.id}`), /Silence.*is being ended/);
+      await approve(testEnv, ben, late);
+      await waitForPost(testEnv, "#platform-approvals", /Nothing was changed: It ends with inc-2, which is resolved/);
 
-      await town.stopBot();
+      await testEnv.stopBot();
       deletes = "work";
       clock.jump(15_000);
-      await town.startBot({ clock, pace: noRateLimit, clusterNamesOf });
-      await waitForPost(town, survivor.room, /Silence.*ended with inc-2/);
-      const left = await sendCommand(town, ana, "silences");
+      await testEnv.startBot({ clock, pace: noRateLimit, clusterNamesOf });
+      await waitForPost(testEnv, survivor.room, /Silence.*ended with inc-2/);
+      const left = await sendCommand(testEnv, ana, "silences");
       assert.match(left, /service="other"/);
       assert.doesNotMatch(left, /checkout|cart/);
     },
   );
 
   await t.test("the audit log marks an approval as relaxed only if it still was", async () => {
-    await town.stopBot();
-    const records = await town.records();
+    await testEnv.stopBot();
+    const records = await testEnv.records();
     const relaxedIn = (title: RegExp) => {
       const created = records.find(({ details }) => title.test(String(details.title)));
       const approved = records.find(({ code, request }) => code === "request.approved" && request === created?.request);

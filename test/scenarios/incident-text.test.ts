@@ -1,22 +1,22 @@
 // Tests that what people write in an incident stays plain text.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { declareIncident, startIncidentTestEnv, waitForEphemeral } from "../support/incidents.ts";
 import { sendCommand } from "../support/chat.ts";
+import { declareIncident, startIncidentTestEnv, waitForEphemeral } from "../support/incidents.ts";
 import { ana } from "../support/test-env.ts";
 
-const town = await startIncidentTestEnv({ after }, { slack: { limits: "off" } });
-const { slack } = town;
-const { id, room } = await declareIncident(town, "支払いが失敗する");
+const testEnv = await startIncidentTestEnv({ after }, { slack: { limits: "off" } });
+const { slack } = testEnv;
+const { id, room } = await declareIncident(testEnv, "支払いが失敗する");
 
 async function noted(text: string, fileIds: readonly string[] = []): Promise<string> {
-  await waitForEphemeral(town, ana, /in the timeline/, () => slack.as(ana).say(room, text, { fileIds }));
-  return sendCommand(town, ana, `incident timeline ${id}`);
+  await waitForEphemeral(testEnv, ana, /in the timeline/, () => slack.as(ana).say(room, text, { fileIds }));
+  return sendCommand(testEnv, ana, `incident timeline ${id}`);
 }
 
 test("Guarantee (incidents): A command that a note quotes is not run", async () => {
   assert.match(await noted(`!note do not type <@${slack.botUser}> restart cart`), /do not type .*restart cart/);
-  assert.doesNotMatch(await sendCommand(town, ana, "approvals"), /cart/);
+  assert.doesNotMatch(await sendCommand(testEnv, ana, "approvals"), /cart/);
 });
 
 test("screenshots on a note are no manifests", async () => {
@@ -29,11 +29,13 @@ test("a note keeps its code block and the words after it", async () => {
 });
 
 test("a phone's long dash still makes an incident private", async () => {
-  assert.match(await sendCommand(town, ana, "incident a key has leaked —private"), /#inc-2-private/);
+  assert.match(await sendCommand(testEnv, ana, "incident a key has leaked —private"), /#inc-2-private/);
 });
 
 test("a note with a SendGrid key is refused and not stored", async () => {
   const key = ["SG", "aB-".repeat(8).slice(2), "cD_".repeat(15).slice(2)].join(".");
-  await waitForEphemeral(town, ana, /credential: SendGrid key/, () => slack.as(ana).say(room, `!note mail uses ${key}`));
-  assert.doesNotMatch(await sendCommand(town, ana, `incident timeline ${id}`), /cD_cD_/);
+  await waitForEphemeral(testEnv, ana, /credential: SendGrid key/, () =>
+    slack.as(ana).say(room, `!note mail uses ${key}`),
+  );
+  assert.doesNotMatch(await sendCommand(testEnv, ana, `incident timeline ${id}`), /cD_cD_/);
 });

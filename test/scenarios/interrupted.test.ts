@@ -19,12 +19,12 @@ const deadRunner = { runner: "dead", fence: 1, leaseUntil: longAgo + 10_000, sta
 
 /** Changes the record of a stopped bot. */
 async function leave(
-  town: TestEnv,
+  testEnv: TestEnv,
   id: RequestId,
   edit: (request: Request) => Request,
   more: (tx: Tx) => Promise<unknown>,
 ) {
-  const directory = join(town.directory, "data");
+  const directory = join(testEnv.directory, "data");
   const store = await openStore({ directory, clock: systemClock, random: randomBytes, log: quiet, seal: hashRecord });
   try {
     const request = await store.requests.get(id);
@@ -44,32 +44,32 @@ const recoverJob = (id: RequestId) => (tx: Tx) =>
 async function askedThenStopped(
   t: Parameters<typeof startTestEnv>[0],
   command: string,
-): Promise<{ town: TestEnv; id: RequestId; card: Awaited<ReturnType<typeof ask>> }> {
-  const town = await startTestEnv(t);
-  await town.startBot();
-  const card = await ask(town, command, "payments");
-  await town.stopBot();
-  return { town, id: idOf(card) as RequestId, card };
+): Promise<{ testEnv: TestEnv; id: RequestId; card: Awaited<ReturnType<typeof ask>> }> {
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
+  const card = await ask(testEnv, command, "payments");
+  await testEnv.stopBot();
+  return { testEnv, id: idOf(card) as RequestId, card };
 }
 
 test("Guarantee (crashes): After a crash an unfinished change is checked again: time, freezes and approvals", async (t) => {
-  const { town, id, card } = await askedThenStopped(t, "scale shop/payments 5");
+  const { testEnv, id, card } = await askedThenStopped(t, "scale shop/payments 5");
   const claimed = {
     state: "executing",
     startBy: longAgo + 60_000,
     quorumAt: longAgo,
     execution: { ...deadRunner, steps: [] },
   } as const;
-  await leave(town, id, (request) => ({ ...request, ...claimed }), recoverJob(id));
+  await leave(testEnv, id, (request) => ({ ...request, ...claimed }), recoverJob(id));
   const freeze = `policy:\n  freezes:\n    - name: now\n      reason: all week\n      weekly: { zone: UTC, days: [mon, tue, wed, thu, fri, sat, sun], from: "00:00", until: "24:00" }\n`;
-  writeFileSync(town.configFile, readFileSync(town.configFile, "utf8").replace("policy:\n", freeze));
-  await town.startBot();
-  await until(town, card, "Stopped: ", 10_000);
-  assert.deepEqual(writesOf(town.cluster), []);
+  writeFileSync(testEnv.configFile, readFileSync(testEnv.configFile, "utf8").replace("policy:\n", freeze));
+  await testEnv.startBot();
+  await until(testEnv, card, "Stopped: ", 10_000);
+  assert.deepEqual(writesOf(testEnv.cluster), []);
 });
 
 test("what the cluster stored otherwise stays a failure after a kill, and is never called done", async (t) => {
-  const { town, id, card } = await askedThenStopped(t, "restart shop/payments");
+  const { testEnv, id, card } = await askedThenStopped(t, "restart shop/payments");
   const step: StepRecord = {
     index: 0,
     object: "x",
@@ -79,27 +79,27 @@ test("what the cluster stored otherwise stays a failure after a kill, and is nev
     auditId: null,
   };
   const written = { state: "executing", execution: { ...deadRunner, steps: [step] } } as const;
-  await leave(town, id, (request) => ({ ...request, ...written }), recoverJob(id));
-  await town.startBot();
-  await until(town, card, "failed", 10_000);
-  assert.deepEqual(writesOf(town.cluster), []);
+  await leave(testEnv, id, (request) => ({ ...request, ...written }), recoverJob(id));
+  await testEnv.startBot();
+  await until(testEnv, card, "failed", 10_000);
+  assert.deepEqual(writesOf(testEnv.cluster), []);
 });
 
 test("a target is never held by a request that has ended", async (t) => {
-  const { town, id } = await askedThenStopped(t, "scale shop/payments 5");
+  const { testEnv, id } = await askedThenStopped(t, "scale shop/payments 5");
   const taken = (tx: Tx) => tx.locks.take(["production:shop/deployment/payments"], id);
   await leave(
-    town,
+    testEnv,
     id,
     (request) => ({ ...request, state: "approved", quorumAt: Date.now(), startBy: Date.now() + 600_000 }),
     taken,
   );
-  await town.startBot();
-  await town.slack.as(ben).command("#payments", "/ops", `cancel ${id}`);
-  await town.slack.waitForMessage((message) => message.ephemeralTo === ben && message.text.includes("cancelled"));
-  const second = await ask(town, "scale shop/payments 4", "to 4");
-  await town.vote(ben, second, "approve");
-  await until(town, second, "approved");
-  await town.vote(finn, second, "approve");
-  await until(town, second, "is done and verified", 15_000);
+  await testEnv.startBot();
+  await testEnv.slack.as(ben).command("#payments", "/ops", `cancel ${id}`);
+  await testEnv.slack.waitForMessage((message) => message.ephemeralTo === ben && message.text.includes("cancelled"));
+  const second = await ask(testEnv, "scale shop/payments 4", "to 4");
+  await testEnv.vote(ben, second, "approve");
+  await until(testEnv, second, "approved");
+  await testEnv.vote(finn, second, "approve");
+  await until(testEnv, second, "is done and verified", 15_000);
 });

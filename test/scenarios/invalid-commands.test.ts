@@ -12,13 +12,16 @@ const cases = [
 ] as const;
 
 test("whoever mistypes is told what to type instead", async (t) => {
-  const town = await startTestEnv(t);
-  await town.startBot();
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
   for (const [count, { typed, says }] of cases.entries()) {
-    await town.slack.as(ana).command("#payments", "/ops", typed);
-    const answer = await town.slack.waitUntil(() => town.slack.ephemerals(ana).at(count), `an answer to ${typed}`);
+    await testEnv.slack.as(ana).command("#payments", "/ops", typed);
+    const answer = await testEnv.slack.waitUntil(
+      () => testEnv.slack.ephemerals(ana).at(count),
+      `an answer to ${typed}`,
+    );
     assert.ok(answer.text.includes(says), `${typed}: ${answer.text}`);
   }
-  assert.deepEqual(town.faults, []);
-  assert.deepEqual(slackViolationsOf(town.slack), []);
+  assert.deepEqual(testEnv.faults, []);
+  assert.deepEqual(slackViolationsOf(testEnv.slack), []);
 });

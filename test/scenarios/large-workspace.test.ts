@@ -13,7 +13,11 @@ const many: readonly User[] = numbered(150).map((number) =>
 );
 
 const teams: readonly Usergroup[] = numbered(27).map((number) => ({
-  ...{ id: `S0TEAM${number}`, handle: `team-${number}`, name: `Team ${number}`, description: "", disabled: false },
+  id: `S0TEAM${number}`,
+  handle: `team-${number}`,
+  name: `Team ${number}`,
+  description: "",
+  disabled: false,
   users: [ana],
 }));
 
@@ -44,17 +48,17 @@ const config = (text: string): string =>
     .replace(from, `${from}        tell: ["#crowd-1100", "#crowd-2900", "#crowd-3400"]\n`);
 
 test("whoever asks right after the start is answered, and the card can be voted on at once", async (t) => {
-  const town = await startTestEnv(t, { config, slack: workspace });
-  await town.startBot();
-  const { slack } = town;
+  const testEnv = await startTestEnv(t, { config, slack: workspace });
+  await testEnv.startBot();
+  const { slack } = testEnv;
   await slack.as(ana).command("#payments", "/ops", "status checkout");
   const status = await slack.waitForMessage(({ ephemeralTo }) => ephemeralTo === ana);
   assert.match(JSON.stringify(status.blocks), /checkout/);
   assert.doesNotMatch(JSON.stringify(status.blocks), /Slack did not say/);
-  const card = await ask(town, "rollback checkout because it crashes", "checkout");
-  await town.vote(ben, card, "approve");
-  await town.vote(chloe, card, "approve");
-  await until(town, card, "is done and verified");
+  const card = await ask(testEnv, "rollback checkout because it crashes", "checkout");
+  await testEnv.vote(ben, card, "approve");
+  await testEnv.vote(chloe, card, "approve");
+  await until(testEnv, card, "is done and verified");
   const counts = Map.groupBy(slack.calls(), ({ method }) => method);
   const limited = slack.calls().filter(({ status: code }) => code === 429);
   assert.deepEqual(
@@ -69,15 +73,15 @@ test("whoever asks right after the start is answered, and the card can be voted 
 });
 
 test("no vote waits for the names of whom a request is told to, and they are told once Slack gives them", async (t) => {
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) => text.replace(from, `${from}        tell: "#crowd-2900"\n`),
     slack: workspace,
   });
-  await town.startBot();
-  const { slack } = town;
+  await testEnv.startBot();
+  const { slack } = testEnv;
   slack.failNext("conversations.list", { retryAfter: 5 }, 1);
-  const card = await ask(town, "rollback checkout because it crashes", "checkout");
-  await town.vote(ben, card, "approve");
+  const card = await ask(testEnv, "rollback checkout because it crashes", "checkout");
+  await testEnv.vote(ben, card, "approve");
   const asked = slack.calls().filter(({ method }) => method === "conversations.list");
   assert.deepEqual(
     asked.map(({ status }) => status),

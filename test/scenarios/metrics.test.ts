@@ -4,21 +4,21 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { prometheus } from "../../src/integrations/prometheus/index.ts";
 import { runCli } from "../cli/capture.ts";
-import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { serveFake } from "../support/serve-fake.ts";
 import { sendCommand } from "../support/chat.ts";
-import { ana, dev } from "../support/test-env.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, dev } from "../support/test-env.ts";
 
 const api = await serveFake({ after }, await prometheus.fakeSystem(), "nothing");
 const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const server = `{ url: "${api.url}", allowPrivateNetwork: true, caFile: "${caFile}"`;
 const rule = "{ name: metrics, when: { system: prometheus, groups: [platform, payments-leads] }, allow: true }";
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     `${text.replace("  rules:\n", `  rules:\n    - ${rule}\n`)}\nprometheus:\n  - ${server}, clusters: production, queries: { orders: 'sum(rate(http_requests_total{namespace="$namespace",pod=~"$pods"}[5m]))' } }\n  - ${server}, name: edge }\n`,
 });
-await town.startBot();
+await testEnv.startBot();
 
 const answers: readonly (readonly [string, RegExp])[] = [
   ["metrics up", /3 series now: up[\s\S]*up, job=shop\nSERVICE\nVALUE\ncheckout\n1\n/],
@@ -40,7 +40,7 @@ const answers: readonly (readonly [string, RegExp])[] = [
 
 for (const [text, says] of answers)
   test(`/ops ${text}`, async () => {
-    assert.match(await sendCommand(town, ana, text), says);
+    assert.match(await sendCommand(testEnv, ana, text), says);
   });
 
 const named: readonly (readonly [string, RegExp])[] = [
@@ -82,21 +82,21 @@ const named: readonly (readonly [string, RegExp])[] = [
 
 for (const [text, says] of named)
   test(`/ops ${text}`, async () => {
-    assert.match((await sendCommand(town, ana, text)).replaceAll(/\s+/g, " "), says);
+    assert.match((await sendCommand(testEnv, ana, text)).replaceAll(/\s+/g, " "), says);
   });
 
 test("a rule that names no system lets nobody ask there, and can-i, help and doctor say so", async () => {
   const lacks =
     /You may not use “metrics” on prometheus of production: only a rule with “system: prometheus” can allow it\./;
-  assert.match(await sendCommand(town, dev, "metrics up"), lacks);
-  assert.match(await sendCommand(town, dev, "can-i metrics on production:"), /\nNo: /);
-  assert.match(await sendCommand(town, ana, "can-i metrics on production:"), /\nYes/);
-  assert.match(await sendCommand(town, dev, "help metrics"), /There is no command “metrics” that you may use here/);
-  assert.match(await sendCommand(town, ana, "help metrics"), /PromQL/);
-  const { out } = await runCli(["doctor", "--config", town.configFile], {});
+  assert.match(await sendCommand(testEnv, dev, "metrics up"), lacks);
+  assert.match(await sendCommand(testEnv, dev, "can-i metrics on production:"), /\nNo: /);
+  assert.match(await sendCommand(testEnv, ana, "can-i metrics on production:"), /\nYes/);
+  assert.match(await sendCommand(testEnv, dev, "help metrics"), /There is no command “metrics” that you may use here/);
+  assert.match(await sendCommand(testEnv, ana, "help metrics"), /PromQL/);
+  const { out } = await runCli(["doctor", "--config", testEnv.configFile], {});
   assert.match(out, /^ok {4}Prometheus: It answers/m);
   assert.doesNotMatch(out, /No rule names it/);
-  const text = readFileSync(town.configFile, "utf8").replace(`    - ${rule}\n`, "");
+  const text = readFileSync(testEnv.configFile, "utf8").replace(`    - ${rule}\n`, "");
   const without = await runCli(["doctor", "--config", writeTemporaryFile({ after }, "countersign.yaml", text)], {});
   const missing =
     "- { name: prometheus, when: { system: prometheus, actions: read, groups: [engineers] }, allow: true }";
@@ -104,10 +104,13 @@ test("a rule that names no system lets nobody ask there, and can-i, help and doc
 });
 
 test("a query over a time is plotted, and the plot goes to whoever asked", async () => {
-  assert.match(await sendCommand(town, ana, "metrics up --since 1h"), /The plot follows in [\s\S]*your direct messages/);
-  const plots = () => town.slack.directMessages(ana).flatMap(({ files }) => files);
-  const id = await town.slack.waitUntil(() => plots().at(-1), "the plot", 60_000);
-  const file = town.slack.file(id);
+  assert.match(
+    await sendCommand(testEnv, ana, "metrics up --since 1h"),
+    /The plot follows in [\s\S]*your direct messages/,
+  );
+  const plots = () => testEnv.slack.directMessages(ana).flatMap(({ files }) => files);
+  const id = await testEnv.slack.waitUntil(() => plots().at(-1), "the plot", 60_000);
+  const file = testEnv.slack.file(id);
   assert.equal(file?.name, "metrics.png");
   const size = [16, 20].map((at) => file?.content.readUInt32BE(at));
   assert.deepEqual(size, [1_080, 608], "one and a half times what a phone shows");
@@ -115,7 +118,7 @@ test("a query over a time is plotted, and the plot goes to whoever asked", async
 });
 
 test("the plot of a shared answer goes into its thread", async () => {
-  const { slack } = town;
+  const { slack } = testEnv;
   await slack.as(ana).command("#general", "/ops", "metrics errors checkout --share");
   const plot = await slack.waitUntil(
     () => slack.messages("#general").find(({ files }) => files.length > 0),

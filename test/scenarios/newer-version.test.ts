@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { test } from "node:test";
+import { approve, oneApproval, requestChange, waitForCardText } from "../support/chat.ts";
 import { idOf, until } from "../support/scenario-steps.ts";
-import { approve, requestChange, waitForCardText, oneApproval } from "../support/chat.ts";
 import { ana, ben, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 /** As if a version with another meaning of the verb had planned it. */
@@ -15,18 +15,18 @@ function planned({ directory }: TestEnv, schema: number): void {
 }
 
 test("what a newer version planned waits for it, and is neither done nor given up here", async (t) => {
-  const town = await startTestEnv(t, { config: oneApproval });
-  await town.startBot();
-  const card = await requestChange(town, ana, "restart cart because it hangs");
-  await town.stopBot();
-  planned(town, 2);
-  await town.startBot();
-  await approve(town, ben, card);
-  await until(town, card, "aiting for a replica of another version");
-  assert.equal(writesOf(town.cluster).length, 0);
-  await town.stopBot();
-  planned(town, 1);
-  await town.startBot();
-  await waitForCardText(town, card, /is done and verified/);
-  assert.ok(writesOf(town.cluster).every(({ userAgent }) => userAgent.includes(idOf(card))));
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  await testEnv.startBot();
+  const card = await requestChange(testEnv, ana, "restart cart because it hangs");
+  await testEnv.stopBot();
+  planned(testEnv, 2);
+  await testEnv.startBot();
+  await approve(testEnv, ben, card);
+  await until(testEnv, card, "aiting for a replica of another version");
+  assert.equal(writesOf(testEnv.cluster).length, 0);
+  await testEnv.stopBot();
+  planned(testEnv, 1);
+  await testEnv.startBot();
+  await waitForCardText(testEnv, card, /is done and verified/);
+  assert.ok(writesOf(testEnv.cluster).every(({ userAgent }) => userAgent.includes(idOf(card))));
 });

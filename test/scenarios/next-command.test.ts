@@ -9,23 +9,23 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { commandsIn } from "../../src/core/verbs/command-text.ts";
 import { withNextCommand } from "../../src/dispatch/parse/next-command.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { typosOf } from "../support/typos.ts";
 import { messageText } from "../support/chat.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { ana, finn } from "../support/test-env.ts";
+import { typosOf } from "../support/typos.ts";
 
 const systems = await startDemoSystems(() => undefined);
 after(() => systems.stop());
 const rules = `${runbookRule("groups: engineers")}${systemsRule("groups: engineers")}`;
 const sections = `${accessSection}${runbookSections}${systemSections("production")}limits: { commandsPerMinute: 1000 }\n`;
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     `${text.replace("  rules:\n", `  rules:\n${rules}`)}${sections}`.replaceAll(
       /\$\{(\w+_PORT)\}/g,
       (_, name) => systems.named(name) ?? "",
     ),
 });
-await town.startBot({ openBroker: systems.openBroker });
+await testEnv.startBot({ openBroker: systems.openBroker });
 
 interface Seen {
   readonly words: string;
@@ -46,7 +46,7 @@ async function refusalOf(text: string): Promise<Seen | null> {
 }
 
 async function refusalInSlack(text: string): Promise<Seen | null> {
-  const { slack } = town;
+  const { slack } = testEnv;
   // Two people, because each may type 1,000 commands a minute.
   const user = typed++ % 2 === 0 ? ana : finn;
   const [before, posted] = [slack.ephemerals(user).length, slack.messages("#general").length];

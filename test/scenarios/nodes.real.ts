@@ -7,8 +7,16 @@ import { after, before, test } from "node:test";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
-import { approve, requestChange, waitForCardText, idOf, oneApproval, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, type BotEnv, startBotEnv } from "../support/test-env.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  oneApproval,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
+import { ana, type BotEnv, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "drained";
 const node = "node-spare";
@@ -24,8 +32,10 @@ before(async () => {
   place = await startBotEnv(
     { after: (work) => void cleanUp.push(work) },
     {
-      ...{ directory: mkdtempSync(join(tmpdir(), "countersign-real-")), config: oneApproval },
-      ...{ kubeconfig: cluster.kubeconfig("countersign"), context: cluster.name },
+      directory: mkdtempSync(join(tmpdir(), "countersign-real-")),
+      config: oneApproval,
+      kubeconfig: cluster.kubeconfig("countersign"),
+      context: cluster.name,
     },
   );
   await place.startBot();
@@ -44,16 +54,22 @@ const only = { nodeSelector: { spare: "yes" }, tolerations: [{ key: "spare", ope
 const app = { matchLabels: { app: "web" } };
 const containers = [{ name: "web", image: "registry.test/web:v1", resources: { requests: { cpu: "100m" } } }];
 const budget = (name: string, minAvailable: number) => ({
-  ...{ apiVersion: "policy/v1", kind: "PodDisruptionBudget", metadata: { name, namespace } },
+  apiVersion: "policy/v1",
+  kind: "PodDisruptionBudget",
+  metadata: { name, namespace },
   spec: { minAvailable, selector: app },
 });
 const items = [
   {
-    ...{ apiVersion: "v1", kind: "Node", metadata: { name: node, labels: { spare: "yes" } } },
+    apiVersion: "v1",
+    kind: "Node",
+    metadata: { name: node, labels: { spare: "yes" } },
     spec: { taints: [{ key: "spare", value: "yes", effect: "NoSchedule" }] },
   },
   {
-    ...{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name: "web", namespace } },
+    apiVersion: "apps/v1",
+    kind: "Deployment",
+    metadata: { name: "web", namespace },
     spec: {
       replicas: 2,
       selector: app,
@@ -62,14 +78,18 @@ const items = [
   },
   budget("web", 1),
   {
-    ...{ apiVersion: "batch/v1", kind: "CronJob", metadata: { name: "nightly", namespace } },
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    metadata: { name: "nightly", namespace },
     spec: {
       schedule: "0 3 * * *",
       jobTemplate: { spec: { template: { spec: { restartPolicy: "Never", containers } } } },
     },
   },
   {
-    ...{ apiVersion: "v1", kind: "Service", metadata: { name: "web", namespace } },
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: { name: "web", namespace },
     spec: { selector: { app: "web" }, ports: [{ port: 80, targetPort: 8080 }] },
   },
   { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "team", namespace }, spec: { hard: { pods: "20" } } },
@@ -127,7 +147,10 @@ test("a drain waits for the budget that the API server names, then empties the n
   );
   assert.equal((await podsThere()).length, 1);
   await admin("", "-n", namespace, "patch", "pdb", "web", "--type=merge", "-p", '{"spec":{"minAvailable":0}}');
-  assert.match(await waitForCardText(place, card, /is done and verified/), new RegExp(`${node} is drained: 2 pods are gone`));
+  assert.match(
+    await waitForCardText(place, card, /is done and verified/),
+    new RegExp(`${node} is drained: 2 pods are gone`),
+  );
   assert.deepEqual(await podsThere(), []);
   assert.match(await admin("", "get", "node", node), /SchedulingDisabled/);
 });

@@ -76,14 +76,14 @@ const seeds = fc.sample(policies, { seed: 73, numRuns: 4 });
 
 for (const [index, made] of seeds.entries())
   test(`generated policy ${index + 1}`, async (t) => {
-    const town = await startTestEnv(t, {
+    const testEnv = await startTestEnv(t, {
       config: (text) =>
         text.replace(
           /^policy:\n(?: .*\n)+/m,
           `policy:\n${policyText(made).replaceAll(/^(?=.)/gm, "  ")}limits: { commandsPerMinute: 1000 }\n`,
         ),
     });
-    await town.startBot();
+    await testEnv.startBot();
     const cases: object[] = [];
     const answers = new Set<string>();
     for (const [user, groups] of Object.entries(groupsOf))
@@ -91,23 +91,23 @@ for (const [index, made] of seeds.entries())
         for (const verb of verbs) {
           const place = `production:shop/${kind}/${object.split("/")[1]}`;
           const asked = `${verb} ${object} by ${user}`;
-          const dryRun = answerIn(await sendCommand(town, user, `${verb} ${object} --dry-run`));
-          const answer = answerIn(await sendCommand(town, user, `can-i ${verb} ${object}`));
+          const dryRun = answerIn(await sendCommand(testEnv, user, `${verb} ${object} --dry-run`));
+          const answer = answerIn(await sendCommand(testEnv, user, `can-i ${verb} ${object}`));
           // Whom no rule lets use the verb at all is told that before anything is looked for.
           assert.ok(
             dryRun === answer || (dryRun === "no rule" && answer.startsWith("refused by r")),
             `${asked}: ${dryRun}, ${answer}`,
           );
-          const flags = ["--on", place, "--groups", groups.join(","), "--config", town.configFile];
+          const flags = ["--on", place, "--groups", groups.join(","), "--config", testEnv.configFile];
           assert.equal(answerIn((await runCli(["policy", "why", verb, ...flags])).out), answer, `policy why ${asked}`);
           const expect = expected(answer);
           cases.push({ name: asked, given: { who: { groups }, verb, places: [place] }, expect });
-          const frozen = /\bstill\b/.test(await sendCommand(town, user, `freezes ${object}`));
+          const frozen = /\bstill\b/.test(await sendCommand(testEnv, user, `freezes ${object}`));
           if (answer === "refused by still") assert.ok(frozen, `freezes ${asked}`);
           answers.add(answer);
         }
-    const file = join(town.directory, "cases.yaml");
-    writeFileSync(file, stringify({ policy: town.configFile, cases }));
+    const file = join(testEnv.directory, "cases.yaml");
+    writeFileSync(file, stringify({ policy: testEnv.configFile, cases }));
     const { out, err } = await runCli(["policy", "test", file]);
     assert.match(out, /^All 18 cases/, out + err);
     assert.ok(answers.size > 1, `all the same: ${[...answers]}`);

@@ -5,12 +5,12 @@ import { test } from "node:test";
 import type { Bot } from "../../src/app/bot.ts";
 import { type Family, families } from "../../src/app/metrics/families.ts";
 import { processFamilies } from "../../src/app/metrics/registry.ts";
-import { onDashboard, rules, parseExposedMetrics, expressionErrors } from "../deploy/monitoring.ts";
+import { expressionErrors, onDashboard, parseExposedMetrics, rules } from "../deploy/monitoring.ts";
+import { messageText } from "../support/chat.ts";
 import { breakStore, fixStore } from "../support/failing-store.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { longPause } from "../support/pause.ts";
-import { ask, withFastTime, idOf, until } from "../support/scenario-steps.ts";
-import { messageText } from "../support/chat.ts";
+import { ask, idOf, until, withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 
 async function page(bot: Bot, path: string): Promise<{ readonly status: number; readonly text: string }> {
@@ -41,15 +41,15 @@ const valueAt = (samples: readonly Sample[], name: string, labels: Readonly<Reco
   )?.value;
 
 test("metrics say what happened, under the documented names and labels, and hold nothing of what people typed", async (t) => {
-  const town = await startTestEnv(t);
-  const bot = await town.startBot();
-  const card = await ask(town, "rollback checkout because the canary-word-4711 crashes", "checkout");
-  await town.vote(ben, card, "approve");
+  const testEnv = await startTestEnv(t);
+  const bot = await testEnv.startBot();
+  const card = await ask(testEnv, "rollback checkout because the canary-word-4711 crashes", "checkout");
+  await testEnv.vote(ben, card, "approve");
   const waiting = samplesOf((await page(bot, "/metrics")).text);
   assert.equal(valueAt(waiting, "countersign_requests", { state: "pending" }), 1);
-  await town.vote(finn, card, "approve");
-  await until(town, card, "is done and verified");
-  await town.slack.as(ana).command("#payments", "/ops", "status checkout");
+  await testEnv.vote(finn, card, "approve");
+  await until(testEnv, card, "is done and verified");
+  await testEnv.slack.as(ana).command("#payments", "/ops", "status checkout");
   while ((await page(bot, "/readyz")).status !== 200) await longPause();
   const { status, text } = await page(bot, "/metrics");
   assert.equal(status, 200);
@@ -90,11 +90,11 @@ async function heldToTheirList(text: string, samples: readonly Sample[]): Promis
 
 test("it is ready once it serves; a cluster that is away makes it unready, is said in status, and told once", async (t) => {
   const clock = new JumpClock();
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) => text.replace("  port: 0 # health", '  tell: "#general"\n  port: 0 # health'),
   });
-  const { slack } = town;
-  const bot = await town.startBot({ clock });
+  const { slack } = testEnv;
+  const bot = await testEnv.startBot({ clock });
   const general = () => slack.messages("#general").filter((one) => /^(Not working|Working again): /.test(one.text));
   const hand = setInterval(() => clock.jump(2_000), 50);
   t.after(() => clearInterval(hand));
@@ -104,7 +104,7 @@ test("it is ready once it serves; a cluster that is away makes it unready, is sa
     return now.text;
   };
   await become(200);
-  await town.cluster.stop();
+  await testEnv.cluster.stop();
   // On a slow machine more may be late by a clock that hurries so, and be said before the cluster is.
   const isSaid = (text: string): boolean =>
     (JSON.parse(text) as { notReady: { part: string }[] }).notReady.some(({ part }) => part === "cluster:production");
@@ -123,9 +123,9 @@ test("it is ready once it serves; a cluster that is away makes it unready, is sa
 });
 
 test("status says at once that it is old when the cluster stops answering", async (t) => {
-  const town = await startTestEnv(t);
-  const { slack } = town;
-  await town.startBot();
+  const testEnv = await startTestEnv(t);
+  const { slack } = testEnv;
+  await testEnv.startBot();
   const status = async (): Promise<string> => {
     const before = slack.ephemerals(ana).length;
     await slack.as(ana).command("#payments", "/ops", "status");
@@ -137,7 +137,7 @@ test("status says at once that it is old when the cluster stops answering", asyn
     fresh = await status();
   }
   assert.doesNotMatch(fresh, /unreachable/);
-  await town.cluster.stop();
+  await testEnv.cluster.stop();
   const stopped = Date.now();
   assert.match(await status(), /Not up to date: production\n[\s\S]*Out of date:/);
   assert.ok(Date.now() - stopped < 5_000);
@@ -145,12 +145,12 @@ test("status says at once that it is old when the cluster stops answering", asyn
 
 test("a store that takes nothing is told past the outbox, once, and its end once", async (t) => {
   const clock = new JumpClock();
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) => text.replace("  port: 0 # health", '  tell: "#general"\n  port: 0 # health'),
   });
-  const bot = await town.startBot({ clock });
+  const bot = await testEnv.startBot({ clock });
   const told = () =>
-    town.slack
+    testEnv.slack
       .messages("#general")
       .filter((one) => /^(Not working|Working again): /.test(one.text))
       .map((one) => one.text);
@@ -160,27 +160,27 @@ test("a store that takes nothing is told past the outbox, once, and its end once
     fixStore();
   });
   breakStore("full");
-  await town.slack.as(ana).command("#payments", "/ops", "rollback checkout because it crashes");
-  await town.slack.waitForMessage((one) => one.text.startsWith("Not working: The store"), 60_000);
+  await testEnv.slack.as(ana).command("#payments", "/ops", "rollback checkout because it crashes");
+  await testEnv.slack.waitForMessage((one) => one.text.startsWith("Not working: The store"), 60_000);
   assert.equal((await page(bot, "/healthz")).status, 200, "the process is not to blame");
   assert.equal((await page(bot, "/readyz")).status, 503);
   fixStore();
-  await town.slack.waitForMessage((one) => one.text.includes("Working again: The store"), 60_000);
+  await testEnv.slack.waitForMessage((one) => one.text.includes("Working again: The store"), 60_000);
   assert.equal(told().filter((one) => one.includes("Not working: The store")).length, 1);
   assert.equal(told().filter((one) => one.includes("Working again: The store")).length, 1);
 });
 
 test("Slack that takes no messages is said in status, and once it takes them told once, after what waited", async (t) => {
   const clock = new JumpClock();
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) => text.replace("  port: 0 # health", '  tell: "#general"\n  port: 0 # health'),
   });
-  const { slack } = town;
-  await town.startBot({ clock });
+  const { slack } = testEnv;
+  await testEnv.startBot({ clock });
   slack.failNext("chat.postMessage", { status: 503 }, 100_000);
   await slack.as(ana).command("#payments", "/ops", "rollback checkout because it crashes");
   const isNews = async () => {
-    while (!town.faults.some((one) => /not sent yet.*"C0GENERAL"/.test(one))) await longPause();
+    while (!testEnv.faults.some((one) => /not sent yet.*"C0GENERAL"/.test(one))) await longPause();
   };
   await withFastTime(clock, isNews());
   await slack.as(ana).command("#payments", "/ops", "status");
@@ -195,5 +195,5 @@ test("Slack that takes no messages is said in status, and once it takes them tol
   );
   assert.equal(about("Not working: ").length, 1);
   assert.equal(about("Working again: ").length, 1);
-  await town.card((card) => card.text.includes("checkout"));
+  await testEnv.card((card) => card.text.includes("checkout"));
 });

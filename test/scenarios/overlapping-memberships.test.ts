@@ -4,10 +4,10 @@ import { type TestContext, test } from "node:test";
 import type { Config } from "../../src/core/config/config.ts";
 import type { Member, MembershipOutcome } from "../../src/core/ports/access-targets.ts";
 import type { RoleConfig } from "../../src/core/records/access.ts";
+import { approve, idOf, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { FakeAccessTarget } from "../support/fake-access-target.ts";
-import { type GrantsEnv, grantAndApprove, waitForDirectMessage, startGrantsEnv } from "../support/grants.ts";
-import { rateLimitRefillMs, withFastTime, isRecorded, waitForRecord, advanceTime } from "../support/scenario-steps.ts";
-import { approve, requestChange, waitForCardText, idOf, sendCommand } from "../support/chat.ts";
+import { type GrantsEnv, grantAndApprove, startGrantsEnv, waitForDirectMessage } from "../support/grants.ts";
+import { advanceTime, isRecorded, rateLimitRefillMs, waitForRecord, withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben, chloe, dev } from "../support/test-env.ts";
 
 const minute = 60_000;
@@ -16,8 +16,13 @@ const member = `shop-reviewers gh-${dev}`;
 const review = (length: string) => `grant <@${dev}> reviewers for ${length} because of a release`;
 
 const reviewers: RoleConfig = {
-  ...{ name: "reviewers", title: "Review changes of the shop", rules: null, scope: "cluster", credentials: [] },
-  ...{ bound: { kind: "membership", target: "github", name: "shop-reviewers" }, maxForMs: 4 * hour },
+  name: "reviewers",
+  title: "Review changes of the shop",
+  rules: null,
+  scope: "cluster",
+  credentials: [],
+  bound: { kind: "membership", target: "github", name: "shop-reviewers" },
+  maxForMs: 4 * hour,
   allowStreams: false,
 };
 
@@ -48,51 +53,51 @@ test("a membership that several grants give is one: it stays until the last of t
   await waitForDirectMessage(here, dev, new RegExp(`${short}.* has ended.*stays a member of shop-reviewers`, "s"));
   assert.ok(github.members.has(member));
   assert.match(
-    await sendCommand(here.town, ana, `revoke ${last}`),
+    await sendCommand(here.testEnv, ana, `revoke ${last}`),
     new RegExp(`stays a member .* through ${long}.*revoke ${long}`, "s"),
   );
-  assert.match(await sendCommand(here.town, ana, `revoke ${long}`), /is revoked: /);
+  assert.match(await sendCommand(here.testEnv, ana, `revoke ${long}`), /is revoked: /);
   assert.deepEqual(github.calls, [`add ${member}`, `remove ${member}`]);
 });
 
 test("a grant that ends while the next one is carried out leaves it the membership", async (t) => {
   const { here, github } = await arrive(t);
-  const { town, clock } = here;
+  const { testEnv, clock } = here;
   await grantAndApprove(here, review("30m"));
-  const card = await requestChange(town, ana, review("2h"));
+  const card = await requestChange(testEnv, ana, review("2h"));
   let isOver = false;
   github.meanwhile = async () => {
-    if (isOver || !(await isRecorded(town, idOf(card), "execution.claimed"))) return;
+    if (isOver || !(await isRecorded(testEnv, idOf(card), "execution.claimed"))) return;
     isOver = true;
     clock.jump(31 * minute);
   };
   for (const voter of [ben, chloe]) {
-    await approve(town, voter, card);
+    await approve(testEnv, voter, card);
     clock.jump(rateLimitRefillMs);
   }
-  await withFastTime(clock, waitForCardText(town, card, /is done and verified/));
+  await withFastTime(clock, waitForCardText(testEnv, card, /is done and verified/));
   await withFastTime(clock, waitForDirectMessage(here, dev, /has ended.*stays a member of shop-reviewers/s));
   assert.deepEqual([isOver, github.members.has(member), github.calls], [true, true, [`add ${member}`]]);
 });
 
 test("a grant that is carried out while the one before is taken away gives the membership anew", async (t) => {
   const { here, github } = await arrive(t);
-  const { town, clock } = here;
+  const { testEnv, clock } = here;
   const first = await grantAndApprove(here, review("30m"));
-  const card = await requestChange(town, ana, review("2h"));
-  await approve(town, ben, card);
+  const card = await requestChange(testEnv, ana, review("2h"));
+  await approve(testEnv, ben, card);
   clock.jump(rateLimitRefillMs);
   let taken: Promise<unknown> = Promise.resolve();
   await new Promise<void>((isTaking, failed) => {
     github.holdsUp = async () => {
       isTaking();
-      await approve(town, chloe, card);
-      await waitForRecord(town, idOf(card), "execution.claimed");
+      await approve(testEnv, chloe, card);
+      await waitForRecord(testEnv, idOf(card), "execution.claimed");
     };
-    taken = sendCommand(town, ana, `revoke ${first}`);
+    taken = sendCommand(testEnv, ana, `revoke ${first}`);
     taken.catch(failed);
   });
-  await withFastTime(clock, waitForCardText(town, card, /is done and verified/));
+  await withFastTime(clock, waitForCardText(testEnv, card, /is done and verified/));
   await taken;
   assert.deepEqual(
     [github.members.has(member), github.calls],

@@ -5,12 +5,12 @@ import { verbs } from "../../src/commands/index.ts";
 import { fakeAlertmanager as alertmanager } from "../../src/integrations/alertmanager/fake.ts";
 import { fakeGrafana } from "../../src/integrations/grafana/fake.ts";
 import { waitUntilAllSent } from "../faults/history/idle.ts";
-import { declareIncident, lineOf, waitForPost, until, waitForEphemeral } from "../support/incidents.ts";
+import { approve, cardOf, requestIn, saysOf, sendCommand, waitForCardText } from "../support/chat.ts";
+import { declareIncident, lineOf, until, waitForEphemeral, waitForPost } from "../support/incidents.ts";
 import { grantAccountRights, noRateLimit, replicasOf, withRunbooks } from "../support/runbooks.ts";
 import { serveFake } from "../support/serve-fake.ts";
-import { approve, cardOf, waitForCardText, requestIn, saysOf, sendCommand } from "../support/chat.ts";
-import { ana, ben, slackViolationsOf, chloe, dev, eve, finn, startTestEnv } from "../support/test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, chloe, dev, eve, finn, slackViolationsOf, startTestEnv } from "../support/test-env.ts";
 
 const grafana = await serveFake({ after }, fakeGrafana(), "nothing");
 const silences = await serveFake({ after }, alertmanager(), "nothing");
@@ -47,7 +47,7 @@ const base = withRunbooks(
     },
   ],
 );
-const town = await startTestEnv(
+const testEnv = await startTestEnv(
   { after },
   {
     slack: { limits: "off" },
@@ -58,9 +58,9 @@ const town = await startTestEnv(
         .join(""),
   },
 );
-grantAccountRights(town);
-await town.startBot({ pace: noRateLimit });
-const { slack } = town;
+grantAccountRights(testEnv);
+await testEnv.startBot({ pace: noRateLimit });
+const { slack } = testEnv;
 const audit = "#countersign-audit";
 
 const type = (room: string, text: string) => slack.as(ana).command(room, "/ops", text);
@@ -71,7 +71,7 @@ async function direct(user: string, id: string) {
     `${id} for ${user}`,
     30_000,
   );
-  await waitUntilAllSent(town);
+  await waitUntilAllSent(testEnv);
   return card;
 }
 
@@ -89,14 +89,14 @@ async function asked(room: string, text: string): Promise<string> {
 async function carriedOut(room: string, text: string, end = /is done/): Promise<string> {
   const id = await asked(room, text);
   const card = await direct(ben, id);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, end);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, end);
   return id;
 }
 
 /** Dev is no member and approves nothing. */
 async function assertUnseen(word: RegExp, ...channels: readonly string[]): Promise<void> {
-  await waitUntilAllSent(town);
+  await waitUntilAllSent(testEnv);
   const messages = ["#general", "#payments", "#platform-approvals", audit, ...channels].flatMap((name) =>
     slack.messages(name),
   );
@@ -116,34 +116,34 @@ async function assertUnseen(word: RegExp, ...channels: readonly string[]): Promi
 }
 
 test("Guarantee (incidents): Outside a private incident, it and its requests appear as ids only", async () => {
-  const { id, room } = await declareIncident(town, "heron canary has leaked --private");
+  const { id, room } = await declareIncident(testEnv, "heron canary has leaked --private");
   const done = await carriedOut(room, "scale search 4 because canary");
   await carriedOut(room, "silence alertname=Leak for 1h because canary");
   await carriedOut(room, "freeze production --verbs drain for 2h because canary");
   const schedule = await carriedOut(room, 'schedule "run grow why=canary" cron 0 2 1 * * because canary');
   const run = await carriedOut(room, "run grow why=canary because canary", /./);
-  await waitForPost(town, room, /please confirm/);
+  await waitForPost(testEnv, room, /please confirm/);
   await type(room, `confirm ${run}`);
-  await waitForPost(town, room, /is done \(run/);
+  await waitForPost(testEnv, room, /is done \(run/);
   const glass = await asked(room, "scale search 6 because canary");
   await direct(ben, glass);
   await type(room, `breakglass ${glass}`);
   await slack.waitForModal(ana);
   await slack.as(ana).submit({ id: glass, target: "search", why: "the canary cannot wait for anybody" });
-  await waitForPost(town, "#payments", /Break-glass was used/);
-  await until(town, () => JSON.stringify(grafana.annotations).includes(glass));
+  await waitForPost(testEnv, "#payments", /Break-glass was used/);
+  await until(testEnv, () => JSON.stringify(grafana.annotations).includes(glass));
   const waiting = await asked(room, "restart search because canary");
   await type(room, "run grow why=canary-dry --dry-run");
-  await waitForPost(town, room, /canary-dry/);
-  await waitForEphemeral(town, ana, /canary/, () => type(room, "restart canary"));
-  await sendCommand(town, ana, "incident canary --private --severity P9");
-  assert.match(await sendCommand(town, eve, `note ${id} canary`), /is private/);
-  assert.doesNotMatch(await sendCommand(town, ana, "restart search"), /already requested/);
-  assert.match(await sendCommand(town, ana, `request ${done}`), /canary/);
-  assert.match(await sendCommand(town, ana, "audit --limit 200"), /canary/);
-  assert.match(await sendCommand(town, ana, `request ${done} --share`), /belongs to the private incident/);
+  await waitForPost(testEnv, room, /canary-dry/);
+  await waitForEphemeral(testEnv, ana, /canary/, () => type(room, "restart canary"));
+  await sendCommand(testEnv, ana, "incident canary --private --severity P9");
+  assert.match(await sendCommand(testEnv, eve, `note ${id} canary`), /is private/);
+  assert.doesNotMatch(await sendCommand(testEnv, ana, "restart search"), /already requested/);
+  assert.match(await sendCommand(testEnv, ana, `request ${done}`), /canary/);
+  assert.match(await sendCommand(testEnv, ana, "audit --limit 200"), /canary/);
+  assert.match(await sendCommand(testEnv, ana, `request ${done} --share`), /belongs to the private incident/);
   await type("#general", "schedules --share");
-  await waitForPost(town, "#general", new RegExp(`not included: ${schedule}`));
+  await waitForPost(testEnv, "#general", new RegExp(`not included: ${schedule}`));
 
   const examples = [...verbs.values()].flatMap((verb) => (verb.kind === "read" ? verb.examples : []));
   const texts = [done, run, schedule, glass, waiting].flatMap((request) =>
@@ -156,81 +156,81 @@ test("Guarantee (incidents): Outside a private incident, it and its requests app
     ),
   );
   // `diff` opens a form for a manifest.
-  for (const text of new Set(texts)) if (!text.startsWith("diff")) await sendCommand(town, dev, text);
-  assert.match(await sendCommand(town, dev, "approvals"), new RegExp(`not included: .*${waiting}`));
-  assert.match(await sendCommand(town, dev, "silences"), /private incident inc-1/);
-  assert.match(await sendCommand(town, dev, `unschedule ${schedule}`), /refused “unschedule”/);
+  for (const text of new Set(texts)) if (!text.startsWith("diff")) await sendCommand(testEnv, dev, text);
+  assert.match(await sendCommand(testEnv, dev, "approvals"), new RegExp(`not included: .*${waiting}`));
+  assert.match(await sendCommand(testEnv, dev, "silences"), /private incident inc-1/);
+  assert.match(await sendCommand(testEnv, dev, `unschedule ${schedule}`), /refused “unschedule”/);
   await slack.as(dev).openHome();
   await slack.waitForHome(dev);
   await assertUnseen(/canary/i);
-  await waitForPost(town, audit, new RegExp(`vote.cast ${done} · private incident ${id}`));
+  await waitForPost(testEnv, audit, new RegExp(`vote.cast ${done} · private incident ${id}`));
   assert.doesNotMatch(JSON.stringify(slack.directMessages(ben)), /heron/);
 });
 
 test("Guarantee (incidents): Approvers of a private request vote in a direct message, once each and only on its own card", async () => {
-  const { room } = await declareIncident(town, "a second leak --private");
+  const { room } = await declareIncident(testEnv, "a second leak --private");
   const id = await asked(room, "restart cart because of the key");
   const card = await direct(ben, id);
-  await approve(town, ben, card);
-  await approve(town, ben, card);
-  assert.match(await sendCommand(town, ben, `why ${id}`), /is pending[\s\S]*Still needed: 1 /);
+  await approve(testEnv, ben, card);
+  await approve(testEnv, ben, card);
+  assert.match(await sendCommand(testEnv, ben, `why ${id}`), /is pending[\s\S]*Still needed: 1 /);
   const copy = await fetch(`${slack.apiUrl}chat.postMessage`, {
     method: "POST",
     headers: { authorization: `Bearer ${slack.botToken}`, "content-type": "application/json" },
     body: JSON.stringify({ channel: (await direct(chloe, id)).channel, text: "a copy", blocks: card.blocks }),
   });
   await copy.text();
-  await town.press(chloe, await slack.waitForMessage(({ text }) => text === "a copy"), "open-approve");
+  await testEnv.press(chloe, await slack.waitForMessage(({ text }) => text === "a copy"), "open-approve");
   assert.match(JSON.stringify(await slack.waitForModal(chloe)), /not the bot's own card/);
-  assert.match(await sendCommand(town, finn, `request ${id}`), /the key/);
-  await town.vote(eve, await direct(eve, id), "deny", "not now");
-  await waitForCardText(town, card, /denied/);
-  await waitForPost(town, room, /denied/);
+  assert.match(await sendCommand(testEnv, finn, `request ${id}`), /the key/);
+  await testEnv.vote(eve, await direct(eve, id), "deny", "not now");
+  await waitForCardText(testEnv, card, /denied/);
+  await waitForPost(testEnv, room, /denied/);
 });
 
 test("Guarantee (incidents): An incident that is made private moves with its work, and nothing new reaches its old channel", async () => {
-  const { id, room: old, summary } = await declareIncident(town, "odd logins");
+  const { id, room: old, summary } = await declareIncident(testEnv, "odd logins");
   const run = await asked(old, "run grow why=logins");
-  await approve(town, ben, await cardOf(town, run));
-  await waitForPost(town, old, /please confirm/);
+  await approve(testEnv, ben, await cardOf(testEnv, run));
+  await waitForPost(testEnv, old, /please confirm/);
   const request = await asked(old, "restart cart");
-  const card = await cardOf(town, request);
-  await approve(town, ben, card);
+  const card = await cardOf(testEnv, request);
+  await approve(testEnv, ben, card);
   await type(old, "incident private");
   const room = `#${id}-private-2`;
-  for (const channel of [old, room]) await waitForPost(town, channel, /Earlier messages stay visible/);
-  await until(town, () => slack.channel(room)?.members.includes(ana));
-  await until(town, () => slack.messages(old).find(({ ts }) => ts === summary.ts)?.text === `${id} is private.`);
-  await waitForCardText(town, card, /^r-\w+ belongs to the private incident inc-\d\.$/);
-  await waitUntilAllSent(town);
+  for (const channel of [old, room]) await waitForPost(testEnv, channel, /Earlier messages stay visible/);
+  await until(testEnv, () => slack.channel(room)?.members.includes(ana));
+  await until(testEnv, () => slack.messages(old).find(({ ts }) => ts === summary.ts)?.text === `${id} is private.`);
+  await waitForCardText(testEnv, card, /^r-\w+ belongs to the private incident inc-\d\.$/);
+  await waitUntilAllSent(testEnv);
   await direct(ben, request);
   const before = slack.messages(old).map(lineOf);
-  await waitForEphemeral(town, ana, /has left this channel/, () => type(old, "note canary"));
-  await town.vote(finn, await direct(finn, request), "approve", "canary");
-  await waitForPost(town, room, new RegExp(`is done and verified \\(${request}`));
+  await waitForEphemeral(testEnv, ana, /has left this channel/, () => type(old, "note canary"));
+  await testEnv.vote(finn, await direct(finn, request), "approve", "canary");
+  await waitForPost(testEnv, room, new RegExp(`is done and verified \\(${request}`));
   await type(room, `confirm ${run}`);
-  await waitForPost(town, room, /is done \(run/);
-  assert.equal(replicasOf(town, "search"), 5);
-  assert.doesNotMatch(await sendCommand(town, dev, "audit incident.declared run.started"), /logins/);
+  await waitForPost(testEnv, room, /is done \(run/);
+  assert.equal(replicasOf(testEnv, "search"), 5);
+  assert.doesNotMatch(await sendCommand(testEnv, dev, "audit incident.declared run.started"), /logins/);
   await assertUnseen(/canary/i, old);
   assert.deepEqual(slack.messages(old).map(lineOf), before);
 });
 
 test("Guarantee (incidents): Where Slack refuses a private channel, nothing falls back to a public one", async () => {
-  const { id, room } = await declareIncident(town, "strange mails");
+  const { id, room } = await declareIncident(testEnv, "strange mails");
   const request = await asked(room, "scale cart 7");
-  await cardOf(town, request);
+  await cardOf(testEnv, request);
   slack.failNext("conversations.create", { error: "restricted_action" });
   await type(room, "incident private");
   await direct(ana, request);
-  await sendCommand(town, ana, `note ${id} canary`);
-  await town.vote(ben, await direct(ben, request), "deny", "canary");
-  await until(town, () => slack.directMessages(ana).some((one) => /Note by .*canary/.test(one.text)));
+  await sendCommand(testEnv, ana, `note ${id} canary`);
+  await testEnv.vote(ben, await direct(ben, request), "deny", "canary");
+  await until(testEnv, () => slack.directMessages(ana).some((one) => /Note by .*canary/.test(one.text)));
   await assertUnseen(/canary/i, room);
 });
 
 test("the second stage of a private request is private too", async () => {
-  const { room } = await declareIncident(town, "a third leak --private");
+  const { room } = await declareIncident(testEnv, "a third leak --private");
   const manifest = [
     "{ apiVersion: v1, kind: Namespace, metadata: { name: canary } }",
     "{ apiVersion: v1, kind: ConfigMap, metadata: { name: evidence, namespace: canary } }",
@@ -239,48 +239,50 @@ test("the second stage of a private request is private too", async () => {
   await type(room, "apply");
   await slack.waitForModal(ana);
   await slack.as(ana).submit({ manifest });
-  const first = requestIn((await waitForPost(town, room, /waits to be approved \(r-/)).text);
-  await approve(town, ben, await direct(ben, first));
-  await waitForPost(town, room, new RegExp(`waits to be approved \\((?!${first})`));
+  const first = requestIn((await waitForPost(testEnv, room, /waits to be approved \(r-/)).text);
+  await approve(testEnv, ben, await direct(ben, first));
+  await waitForPost(testEnv, room, new RegExp(`waits to be approved \\((?!${first})`));
   await assertUnseen(/canary/i);
 });
 
 test("the approvals channel gets the id of a private request", async () => {
-  const { id, room } = await declareIncident(town, "a fourth leak --private");
+  const { id, room } = await declareIncident(testEnv, "a fourth leak --private");
   const request = await asked(room, "scale cart 9 because ibis");
-  await waitForPost(town, "#platform-approvals", new RegExp(`${request} belongs to the private incident ${id}`));
+  await waitForPost(testEnv, "#platform-approvals", new RegExp(`${request} belongs to the private incident ${id}`));
   await assertUnseen(/ibis/);
 });
 
 test("Guarantee (incidents): A member's runbook in a public channel reads nothing of a private incident", async () => {
-  const { id } = await declareIncident(town, "a fifth leak --private");
-  await sendCommand(town, ana, `followup ${id} question the magpie`);
-  await approve(town, ben, await cardOf(town, requestIn(await sendCommand(town, ana, "run chores"))));
-  await waitForPost(town, "#general", /Open follow-ups of/);
+  const { id } = await declareIncident(testEnv, "a fifth leak --private");
+  await sendCommand(testEnv, ana, `followup ${id} question the magpie`);
+  await approve(testEnv, ben, await cardOf(testEnv, requestIn(await sendCommand(testEnv, ana, "run chores"))));
+  await waitForPost(testEnv, "#general", /Open follow-ups of/);
   await assertUnseen(/magpie/);
 });
 
 test("a refused command about a private follow-up does not name its owner in the audit channel", async () => {
-  const { id } = await declareIncident(town, "a sixth leak --private");
-  await sendCommand(town, ana, `followup ${id} change the locks`);
-  assert.match(await sendCommand(town, ana, `followup assign ${id}.1`), /already belongs to/);
+  const { id } = await declareIncident(testEnv, "a sixth leak --private");
+  await sendCommand(testEnv, ana, `followup ${id} change the locks`);
+  assert.match(await sendCommand(testEnv, ana, `followup assign ${id}.1`), /already belongs to/);
   await assertUnseen(/already belongs to/);
 });
 
 test("a change from the channel of another incident enters the timeline, unless that one is private", async () => {
-  const { room } = await declareIncident(town, "payments is slow");
-  const hidden = await declareIncident(town, "a seventh leak --private");
+  const { room } = await declareIncident(testEnv, "payments is slow");
+  const hidden = await declareIncident(testEnv, "a seventh leak --private");
   const first = await carriedOut(hidden.room, "scale payments 6");
-  const second = await asked((await declareIncident(town, "the office is dark")).room, "scale payments 7");
-  await approve(town, ben, await cardOf(town, second));
-  await waitForPost(town, room, new RegExp(`in another channel \\(${second}`));
+  const second = await asked((await declareIncident(testEnv, "the office is dark")).room, "scale payments 7");
+  await approve(testEnv, ben, await cardOf(testEnv, second));
+  await waitForPost(testEnv, room, new RegExp(`in another channel \\(${second}`));
   assert.doesNotMatch(slack.messages(room).map(lineOf).join(), new RegExp(`in another channel \\(${first}`));
 });
 
 test("the audit log keeps the content", async () => {
   assert.deepEqual(slackViolationsOf(slack), []);
-  await town.stopBot();
-  const codes = (await town.records()).filter((one) => JSON.stringify(one).includes("canary")).map(({ code }) => code);
+  await testEnv.stopBot();
+  const codes = (await testEnv.records())
+    .filter((one) => JSON.stringify(one).includes("canary"))
+    .map(({ code }) => code);
   for (const code of [
     "incident.declared",
     "request.created",

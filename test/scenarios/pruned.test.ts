@@ -6,9 +6,18 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { isOnDisk } from "../audit/pruning-fixture.ts";
 import { runCli } from "../cli/capture.ts";
+import {
+  approve,
+  idOf,
+  oneApproval,
+  requestChange,
+  requestIn,
+  saysOf,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { errorsOf, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
-import { approve, requestChange, waitForCardText, idOf, oneApproval, requestIn, saysOf, sendCommand } from "../support/chat.ts";
 import { ana, ben, eve, startTestEnv } from "../support/test-env.ts";
 
 const hourMs = 3_600_000;
@@ -19,41 +28,41 @@ test("a request and its records lose their words when their time is over, and wh
   const clock = new JumpClock();
   const archive = mkdtempSync(join(tmpdir(), "countersign-archive-"));
   const retention = `retention: { requests: 30d, records: 60d, archive: ${JSON.stringify(archive)} }`;
-  const town = await startTestEnv(t, { config: (text) => `${oneApproval(text)}\n${retention}\n` });
-  seedDeployment(town.cluster, "one");
-  await waitForFirstRevision(town.cluster, "one");
-  const [data, proofs] = [join(town.directory, "data"), join(town.directory, "proofs")];
-  const cli = (...words: readonly string[]) => runCli(["audit", ...words, "--config", town.configFile]);
-  await town.startBot({ clock });
-  const card = await requestChange(town, ana, `restart shop/one because ${reason}`);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  const testEnv = await startTestEnv(t, { config: (text) => `${oneApproval(text)}\n${retention}\n` });
+  seedDeployment(testEnv.cluster, "one");
+  await waitForFirstRevision(testEnv.cluster, "one");
+  const [data, proofs] = [join(testEnv.directory, "data"), join(testEnv.directory, "proofs")];
+  const cli = (...words: readonly string[]) => runCli(["audit", ...words, "--config", testEnv.configFile]);
+  await testEnv.startBot({ clock });
+  const card = await requestChange(testEnv, ana, `restart shop/one because ${reason}`);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   const id = idOf(card);
   assert.equal((await cli("prove", id, "--out", proofs)).code, 0);
-  const halted = requestIn(await sendCommand(town, eve, "halt because we look at something"));
-  await town.slack.waitForMessage(saysOf(halted, "is done and verified"), 60_000);
-  await town.stopBot();
+  const halted = requestIn(await sendCommand(testEnv, eve, "halt because we look at something"));
+  await testEnv.slack.waitForMessage(saysOf(halted, "is done and verified"), 60_000);
+  await testEnv.stopBot();
 
   clock.jump(61 * dayMs);
-  await town.startBot({ clock });
+  await testEnv.startBot({ clock });
   assert.match((await cli("prune", "--dry-run")).out, /^Nothing was pruned: all changes are halted/);
-  const unhalt = await requestChange(town, ana, "unhalt because it is found");
-  await approve(town, ben, unhalt);
-  await waitForCardText(town, unhalt, /is done and verified/);
+  const unhalt = await requestChange(testEnv, ana, "unhalt because it is found");
+  await approve(testEnv, ben, unhalt);
+  await waitForCardText(testEnv, unhalt, /is done and verified/);
   assert.match(
     (await cli("prune", "--dry-run")).out,
     /would delete the documents of [1-9]\d* requests, the content of [1-9]\d* audit log entries and [1-9]/,
   );
   assert.ok(isOnDisk(data, reason));
   clock.jump(2 * hourMs);
-  await town.slack.waitUntil(() => (isOnDisk(data, reason) ? undefined : true), "the words to go", 60_000);
+  await testEnv.slack.waitUntil(() => (isOnDisk(data, reason) ? undefined : true), "the words to go", 60_000);
 
-  const told = await sendCommand(town, ana, `request ${id}`);
+  const told = await sendCommand(testEnv, ana, `request ${id}`);
   assert.match(told, new RegExp(`${id} \\(restart, done\\) was requested on .*ended on.*deleted its content on`));
   assert.match(told, /Archive copy: \d+-[0-9a-f]{12}\.requests\.jsonl/);
-  assert.match(await sendCommand(town, ana, `why ${id}`), /\(restart, done\) was requested on/);
-  assert.match(await sendCommand(town, ana, `audit ${id}`), /\(restart, done\) was requested on/);
-  await town.stopBot();
+  assert.match(await sendCommand(testEnv, ana, `why ${id}`), /\(restart, done\) was requested on/);
+  assert.match(await sendCommand(testEnv, ana, `audit ${id}`), /\(restart, done\) was requested on/);
+  await testEnv.stopBot();
   const verified = await cli("verify");
   assert.equal(verified.code, 0, verified.out);
   assert.match(verified.out, /^\d+ entries are intact and [1-9]\d* were pruned by (2 |entry)/);
@@ -68,10 +77,10 @@ test("a request and its records lose their words when their time is over, and wh
     const checked = await cli("check-proof", proof, join(proofs, name));
     assert.equal(checked.code, 0, checked.out);
   }
-  const none = await cli("prove", id, "--out", join(town.directory, "again"));
+  const none = await cli("prove", id, "--out", join(testEnv.directory, "again"));
   assert.match(none.out, /has no entry about r-\w+; \d+ entries were pruned: name the archive/);
-  assert.equal((await cli("prove", id, "--out", join(town.directory, "again"), "--archive", archive)).code, 0);
-  const replayed = await runCli(["policy", "replay", town.configFile]);
+  assert.equal((await cli("prove", id, "--out", join(testEnv.directory, "again"), "--archive", archive)).code, 0);
+  const replayed = await runCli(["policy", "replay", testEnv.configFile]);
   assert.match(replayed.out, /^[1-9]\d* pruned entries may be from that time. They can't be replayed\.$/m);
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 });

@@ -9,11 +9,19 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
-import { withVoteRetries } from "../features/quality/retry-votes.ts";
 import { resultOf } from "../features/quality/results.ts";
+import { withVoteRetries } from "../features/quality/retry-votes.ts";
 import { adminApi, withLocalLogs } from "../features/runbooks/api.ts";
+import {
+  approve,
+  idOf,
+  oneApproval,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { linkedPeople, linkOf, printedRights, viewBinding, withMapping } from "../support/linked.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, idOf, oneApproval, sendCommand } from "../support/chat.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "validated";

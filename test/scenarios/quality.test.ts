@@ -8,17 +8,26 @@ import { at } from "../../demo/cluster/json.ts";
 import { cronJob } from "../../demo/cluster/seed/workload.ts";
 import { putEndedJob } from "../../demo/quality/ended-job.ts";
 import { until } from "../cluster/until.ts";
-import { withVoteRetries } from "../features/quality/retry-votes.ts";
 import { resultOf, rows } from "../features/quality/results.ts";
+import { withVoteRetries } from "../features/quality/retry-votes.ts";
 import { app, appKey, startGithub } from "../integrations/github-actions/server.ts";
 import { breakGlass, breakGlassSection } from "../support/break-glass.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  requestAndComplete,
+  requestChange,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { grantPrinted, linkedPeople, linkOf, viewBinding, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { sharedTestEnv, withPolicy } from "../support/shared-test-env.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, idOf, requestIn, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, chloe, dev, eve, writesOf } from "../support/test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, chloe, dev, eve, writesOf } from "../support/test-env.ts";
 
 const policy = `policy:
   rules:
@@ -62,26 +71,34 @@ runbooks:
 
 const github = await startGithub({ after });
 const actions = {
-  ...{ url: github.url, caFile: writeTemporaryFile({ after }, "ca.pem", github.ca), allowPrivateNetwork: true, app },
-  ...{ clusters: "production", repositories: ["acme/shop"], people: { ana } },
+  url: github.url,
+  caFile: writeTemporaryFile({ after }, "ca.pem", github.ca),
+  allowPrivateNetwork: true,
+  app,
+  clusters: "production",
+  repositories: ["acme/shop"],
+  people: { ana },
   protects: { environments: ["production"], pollEvery: "1m" },
 };
 
 /** By the name of the CronJob. */
 const outputs = new Map<string, Output>();
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     `${withMapping(withPolicy(policy)(text))}${runbooks}${breakGlassSection()}github-actions: ${JSON.stringify([actions])}\n`,
   program: (pod) => outputs.get(pod.metadata.labels?.["app.kubernetes.io/name"] ?? ""),
 }).then(withVoteRetries);
-const { objects } = town.cluster;
-await grantPrinted(town.cluster, town.configFile, ["--namespaces", "shop,data"]);
+const { objects } = testEnv.cluster;
+await grantPrinted(testEnv.cluster, testEnv.configFile, ["--namespaces", "shop,data"]);
 const apiGroup = "rbac.authorization.k8s.io";
 for (const namespace of ["shop", "data"]) objects.put(viewBinding("oidc:readers", namespace));
 const bind = (namespace: string, name: string, kind: string, subject: string) =>
   objects.put({
-    ...{ apiVersion: `${apiGroup}/v1`, kind: "RoleBinding", metadata: { name: `to-${name}`, namespace } },
-    ...{ roleRef: { apiGroup, kind: "ClusterRole", name }, subjects: [{ apiGroup, kind, name: subject }] },
+    apiVersion: `${apiGroup}/v1`,
+    kind: "RoleBinding",
+    metadata: { name: `to-${name}`, namespace },
+    roleRef: { apiGroup, kind: "ClusterRole", name },
+    subjects: [{ apiGroup, kind, name: subject }],
   });
 const noLogs = [
   { apiGroups: ["", "batch"], resources: ["namespaces", "pods", "jobs", "cronjobs"], verbs: ["get", "list"] },
@@ -94,7 +111,7 @@ const links = [ana, ben, chloe, dev, eve].map(
   (user) => [user, linkOf(`${user}@acme.example`, [user === dev ? "operators" : "readers"])] as const,
 );
 const clock = new JumpClock();
-const { botToken, appToken, apiUrl } = town.slack;
+const { botToken, appToken, apiUrl } = testEnv.slack;
 const secrets = {
   botToken,
   appToken,
@@ -102,7 +119,7 @@ const secrets = {
   signingSecret: null,
   named: (name: string) => ({ APP_KEY: appKey })[name],
 };
-const start = () => town.startBot({ clock, pace: noRateLimit, secrets, knownOf: linkedPeople(new Map(links)) });
+const start = () => testEnv.startBot({ clock, pace: noRateLimit, secrets, knownOf: linkedPeople(new Map(links)) });
 await start();
 
 const where = (name: string, namespace = "data") => ({ kind: "CronJob", namespace, name });
@@ -117,9 +134,10 @@ const dataset = (name: string) => put(name, { "countersign.dev/quality": "great-
 function validated(name: string, result: string, hoursAgo: number): void {
   const cron = objects.get(where(name)) ?? dataset(name);
   const pod = putEndedJob(objects, cron, Date.now() - hoursAgo * 3_600_000, 0);
-  town.cluster.writeLog({ namespace: "data", name: pod, container: name }, resultOf(result));
+  testEnv.cluster.writeLog({ namespace: "data", name: pod, container: name }, resultOf(result));
 }
-const said = () => ["#general", "#platform-approvals", "#countersign-audit"].flatMap((one) => town.slack.messages(one));
+const said = () =>
+  ["#general", "#platform-approvals", "#countersign-audit"].flatMap((one) => testEnv.slack.messages(one));
 const sees = (what: RegExp) =>
   until({ what: what.source, withinMs: 60_000 }, async () => {
     clock.jump(100);
@@ -129,20 +147,20 @@ const sees = (what: RegExp) =>
 test("the last result, its trend and its findings are shown, also once the Jobs are gone", async () => {
   validated("orders", "gx-passed", 30);
   validated("orders", "gx-failed", 6);
-  const answer = await sendCommand(town, ana, "quality data");
+  const answer = await sendCommand(testEnv, ana, "quality data");
   assert.match(answer, /^Data quality: 1 failed/);
   assert.match(answer, /orders\s+failed\s+50% ↓50\s+6h/);
   assert.match(answer, /2 of 4 checks passed, 2 failed\.\n• email: expect_column_values_to_match_regex \(1 row\)/);
   assert.match(
-    await sendCommand(town, ana, "checks quality data"),
+    await sendCommand(testEnv, ana, "checks quality data"),
     /The gate of the dataset data\/orders is closed\. Score 50%/,
   );
   assert.match(
-    await sendCommand(town, ana, `logs data/job/${objects.list("Job", "data")[1]?.metadata.name}`),
+    await sendCommand(testEnv, ana, `logs data/job/${objects.list("Job", "data")[1]?.metadata.name}`),
     /A validation result is left out/,
   );
   for (const { metadata } of objects.list("Job", "data")) objects.delete({ ...where(metadata.name), kind: "Job" });
-  assert.match(await sendCommand(town, ana, "quality data/orders"), /6h\s+failed\s+50% ↓50\s+30h\s+passed\s+100%/);
+  assert.match(await sendCommand(testEnv, ana, "quality data/orders"), /6h\s+failed\s+50% ↓50\s+30h\s+passed\s+100%/);
 });
 
 test("Guarantee (data quality): Who may not read logs sees no result, not even a kept one", async () => {
@@ -150,16 +168,16 @@ test("Guarantee (data quality): Who may not read logs sees no result, not even a
     [eve, /rule no-logs denies “logs”/] as const,
     [dev, /You may not read logs in data/] as const,
   ]) {
-    const answer = await sendCommand(town, user, "quality data/orders");
+    const answer = await sendCommand(testEnv, user, "quality data/orders");
     assert.match(answer, why);
     assert.doesNotMatch(answer, /%|email/);
-    assert.match(await sendCommand(town, user, "validate data/orders"), why);
+    assert.match(await sendCommand(testEnv, user, "validate data/orders"), why);
   }
 });
 
 test("Guarantee (policy): Rules that restrict `run` or `apply` also hold for `validate` and `quarantine`", async () => {
   for (const verb of ["validate", "quarantine"])
-    assert.match(await sendCommand(town, chloe, `${verb} data/orders`), /Not by hand/);
+    assert.match(await sendCommand(testEnv, chloe, `${verb} data/orders`), /Not by hand/);
 });
 
 test("Guarantee (data quality): `validate` is done only if its Job and the Job's result have both passed", async () => {
@@ -172,16 +190,22 @@ test("Guarantee (data quality): `validate` is done only if its Job and the Job's
   for (const [name, log, exitCode, says] of cases) {
     dataset(name);
     outputs.set(name, { lines: [log], exitCode });
-    assert.match(await requestAndComplete(town, ana, `validate data/${name}`, name === "good" ? /is done/ : /failed/), says);
+    assert.match(
+      await requestAndComplete(testEnv, ana, `validate data/${name}`, name === "good" ? /is done/ : /failed/),
+      says,
+    );
   }
 });
 
 test("a log that the cluster does not hand over ends in not confirmed", async () => {
   dataset("unread");
-  const card = await requestChange(town, ana, "validate data/unread");
-  town.cluster.failNext({ path: /unread.*\/log/ }, { status: 403 });
-  await approve(town, ben, card);
-  assert.match(await waitForCardText(town, card, /not confirmed/i), /succeeded\.[\s\S]*Its result could not be read/);
+  const card = await requestChange(testEnv, ana, "validate data/unread");
+  testEnv.cluster.failNext({ path: /unread.*\/log/ }, { status: 403 });
+  await approve(testEnv, ben, card);
+  assert.match(
+    await waitForCardText(testEnv, card, /not confirmed/i),
+    /succeeded\.[\s\S]*Its result could not be read/,
+  );
 });
 
 test("Guarantee (data quality): A release starts only the CronJobs that its quarantine alone has suspended", async () => {
@@ -193,19 +217,22 @@ test("Guarantee (data quality): A release starts only the CronJobs that its quar
   objects.edit(where("off"), { spec: { suspend: true } });
   const all = [where("export", "shop"), where("both"), where("off"), where("other")];
   const suspended = () => all.filter((one) => at(objects.get(one), "spec", "suspend") === true).map(({ name }) => name);
-  const card = await requestChange(town, ana, "quarantine data/orders");
+  const card = await requestChange(testEnv, ana, "quarantine data/orders");
   assert.match(messageText(card), /hold 2 CronJobs.*data\/other is not held: its label says “staging”/s);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
-  await requestAndComplete(town, ana, "quarantine data/good");
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  await requestAndComplete(testEnv, ana, "quarantine data/good");
   assert.deepEqual(suspended(), ["export", "both", "off"]);
-  assert.match(await sendCommand(town, ana, "quality data/good"), /is closed[\s\S]*quarantined\n.*It holds data\/both\./);
-  assert.match(await sendCommand(town, ana, "quarantine data/orders"), /already in quarantine/);
-  assert.match(await sendCommand(town, ana, "run data/cronjob/both"), /data\/both is held: the dataset data\/good/);
+  assert.match(
+    await sendCommand(testEnv, ana, "quality data/good"),
+    /is closed[\s\S]*quarantined\n.*It holds data\/both\./,
+  );
+  assert.match(await sendCommand(testEnv, ana, "quarantine data/orders"), /already in quarantine/);
+  assert.match(await sendCommand(testEnv, ana, "run data/cronjob/both"), /data\/both is held: the dataset data\/good/);
   objects.edit(where("export", "shop"), { metadata: { labels: { "consumes.countersign.dev/orders": null } } });
-  await requestAndComplete(town, ana, "unquarantine data/orders");
+  await requestAndComplete(testEnv, ana, "unquarantine data/orders");
   assert.deepEqual(suspended(), ["both", "off"]);
-  await requestAndComplete(town, ana, "unquarantine data/good");
+  await requestAndComplete(testEnv, ana, "unquarantine data/good");
   assert.deepEqual(suspended(), ["off"]);
   assert.doesNotMatch(
     JSON.stringify(objects.list("CronJob").map((one) => one.metadata.annotations)),
@@ -216,15 +243,15 @@ test("Guarantee (data quality): A release starts only the CronJobs that its quar
 test("Guarantee (data quality): An approved change waits while its gate is closed", async () => {
   const restart = "restart shop/deployment/search";
   assert.match(
-    await sendCommand(town, dev, restart),
+    await sendCommand(testEnv, dev, restart),
     /needs good prices\. The gate of production:data\/prices could not be read/,
   );
   validated("prices", "gx-passed", 30);
-  assert.match(await sendCommand(town, dev, restart), /The gate of production:data\/prices is closed/);
+  assert.match(await sendCommand(testEnv, dev, restart), /The gate of production:data\/prices is closed/);
   validated("prices", "gx-passed", 3);
-  const card = await requestChange(town, dev, restart);
+  const card = await requestChange(testEnv, dev, restart);
   validated("prices", "gx-failed", 2);
-  await approve(town, ben, card);
+  await approve(testEnv, ben, card);
   await sees(new RegExp(`${idOf(card)}[\\s\\S]*data/prices is closed`));
   assert.equal(
     objects.get({ kind: "Deployment", namespace: "shop", name: "search" })?.metadata.annotations?.[
@@ -237,21 +264,21 @@ test("Guarantee (data quality): An approved change waits while its gate is close
 });
 
 test("Guarantee (data quality): A runbook's step waits for its gate, which is read again before its change starts", async () => {
-  assert.match(await sendCommand(town, ana, "run misspelt"), /Step “a”: .*stok/);
+  assert.match(await sendCommand(testEnv, ana, "run misspelt"), /Step “a”: .*stok/);
   put("stock-export", {});
   validated("stock", "gx-failed", 5);
-  const card = await requestChange(town, ana, "run publish");
-  await approve(town, ben, card);
+  const card = await requestChange(testEnv, ana, "run publish");
+  await approve(testEnv, ben, card);
   await sees(/The gate of data\/stock is closed\. Score 50%/);
   validated("stock", "gx-passed", 4);
   await sees(/Go on\?[\s\S]*Confirm/);
   // A CronJob that was replaced gets a card of its own, so the step's request waits after the gate was open.
   objects.delete(where("stock-export"));
   put("stock-export", {});
-  await sendCommand(town, ana, `confirm ${idOf(card)}`);
-  const step = await town.card(({ text }) => /stock-export.*waits to be approved/.test(text));
+  await sendCommand(testEnv, ana, `confirm ${idOf(card)}`);
+  const step = await testEnv.card(({ text }) => /stock-export.*waits to be approved/.test(text));
   validated("stock", "gx-empty", 3);
-  await approve(town, ben, step);
+  await approve(testEnv, ben, step);
   await sees(/The gate of data\/stock is closed\. A suite has no expectations/);
   const job = { kind: "Job", namespace: "data", name: `stock-export-${requestIn(step.text)}` };
   assert.equal(objects.get(job), undefined);
@@ -262,43 +289,43 @@ test("Guarantee (data quality): A runbook's step waits for its gate, which is re
 
 test("a deployment in GitHub has waited all this time, and becomes a request once its gate is open", async () => {
   await sees(/Deployments need good sales/);
-  assert.doesNotMatch(JSON.stringify(town.slack.messages("#platform-approvals")), /run 104/);
+  assert.doesNotMatch(JSON.stringify(testEnv.slack.messages("#platform-approvals")), /run 104/);
   validated("sales", "gx-passed", 1);
   clock.jump(60_000);
   await sees(/run 104 .*waits to be approved/);
 });
 
 test("Guarantee (data quality): Break-glass replaces the approvals that a closed gate adds, and never opens a gate that denies", async () => {
-  const restart = await requestChange(town, ana, "restart shop/deployment/search");
+  const restart = await requestChange(testEnv, ana, "restart shop/deployment/search");
   validated("prices", "gx-failed", 0.9);
   assert.match(
-    await sendCommand(town, ana, `breakglass ${idOf(restart)} because the shop is down`),
+    await sendCommand(testEnv, ana, `breakglass ${idOf(restart)} because the shop is down`),
     /data\/prices is closed.*Break-glass only replaces missing approvals/s,
   );
-  const scale = await requestChange(town, ana, "scale shop/deployment/search 3");
-  assert.match(await breakGlass(town, ana, { id: idOf(scale), target: "search" }), /starts without 2/);
-  await waitForCardText(town, scale, /is done and verified/);
+  const scale = await requestChange(testEnv, ana, "scale shop/deployment/search 3");
+  assert.match(await breakGlass(testEnv, ana, { id: idOf(scale), target: "search" }), /starts without 2/);
+  await waitForCardText(testEnv, scale, /is done and verified/);
 });
 
 test("in an outage a rule with verbs lets a rollback pass, one without does not, and neither stops a halt", async () => {
-  assert.match(await sendCommand(town, ana, "rollback shop/deployment/checkout --dry-run"), /Roll back checkout/);
-  assert.match(await sendCommand(town, eve, "rollback shop/deployment/checkout"), /Nothing without data/);
-  assert.match(messageText(await requestChange(town, eve, "halt because the shop is down")), /waits to be approved/);
+  assert.match(await sendCommand(testEnv, ana, "rollback shop/deployment/checkout --dry-run"), /Roll back checkout/);
+  assert.match(await sendCommand(testEnv, eve, "rollback shop/deployment/checkout"), /Nothing without data/);
+  assert.match(messageText(await requestChange(testEnv, eve, "halt because the shop is down")), /waits to be approved/);
 });
 
 /** The bot goes down after it has read the gate and before its write has arrived. Meanwhile the dataset fails. */
 async function interrupted(text: string, path: RegExp, name: string): Promise<void> {
   validated(name, "gx-passed", 0.5);
-  const card = await requestChange(town, ana, text);
-  town.cluster.forgetRequests();
-  town.cluster.failNext({ path, method: "PATCH", isDryRun: false }, { status: 429, retryAfter: 1, times: 100 });
-  await approve(town, ben, card);
-  await until({ what: "the write", withinMs: 60_000 }, async () => writesOf(town.cluster)[0]);
-  const stopped = town.stopBot();
+  const card = await requestChange(testEnv, ana, text);
+  testEnv.cluster.forgetRequests();
+  testEnv.cluster.failNext({ path, method: "PATCH", isDryRun: false }, { status: 429, retryAfter: 1, times: 100 });
+  await approve(testEnv, ben, card);
+  await until({ what: "the write", withinMs: 60_000 }, async () => writesOf(testEnv.cluster)[0]);
+  const stopped = testEnv.stopBot();
   // Over the seconds in which it would still finish.
   const hurry = setInterval(() => clock.jump(1_000), 100);
   await stopped.finally(() => clearInterval(hurry));
-  town.cluster.clearFaults();
+  testEnv.cluster.clearFaults();
   validated(name, "gx-failed", 0.4);
   await start();
   await sees(new RegExp(`Not sent again: .*data/${name} is closed`));
@@ -316,16 +343,16 @@ test("Guarantee (data quality): A change that was interrupted is sent again only
 });
 
 test("no row has reached Slack or the database", async () => {
-  await town.stopBot();
-  const refusals = (await town.records()).filter(({ details }) => /good sales/.test(String(details.says)));
+  await testEnv.stopBot();
+  const refusals = (await testEnv.records()).filter(({ details }) => /good sales/.test(String(details.says)));
   assert.equal(refusals.length, 1, "a deployment that waits is in the audit log once, not at each poll");
-  assert.doesNotMatch(JSON.stringify([said(), town.slack.ephemerals(ana)]), rows);
-  const stored = globSync(`${town.directory}/data/store.db*`)
+  assert.doesNotMatch(JSON.stringify([said(), testEnv.slack.ephemerals(ana)]), rows);
+  const stored = globSync(`${testEnv.directory}/data/store.db*`)
     .map((file) => readFileSync(file, "latin1"))
     .join();
   assert.ok(stored.includes("expect_column_values_to_match_regex") && !stored.includes("ROW-"));
   assert.deepEqual(
-    town.faults.filter((one) => one.startsWith("error")),
+    testEnv.faults.filter((one) => one.startsWith("error")),
     [],
   );
 });

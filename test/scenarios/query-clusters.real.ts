@@ -10,11 +10,11 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
+import { oneApproval, requestAndComplete, sendCommand } from "../support/chat.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { serveFake } from "../support/serve-fake.ts";
-import { requestAndComplete, oneApproval, sendCommand } from "../support/chat.ts";
-import { ana, ben, startBotEnv } from "../support/test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "query-engines";
 const target = `${namespace}/statefulset/query-cluster`;
@@ -49,7 +49,12 @@ test("a query cluster that is too small is resized as the person, and shrinking 
   let queryWorkers = 2;
   const answer = (call) => engine.answer({ ...call, trouble: { fromMs: 0, untilMs: 0, queryWorkers } });
   const { url, ca } = await serveFake(t, { answer }, "nothing");
-  const server = { url, caFile: writeTemporaryFile(t, "ca.pem", ca), allowPrivateNetwork: true, clusters: "production" };
+  const server = {
+    url,
+    caFile: writeTemporaryFile(t, "ca.pem", ca),
+    allowPrivateNetwork: true,
+    clusters: "production",
+  };
   const rule = "    - { name: engine, when: { actions: read, system: query-engine }, allow: true }\n";
   const config = (text: string) => `${withMapping(oneApproval(text)).replace("  rules:\n", `  rules:\n${rule}`)}
 query-engine: [${JSON.stringify({ ...server, workers: target })}]
@@ -71,7 +76,10 @@ prices: { currency: EUR, cpuHour: 0.04, memoryGiBHour: 0.01 }
   assert.match(grown, /Cost per hour: 0.04 EUR → 0.12 EUR/);
   queryWorkers = await ready();
   assert.match(await sendCommand(place, ana, "query clusters"), /keeps up.*6 of 6 ready.*Queued: none/s);
-  assert.match(await requestAndComplete(place, ana, `resize ${target} to 0`), /This can end the 12 queries running now/);
+  assert.match(
+    await requestAndComplete(place, ana, `resize ${target} to 0`),
+    /This can end the 12 queries running now/,
+  );
 
   const writes = await until({ what: "both writes in the audit log", withinMs: 20_000 }, async () => {
     const found = (await cluster.auditEvents()).filter(

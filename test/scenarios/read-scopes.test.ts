@@ -1,8 +1,8 @@
 // Tests that the policy is asked about exactly what a read accesses, and that facts not yet read restrict.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { messageText, sendCommand } from "../support/chat.ts";
 import { sharedTestEnv, withPolicy } from "../support/shared-test-env.ts";
-import { sendCommand, messageText } from "../support/chat.ts";
 import { ana } from "../support/test-env.ts";
 
 const policy = `policy:
@@ -18,12 +18,12 @@ const policy = `policy:
       deny: Payments is left alone.
 `;
 
-const town = await sharedTestEnv({ config: withPolicy(policy) });
-await town.startBot();
+const testEnv = await sharedTestEnv({ config: withPolicy(policy) });
+await testEnv.startBot();
 
 test("who may read one namespace reads it", async () => {
-  assert.match(await sendCommand(town, ana, "get pods -n shop"), /cart-0/);
-  assert.match(await sendCommand(town, ana, "top pods -n shop"), /MEMORY/);
+  assert.match(await sendCommand(testEnv, ana, "get pods -n shop"), /cart-0/);
+  assert.match(await sendCommand(testEnv, ana, "top pods -n shop"), /MEMORY/);
 });
 
 const wider = [
@@ -35,9 +35,9 @@ const wider = [
 ];
 for (const text of [...wider, "get pods -A", "top nodes"])
   test(`${text} is a read of the whole cluster`, async () => {
-    town.cluster.forgetRequests();
-    assert.match(await sendCommand(town, ana, text), /You may not use “(get|top)” on production/);
-    const read = town.cluster.requests().filter(({ path }) => /metrics.k8s.io/.test(path));
+    testEnv.cluster.forgetRequests();
+    assert.match(await sendCommand(testEnv, ana, text), /You may not use “(get|top)” on production/);
+    const read = testEnv.cluster.requests().filter(({ path }) => /metrics.k8s.io/.test(path));
     assert.deepEqual(read, []);
   });
 
@@ -46,7 +46,7 @@ const manifest = (namespace: string) =>
 const role = "apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: view}\nrules: []\n";
 
 async function diff(text: string): Promise<string> {
-  const { slack } = town;
+  const { slack } = testEnv;
   while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
   await slack.as(ana).command("#general", "/ops", "diff -n shop");
   await slack.waitForModal(ana);
@@ -69,10 +69,10 @@ test("diff is asked about where its manifest's objects are, not where -n points"
 });
 
 test("a rule about labels holds for what only scales the object, whose Scale has none", async () => {
-  assert.match(await sendCommand(town, ana, "scale shop/payments 5"), /Payments is left alone\..*payments-stays/s);
-  assert.match(await sendCommand(town, ana, "scale shop/cart 2"), /r-[0-9a-z]{7}/);
+  assert.match(await sendCommand(testEnv, ana, "scale shop/payments 5"), /Payments is left alone\..*payments-stays/s);
+  assert.match(await sendCommand(testEnv, ana, "scale shop/cart 2"), /r-[0-9a-z]{7}/);
 });
 
 test("a denial by a label holds for a read of one object, as for one of its namespace", async () => {
-  assert.match(await sendCommand(town, ana, "logs shop/payments"), /Payments is left alone\./);
+  assert.match(await sendCommand(testEnv, ana, "logs shop/payments"), /Payments is left alone\./);
 });

@@ -1,20 +1,20 @@
 // Tests every read-only command through the whole bot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { idOf, messageText, oneApproval, requestChange, sendCommand } from "../support/chat.ts";
 import { fastClock } from "../support/fast-clock.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { requestChange, idOf, oneApproval, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, slackViolationsOf, eve, writesOf } from "../support/test-env.ts";
+import { ana, ben, eve, slackViolationsOf, writesOf } from "../support/test-env.ts";
 
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     oneApproval(text).replace(
       "  - name: platform\n",
       "  - name: night\n    members: [U0ANA0001]\n  - name: platform\n",
     ),
 });
-await town.startBot({ clock: fastClock(5) });
-const id = idOf(await requestChange(town, ana, "rollback checkout because it crashes"));
+await testEnv.startBot({ clock: fastClock(5) });
+const id = idOf(await requestChange(testEnv, ana, "rollback checkout because it crashes"));
 
 const answers: readonly (readonly [string, RegExp, RegExp?])[] = [
   ["status", /production.*shop\/deploy\/checkout/s],
@@ -46,35 +46,35 @@ const answers: readonly (readonly [string, RegExp, RegExp?])[] = [
 
 for (const [text, says, never] of answers) {
   test(`/ops ${text}`, async () => {
-    const answer = await sendCommand(town, ana, text);
+    const answer = await sendCommand(testEnv, ana, text);
     assert.match(answer, says);
     if (never !== undefined) assert.doesNotMatch(answer, never);
   });
 }
 
 test("a request is told in full, with why and who can countersign it", async () => {
-  assert.match(await sendCommand(town, ana, `request ${id}`), /Roll back checkout.*it crashes/s);
-  assert.match(await sendCommand(town, eve, `why ${id}`), /Decided by the rule two-people.*Can approve now/s);
-  assert.match(await sendCommand(town, ben, "approvals"), /Waiting for you/);
-  assert.match(await sendCommand(town, ben, "request r-0000000"), /There is no request r-0000000/);
-  assert.match(await sendCommand(town, ana, `audit ${id}`), new RegExp(id));
+  assert.match(await sendCommand(testEnv, ana, `request ${id}`), /Roll back checkout.*it crashes/s);
+  assert.match(await sendCommand(testEnv, eve, `why ${id}`), /Decided by the rule two-people.*Can approve now/s);
+  assert.match(await sendCommand(testEnv, ben, "approvals"), /Waiting for you/);
+  assert.match(await sendCommand(testEnv, ben, "request r-0000000"), /There is no request r-0000000/);
+  assert.match(await sendCommand(testEnv, ana, `audit ${id}`), new RegExp(id));
 });
 
 test("an answer with --share is for the whole channel", async () => {
-  await town.slack.as(ana).command("#general", "/ops", "whoami --share");
-  const general = town.slack.channel("#general")?.id;
-  const shared = await town.slack.waitForMessage(
+  await testEnv.slack.as(ana).command("#general", "/ops", "whoami --share");
+  const general = testEnv.slack.channel("#general")?.id;
+  const shared = await testEnv.slack.waitForMessage(
     (message) => message.channel === general && message.text.includes("You are"),
   );
   assert.match(messageText(shared), /Groups/);
 });
 
 test("nothing was written, and nothing went wrong", () => {
-  assert.deepEqual(writesOf(town.cluster), []);
+  assert.deepEqual(writesOf(testEnv.cluster), []);
   // A watch that was opened anew is the machine's pace, not a fault.
   assert.deepEqual(
-    town.faults.filter((fault) => fault.startsWith("error")),
+    testEnv.faults.filter((fault) => fault.startsWith("error")),
     [],
   );
-  assert.deepEqual(slackViolationsOf(town.slack), []);
+  assert.deepEqual(slackViolationsOf(testEnv.slack), []);
 });

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
+import { approve, oneApproval, requestAndComplete, sendCommandUntilSettled, waitForCardText } from "../support/chat.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
-import { approve, waitForCardText, requestAndComplete, oneApproval, sendCommandUntilSettled } from "../support/chat.ts";
 import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 /** As somebody does with kubectl, past the bot. */
@@ -21,33 +21,33 @@ const scaling = /Scale cart in shop on production from 3 to 5 replicas, by U0ANA
 const edited = /ConfigMap checkout-settings was changed, by kubectl-edit/;
 
 /** The answer as people read it, once the watches have begun. */
-const changes = async (town: TestEnv, what: string): Promise<string> =>
-  (await sendCommandUntilSettled(town, ana, `changes ${what}`, /has just begun to watch/)).replaceAll("\n", "");
+const changes = async (testEnv: TestEnv, what: string): Promise<string> =>
+  (await sendCommandUntilSettled(testEnv, ana, `changes ${what}`, /has just begun to watch/)).replaceAll("\n", "");
 
 test("changes by kubectl and by the bot stand in one list, each once, and outlive a restart", async (t) => {
-  const town = await startTestEnv(t, { config: oneApproval });
-  await town.startBot();
-  await changes(town, "shop");
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  await testEnv.startBot();
+  await changes(testEnv, "shop");
   const container = { name: "search", image: "search:v9", envFrom: [{ configMapRef: { name: "checkout-settings" } }] };
-  await edit(town, "/apis/apps/v1/namespaces/shop/deployments/search", {
+  await edit(testEnv, "/apis/apps/v1/namespaces/shop/deployments/search", {
     spec: { template: { spec: { containers: [container] } } },
   });
-  await edit(town, settings, { data: { PAYMENTS_URL: "https://not-to-be-seen.example" } });
-  await requestAndComplete(town, ana, "scale shop/sts/cart 5 because of the sale");
-  const seen = await changes(town, "shop");
+  await edit(testEnv, settings, { data: { PAYMENTS_URL: "https://not-to-be-seen.example" } });
+  await requestAndComplete(testEnv, ana, "scale shop/sts/cart 5 because of the sale");
+  const seen = await changes(testEnv, "shop");
   assert.match(seen, scaling);
   assert.match(seen, edited);
   assert.match(seen, /Seen without a gap since/);
   assert.doesNotMatch(seen, /was scaled/, "the bot's own change is told once");
   assert.doesNotMatch(seen, /not-to-be-seen|PAYMENTS_URL/);
-  const search = await changes(town, "shop/search");
+  const search = await changes(testEnv, "shop/search");
   assert.match(search, /Deployment search got a new image: \S+ → search:v9, by kubectl-edit/);
   assert.match(search, edited, "its pods use this ConfigMap");
-  assert.doesNotMatch(await changes(town, "shop/payments"), /checkout-settings|cart/);
+  assert.doesNotMatch(await changes(testEnv, "shop/payments"), /checkout-settings|cart/);
 
-  await town.stopBot();
-  await town.startBot();
-  const again = await changes(town, "shop");
+  await testEnv.stopBot();
+  await testEnv.startBot();
+  const again = await changes(testEnv, "shop");
   assert.match(again, scaling);
   assert.equal(again.match(new RegExp(edited, "g"))?.length, 1);
   assert.doesNotMatch(again, /was scaled/);
@@ -55,33 +55,33 @@ test("changes by kubectl and by the bot stand in one list, each once, and outliv
 });
 
 test("what is applied is told as its request alone, however many writes it takes", async (t) => {
-  const town = await startTestEnv(t, { config: oneApproval });
-  await town.startBot();
-  await changes(town, "shop");
-  const { slack } = town;
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  await testEnv.startBot();
+  await changes(testEnv, "shop");
+  const { slack } = testEnv;
   for (const value of ["one", "two"]) {
     await slack.as(ana).command("#general", "/ops", "apply because of the sale");
     await slack.waitForModal(ana);
     const metadata = "metadata: {name: flags, namespace: shop}";
     await slack.as(ana).submit({ manifest: `apiVersion: v1\nkind: ConfigMap\n${metadata}\ndata: {value: ${value}}\n` });
-    const card = await town.card(({ text }) => / waits/.test(text));
-    await approve(town, ben, card);
-    await waitForCardText(town, card, /is done and verified/);
+    const card = await testEnv.card(({ text }) => / waits/.test(text));
+    await approve(testEnv, ben, card);
+    await waitForCardText(testEnv, card, /is done and verified/);
     while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
   }
-  const seen = await changes(town, "shop");
+  const seen = await changes(testEnv, "shop");
   assert.equal(seen.match(/by U0ANA0001 r-/g)?.length, 2, seen);
   assert.doesNotMatch(seen, /ConfigMap flags was/);
 });
 
 test("Guarantee (kubernetes): `changes` shows a person only what the cluster lets them list", async (t) => {
-  const town = await startLinkedTestEnv(t, { rbac: ["--namespaces", "shop", "--watch-secrets"] });
-  await town.startBot();
-  await changes(town, "shop");
-  await edit(town, "/api/v1/namespaces/shop/secrets/checkout-database", { metadata: { labels: { a: "b" } } });
-  await edit(town, "/apis/apps/v1/namespaces/data/deployments/etl", { spec: { replicas: 5 } });
-  await edit(town, settings, { data: { a: "b" } });
-  const seen = await sendCommandUntilSettled(town, ana, "changes production:", /No changes/);
+  const testEnv = await startLinkedTestEnv(t, { rbac: ["--namespaces", "shop", "--watch-secrets"] });
+  await testEnv.startBot();
+  await changes(testEnv, "shop");
+  await edit(testEnv, "/api/v1/namespaces/shop/secrets/checkout-database", { metadata: { labels: { a: "b" } } });
+  await edit(testEnv, "/apis/apps/v1/namespaces/data/deployments/etl", { spec: { replicas: 5 } });
+  await edit(testEnv, settings, { data: { a: "b" } });
+  const seen = await sendCommandUntilSettled(testEnv, ana, "changes production:", /No changes/);
   assert.match(seen, /shop\/checkout-settings/);
   assert.doesNotMatch(seen, /checkout-database|etl/);
   assert.match(seen, /You may not list: .*secrets/);

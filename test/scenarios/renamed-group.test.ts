@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
-import { approve, requestChange, waitForCardText, oneApproval } from "../support/chat.ts";
+import { approve, oneApproval, requestChange, waitForCardText } from "../support/chat.ts";
 import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 /** The file as its owner changes it: rules and groups have the new name. */
@@ -20,26 +20,26 @@ const config = (text: string): string =>
   oneApproval(text).replaceAll("from: [payments-leads, platform]", "from: payments-leads");
 
 test("where the policy says what a group was called, requests go on under the old name", async (t) => {
-  const town = await startTestEnv(t, { config });
-  await town.startBot();
-  const card = await requestChange(town, ana, "restart cart because it hangs");
-  renamed(town, "    was: payments-leads\n");
-  const apply = await requestChange(town, ana, "policy apply because the group has another name");
-  await approve(town, ben, apply);
-  await waitForCardText(town, apply, /is done and verified/);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  const testEnv = await startTestEnv(t, { config });
+  await testEnv.startBot();
+  const card = await requestChange(testEnv, ana, "restart cart because it hangs");
+  renamed(testEnv, "    was: payments-leads\n");
+  const apply = await requestChange(testEnv, ana, "policy apply because the group has another name");
+  await approve(testEnv, ben, apply);
+  await waitForCardText(testEnv, apply, /is done and verified/);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
 });
 
 test("where it does not, they end and say why", async (t) => {
-  const town = await startTestEnv(t, { config });
-  await town.startBot();
-  const card = await requestChange(town, ana, "restart cart because it hangs");
-  renamed(town, "");
-  const apply = await requestChange(town, ana, "policy apply because the group has another name");
-  await approve(town, ben, apply);
-  await waitForCardText(town, card, /expired/);
-  const standing = town.slack.messages(card.channel).find(({ ts }) => ts === card.ts);
+  const testEnv = await startTestEnv(t, { config });
+  await testEnv.startBot();
+  const card = await requestChange(testEnv, ana, "restart cart because it hangs");
+  renamed(testEnv, "");
+  const apply = await requestChange(testEnv, ana, "policy apply because the group has another name");
+  await approve(testEnv, ben, apply);
+  await waitForCardText(testEnv, card, /expired/);
+  const standing = testEnv.slack.messages(card.channel).find(({ ts }) => ts === card.ts);
   assert.match(
     JSON.stringify(standing?.blocks),
     /the policy no longer has the group payments-leads: request it again/i,

@@ -7,8 +7,8 @@ import { buffer } from "node:stream/consumers";
 import { test } from "node:test";
 import { freshDatabase, sql } from "../postgres/fresh.ts";
 import { startReplica } from "../postgres/replicas.ts";
-import { until } from "../support/scenario-steps.ts";
 import { sendCommand } from "../support/chat.ts";
+import { until } from "../support/scenario-steps.ts";
 import { ana, ben, chloe, startTestEnv } from "../support/test-env.ts";
 
 interface Taped {
@@ -54,11 +54,11 @@ test("a vote, a button and a command that were undone are not done again by the 
     server.closeAllConnections();
     server.close();
   });
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     slack: { http: { requestUrl: `http://127.0.0.1:${portOf(server)}/slack/events` } },
   });
-  const one = await startReplica(town, url, "data", "http");
-  const two = await startReplica(town, url, "data2", "http");
+  const one = await startReplica(testEnv, url, "data", "http");
+  const two = await startReplica(testEnv, url, "data2", "http");
   t.after(() => Promise.all([one.bot.stop(), two.bot.stop()]));
   first = `http://127.0.0.1:${one.bot.port}/slack/events`;
   const again = async (what: RegExp): Promise<void> => {
@@ -68,19 +68,19 @@ test("a vote, a button and a command that were undone are not done again by the 
     assert.equal(answer.status, 200);
     await answer.text();
   };
-  await town.slack.as(ana).command("#payments", "/ops", "rollback checkout because it crashes since 42");
-  const card = await town.card(
+  await testEnv.slack.as(ana).command("#payments", "/ops", "rollback checkout because it crashes since 42");
+  const card = await testEnv.card(
     (message) => message.text.includes("Roll back checkout") && message.text.includes("waits"),
   );
-  await town.vote(ben, card, "approve");
-  await until(town, card, "Take my vote back");
-  await town.press(ben, card, "withdraw-vote");
+  await testEnv.vote(ben, card, "approve");
+  await until(testEnv, card, "Take my vote back");
+  await testEnv.press(ben, card, "withdraw-vote");
   const withdrawn = () => sql(url, "SELECT 1 FROM audit WHERE code = 'vote.withdrawn'");
   while ((await withdrawn()).length === 0) await new Promise((resolve) => setTimeout(resolve, 20));
   await again(/"type":"view_submission"/);
-  const lent = await sendCommand(town, chloe, "delegate @dev for 1h because of the dentist");
+  const lent = await sendCommand(testEnv, chloe, "delegate @dev for 1h because of the dentist");
   const id = /d-[0-9a-z]{7}/.exec(lent)?.[0] ?? assert.fail(lent);
-  await sendCommand(town, chloe, `undelegate ${id}`);
+  await sendCommand(testEnv, chloe, `undelegate ${id}`);
   await again(/text=delegate/);
   // A stop waits for what was acknowledged.
   await two.bot.stop();

@@ -8,13 +8,13 @@ import { approve, cardOf, idOf, oneApproval, saysOf } from "../support/chat.ts";
 import { ana, ben, startTestEnv, writesOf } from "../support/test-env.ts";
 
 test("Guarantee (execution): A request for one cluster never runs on another that has taken over its name", async (t) => {
-  const town = await startTestEnv(t, { config: oneApproval });
-  const { slack, cluster } = town;
-  await town.startBot();
+  const testEnv = await startTestEnv(t, { config: oneApproval });
+  const { slack, cluster } = testEnv;
+  await testEnv.startBot();
   const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: moved, namespace: shop}\ndata: {a: b}\n";
   await slack.as(ana).say("@countersign", `apply --cluster production because of x\n\`\`\`\n${manifest}\`\`\``);
-  const card = await town.card((message) => message.text.includes("moved") && message.text.includes("waits"));
-  await town.stopBot();
+  const card = await testEnv.card((message) => message.text.includes("moved") && message.text.includes("waits"));
+  await testEnv.stopBot();
   const other = await startSampleCluster({
     name: "production",
     seed: seedDemo,
@@ -22,10 +22,10 @@ test("Guarantee (execution): A request for one cluster never runs on another tha
     idSeed: "another cluster",
   });
   t.after(() => other.stop());
-  other.kubeconfig(DEMO_BOT, join(town.directory, "kubeconfig"));
-  await town.startBot();
-  await approve(town, ben, await cardOf(town, idOf(card)));
-  const again = await town.card(
+  other.kubeconfig(DEMO_BOT, join(testEnv.directory, "kubeconfig"));
+  await testEnv.startBot();
+  await approve(testEnv, ben, await cardOf(testEnv, idOf(card)));
+  const again = await testEnv.card(
     (message) => message.ts !== card.ts && saysOf(idOf(card), "waits to be approved")(message),
   );
   assert.notEqual(again.ts, card.ts);

@@ -1,9 +1,9 @@
 // Tests scheduled reports: a read-only account runs a command, and any follow-up is left to people.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { idOf, messageText, requestChange } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { grantPrinted, viewBinding } from "../support/linked.ts";
-import { requestChange, idOf, messageText } from "../support/chat.ts";
 import { ana, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
 const minuteMs = 60_000;
@@ -25,16 +25,16 @@ reports:
 /** How long until noon in UTC. */
 const untilNoon = (clock: JumpClock): number => (((12 * hourMs - (clock.now() % dayMs)) % dayMs) + dayMs) % dayMs;
 
-async function reporting(t: Parameters<typeof startTestEnv>[0]): Promise<{ town: TestEnv; clock: JumpClock }> {
-  const town = await startTestEnv(t, { config: withReport });
-  await grantPrinted(town.cluster, town.configFile, []);
-  town.cluster.objects.put(viewBinding("viewers", "shop"));
-  return { town, clock: new JumpClock() };
+async function reporting(t: Parameters<typeof startTestEnv>[0]): Promise<{ testEnv: TestEnv; clock: JumpClock }> {
+  const testEnv = await startTestEnv(t, { config: withReport });
+  await grantPrinted(testEnv.cluster, testEnv.configFile, []);
+  testEnv.cluster.objects.put(viewBinding("viewers", "shop"));
+  return { testEnv, clock: new JumpClock() };
 }
 
 const reportsIn = ({ slack }: TestEnv) => slack.messages("#general").filter(({ text }) => text.startsWith("Reports: "));
-const reported = (town: TestEnv, count: number) =>
-  town.slack.waitUntil(() => reportsIn(town)[count - 1], `report ${count}`, 30_000);
+const reported = (testEnv: TestEnv, count: number) =>
+  testEnv.slack.waitUntil(() => reportsIn(testEnv)[count - 1], `report ${count}`, 30_000);
 
 interface Button {
   readonly action_id: string;
@@ -49,22 +49,22 @@ function buttonOf(blocks: unknown, label: string): string {
 }
 
 test("a report comes at its time, read by impersonation where everybody else is the bot, and who presses its buttons asks", async (t) => {
-  const { town, clock } = await reporting(t);
-  await town.startBot({ clock });
-  assert.equal(reportsIn(town).length, 0, "what was due before there was a report does not come");
-  town.cluster.forgetRequests();
+  const { testEnv, clock } = await reporting(t);
+  await testEnv.startBot({ clock });
+  assert.equal(reportsIn(testEnv).length, 0, "what was due before there was a report does not come");
+  testEnv.cluster.forgetRequests();
   clock.jump(untilNoon(clock) + 1_000);
-  const post = await reported(town, 1);
+  const post = await reported(testEnv, 1);
   assert.match(messageText(post), /\/ops status shop[\s\S]*checkout/);
-  const asked = town.cluster.requests().flatMap(({ impersonated }) => impersonated ?? []);
+  const asked = testEnv.cluster.requests().flatMap(({ impersonated }) => impersonated ?? []);
   assert.ok(asked.every(({ user }) => user === "countersign-reports"));
-  await town.slack.as(ana).click({ channel: post.channel, ts: post.ts }, buttonOf(post.blocks, "Plan a rollback"));
-  await town.slack.waitUntil(() => town.slack.ephemerals(ana)[0], "the dry run", 30_000);
-  const card = await requestChange(town, ana, "rollback shop/checkout");
+  await testEnv.slack.as(ana).click({ channel: post.channel, ts: post.ts }, buttonOf(post.blocks, "Plan a rollback"));
+  await testEnv.slack.waitUntil(() => testEnv.slack.ephemerals(ana)[0], "the dry run", 30_000);
+  const card = await requestChange(testEnv, ana, "rollback shop/checkout");
   clock.jump(dayMs);
-  await reported(town, 2);
-  await town.stopBot();
-  const records = await town.records();
+  await reported(testEnv, 2);
+  await testEnv.stopBot();
+  const records = await testEnv.records();
   const ran = records.filter(({ code }) => code === "report.posted");
   assert.deepEqual(
     ran.map(({ actor, outcome }) => [actor?.userId, outcome]),

@@ -1,20 +1,37 @@
 // Tests that nothing stalls silently when a workspace refuses files, archives channels or deactivates people.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { alertOn, declareIncident, startIncidentTestEnv, lineOf, waitForPost, until, withIncidents } from "../support/incidents.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  oneApproval,
+  requestChange,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
+import {
+  alertOn,
+  declareIncident,
+  lineOf,
+  startIncidentTestEnv,
+  until,
+  waitForPost,
+  withIncidents,
+} from "../support/incidents.ts";
 import { jumpWhenIdle } from "../support/runbooks.ts";
-import { approve, requestChange, waitForCardText, idOf, oneApproval, requestIn, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, slackViolationsOf, dev, finn } from "../support/test-env.ts";
+import { ana, ben, dev, finn, slackViolationsOf } from "../support/test-env.ts";
 
 const endings = [];
 after(async () => {
   for (const end of endings) await end();
 });
-const town = await startIncidentTestEnv(
+const testEnv = await startIncidentTestEnv(
   { after: (end) => endings.unshift(end) },
   { config: (text) => oneApproval(withIncidents()(text)) },
 );
-const { slack, clock } = town;
+const { slack, clock } = testEnv;
 const dayMs = 86_400_000;
 
 const direct = (user, says) =>
@@ -29,7 +46,7 @@ function refuseFiles(t) {
 async function deactivate(t, user) {
   const set = async (deleted) => {
     slack.setUser(user, { deleted });
-    await jumpWhenIdle(town, clock, () => 600_000);
+    await jumpWhenIdle(testEnv, clock, () => 600_000);
   };
   t.after(() => set(false));
   await set(true);
@@ -40,12 +57,12 @@ const formOf = (user, says) =>
 
 test("where Slack refuses files, a card can be approved, and its form shows the diff", async (t) => {
   refuseFiles(t);
-  const card = await requestChange(town, ana, "scale search 3");
+  const card = await requestChange(testEnv, ana, "scale search 3");
   assert.match(messageText(card), /Slack refused the file with the diff\. The approval form shows all of it/);
-  await town.press(ben, card, "open-approve");
+  await testEnv.press(ben, card, "open-approve");
   assert.match(messageText(await formOf(ben, /\.diff/)), /-\s+replicas: 2\n\+\s+replicas: 3/);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
 });
 
 test("Guarantee (approvals): Where Slack refuses files, the vote comes after every page of the diff", async (t) => {
@@ -56,8 +73,8 @@ test("Guarantee (approvals): Where Slack refuses files, the vote comes after eve
   await slack
     .as(ana)
     .say("#general", `<@${slack.botUser}> apply`, { fileIds: [slack.as(ana).upload("many.yaml", content).id] });
-  const card = await town.card(({ text }) => /many.*waits to be approved/.test(text));
-  await town.press(ben, card, "open-approve");
+  const card = await testEnv.card(({ text }) => /many.*waits to be approved/.test(text));
+  await testEnv.press(ben, card, "open-approve");
   const count = Number(/Page 1 of (\d+)/.exec(messageText(await formOf(ben, /Page 1 of/)))?.[1]);
   assert.ok(count > 2);
   await slack.as(ben).submit({});
@@ -73,87 +90,87 @@ test("Guarantee (approvals): Where Slack refuses files, the vote comes after eve
     keys.filter((key) => !seen.includes(`${key}: v`)),
     [],
   );
-  assert.match(await sendCommand(town, ana, `request ${idOf(card)}`), /waits to be approved/);
+  assert.match(await sendCommand(testEnv, ana, `request ${idOf(card)}`), /waits to be approved/);
   await slack.as(ben).submit({});
-  await waitForCardText(town, card, /is done and verified/);
+  await waitForCardText(testEnv, card, /is done and verified/);
 });
 
 test("where Slack refuses files, an incident's report is posted as text", async (t) => {
-  const { id, room } = await declareIncident(town, "invoices are late");
+  const { id, room } = await declareIncident(testEnv, "invoices are late");
   refuseFiles(t);
-  await sendCommand(town, ana, `incident resolve ${id}`);
-  await waitForPost(town, room, /Slack rejected the file .*\(file_uploads_disabled\)/);
-  await waitForPost(town, room, /part 1 of 1.*invoices are late/);
+  await sendCommand(testEnv, ana, `incident resolve ${id}`);
+  await waitForPost(testEnv, room, /Slack rejected the file .*\(file_uploads_disabled\)/);
+  await waitForPost(testEnv, room, /part 1 of 1.*invoices are late/);
 });
 
 test("Guarantee (incidents): An incident whose channel a person archived goes on in a new one, and loses no alert", async () => {
-  await town.fire([alertOn("search", { severity: "warning" }, { fingerprint: "a1" })]);
+  await testEnv.fire([alertOn("search", { severity: "warning" }, { fingerprint: "a1" })]);
   const call = await direct(ben, /search.*Calling/);
   const id = /inc-\d+/.exec(call.text)?.[0];
   const room = `#${id}-search`;
-  await sendCommand(town, ben, `incident role ${id} lead`);
-  await waitForPost(town, room, /took the role lead/);
-  await jumpWhenIdle(town, clock, () => 1);
+  await sendCommand(testEnv, ben, `incident role ${id} lead`);
+  await waitForPost(testEnv, room, /took the role lead/);
+  await jumpWhenIdle(testEnv, clock, () => 1);
   slack.setChannel(room, { archived: true });
-  await town.fire([alertOn("search", { alertname: "SearchGone" }, { fingerprint: "a2" })]);
-  await waitForPost(town, `${room}-2`, /Alert SearchGone proposes the severity P1/);
+  await testEnv.fire([alertOn("search", { alertname: "SearchGone" }, { fingerprint: "a2" })]);
+  await waitForPost(testEnv, `${room}-2`, /Alert SearchGone proposes the severity P1/);
   await direct(ben, new RegExp(`Somebody archived the channel of ${id}.*${room}-2`));
-  await waitForPost(town, "#platform-approvals", new RegExp(`Somebody archived the channel of ${id}`));
-  await until(town, () => slack.channel(`${room}-2`)?.members.includes(ben));
-  await sendCommand(town, ben, `incident resolve ${id}`);
+  await waitForPost(testEnv, "#platform-approvals", new RegExp(`Somebody archived the channel of ${id}`));
+  await until(testEnv, () => slack.channel(`${room}-2`)?.members.includes(ben));
+  await sendCommand(testEnv, ben, `incident resolve ${id}`);
 });
 
 test("reopening an incident whose channel a person archived creates a new one", async () => {
-  const { id, room } = await declareIncident(town, "mail is slow");
-  await sendCommand(town, ana, `incident resolve ${id}`);
-  await waitForPost(town, room, /Report/);
-  await jumpWhenIdle(town, clock, () => 1);
+  const { id, room } = await declareIncident(testEnv, "mail is slow");
+  await sendCommand(testEnv, ana, `incident resolve ${id}`);
+  await waitForPost(testEnv, room, /Report/);
+  await jumpWhenIdle(testEnv, clock, () => 1);
   slack.setChannel(room, { archived: true });
-  await sendCommand(town, ana, `incident reopen ${id}`);
-  await waitForPost(town, `${room}-2`, /Lead:/);
-  await sendCommand(town, ana, `incident resolve ${id}`);
+  await sendCommand(testEnv, ana, `incident reopen ${id}`);
+  await waitForPost(testEnv, `${room}-2`, /Lead:/);
+  await sendCommand(testEnv, ana, `incident resolve ${id}`);
 });
 
 test("a private incident moves to a private channel, and nobody outside hears of it", async () => {
-  const { id, room } = await declareIncident(town, "a laptop was stolen --private");
-  await jumpWhenIdle(town, clock, () => 1);
+  const { id, room } = await declareIncident(testEnv, "a laptop was stolen --private");
+  await jumpWhenIdle(testEnv, clock, () => 1);
   slack.setChannel(room, { archived: true });
-  await sendCommand(town, ana, `incident severity ${id} P1`);
-  await waitForPost(town, `${room}-2`, /changed the severity/);
+  await sendCommand(testEnv, ana, `incident severity ${id} P1`);
+  await waitForPost(testEnv, `${room}-2`, /changed the severity/);
   assert.equal(slack.channel(`${room}-2`)?.kind, "private");
   for (const channel of ["#platform-approvals", "#countersign-audit", "#general"])
     assert.doesNotMatch(slack.messages(channel).map(lineOf).join(), /laptop/);
-  await sendCommand(town, ana, `incident resolve ${id}`);
+  await sendCommand(testEnv, ana, `incident resolve ${id}`);
 });
 
 test("a card that can't be posted reaches its requester, the admins and the metric", async (t) => {
   slack.setChannel("#platform-approvals", { archived: true });
   t.after(() => slack.setChannel("#platform-approvals", { archived: false }));
-  const id = requestIn(await sendCommand(town, ana, "scale search 4"));
+  const id = requestIn(await sendCommand(testEnv, ana, "scale search 4"));
   const copy = await direct(ana, new RegExp(`is_archived.*Nobody can approve it.*/ops cancel ${id}`));
   assert.doesNotMatch(JSON.stringify(copy.blocks), /open-approve/);
-  await waitForPost(town, "#countersign-audit", /could not post a message to C0APPROVE.*is_archived/);
-  assert.match(await town.metrics(), /^countersign_outbox_dropped_total [1-9]/m);
-  await sendCommand(town, ana, `cancel ${id}`);
+  await waitForPost(testEnv, "#countersign-audit", /could not post a message to C0APPROVE.*is_archived/);
+  assert.match(await testEnv.metrics(), /^countersign_outbox_dropped_total [1-9]/m);
+  await sendCommand(testEnv, ana, `cancel ${id}`);
 });
 
 test("Guarantee (incidents): A deactivated person on call costs no response time", async (t) => {
   await deactivate(t, ben);
-  await town.fire([alertOn("ledger", {}, { fingerprint: "b1" })]);
+  await testEnv.fire([alertOn("ledger", {}, { fingerprint: "b1" })]);
   const call = await direct(finn, /ledger.*for primary, but their Slack account is deactivated\. Calling/);
-  await sendCommand(town, finn, `incident resolve ${/inc-\d+/.exec(call.text)?.[0]}`);
+  await sendCommand(testEnv, finn, `incident resolve ${/inc-\d+/.exec(call.text)?.[0]}`);
 });
 
 test("a deactivated lead is replaced by a new escalation, and their follow-up goes to somebody else", async (t) => {
-  const { id, room } = await declareIncident(town, "exports are stuck");
-  await sendCommand(town, dev, `incident role ${id} lead`);
-  await sendCommand(town, ana, `followup ${id} add an alert --owner <@${dev}> --due tomorrow`);
+  const { id, room } = await declareIncident(testEnv, "exports are stuck");
+  await sendCommand(testEnv, dev, `incident role ${id} lead`);
+  await sendCommand(testEnv, ana, `followup ${id} add an alert --owner <@${dev}> --due tomorrow`);
   await deactivate(t, dev);
-  await sendCommand(town, ana, `incident severity ${id} P1`);
-  await waitForPost(town, room, /The role lead is free: the Slack account of .* is deactivated/);
+  await sendCommand(testEnv, ana, `incident severity ${id} P1`);
+  await waitForPost(testEnv, room, /The role lead is free: the Slack account of .* is deactivated/);
   await direct(ben, /P1 exports are stuck.*Calling/);
-  await sendCommand(town, ana, `incident resolve ${id}`);
-  await jumpWhenIdle(town, clock, () => 5 * dayMs);
+  await sendCommand(testEnv, ana, `incident resolve ${id}`);
+  await jumpWhenIdle(testEnv, clock, () => 5 * dayMs);
   await direct(ana, new RegExp(`add an alert.*deactivated.*followup assign ${id}\\.1`));
 });
 

@@ -9,9 +9,9 @@ import { promisify } from "node:util";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
+import { idOf, sendCommand } from "../support/chat.ts";
 import { installedPackage } from "../support/installed.ts";
 import { startProgram } from "../support/program.ts";
-import { idOf, sendCommand } from "../support/chat.ts";
 import { ana, ben, finn, startBotEnv } from "../support/test-env.ts";
 
 let cluster: TestCluster;

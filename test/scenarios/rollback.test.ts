@@ -4,21 +4,21 @@ import { test } from "node:test";
 import { ana, ben, finn, startTestEnv, writesOf } from "../support/test-env.ts";
 
 test("a rollback runs only after two others have countersigned it, and is verified and recorded", async (t) => {
-  const town = await startTestEnv(t);
-  const { slack, cluster } = town;
-  await town.startBot();
+  const testEnv = await startTestEnv(t);
+  const { slack, cluster } = testEnv;
+  await testEnv.startBot();
   await slack.as(ana).command("#payments", "/ops", "rollback checkout because it crashes since 42");
-  const card = await town.card(
+  const card = await testEnv.card(
     (message) => message.text.includes("Roll back checkout") && message.text.includes("waits"),
   );
   const writes = () => writesOf(cluster);
   assert.equal(writes().length, 0);
-  await town.vote(ben, card, "approve");
+  await testEnv.vote(ben, card, "approve");
   await slack.waitForMessage(
     (message) => message.ts === card.ts && JSON.stringify(message.blocks).includes("approved"),
   );
   assert.equal(writes().length, 0, "one approval is not enough");
-  await town.vote(finn, card, "approve");
+  await testEnv.vote(finn, card, "approve");
   await slack.waitForMessage(
     (message) => message.ts === card.ts && message.text.includes("is done and verified"),
     15_000,
@@ -30,6 +30,6 @@ test("a rollback runs only after two others have countersigned it, and is verifi
       JSON.stringify(message.blocks).includes("execution.ended"),
     10_000,
   );
-  assert.deepEqual(town.faults, []);
+  assert.deepEqual(testEnv.faults, []);
   assert.deepEqual(slack.violations(), []);
 });

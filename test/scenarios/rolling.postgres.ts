@@ -6,13 +6,13 @@ import { type BotProcess, startProcess } from "../postgres/processes.ts";
 import { programOf } from "../released/program.ts";
 import { releases } from "../released/releases.ts";
 import { type Balancer, startBalancer } from "../support/balancer.ts";
-import { approve, requestChange, waitForCardText, oneApproval, sendCommand, messageText } from "../support/chat.ts";
+import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { ana, ben, chloe, dev, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const workloads = ["cart", "search", "recommendations"] as const;
 
 interface Scene {
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly url: string;
   readonly balancer: Balancer;
   /** Ready when it resolves. */
@@ -26,16 +26,18 @@ async function arrive(t: TestContext, podReadyMs: number): Promise<Scene> {
   const balancer = await startBalancer();
   t.after(() => balancer.close());
   const many = "limits:\n  commandsPerMinute: 1000\n  votesPerMinute: 1000\n";
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     podReadyMs,
     slack: { http: { requestUrl: `http://127.0.0.1:${balancer.port}/slack/events` } },
     config: (text) => `${oneApproval(text).replace("http:\n", "http:\n  drainFor: 1s\n")}${many}`,
   });
   const standing = new Set<BotProcess>();
   return {
-    ...{ town, url, balancer },
+    testEnv,
+    url,
+    balancer,
     async start(name, program) {
-      const bot = await startProcess(town, url, name, program);
+      const bot = await startProcess(testEnv, url, name, program);
       t.after(async () => {
         bot.kill("SIGKILL");
         await bot.ended();
@@ -56,14 +58,14 @@ async function arrive(t: TestContext, podReadyMs: number): Promise<Scene> {
 }
 
 /** Each of these people types one command after the other, each with a word of its own that its answer repeats. */
-function typing(town: TestEnv, people: readonly string[]) {
+function typing(testEnv: TestEnv, people: readonly string[]) {
   let isOver = false;
   const typed: { readonly user: string; readonly word: string }[] = [];
   const troubles: string[] = [];
   const run = async (user: string): Promise<void> => {
     for (let number = 0; !isOver; number += 1) {
       const word = `nosuch-${user.toLowerCase()}-${number}`;
-      const outcome = await town.slack.as(user).command("#payments", "/ops", `status ${word}`);
+      const outcome = await testEnv.slack.as(user).command("#payments", "/ops", `status ${word}`);
       if (outcome.ok) typed.push({ user, word });
       else troubles.push(`${word}: ${outcome.problem}`);
       await new Promise((resolve) => setTimeout(resolve, 50));
@@ -81,14 +83,18 @@ function typing(town: TestEnv, people: readonly string[]) {
 }
 
 /** One change after the other, asked for by Ana, countersigned by Ben, done in the end. */
-function changing(town: TestEnv) {
+function changing(testEnv: TestEnv) {
   let isOver = false;
   let done = 0;
   const run = async (): Promise<void> => {
     for (let number = 0; !isOver; number += 1) {
-      const card = await requestChange(town, ana, `restart ${workloads[number % workloads.length]} because of roll ${number}`);
-      await approve(town, ben, card);
-      await waitForCardText(town, card, /is done and verified/);
+      const card = await requestChange(
+        testEnv,
+        ana,
+        `restart ${workloads[number % workloads.length]} because of roll ${number}`,
+      );
+      await approve(testEnv, ben, card);
+      await waitForCardText(testEnv, card, /is done and verified/);
       done += 1;
     }
   };
@@ -102,21 +108,21 @@ function changing(town: TestEnv) {
   };
 }
 
-async function answeredOnce(town: TestEnv, typed: readonly { readonly user: string; readonly word: string }[]) {
+async function answeredOnce(testEnv: TestEnv, typed: readonly { readonly user: string; readonly word: string }[]) {
   for (const { user, word } of typed) {
     const named = new RegExp(`${word}(?![0-9])`);
-    const answers = () => town.slack.ephemerals(user).filter((one) => named.test(messageText(one)));
-    await town.slack.waitUntil(() => (answers().length > 0 ? true : undefined), `an answer to ${word}`, 60_000);
+    const answers = () => testEnv.slack.ephemerals(user).filter((one) => named.test(messageText(one)));
+    await testEnv.slack.waitUntil(() => (answers().length > 0 ? true : undefined), `an answer to ${word}`, 60_000);
     assert.equal(answers().length, 1, word);
   }
 }
 
 /** Nothing is left under way, and nothing was done twice. */
-async function wholeAndOnce({ town, url }: Scene, changes: number): Promise<void> {
+async function wholeAndOnce({ testEnv, url }: Scene, changes: number): Promise<void> {
   const states = await sql(url, "SELECT state, count(*)::int AS count FROM requests GROUP BY state");
   assert.deepEqual(states, [{ state: "done", count: changes }]);
   // A fence bumps an object's version and changes nothing of it.
-  const done = writesOf(town.cluster).filter((entry) => entry.done && !entry.body.includes('"fence-r-'));
+  const done = writesOf(testEnv.cluster).filter((entry) => entry.done && !entry.body.includes('"fence-r-'));
   assert.equal(done.length, changes);
 }
 
@@ -128,10 +134,10 @@ async function intendedOnce({ url }: Scene, changes: number): Promise<void> {
 
 test("replicas are rolled one after the other under load: every command has its answer, every request ends, nothing is done twice", async (t) => {
   const scene = await arrive(t, 800);
-  const { town } = scene;
+  const { testEnv } = scene;
   const replicas = [await scene.start("data"), await scene.start("data2")];
-  const commands = typing(town, [chloe, dev]);
-  const changes = changing(town);
+  const commands = typing(testEnv, [chloe, dev]);
+  const changes = changing(testEnv);
   for (const [index, old] of replicas.entries()) {
     assert.equal(await scene.end(old, "SIGTERM"), 0);
     assert.deepEqual(old.faults, []);
@@ -141,7 +147,7 @@ test("replicas are rolled one after the other under load: every command has its 
   const typed = await commands.stop();
   assert.deepEqual(commands.troubles, []);
   assert.ok(typed.length > 50, `${typed.length} commands`);
-  await answeredOnce(town, typed);
+  await answeredOnce(testEnv, typed);
   await wholeAndOnce(scene, done);
   await intendedOnce(scene, done);
 });
@@ -149,36 +155,36 @@ test("replicas are rolled one after the other under load: every command has its 
 for (const release of releases)
   test(`replicas of ${release.name} and of today share one store: each does what is asked, once, whichever takes it`, async (t) => {
     const scene = await arrive(t, 200);
-    const { town } = scene;
+    const { testEnv } = scene;
     const before = programOf(t, release);
     const old = await scene.start("data", before);
     // Both before the upgrade: they go on beside new tables, but do not start on them.
     const again = await scene.start("data3", before);
-    const asked = await requestChange(town, ana, "restart cart because the old one planned it");
+    const asked = await requestChange(testEnv, ana, "restart cart because the old one planned it");
     await scene.start("data2");
-    await approve(town, ben, asked);
-    await waitForCardText(town, asked, /is done and verified/);
-    const changes = changing(town);
-    const commands = typing(town, [chloe, dev]);
+    await approve(testEnv, ben, asked);
+    await waitForCardText(testEnv, asked, /is done and verified/);
+    const changes = changing(testEnv);
+    const commands = typing(testEnv, [chloe, dev]);
     const ended = () => sql(scene.url, "SELECT 1 FROM requests WHERE state = 'done'");
     while ((await ended()).length < 8);
     const done = await changes.stop();
-    await answeredOnce(town, await commands.stop());
+    await answeredOnce(testEnv, await commands.stop());
     assert.deepEqual([...old.faults, ...again.faults], []);
     assert.deepEqual([await scene.end(old, "SIGTERM"), await scene.end(again, "SIGTERM")], [0, 0]);
-    const last = await requestChange(town, ana, "restart search because the new one is alone");
-    await approve(town, ben, last);
-    await waitForCardText(town, last, /is done and verified/);
+    const last = await requestChange(testEnv, ana, "restart search because the new one is alone");
+    await approve(testEnv, ben, last);
+    await waitForCardText(testEnv, last, /is done and verified/);
     await wholeAndOnce(scene, done + 2);
-    assert.match(await sendCommand(town, ana, "audit verify"), /entries are intact/);
+    assert.match(await sendCommand(testEnv, ana, "audit verify"), /entries are intact/);
   });
 
 test("what a killed replica had in hand is another's when its lease is over, and done once", async (t) => {
   const scene = await arrive(t, 5_000);
-  const { town, url } = scene;
+  const { testEnv, url } = scene;
   const replicas = [await scene.start("data"), await scene.start("data2")];
-  const card = await requestChange(town, ana, "restart cart because of a leak");
-  await approve(town, ben, card);
+  const card = await requestChange(testEnv, ana, "restart cart because of a leak");
+  await approve(testEnv, ben, card);
   const held =
     "SELECT body::json->'execution'->>'runner' AS runner FROM requests WHERE state IN ('executing', 'verifying')";
   let runner = "";
@@ -186,8 +192,8 @@ test("what a killed replica had in hand is another's when its lease is over, and
   const dead = replicas.find(({ pid }) => runner.startsWith(`${pid}-`));
   assert.ok(dead !== undefined, runner);
   assert.equal(await scene.end(dead, "SIGKILL"), "SIGKILL");
-  const says = () => town.slack.messages(card.channel).find(({ ts }) => ts === card.ts)?.text ?? "";
-  await town.slack.waitUntil(() => (/is done and verified/.test(says()) ? true : undefined), "the end", 90_000);
+  const says = () => testEnv.slack.messages(card.channel).find(({ ts }) => ts === card.ts)?.text ?? "";
+  await testEnv.slack.waitUntil(() => (/is done and verified/.test(says()) ? true : undefined), "the end", 90_000);
   await wholeAndOnce(scene, 1);
   const recovered = await sql(url, "SELECT count(*)::int AS count FROM audit WHERE code = 'execution.recovered'");
   assert.deepEqual(recovered, [{ count: 1 }]);

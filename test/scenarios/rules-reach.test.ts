@@ -7,7 +7,7 @@ import { parse } from "yaml";
 import { revisions } from "../../demo/gitops/seed.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { breakGlass } from "../support/break-glass.ts";
-import { requestChange, waitForCardText, idOf, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
+import { idOf, requestChange, sendCommand, sendCommandUntilSettled, waitForCardText } from "../support/chat.ts";
 import { ana, ben, chloe, dev, finn } from "../support/test-env.ts";
 import { sharedWholeDemo } from "../support/whole-demo.ts";
 
@@ -17,7 +17,7 @@ const [yearEnd] = example.policy.freezes;
 const always = { days: ["mon", "tue", "wed", "thu", "fri", "sat", "sun"], from: "00:00", until: "24:00" };
 const basicReads = ["status", "get", "describe", "logs", "events", "top", "history", "diff"];
 
-const town = await sharedWholeDemo((config) => ({
+const testEnv = await sharedWholeDemo((config) => ({
   ...config,
   limits: { commandsPerMinute: 1000 },
   breakglass: { ...example.breakglass, notifyChannels: "#general" },
@@ -50,12 +50,12 @@ const town = await sharedWholeDemo((config) => ({
 function letList(resource, verbs) {
   const apiGroup = "rbac.authorization.k8s.io";
   const named = { apiVersion: `${apiGroup}/v1`, metadata: { name: `list-${resource}` } };
-  town.cluster.objects.put({
+  testEnv.cluster.objects.put({
     ...named,
     kind: "ClusterRole",
     rules: [{ apiGroups: ["*"], resources: [resource], verbs }],
   });
-  town.cluster.objects.put({
+  testEnv.cluster.objects.put({
     ...named,
     kind: "ClusterRoleBinding",
     roleRef: { apiGroup, kind: "ClusterRole", name: named.metadata.name },
@@ -72,7 +72,7 @@ test("Guarantee (policy): whoever is denied the basic reads of a cluster gets it
   const answered = [];
   for (const { name, examples } of reading.filter((one) => !basicReads.includes(one.name))) {
     const answers = [];
-    for (const text of examples) answers.push(await sendCommand(town, dev, text.replace(/ --share| --digest/, "")));
+    for (const text of examples) answers.push(await sendCommand(testEnv, dev, text.replace(/ --share| --digest/, "")));
     const isHeld = (answer) => /Not for Dev|rule blind/.test(answer);
     if (!answers.some(isHeld) || answers.some((one) => !isHeld(one) && !one.includes("⛔")))
       answered.push(`${name}: ${answers.join("\n").slice(0, 300)}`);
@@ -81,13 +81,17 @@ test("Guarantee (policy): whoever is denied the basic reads of a cluster gets it
 });
 
 test("`changes` leaves out the Secrets that a rule keeps from somebody, and says so", async () => {
-  town.cluster.objects.put({ apiVersion: "v1", kind: "Secret", metadata: { name: "signing-key", namespace: "shop" } });
-  town.cluster.objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "banner", namespace: "shop" } });
-  assert.match(await sendCommandUntilSettled(town, ana, "changes shop", /^(?![\s\S]*signing-key)/), /signing-key/);
-  const answer = await sendCommand(town, chloe, "changes shop");
+  testEnv.cluster.objects.put({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "signing-key", namespace: "shop" },
+  });
+  testEnv.cluster.objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "banner", namespace: "shop" } });
+  assert.match(await sendCommandUntilSettled(testEnv, ana, "changes shop", /^(?![\s\S]*signing-key)/), /signing-key/);
+  const answer = await sendCommand(testEnv, chloe, "changes shop");
   assert.match(answer, /banner.*what the policy denies you/s);
   assert.doesNotMatch(answer, /signing-key/);
-  assert.doesNotMatch(await sendCommand(town, chloe, "diagnose shop"), /No Secrets/);
+  assert.doesNotMatch(await sendCommand(testEnv, chloe, "diagnose shop"), /No Secrets/);
 });
 
 for (const [user, question, command, reason] of [
@@ -99,50 +103,53 @@ for (const [user, question, command, reason] of [
   [finn, "sync website", "sync website", /No releases/],
 ])
   test(`can-i refuses ${command} as the command is refused: ${reason.source}`, async () => {
-    assert.match(await sendCommand(town, user, `${command} because a test`), reason);
-    assert.match(await sendCommand(town, user, `can-i ${question}`), new RegExp(`No: .*${reason.source}`));
+    assert.match(await sendCommand(testEnv, user, `${command} because a test`), reason);
+    assert.match(await sendCommand(testEnv, user, `can-i ${question}`), new RegExp(`No: .*${reason.source}`));
   });
 
 test("can-i knows which reads an agent has", async () => {
-  assert.match(await sendCommand(town, ana, "can-i rollouts --agent claude-code"), /No: An agent can't use “rollouts”/);
-  assert.match(await sendCommand(town, ana, "can-i diagnose --agent claude-code"), /Yes/);
+  assert.match(
+    await sendCommand(testEnv, ana, "can-i rollouts --agent claude-code"),
+    /No: An agent can't use “rollouts”/,
+  );
+  assert.match(await sendCommand(testEnv, ana, "can-i diagnose --agent claude-code"), /Yes/);
 });
 
 test("under the example's freeze an owned workload goes back with one approval, and data can be held", async () => {
   for (const target of ["shop/checkout", "marketing/website", "releases/rollout/recommender"]) {
-    const answer = await sendCommand(town, finn, `rollback ${target} --dry-run`);
+    const answer = await sendCommand(testEnv, finn, `rollback ${target} --dry-run`);
     assert.match(answer, /It would need 1 (approval )?(of|from) platform or payments-leads \(rule undo-quickly\)/);
     assert.doesNotMatch(answer, /stops it now|Only the workload/);
   }
-  assert.doesNotMatch(await sendCommand(town, finn, "quarantine reporting/orders --dry-run"), /stops it now|⛔/);
+  assert.doesNotMatch(await sendCommand(testEnv, finn, "quarantine reporting/orders --dry-run"), /stops it now|⛔/);
 });
 
 test("Guarantee (emergencies): break-glass for `rollback` reaches a rollback through Argo CD, and no typed `sync`", async () => {
   // The same change with the same approvals: the rollback must not be pointed to it.
-  const preview = await sendCommand(town, ana, "rollback marketing/website --dry-run");
+  const preview = await sendCommand(testEnv, ana, "rollback marketing/website --dry-run");
   const revision = revisions.find((one) => preview.includes(`to ${one.slice(0, 7)}`));
-  const sync = await requestChange(town, chloe, `sync website --to ${revision} for 1h because a test`);
+  const sync = await requestChange(testEnv, chloe, `sync website --to ${revision} for 1h because a test`);
   assert.match(
-    await sendCommand(town, ana, `breakglass ${idOf(sync)} because it is down`),
+    await sendCommand(testEnv, ana, `breakglass ${idOf(sync)} because it is down`),
     /does not allow break-glass for this/,
   );
-  const card = await requestChange(town, ana, "rollback marketing/website because it is down");
+  const card = await requestChange(testEnv, ana, "rollback marketing/website because it is down");
   assert.notEqual(idOf(card), idOf(sync));
   assert.match(card.text, /by sync/);
-  assert.match(await breakGlass(town, ana, { id: idOf(card), target: "website" }), /starts without/);
-  await waitForCardText(town, card, /is done and verified/);
+  assert.match(await breakGlass(testEnv, ana, { id: idOf(card), target: "website" }), /starts without/);
+  await waitForCardText(testEnv, card, /is done and verified/);
 });
 
 test("an incident shows nobody what the bot read where they are denied reads", async () => {
-  await sendCommand(town, ana, "incident checkout fails --on shop/checkout");
+  await sendCommand(testEnv, ana, "incident checkout fails --on shop/checkout");
   const cause = /Likely cause:\s+(.{20})/.exec(
-    await sendCommandUntilSettled(town, ana, "incident show inc-1", /^(?![\s\S]*Likely cause)/),
+    await sendCommandUntilSettled(testEnv, ana, "incident show inc-1", /^(?![\s\S]*Likely cause)/),
   )?.[1];
   assert.ok(cause !== undefined);
   for (const verb of ["show", "timeline"]) {
-    const answer = await sendCommand(town, ben, `incident ${verb} inc-1`);
+    const answer = await sendCommand(testEnv, ben, `incident ${verb} inc-1`);
     assert.match(answer, /Left out: the policy denies you reads there/);
     assert.ok(!answer.includes(cause), answer);
   }
-  assert.match(await sendCommand(town, ben, "incident report inc-1"), /quotes reads that the policy denies you/);
+  assert.match(await sendCommand(testEnv, ben, "incident report inc-1"), /quotes reads that the policy denies you/);
 });

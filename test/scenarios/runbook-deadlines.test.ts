@@ -2,14 +2,31 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { fakeEndpoint } from "../../src/integrations/endpoints/fake.ts";
+import {
+  idOf,
+  requestAndComplete,
+  requestChange,
+  requestIn,
+  saysOf,
+  sendCommand,
+  sendCommandUntilSettled,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
-import { jobOf, jumpWhenIdle, grantAccountRights, noRateLimit, replicasOf, waitForRunText, startApprovedRun, withRunbooks } from "../support/runbooks.ts";
-import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { serveFake } from "../support/serve-fake.ts";
+import {
+  grantAccountRights,
+  jobOf,
+  jumpWhenIdle,
+  noRateLimit,
+  replicasOf,
+  startApprovedRun,
+  waitForRunText,
+  withRunbooks,
+} from "../support/runbooks.ts";
 import { withFastTime } from "../support/scenario-steps.ts";
-import { requestChange, requestAndComplete, idOf, requestIn, saysOf, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
-import { ana, finn, writesOf } from "../support/test-env.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, finn, writesOf } from "../support/test-env.ts";
 
 let values: readonly string[] | null = ["0"];
 const vector = () => ({
@@ -41,43 +58,46 @@ const runbooks = {
 };
 const rules = [{ name: "systems", when: { system: ["prometheus", "endpoints"] }, allow: true }];
 const glass = 'breakglass: { groups: platform, notifyChannels: "#general", review: { group: engineers } }\n';
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     `${withRunbooks(runbooks, rules)(text)}${glass}prometheus:\n${server(prometheus)}endpoints:\n${server(endpoint)}`,
 });
-grantAccountRights(town);
+grantAccountRights(testEnv);
 const clock = new JumpClock();
-await town.startBot({ clock, pace: noRateLimit });
+await testEnv.startBot({ clock, pace: noRateLimit });
 const hourMs = 3_600_000;
 
 async function untilCalled(end) {
-  while (!writesOf(town.cluster).some(({ path, code }) => path.endsWith(end) && code >= 200)) await clock.wait(20);
+  while (!writesOf(testEnv.cluster).some(({ path, code }) => path.endsWith(end) && code >= 200)) await clock.wait(20);
 }
 
 test("nobody confirms: the deadline is shown beforehand, and the run undoes its steps", async () => {
-  const id = await startApprovedRun(town, "run asks");
+  const id = await startApprovedRun(testEnv, "run asks");
   assert.match(
-    await waitForRunText(town, id, /Confirm/),
+    await waitForRunText(testEnv, id, /Confirm/),
     /Deadline: [\s\S]* Then the step fails, and the run undoes its steps\./,
   );
-  await jumpWhenIdle(town, clock, () => hourMs);
-  await waitForRunText(town, id, /Nobody confirmed within 1h\. Nothing is left to undo/);
-  assert.equal(replicasOf(town, "search"), 2);
+  await jumpWhenIdle(testEnv, clock, () => hourMs);
+  await waitForRunText(testEnv, id, /Nobody confirmed within 1h\. Nothing is left to undo/);
+  assert.equal(replicasOf(testEnv, "search"), 2);
 });
 
 test("a Job that never ends has the step's deadline, and nothing is undone beside it", async () => {
-  const id = await startApprovedRun(town, "run endless");
+  const id = await startApprovedRun(testEnv, "run endless");
   await untilCalled("/jobs");
-  const [job] = town.cluster.objects.list("Job", "shop");
+  const [job] = testEnv.cluster.objects.list("Job", "shop");
   assert.equal(job.spec.activeDeadlineSeconds, 3_600);
   const step = job.metadata.annotations["countersign.dev/request"];
-  assert.match(await sendCommandUntilSettled(town, ana, `cancel ${step}`, /being written/), new RegExp(`stop run ${id}`));
-  await town.stopBot();
+  assert.match(
+    await sendCommandUntilSettled(testEnv, ana, `cancel ${step}`, /being written/),
+    new RegExp(`stop run ${id}`),
+  );
+  await testEnv.stopBot();
   clock.jump(hourMs);
-  await town.startBot({ clock, pace: noRateLimit });
-  await withFastTime(clock, waitForRunText(town, id, /did not end within 1h\. Its Job may still be running/));
-  await waitForRunText(town, id, /Not undone: “grow”, “work”/);
-  assert.equal(replicasOf(town, "search"), 5);
+  await testEnv.startBot({ clock, pace: noRateLimit });
+  await withFastTime(clock, waitForRunText(testEnv, id, /did not end within 1h\. Its Job may still be running/));
+  await waitForRunText(testEnv, id, /Not undone: “grow”, “work”/);
+  assert.equal(replicasOf(testEnv, "search"), 5);
 });
 
 for (const [what, given, says] of [
@@ -88,35 +108,35 @@ for (const [what, given, says] of [
 ] as const)
   test(`a metric that ${what} does not hold`, async () => {
     values = given;
-    const id = await startApprovedRun(town, `run watch because it ${what}`);
-    await waitForRunText(town, id, says);
-    await jumpWhenIdle(town, clock, () => 2 * hourMs);
-    await waitForRunText(town, id, /did not hold in time/);
+    const id = await startApprovedRun(testEnv, `run watch because it ${what}`);
+    await waitForRunText(testEnv, id, says);
+    await jumpWhenIdle(testEnv, clock, () => 2 * hourMs);
+    await waitForRunText(testEnv, id, /did not hold in time/);
   });
 
 test("a metric holds for its time, and an outage does not count as that", async () => {
   values = ["0.5"];
-  const unseen = await startApprovedRun(town, "run watch because unseen");
-  await waitForRunText(town, unseen, /It is 0\.5/);
-  await jumpWhenIdle(town, clock, () => 2 * hourMs);
-  await waitForRunText(town, unseen, /did not hold in time/);
-  const id = await startApprovedRun(town, "run watch because seen");
-  await waitForRunText(town, id, /It is 0\.5/);
-  await jumpWhenIdle(town, clock, () => 20_000);
-  await waitForRunText(town, id, /is done/);
+  const unseen = await startApprovedRun(testEnv, "run watch because unseen");
+  await waitForRunText(testEnv, unseen, /It is 0\.5/);
+  await jumpWhenIdle(testEnv, clock, () => 2 * hourMs);
+  await waitForRunText(testEnv, unseen, /did not hold in time/);
+  const id = await startApprovedRun(testEnv, "run watch because seen");
+  await waitForRunText(testEnv, id, /It is 0\.5/);
+  await jumpWhenIdle(testEnv, clock, () => 20_000);
+  await waitForRunText(testEnv, id, /is done/);
 });
 
 test("a halt holds the next step, which is then sent once", async () => {
-  const id = await startApprovedRun(town, "run calls");
-  await waitForRunText(town, id, /Step 1:/);
-  const halt = requestIn(await sendCommand(town, ana, "halt because trouble"));
-  await town.slack.waitForMessage(saysOf(halt, "is done and verified"), 60_000);
-  await jumpWhenIdle(town, clock, () => hourMs);
-  await waitForRunText(town, id, /All changes are halted/);
+  const id = await startApprovedRun(testEnv, "run calls");
+  await waitForRunText(testEnv, id, /Step 1:/);
+  const halt = requestIn(await sendCommand(testEnv, ana, "halt because trouble"));
+  await testEnv.slack.waitForMessage(saysOf(halt, "is done and verified"), 60_000);
+  await jumpWhenIdle(testEnv, clock, () => hourMs);
+  await waitForRunText(testEnv, id, /All changes are halted/);
   assert.equal(endpoint.calls.length, 0);
-  await requestAndComplete(town, ana, "unhalt because it is over");
-  await jumpWhenIdle(town, clock, () => 5_000);
-  await waitForRunText(town, id, /✓ purge: .*20\d/);
+  await requestAndComplete(testEnv, ana, "unhalt because it is over");
+  await jumpWhenIdle(testEnv, clock, () => 5_000);
+  await waitForRunText(testEnv, id, /✓ purge: .*20\d/);
   assert.deepEqual(
     endpoint.calls.map(({ body }) => body),
     [{ by: id }],
@@ -124,24 +144,24 @@ test("a halt holds the next step, which is then sent once", async () => {
 });
 
 test("a drain that waits for a disruption budget ends when its run is stopped", async () => {
-  const { objects } = town.cluster;
+  const { objects } = testEnv.cluster;
   objects.edit(
     { kind: "PodDisruptionBudget", namespace: "shop", name: "payments" },
     { spec: { minAvailable: "100%" } },
   );
   const { metadata, spec } = objects.list("Pod", "shop").find((one) => one.metadata.name.startsWith("payments-"));
-  const id = await startApprovedRun(town, `run empty node=${spec.nodeName}`);
+  const id = await startApprovedRun(testEnv, `run empty node=${spec.nodeName}`);
   await untilCalled(`${metadata.name}/eviction`);
-  await sendCommand(town, ana, `stop run ${id}`);
-  await withFastTime(clock, waitForRunText(town, id, /was stopped \(run/));
+  await sendCommand(testEnv, ana, `stop run ${id}`);
+  await withFastTime(clock, waitForRunText(testEnv, id, /was stopped \(run/));
   assert.ok(objects.get({ kind: "Pod", namespace: "shop", name: metadata.name }));
   assert.ok(!objects.get({ kind: "Node", name: spec.nodeName }).spec.unschedulable);
 });
 
 test("break-glass starts no runbook", async () => {
-  const card = await requestChange(town, ana, "run asks because it is urgent");
+  const card = await requestChange(testEnv, ana, "run asks because it is urgent");
   assert.match(
-    await sendCommand(town, finn, `breakglass ${idOf(card)} because nobody is awake at this hour`),
+    await sendCommand(testEnv, finn, `breakglass ${idOf(card)} because nobody is awake at this hour`),
     /can't start a runbook/,
   );
 });

@@ -3,28 +3,31 @@ import assert from "node:assert/strict";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
-import { approve, requestChange, waitForCardText, oneApproval, sendCommand, messageText } from "../support/chat.ts";
+import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { ana, ben, startTestEnv } from "../support/test-env.ts";
 
 const sections =
   "accounts: [{ name: runbooks, title: Runbooks, user: countersign-runbooks }]\nrunbooksFrom: runbooks\n";
 
 test("Guarantee (policy): A changed runbook file counts only after its diff is approved", async (t) => {
-  const town = await startTestEnv(t, { config: (text) => `${oneApproval(text)}${sections}` });
-  cpSync("deploy/runbooks", join(town.directory, "runbooks"), { recursive: true });
-  await town.startBot();
-  await town.stopBot();
-  const file = join(town.directory, "runbooks", "backup.yaml");
+  const testEnv = await startTestEnv(t, { config: (text) => `${oneApproval(text)}${sections}` });
+  cpSync("deploy/runbooks", join(testEnv.directory, "runbooks"), { recursive: true });
+  await testEnv.startBot();
+  await testEnv.stopBot();
+  const file = join(testEnv.directory, "runbooks", "backup.yaml");
   writeFileSync(file, readFileSync(file, "utf8").replace("Back up orders-db", "Dump orders-db"));
-  await town.startBot();
-  assert.match(await sendCommand(town, ana, "runbooks"), /Back up orders-db/);
+  await testEnv.startBot();
+  assert.match(await sendCommand(testEnv, ana, "runbooks"), /Back up orders-db/);
 
-  const card = await requestChange(town, ana, "policy apply because of the title");
+  const card = await requestChange(testEnv, ana, "policy apply because of the title");
   assert.match(messageText(card), /- +title: "?Back up orders-db"?\n\+ +title: "?Dump orders-db/);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
-  assert.match(await sendCommand(town, ana, "runbooks"), /Dump orders-db/);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  assert.match(await sendCommand(testEnv, ana, "runbooks"), /Dump orders-db/);
 
   writeFileSync(file, readFileSync(file, "utf8").replace("account: runbooks", "account: nobody"));
-  assert.match(await sendCommand(town, ana, "policy apply"), /backup\.yaml:5: account: There is no account “nobody”/);
+  assert.match(
+    await sendCommand(testEnv, ana, "policy apply"),
+    /backup\.yaml:5: account: There is no account “nobody”/,
+  );
 });

@@ -2,20 +2,20 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DEMO_BROKEN_IMAGES } from "../../demo/cluster/seed/demo.ts";
+import { approve, idOf, messageText, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import {
   accountUser,
-  jobOf,
   grantAccountRights,
+  jobOf,
   messageOfRun,
   noRateLimit,
   replicasOf,
-  waitForRunText,
   startApprovedRun,
+  waitForRunText,
   withRunbooks,
 } from "../support/runbooks.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { approve, requestChange, waitForCardText, idOf, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, slackViolationsOf, dev, eve, finn, writesOf } from "../support/test-env.ts";
+import { ana, ben, dev, eve, finn, slackViolationsOf, writesOf } from "../support/test-env.ts";
 
 const question = { name: "look", confirm: "Is all well?" };
 const failing = { name: "check", job: jobOf(DEMO_BROKEN_IMAGES[0]) };
@@ -80,10 +80,10 @@ const rules = [
   { name: "scratch", when: { verbs: "delete", names: "scratch-*" }, allow: true, replaces: "no-namespace-deletes" },
   { name: "no-logs", when: { verbs: "logs", subjects: dev }, deny: "No logs." },
 ];
-const town = await sharedTestEnv({ config: withRunbooks(runbooks, rules) });
-const { cluster, slack } = town;
-grantAccountRights(town);
-await town.startBot({ pace: noRateLimit });
+const testEnv = await sharedTestEnv({ config: withRunbooks(runbooks, rules) });
+const { cluster, slack } = testEnv;
+grantAccountRights(testEnv);
+await testEnv.startBot({ pace: noRateLimit });
 
 function newWrites() {
   const before = writesOf(cluster).length;
@@ -105,12 +105,14 @@ function putWorkload(name, labels = {}) {
 }
 
 const cardOfStep = (run) =>
-  town.card((card) => /waits to be approved/.test(card.text) && idOf(card) !== run && messageText(card).includes(run));
+  testEnv.card(
+    (card) => /waits to be approved/.test(card.text) && idOf(card) !== run && messageText(card).includes(run),
+  );
 
 test("a dry run shows every step with what it would do today, and writes nothing", async () => {
   const writes = newWrites();
-  assert.match(await sendCommand(town, ana, "runbooks grow"), /integer, at most 9, by default 4/);
-  const shown = await sendCommand(town, ana, "run GROW app=search --dry-run");
+  assert.match(await sendCommand(testEnv, ana, "runbooks grow"), /integer, at most 9, by default 4/);
+  const shown = await sendCommand(testEnv, ana, "run GROW app=search --dry-run");
   assert.match(shown, /1\. grow: scale search 4\n +today: Scale search in shop on production from 2 to 4/);
   assert.match(shown, /4\. shrink: .*\n +today: Scale back to 2/);
   assert.deepEqual(writes(), []);
@@ -130,97 +132,100 @@ for (const [text, says] of [
   ["runbook create", /Unknown command/],
   ["runs r-0000000", /no run/],
 ] as const)
-  test(`/ops ${text} is refused`, async () => assert.match(await sendCommand(town, ana, text), says));
+  test(`/ops ${text} is refused`, async () => assert.match(await sendCommand(testEnv, ana, text), says));
 
 test("Guarantee (runbooks): Steps run after one approval, in their order, as the runbook's account", async () => {
   const writes = newWrites();
   const cards = () => slack.messages("#platform-approvals").filter(({ threadTs }) => threadTs === undefined).length;
-  const card = await requestChange(town, ana, "run grow app=search");
+  const card = await requestChange(testEnv, ana, "run grow app=search");
   const [id, before] = [idOf(card), cards()];
   assert.deepEqual(writes(), []);
-  await approve(town, ben, card);
+  await approve(testEnv, ben, card);
   assert.match(
-    await waitForRunText(town, id, /is done/),
+    await waitForRunText(testEnv, id, /is done/),
     /✓ grow: .* from 2 to 4[\s\S]*✓ work[\s\S]*✓ report: Its answer is in the thread[\s\S]*✓ shrink: .* from 4 to 2/,
   );
-  await waitForCardText(town, card, /is done and verified/);
+  await waitForCardText(testEnv, card, /is done and verified/);
   assert.deepEqual(
     writes().map(({ path, impersonated }) => `${path.split("/").at(-1)} ${impersonated?.user}`),
     ["scale", "jobs", "scale"].map((one) => `${one} ${accountUser}`),
   );
   assert.equal(cards(), before);
-  assert.match(await sendCommand(town, ana, `runs ${id}`), /✓ work.*\n {4}[^(]/);
-  assert.match(await sendCommand(town, dev, `runs ${id}`), /✓ work.*\n {4}\(You can't read logs in production:shop\.\)\n✓/);
+  assert.match(await sendCommand(testEnv, ana, `runs ${id}`), /✓ work.*\n {4}[^(]/);
+  assert.match(
+    await sendCommand(testEnv, dev, `runs ${id}`),
+    /✓ work.*\n {4}\(You can't read logs in production:shop\.\)\n✓/,
+  );
 });
 
 test("a form asks for the parameters that are missing", async () => {
   await slack.as(ana).command("#general", "/ops", "run grow to=6");
   await slack.waitForModal(ana);
   await slack.as(ana).submit({ "app=": "search", reason: "by form" });
-  const card = await town.card((one) => messageText(one).includes("by form"));
+  const card = await testEnv.card((one) => messageText(one).includes("by form"));
   assert.match(messageText(card), /scale search 6/);
   while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
 });
 
 test("Guarantee (runbooks): A runbook needs all that its steps would need if they were typed", async () => {
-  assert.match(await sendCommand(town, ana, "run guarded app=checkout"), /Step “bounce”: Checkout is not restarted/);
-  const card = await requestChange(town, ana, "run guarded app=payments");
+  assert.match(await sendCommand(testEnv, ana, "run guarded app=checkout"), /Step “bounce”: Checkout is not restarted/);
+  const card = await requestChange(testEnv, ana, "run guarded app=payments");
   assert.match(messageText(card), /security/);
-  await approve(town, ben, card);
-  await approve(town, eve, card);
-  await waitForRunText(town, idOf(card), /is done/);
+  await approve(testEnv, ben, card);
+  await approve(testEnv, eve, card);
+  await waitForRunText(testEnv, idOf(card), /is done/);
 });
 
 test("Guarantee (runbooks): After a failure the steps are undone in reverse, and what stays is named", async () => {
   const writes = newWrites();
-  const words = await waitForRunText(town, await startApprovedRun(town, "run fails"), /failed \(run/);
+  const words = await waitForRunText(testEnv, await startApprovedRun(testEnv, "run fails"), /failed \(run/);
   assert.match(words, /Step “check” failed: .*Not undone: “work”, “check”\./);
   assert.deepEqual(
     writes().map(({ path }) => path.split("/").at(-1)),
     ["scale", "jobs", "recommendations", "jobs", "recommendations", "scale"],
   );
-  assert.equal(replicasOf(town, "search"), 2);
+  assert.equal(replicasOf(testEnv, "search"), 2);
 });
 
 test("a workload with an autoscaler comes back from zero without another approval", async () => {
-  assert.match(await sendCommand(town, ana, "run off --dry-run"), /autoscaler/i);
-  await waitForRunText(town, await startApprovedRun(town, "run off"), /is done/);
+  assert.match(await sendCommand(testEnv, ana, "run off --dry-run"), /autoscaler/i);
+  await waitForRunText(testEnv, await startApprovedRun(testEnv, "run off"), /is done/);
 });
 
 test("a step may fail without ending the run, and a manifest can be applied", async () => {
-  const id = await startApprovedRun(town, "run flags");
-  await waitForRunText(town, id, /It went on after “check” failed/);
+  const id = await startApprovedRun(testEnv, "run flags");
+  await waitForRunText(testEnv, id, /It went on after “check” failed/);
   assert.deepEqual(cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "flags" })?.data, { by: id });
 });
 
 test("Guarantee (runbooks): A scratch namespace goes away also when the run fails", async () => {
-  const id = await startApprovedRun(town, "run scratch");
-  assert.match(await waitForRunText(town, id, /failed \(run/), /✓ room[\s\S]*✗ check[\s\S]*✓ finally clean: Delete/);
+  const id = await startApprovedRun(testEnv, "run scratch");
+  assert.match(await waitForRunText(testEnv, id, /failed \(run/), /✓ room[\s\S]*✗ check[\s\S]*✓ finally clean: Delete/);
   assert.ok(!cluster.objects.get({ kind: "Namespace", name: `scratch-${id}` }));
 });
 
 test("Guarantee (runbooks): Two runs on one target wait for each other", async () => {
-  const first = await startApprovedRun(town, "run asks because first");
-  await waitForRunText(town, first, /Is all well\?\n[\s\S]*Confirm/);
-  const second = await startApprovedRun(town, "run asks because second");
-  await waitForRunText(town, second, new RegExp(`It waits for run ${first}`));
-  assert.match(await sendCommand(town, dev, `confirm ${first}`), /Only .* or its approvers/);
-  assert.match(await sendCommand(town, ben, `confirm ${first} --step 1`), /no confirmation of step 1/);
-  await town.press(ben, messageOfRun(town, first), "run-command");
-  await waitForRunText(town, first, /is done/);
-  await waitForRunText(town, second, /Confirm/);
-  await sendCommand(town, ana, `confirm ${second}`);
-  await waitForRunText(town, second, /is done/);
+  const first = await startApprovedRun(testEnv, "run asks because first");
+  await waitForRunText(testEnv, first, /Is all well\?\n[\s\S]*Confirm/);
+  const second = await startApprovedRun(testEnv, "run asks because second");
+  await waitForRunText(testEnv, second, new RegExp(`It waits for run ${first}`));
+  assert.match(await sendCommand(testEnv, dev, `confirm ${first}`), /Only .* or its approvers/);
+  assert.match(await sendCommand(testEnv, ben, `confirm ${first} --step 1`), /no confirmation of step 1/);
+  await testEnv.press(ben, messageOfRun(testEnv, first), "run-command");
+  await waitForRunText(testEnv, first, /is done/);
+  await waitForRunText(testEnv, second, /Confirm/);
+  await sendCommand(testEnv, ana, `confirm ${second}`);
+  await waitForRunText(testEnv, second, /is done/);
 });
 
 for (const verb of ["stop run", "cancel"])
   test(`${verb} ends a run and undoes it`, async () => {
-    const id = await startApprovedRun(town, `run asks because ${verb}`);
-    await waitForRunText(town, id, /Confirm/);
-    assert.equal(replicasOf(town, "search"), 5);
-    await sendCommand(town, ana, `${verb} ${id}`);
-    await waitForRunText(town, id, /stopped it\. Nothing is left to undo/);
-    assert.equal(replicasOf(town, "search"), 2);
+    const id = await startApprovedRun(testEnv, `run asks because ${verb}`);
+    await waitForRunText(testEnv, id, /Confirm/);
+    assert.equal(replicasOf(testEnv, "search"), 5);
+    await sendCommand(testEnv, ana, `${verb} ${id}`);
+    await waitForRunText(testEnv, id, /stopped it\. Nothing is left to undo/);
+    assert.equal(replicasOf(testEnv, "search"), 2);
   });
 
 for (const [what, name, meanwhile, says] of [
@@ -251,36 +256,36 @@ for (const [what, name, meanwhile, says] of [
 ] as const)
   test(`a step that meets ${what} stops and asks again`, async () => {
     putWorkload(name);
-    const id = await startApprovedRun(town, `run later app=deployment/${name}`);
-    await waitForRunText(town, id, /Confirm/);
+    const id = await startApprovedRun(testEnv, `run later app=deployment/${name}`);
+    await waitForRunText(testEnv, id, /Confirm/);
     meanwhile();
-    await sendCommand(town, ana, `confirm ${id}`);
-    await waitForRunText(town, id, says);
+    await sendCommand(testEnv, ana, `confirm ${id}`);
+    await waitForRunText(testEnv, id, says);
     const card = await cardOfStep(id);
-    assert.equal(replicasOf(town, name), 1);
-    await approve(town, ben, card);
-    if (name === "gilded") await approve(town, eve, card);
-    await waitForRunText(town, id, /is done/);
-    assert.equal(replicasOf(town, name), 3);
+    assert.equal(replicasOf(testEnv, name), 1);
+    await approve(testEnv, ben, card);
+    if (name === "gilded") await approve(testEnv, eve, card);
+    await waitForRunText(testEnv, id, /is done/);
+    assert.equal(replicasOf(testEnv, name), 3);
   });
 
 test("an approval inside is given by its own people, and a denial ends the run", async () => {
   const writes = newWrites();
-  const denied = await startApprovedRun(town, "run gate because first");
-  await town.vote(finn, await cardOfStep(denied), "deny", "not now");
-  await waitForRunText(town, denied, /Step “second-look” failed: denied by/);
+  const denied = await startApprovedRun(testEnv, "run gate because first");
+  await testEnv.vote(finn, await cardOfStep(denied), "deny", "not now");
+  await waitForRunText(testEnv, denied, /Step “second-look” failed: denied by/);
   assert.deepEqual(writes(), []);
-  const id = await startApprovedRun(town, "run gate because second");
+  const id = await startApprovedRun(testEnv, "run gate because second");
   const card = await cardOfStep(id);
   assert.match(messageText(card), /1 approval from platform/);
-  await approve(town, finn, card);
-  await waitForRunText(town, id, /is done/);
+  await approve(testEnv, finn, card);
+  await waitForRunText(testEnv, id, /is done/);
 });
 
 test("the log has each step under its run, and Slack's rules were kept", async () => {
-  assert.match(await sendCommand(town, ana, "runs"), /gate is done/);
-  await town.stopBot();
-  const records = await town.records();
+  assert.match(await sendCommand(testEnv, ana, "runs"), /gate is done/);
+  await testEnv.stopBot();
+  const records = await testEnv.records();
   const id = records.find(({ code }) => code === "run.started")?.request;
   const ofRun = records.filter(({ code, request }) => request === id && code.startsWith("run."));
   assert.deepEqual(
@@ -289,5 +294,5 @@ test("the log has each step under its run, and Slack's rules were kept", async (
   );
   assert.equal(records.filter(({ details }) => details.approvedIn === id).length, 3);
   // Other files share this process, and may keep it from answering Slack in time.
-  assert.deepEqual([town.faults.filter((one) => /^error|job failed/.test(one)), slackViolationsOf(slack)], [[], []]);
+  assert.deepEqual([testEnv.faults.filter((one) => /^error|job failed/.test(one)), slackViolationsOf(slack)], [[], []]);
 });

@@ -2,12 +2,24 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
+import {
+  approve,
+  cardOf,
+  idOf,
+  messageText,
+  requestAndComplete,
+  requestChange,
+  requestIn,
+  saysOf,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   accountUser,
+  grantAccountRights,
   jobOf,
   jumpWhenIdle,
-  grantAccountRights,
   messageOfRun,
   noRateLimit,
   replicasOf,
@@ -15,8 +27,7 @@ import {
   withRunbooks,
 } from "../support/runbooks.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { approve, requestChange, cardOf, waitForCardText, requestAndComplete, idOf, requestIn, saysOf, sendCommand, messageText } from "../support/chat.ts";
-import { ana, ben, slackViolationsOf, dev, finn, writesOf } from "../support/test-env.ts";
+import { ana, ben, dev, finn, slackViolationsOf, writesOf } from "../support/test-env.ts";
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -24,7 +35,7 @@ const clock = new JumpClock();
 /** To the next such hour in UTC. */
 const until = (hour) => (hour * hourMs - (clock.now() % dayMs) + dayMs) % dayMs;
 const jumpTo = (hour) => clock.jump(until(hour));
-const leapTo = (hour) => jumpWhenIdle(town, clock, () => until(hour));
+const leapTo = (hour) => jumpWhenIdle(testEnv, clock, () => until(hour));
 jumpTo(12);
 const tomorrow = new Date(clock.now() + dayMs).toISOString().slice(0, 10);
 
@@ -34,7 +45,7 @@ const rules = [
   { name: "small", when: { verbs: "scale" }, allow: true, limits: { replicas: 12 } },
 ];
 const steps = [{ name: "work", job: jobOf() }];
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     withRunbooks(
       {
@@ -49,25 +60,25 @@ const town = await sharedTestEnv({
       `policy:\n  calendars: [{ name: holidays, days: [{ from: ${tomorrow}, until: ${tomorrow} }] }]\n`,
     ),
 });
-grantAccountRights(town);
-await town.startBot({ clock, pace: noRateLimit });
+grantAccountRights(testEnv);
+await testEnv.startBot({ clock, pace: noRateLimit });
 
 /** It ends with the test. */
 async function scheduled(t, text) {
-  const card = await requestChange(town, ana, text);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
-  t.after(() => sendCommand(town, ana, `unschedule ${idOf(card)}`));
+  const card = await requestChange(testEnv, ana, text);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
+  t.after(() => sendCommand(testEnv, ana, `unschedule ${idOf(card)}`));
   return idOf(card);
 }
 
 const told = (id, says) =>
-  town.slack.waitForMessage((one) => one.text.includes(`Schedule ${id}`) && says.test(messageText(one)), 60_000);
+  testEnv.slack.waitForMessage((one) => one.text.includes(`Schedule ${id}`) && says.test(messageText(one)), 60_000);
 
 async function downFor(work) {
-  await town.stopBot();
+  await testEnv.stopBot();
   work();
-  await town.startBot({ clock, pace: noRateLimit });
+  await testEnv.startBot({ clock, pace: noRateLimit });
 }
 
 for (const [text, says] of [
@@ -93,168 +104,176 @@ for (const [text, says] of [
   ['"run wrok" daily at 01:30', /Did you mean.*ops schedule "run work" daily at 01:30/s],
 ] as const)
   test(`/ops schedule ${text} is refused`, async () => {
-    const answer = await sendCommand(town, ana, `schedule ${text}`);
+    const answer = await sendCommand(testEnv, ana, `schedule ${text}`);
     assert.match(answer, says);
     assert.doesNotMatch(answer, /waiting for/);
   });
 
 test("it skips a holiday, then resizes as its account, and goes back to what it found", async (t) => {
   const id = await scheduled(t, "schedule “resize search to 12” daily at 01:30 UTC until 06:00 --except holidays");
-  assert.match(await sendCommand(town, dev, "schedules"), /Next: (?:[^·]*01:30[^·]*·){4}[^·]*It ends/);
-  assert.match(await sendCommand(town, dev, "temp"), new RegExp(`${id}\n.*search 12, daily at 01:30 UTC until 06:00`));
+  assert.match(await sendCommand(testEnv, dev, "schedules"), /Next: (?:[^·]*01:30[^·]*·){4}[^·]*It ends/);
+  assert.match(
+    await sendCommand(testEnv, dev, "temp"),
+    new RegExp(`${id}\n.*search 12, daily at 01:30 UTC until 06:00`),
+  );
   await leapTo(1.5);
   await told(id, /in the calendar holidays/);
-  await requestAndComplete(town, ana, "scale search 3");
+  await requestAndComplete(testEnv, ana, "scale search 3");
   await leapTo(1.5);
-  await waitForRunText(town, `${id}-1`, /Step 2:/);
-  assert.equal(replicasOf(town, "search"), 12);
-  assert.equal(writesOf(town.cluster).at(-1)?.impersonated?.user, accountUser);
+  await waitForRunText(testEnv, `${id}-1`, /Step 2:/);
+  assert.equal(replicasOf(testEnv, "search"), 12);
+  assert.equal(writesOf(testEnv.cluster).at(-1)?.impersonated?.user, accountUser);
   await downFor(() => jumpTo(9));
-  await waitForRunText(town, `${id}-1`, /is done/);
-  assert.equal(replicasOf(town, "search"), 3);
+  await waitForRunText(testEnv, `${id}-1`, /is done/);
+  assert.equal(replicasOf(testEnv, "search"), 3);
 });
 
 test("Guarantee (runbooks): A schedule does not act during a halt or a freeze", async (t) => {
   const id = await scheduled(t, 'schedule "scale search 0" daily at 22:00 UTC until 06:00');
-  const halt = requestIn(await sendCommand(town, ana, "halt because trouble"));
-  await town.slack.waitForMessage(saysOf(halt, "is done and verified"), 60_000);
+  const halt = requestIn(await sendCommand(testEnv, ana, "halt because trouble"));
+  await testEnv.slack.waitForMessage(saysOf(halt, "is done and verified"), 60_000);
   await leapTo(22);
   await told(id, /All changes are halted/);
-  await requestAndComplete(town, ana, "unhalt because it is over");
-  await requestAndComplete(town, ana, "freeze production:shop for 25h because the sale");
+  await requestAndComplete(testEnv, ana, "unhalt because it is over");
+  await requestAndComplete(testEnv, ana, "freeze production:shop for 25h because the sale");
   await leapTo(22);
   await told(id, /freeze: the sale/);
-  assert.equal(replicasOf(town, "search"), 3);
+  assert.equal(replicasOf(testEnv, "search"), 3);
   await leapTo(22);
-  await waitForRunText(town, `${id}-1`, /from 3 to 0 replicas\./);
+  await waitForRunText(testEnv, `${id}-1`, /from 3 to 0 replicas\./);
   await leapTo(6);
-  await waitForRunText(town, `${id}-1`, /from 0 to 3 replicas\./);
+  await waitForRunText(testEnv, `${id}-1`, /from 0 to 3 replicas\./);
 });
 
 test("the way back stays when a schedule is moved, and asks before it overwrites somebody's change", async (t) => {
   const first = await scheduled(t, 'schedule "scale search 5" daily at 01:00 UTC until 06:00');
   const id = await scheduled(t, `reschedule ${first} daily at 02:00`);
   await leapTo(2);
-  await waitForRunText(town, `${id}-1`, /Step 2:/);
-  await requestAndComplete(town, ana, "scale search 9");
+  await waitForRunText(testEnv, `${id}-1`, /Step 2:/);
+  await requestAndComplete(testEnv, ana, "scale search 9");
   await leapTo(6);
-  await waitForRunText(town, `${id}-1`, /Somebody has changed its replicas/);
-  assert.equal(replicasOf(town, "search"), 9);
-  await approve(town, ben, await town.card(({ text }) => /from 9 to 3.*waits to be approved/.test(text)));
-  await waitForRunText(town, `${id}-1`, /is done/);
+  await waitForRunText(testEnv, `${id}-1`, /Somebody has changed its replicas/);
+  assert.equal(replicasOf(testEnv, "search"), 9);
+  await approve(testEnv, ben, await testEnv.card(({ text }) => /from 9 to 3.*waits to be approved/.test(text)));
+  await waitForRunText(testEnv, `${id}-1`, /is done/);
 });
 
 const direct = (user, says) =>
-  town.slack.waitUntil(() => town.slack.directMessages(user).find((one) => says.test(messageText(one))), `${says}`, 60_000);
+  testEnv.slack.waitUntil(
+    () => testEnv.slack.directMessages(user).find((one) => says.test(messageText(one))),
+    `${says}`,
+    60_000,
+  );
 
 /** Ana's schedule has scaled search to zero, she is deactivated, and it is time to go back. Gives the run's id. */
 async function leftOvernight(t) {
   const id = await scheduled({ after: () => undefined }, 'schedule "scale search 0" daily at 14:00 UTC until 16:00');
   t.after(async () => {
-    await sendCommand(town, ben, `unschedule ${id}`);
-    town.slack.setUser(ana, { deleted: false });
+    await sendCommand(testEnv, ben, `unschedule ${id}`);
+    testEnv.slack.setUser(ana, { deleted: false });
     await leapTo(12);
   });
   await leapTo(14);
-  await waitForRunText(town, `${id}-1`, /to 0 replicas\./);
-  town.slack.setUser(ana, { deleted: true });
+  await waitForRunText(testEnv, `${id}-1`, /to 0 replicas\./);
+  testEnv.slack.setUser(ana, { deleted: true });
   await leapTo(16);
-  await waitForRunText(town, `${id}-1`, /deactivated.*Somebody else must take it over/);
+  await waitForRunText(testEnv, `${id}-1`, /deactivated.*Somebody else must take it over/);
   return `${id}-1`;
 }
 
 test("Guarantee (runbooks): The way back outlasts its requester: somebody takes it over, and others approve it", async (t) => {
-  const before = replicasOf(town, "search");
+  const before = replicasOf(testEnv, "search");
   const id = await leftOvernight(t);
   const call = await direct(ben, new RegExp(`run ${id} waits`));
-  await town.card(({ text }) => text.includes(`run ${id} waits`));
+  await testEnv.card(({ text }) => text.includes(`run ${id} waits`));
   await downFor(() => undefined);
-  await town.press(ben, call, "run-command");
+  await testEnv.press(ben, call, "run-command");
   const card = await cardOf(
-    town,
-    /(r-\w{7}) waits to be approved/.exec(await waitForRunText(town, id, /took it over from/))[1],
+    testEnv,
+    /(r-\w{7}) waits to be approved/.exec(await waitForRunText(testEnv, id, /took it over from/))[1],
   );
-  await town.press(ben, card, "open-approve");
-  await town.slack.waitForModal(ben, (view) => JSON.stringify(view).includes("you requested it"));
-  assert.equal(replicasOf(town, "search"), 0);
-  await approve(town, finn, card);
-  await waitForRunText(town, id, /is done/);
-  assert.equal(replicasOf(town, "search"), before);
+  await testEnv.press(ben, card, "open-approve");
+  await testEnv.slack.waitForModal(ben, (view) => JSON.stringify(view).includes("you requested it"));
+  assert.equal(replicasOf(testEnv, "search"), 0);
+  await approve(testEnv, finn, card);
+  await waitForRunText(testEnv, id, /is done/);
+  assert.equal(replicasOf(testEnv, "search"), before);
 });
 
 test("an approver can end the wait for a takeover, and everybody hears what was not undone", async (t) => {
-  const before = replicasOf(town, "search");
+  const before = replicasOf(testEnv, "search");
   const id = await leftOvernight(t);
-  assert.match(await sendCommand(town, dev, `stop run ${id}`), /or its approvers/);
-  assert.match(await sendCommand(town, ben, `stop run ${id}`), /no longer waits/);
+  assert.match(await sendCommand(testEnv, dev, `stop run ${id}`), /or its approvers/);
+  assert.match(await sendCommand(testEnv, ben, `stop run ${id}`), /no longer waits/);
   await direct(ben, new RegExp(`run ${id} failed.*Nobody took it over.*Not undone`));
-  const card = await requestChange(town, finn, `scale search ${before}`);
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  const card = await requestChange(testEnv, finn, `scale search ${before}`);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
 });
 
 test("a step that asks again can't be approved once its time to go back has come", async (t) => {
   const id = await scheduled(t, 'schedule "scale search 7" daily at 08:00 UTC until 08:30');
   const spec = { maxReplicas: 9, scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "search" } };
   const where = { name: "search", namespace: "shop" };
-  town.cluster.objects.put({ apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", metadata: where, spec });
-  t.after(() => town.cluster.objects.delete({ kind: "HorizontalPodAutoscaler", ...where }));
+  testEnv.cluster.objects.put({ apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", metadata: where, spec });
+  t.after(() => testEnv.cluster.objects.delete({ kind: "HorizontalPodAutoscaler", ...where }));
   await leapTo(8);
-  const card = await town.card(({ text }) => /to 7.*waits to be approved/.test(text));
+  const card = await testEnv.card(({ text }) => /to 7.*waits to be approved/.test(text));
   await leapTo(8.5);
-  await waitForRunText(town, `${id}-1`, /failed: .*time to go back/);
-  await waitForCardText(town, card, /was cancelled/);
-  assert.equal(replicasOf(town, "search"), 3);
+  await waitForRunText(testEnv, `${id}-1`, /failed: .*time to go back/);
+  await waitForCardText(testEnv, card, /was cancelled/);
+  assert.equal(replicasOf(testEnv, "search"), 3);
 });
 
 test("a check runs on a schedule, and answers in the run's thread", async (t) => {
   const id = await scheduled(t, 'schedule "checks daily" daily at 09:00 UTC');
   await leapTo(9);
-  await waitForRunText(town, `${id}-1`, /is done/);
-  const answer = await town.slack.waitForMessage(({ text }) => text.startsWith("Daily check"), 60_000);
-  assert.equal(answer.threadTs, messageOfRun(town, `${id}-1`)?.ts);
+  await waitForRunText(testEnv, `${id}-1`, /is done/);
+  const answer = await testEnv.slack.waitForMessage(({ text }) => text.startsWith("Daily check"), 60_000);
+  assert.equal(answer.threadTs, messageOfRun(testEnv, `${id}-1`)?.ts);
 });
 
 test("after an outage it skips, or catches up once, as it says", async (t) => {
   const skips = await scheduled(t, 'schedule "status shop" daily at 02:00 UTC');
   const catches = await scheduled(t, 'schedule "run cronjob/nightly-load" cron 0 2 * * * UTC --missed catch-up');
-  const before = writesOf(town.cluster).length;
+  const before = writesOf(testEnv.cluster).length;
   await downFor(() => clock.jump(3 * dayMs));
   await told(skips, /could not act until/);
-  await waitForRunText(town, `${catches}-1`, /is done/);
-  assert.equal(writesOf(town.cluster).length, before + 1);
+  await waitForRunText(testEnv, `${catches}-1`, /is done/);
+  assert.equal(writesOf(testEnv.cluster).length, before + 1);
   await leapTo(2);
-  await waitForRunText(town, `${skips}-1`, /✓ status/);
-  await waitForRunText(town, `${catches}-2`, /is done/);
+  await waitForRunText(testEnv, `${skips}-1`, /✓ status/);
+  await waitForRunText(testEnv, `${catches}-2`, /is done/);
 });
 
 test("Guarantee (runbooks): A schedule never starts another version of its runbook, and ends on its date", async (t) => {
   const id = await scheduled(t, 'schedule "run work" daily at 03:00 UTC --ends 1d');
-  assert.match(await sendCommand(town, dev, `unschedule ${id}`), /Only .* or its approvers/);
-  writeFileSync(town.configFile, readFileSync(town.configFile, "utf8").replace("etl:v7.3.0", "etl:v8"));
-  await requestAndComplete(town, ana, "policy apply because another image");
+  assert.match(await sendCommand(testEnv, dev, `unschedule ${id}`), /Only .* or its approvers/);
+  writeFileSync(testEnv.configFile, readFileSync(testEnv.configFile, "utf8").replace("etl:v7.3.0", "etl:v8"));
+  await requestAndComplete(testEnv, ana, "policy apply because another image");
   await leapTo(3);
   await told(id, /no longer the one that was approved/);
   const moved = await scheduled(t, `reschedule ${id} daily at 04:00`);
   await told(id, new RegExp(`${moved} replaces it`));
   await leapTo(4);
-  await waitForRunText(town, `${moved}-1`, /is done/);
+  await waitForRunText(testEnv, `${moved}-1`, /is done/);
   await leapTo(4);
   await told(moved, /Its end date has come/);
-  assert.match(await sendCommand(town, ana, `runs ${moved}-2`), /no run/);
-  assert.match(await sendCommand(town, ana, "schedules"), /Nothing is scheduled/);
-  assert.deepEqual(slackViolationsOf(town.slack), []);
+  assert.match(await sendCommand(testEnv, ana, `runs ${moved}-2`), /no run/);
+  assert.match(await sendCommand(testEnv, ana, "schedules"), /Nothing is scheduled/);
+  assert.deepEqual(slackViolationsOf(testEnv.slack), []);
 });
 
 test("{{requestedAt}} is when a run was requested, and on a schedule when the run began", async (t) => {
-  const stampIn = async (run) => Date.parse(/at (\S+Z)\?/.exec(await waitForRunText(town, run, /Was it at \d/))?.[1] ?? "");
-  const card = await requestChange(town, ana, "run stamp");
+  const stampIn = async (run) =>
+    Date.parse(/at (\S+Z)\?/.exec(await waitForRunText(testEnv, run, /Was it at \d/))?.[1] ?? "");
+  const card = await requestChange(testEnv, ana, "run stamp");
   const requested = clock.now();
-  await approve(town, ben, card);
+  await approve(testEnv, ben, card);
   const stamp = await stampIn(idOf(card));
   assert.ok(stamp <= requested && stamp > requested - hourMs);
-  await sendCommand(town, ana, `confirm ${idOf(card)}`);
-  await waitForRunText(town, idOf(card), /is done/);
+  await sendCommand(testEnv, ana, `confirm ${idOf(card)}`);
+  await waitForRunText(testEnv, idOf(card), /is done/);
   const id = await scheduled(t, 'schedule "run stamp" daily at 09:00 UTC');
   const due = clock.now() + until(9);
   await leapTo(9);
@@ -264,8 +283,8 @@ test("{{requestedAt}} is when a run was requested, and on a schedule when the ru
 test("a schedule whose channel is archived tells its requester and its approvers of a failure", async (t) => {
   const id = await scheduled(t, 'schedule "run fails" daily at 14:00 UTC');
   t.after(() => leapTo(12));
-  await jumpWhenIdle(town, clock, () => 1);
-  town.slack.setChannel("#general", { archived: true });
+  await jumpWhenIdle(testEnv, clock, () => 1);
+  testEnv.slack.setChannel("#general", { archived: true });
   try {
     await leapTo(14);
     await direct(ben, /could not post this.*please confirm/s);
@@ -273,6 +292,6 @@ test("a schedule whose channel is archived tells its requester and its approvers
     for (const user of [ana, ben]) await direct(user, /is_archived.*Nobody confirmed/s);
     await direct(ana, new RegExp(`failed \\(run ${id}-1\\)`));
   } finally {
-    town.slack.setChannel("#general", { archived: false });
+    testEnv.slack.setChannel("#general", { archived: false });
   }
 });

@@ -3,17 +3,17 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { victorialogs } from "../../src/integrations/victorialogs/index.ts";
-import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { serveFake } from "../support/serve-fake.ts";
 import { sendCommand } from "../support/chat.ts";
-import { ana, startTestEnv } from "../support/test-env.ts";
+import { serveFake } from "../support/serve-fake.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, startTestEnv } from "../support/test-env.ts";
 
 const api = await serveFake({ after }, await victorialogs.fakeSystem(), "nothing");
 const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const server = `{ url: "${api.url}", allowPrivateNetwork: true, caFile: "${caFile}", clusters: production }`;
-const town = await sharedTestEnv({ config: (text) => `${text}\nvictorialogs: [${server}]\n` });
-await town.startBot();
+const testEnv = await sharedTestEnv({ config: (text) => `${text}\nvictorialogs: [${server}]\n` });
+await testEnv.startBot();
 
 const answers: readonly (readonly [string, RegExp])[] = [
   [
@@ -42,16 +42,21 @@ const answers: readonly (readonly [string, RegExp])[] = [
 
 for (const [text, says] of answers)
   test(`/ops ${text}`, async () => {
-    assert.match(await sendCommand(town, ana, text), says);
+    assert.match(await sendCommand(testEnv, ana, text), says);
   });
 
 test("a burst of lines is plotted for whoever asked", async () => {
   assert.match(
-    await sendCommand(town, ana, "search checkout --level error"),
+    await sendCommand(testEnv, ana, "search checkout --level error"),
     /The plot follows in [\s\S]*your direct messages/,
   );
-  const plots = () => town.slack.directMessages(ana).flatMap(({ files }) => files.map((id) => town.slack.file(id)));
-  const file = await town.slack.waitUntil(() => plots().find((one) => one?.name === "lines.png"), "the plot", 60_000);
+  const plots = () =>
+    testEnv.slack.directMessages(ana).flatMap(({ files }) => files.map((id) => testEnv.slack.file(id)));
+  const file = await testEnv.slack.waitUntil(
+    () => plots().find((one) => one?.name === "lines.png"),
+    "the plot",
+    60_000,
+  );
   assert.equal(file?.content.subarray(1, 4).toString("latin1"), "PNG");
   if (process.env.SEE !== undefined && file !== undefined) writeFileSync(process.env.SEE, file.content);
 });

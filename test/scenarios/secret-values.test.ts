@@ -3,19 +3,31 @@ import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import {
+  approve,
+  cardOf,
+  messageText,
+  oneApproval,
+  requestChange,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { approve, requestChange, cardOf, waitForCardText, oneApproval, requestIn, sendCommand, messageText } from "../support/chat.ts";
 import { ana, ben } from "../support/test-env.ts";
 
-const town = await sharedTestEnv({ config: oneApproval });
+const testEnv = await sharedTestEnv({ config: oneApproval });
 const base64 = (text: string): string => Buffer.from(text).toString("base64");
 const [old, now] = ["walnut-bread-77", "barley-soup-78"];
 const secrets = [old, now].flatMap((value) => [value, base64(value).replace(/=+$/, "")]);
 
 const login = (password: string) => ({
-  ...{ apiVersion: "v1", kind: "Secret", type: "Opaque" },
+  apiVersion: "v1",
+  kind: "Secret",
+  type: "Opaque",
   metadata: {
-    ...{ name: "queue-login", namespace: "shop" },
+    name: "queue-login",
+    namespace: "shop",
     annotations: {
       "tool.example/applied": JSON.stringify({ apiVersion: "v1", kind: "Secret", stringData: { password } }),
       "tool.example/seen": `it was ${password} at last`,
@@ -24,16 +36,17 @@ const login = (password: string) => ({
   data: { password: base64(password) },
 });
 const worker = (password: string) => ({
-  ...{ apiVersion: "v1", kind: "ConfigMap" },
+  apiVersion: "v1",
+  kind: "ConfigMap",
   metadata: { name: "worker", namespace: "shop", labels: { app: "worker" } },
   data: { url: `amqp://worker:${password}@queue`, mode: "steady" },
 });
-for (const object of [login(old), worker(old)]) town.cluster.objects.put(object);
-await town.startBot();
+for (const object of [login(old), worker(old)]) testEnv.cluster.objects.put(object);
+await testEnv.startBot();
 
 /** Whatever a person can read: answers, cards, threads, forms, and every attached file. */
 function readable(): string {
-  const { slack } = town;
+  const { slack } = testEnv;
   const messages = [...slack.messages("#platform-approvals"), ...slack.messages("#general"), ...slack.ephemerals(ana)];
   const files = messages.flatMap((message) =>
     message.files.map((id) => slack.file(id)?.content.toString("utf8") ?? ""),
@@ -49,7 +62,7 @@ function hidesAll(text: string): void {
 }
 
 async function submit(text: string): Promise<string> {
-  const { slack } = town;
+  const { slack } = testEnv;
   await slack.as(ana).command("#general", "/ops", text);
   await slack.waitForModal(ana);
   const before = slack.ephemerals(ana).length;
@@ -65,36 +78,36 @@ async function submit(text: string): Promise<string> {
 }
 
 test("looked at, compared, applied and deleted, no value is readable, and what changes still is", async () => {
-  const described = await sendCommand(town, ana, "describe secret/queue-login -n shop");
+  const described = await sendCommand(testEnv, ana, "describe secret/queue-login -n shop");
   assert.match(described, /password: "\*\*\* \([0-9a-f]{12}\)"/);
   assert.match(described, /tool\.example\/seen: "it was \*\*\* \([0-9a-f]{12}\) at last"/);
   const compared = await submit("diff");
   assert.match(compared, /-\s+url: "amqp:\/\/worker:\*\*\* \(.*\+\s+url: "amqp:\/\/worker:\*\*\* \(/s);
-  const card = await cardOf(town, requestIn(await submit("apply --force-conflicts")));
+  const card = await cardOf(testEnv, requestIn(await submit("apply --force-conflicts")));
   const [, before, after] =
     /data\.url: amqp:\/\/worker:(.*)@queue → amqp:\/\/worker:(.*)@queue/.exec(messageText(card)) ?? [];
   assert.ok(before !== undefined && before !== after, messageText(card));
-  await approve(town, ben, card);
-  await waitForCardText(town, card, /is done and verified/);
+  await approve(testEnv, ben, card);
+  await waitForCardText(testEnv, card, /is done and verified/);
   assert.deepEqual(
-    town.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "worker" })?.data,
+    testEnv.cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "worker" })?.data,
     worker(now).data,
   );
-  const gone = await requestChange(town, ana, "delete secret/queue-login -n shop");
-  await approve(town, ben, gone);
-  await waitForCardText(town, gone, /is done and verified/);
+  const gone = await requestChange(testEnv, ana, "delete secret/queue-login -n shop");
+  await approve(testEnv, ben, gone);
+  await waitForCardText(testEnv, gone, /is done and verified/);
   hidesAll(readable());
 });
 
 test("nothing of it lies on the disk", async () => {
-  await town.stopBot();
-  const files = readdirSync(town.directory, { recursive: true, encoding: "utf8" })
-    .map((name) => join(town.directory, name))
+  await testEnv.stopBot();
+  const files = readdirSync(testEnv.directory, { recursive: true, encoding: "utf8" })
+    .map((name) => join(testEnv.directory, name))
     .filter((file) => statSync(file).isFile());
   assert.ok(
     files.some((file) => /\.(db|sqlite)$/.test(file)),
     files.join(),
   );
   for (const file of files) hidesAll(readFileSync(file, "latin1"));
-  hidesAll(town.faults.join("\n"));
+  hidesAll(testEnv.faults.join("\n"));
 });

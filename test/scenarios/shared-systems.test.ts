@@ -4,12 +4,13 @@ import { after, test } from "node:test";
 import { fakeAlertmanager } from "../../src/integrations/alertmanager/fake.ts";
 import { grafana } from "../../src/integrations/grafana/index.ts";
 import { loki } from "../../src/integrations/loki/index.ts";
-import { metricsOf } from "../../src/integrations/prometheus/sample/metrics.ts";
 import { answerWith } from "../../src/integrations/prometheus/fake.ts";
+import { metricsOf } from "../../src/integrations/prometheus/sample/metrics.ts";
 import type { FakeSystem } from "../../src/integrations/system/fake.ts";
 import { tempo } from "../../src/integrations/tempo/index.ts";
 import { runCli } from "../cli/capture.ts";
-import { alertOn, lineOf, waitForPost, until } from "../support/incidents.ts";
+import { alertOn, lineOf, until, waitForPost } from "../support/incidents.ts";
+import { serveFake } from "../support/serve-fake.ts";
 import {
   answerOf,
   labelled,
@@ -18,9 +19,8 @@ import {
   sharedAlerts,
   startTwoClusterTestEnv,
 } from "../support/shared-systems.ts";
-import { serveFake } from "../support/serve-fake.ts";
-import { ana, finn } from "../support/test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, finn } from "../support/test-env.ts";
 
 async function served(fake: Pick<FakeSystem<unknown>, "answer">) {
   const { url, ca } = await serveFake({ after }, fake, "nothing");
@@ -55,9 +55,9 @@ const doctor = async (file: string) => (await runCli(["doctor", "--config", file
 
 test("with a cluster label", async (t) => {
   const escalation = [{ namespaces: "shop", schedules: "secondary" }, { schedules: "primary" }];
-  const town = await startTwoClusterTestEnv(t, await sectionsWith(labelled), { escalation });
-  const says = (text: string) => answerOf(town, text);
-  await labelledStory(t, town);
+  const testEnv = await startTwoClusterTestEnv(t, await sectionsWith(labelled), { escalation });
+  const says = (text: string) => answerOf(testEnv, text);
+  await labelledStory(t, testEnv);
 
   await t.test("only staging's diagnosis has staging's failing requests", async () => {
     assert.match(await says("diagnose staging:shop/checkout --why"), /of requests fail/);
@@ -70,12 +70,12 @@ test("with a cluster label", async (t) => {
     assert.match(await says("traces checkout -n shop --cluster production"), /2 failed.*Tempo \(production\)/);
     assert.match(await says("traces checkout -n shop --cluster staging"), /Tempo \(staging\) has no traces/);
     await says("dashboards production:shop/checkout");
-    assert.match(JSON.stringify(town.slack.ephemerals(ana).at(-1)), /var-cluster=prod-eu-1/);
+    assert.match(JSON.stringify(testEnv.slack.ephemerals(ana).at(-1)), /var-cluster=prod-eu-1/);
   });
 
   await t.test("the webhook reads an alias as its cluster", async () => {
-    await town.fire([alertOn("checkout", { cluster: "prod-eu-1" })]);
-    await waitForPost(town, "#inc-1-checkout", /checkout is failing.*Roll back to 41.*var-cluster=prod-eu-1/);
+    await testEnv.fire([alertOn("checkout", { cluster: "prod-eu-1" })]);
+    await waitForPost(testEnv, "#inc-1-checkout", /checkout is failing.*Roll back to 41.*var-cluster=prod-eu-1/);
     assert.match(await says("incident show inc-1"), /production:shop\/checkout/);
   });
 
@@ -84,21 +84,21 @@ test("with a cluster label", async (t) => {
     async () => {
       const generatorURL = "http://prometheus/graph?g0.expr=http_requests_total";
       const down = { alertname: "CheckoutDown" };
-      await town.fire([alertOn("checkout", down, { generatorURL }), alertOn("checkout", { cluster: "edge-7" })]);
+      await testEnv.fire([alertOn("checkout", down, { generatorURL }), alertOn("checkout", { cluster: "edge-7" })]);
       const room = "#inc-2-checkout";
       await waitForPost(
-        town,
+        testEnv,
         room,
         /no diagnosis: the cluster of alert CheckoutDown is unknown.*clusterLabel.*CLUSTER:shop\/checkout/,
       );
-      await waitForPost(town, room, /Alert CheckoutDown.*Since/);
-      await waitForPost(town, "#inc-3-checkout", /cluster="edge-7".*clusterAliases/);
-      await until(town, () => town.slack.channel(room).members.includes(finn));
-      assert.doesNotMatch(town.slack.messages(room).map(lineOf).join(), /staging|production|Roll back|metrics\.png/);
-      await town.fire([alertOn("checkout", { pod: "checkout-1" })]);
+      await waitForPost(testEnv, room, /Alert CheckoutDown.*Since/);
+      await waitForPost(testEnv, "#inc-3-checkout", /cluster="edge-7".*clusterAliases/);
+      await until(testEnv, () => testEnv.slack.channel(room).members.includes(finn));
+      assert.doesNotMatch(testEnv.slack.messages(room).map(lineOf).join(), /staging|production|Roll back|metrics\.png/);
+      await testEnv.fire([alertOn("checkout", { pod: "checkout-1" })]);
       assert.match(await says("incident show inc-2"), /2 of 2 firing/);
       await says("incident service inc-2 production:shop/checkout");
-      await waitForPost(town, room, /checkout is failing.*var-cluster=prod-eu-1/);
+      await waitForPost(testEnv, room, /checkout is failing.*var-cluster=prod-eu-1/);
       assert.match(
         await says("incident show inc-2"),
         /is a proposal/,
@@ -108,13 +108,13 @@ test("with a cluster label", async (t) => {
   );
 
   await t.test("doctor has nothing against the labels", async () => {
-    assert.doesNotMatch(await doctor(town.configFile), /clusterLabel|clusterAliases/);
+    assert.doesNotMatch(await doctor(testEnv.configFile), /clusterLabel|clusterAliases/);
   });
 });
 
 test("without a cluster label", async (t) => {
-  const town = await startTwoClusterTestEnv(t, await sectionsWith({}, { clusters: "production" }));
-  const says = (text: string) => answerOf(town, text);
+  const testEnv = await startTwoClusterTestEnv(t, await sectionsWith({}, { clusters: "production" }));
+  const says = (text: string) => answerOf(testEnv, text);
   const mixes = /may mix data of staging and production/;
 
   await t.test(
@@ -131,7 +131,7 @@ test("without a cluster label", async (t) => {
       assert.match(diagnosis, /Prometheus is not used: it may mix/);
       assert.doesNotMatch(diagnosis, /of requests fail/);
       assert.match(
-        await doctor(town.configFile),
+        await doctor(testEnv.configFile),
         /Prometheus.{0,40}may hold data of staging, production.*Set clusterLabel/,
       );
     },
@@ -141,8 +141,8 @@ test("without a cluster label", async (t) => {
     const cart = await says("diagnose production:shop/cart --why");
     assert.match(cart, /Alert CartOfNobody fires/);
     assert.doesNotMatch(cart, /CartErrors|CartOfStrangers fires/);
-    await town.fire([alertOn("checkout"), alertOn("cart", { cluster: "staging" })]);
-    await waitForPost(town, "#inc-1-checkout", /inc-1 · production:shop\/checkout/);
+    await testEnv.fire([alertOn("checkout"), alertOn("cart", { cluster: "staging" })]);
+    await waitForPost(testEnv, "#inc-1-checkout", /inc-1 · production:shop\/checkout/);
     assert.match(await says("incident show inc-2"), /staging:shop\/cart/);
   });
 });

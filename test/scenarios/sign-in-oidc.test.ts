@@ -37,7 +37,7 @@ test("Ana signs in with Slack and at the company's provider, and whoami says so;
   provider: { title: Acme sign-in, issuer: "${idp.issuer}", clientId: countersign, scopes: [openid, profile, email, groups], groupsClaim: groups, claims: [email], signingAlgorithm: ES256 }
   slack: { clientId: "1.2" }
 `;
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) =>
       `${withMapping(text).replace("port: 0", `port: ${port}`).replace("groups:\n", "groups:\n  - name: sign-in-platform\n    idpGroups: platform\n")}${identity}`,
     slack: {
@@ -49,14 +49,14 @@ test("Ana signs in with Slack and at the company's provider, and whoami says so;
     },
     identitySecrets: secrets,
   });
-  await town.startBot();
+  await testEnv.startBot();
   const read = new Set<string>();
   const login = async () => {
-    const answer = town.slack.waitForMessage(
+    const answer = testEnv.slack.waitForMessage(
       (message) =>
         message.ephemeralTo === ana && !read.has(message.ts) && JSON.stringify(message).includes("/login?s="),
     );
-    await town.slack.as(ana).command("#general", "/ops", "login");
+    await testEnv.slack.as(ana).command("#general", "/ops", "login");
     const url = /http:\/\/127\.0\.0\.1:\d+\/login\?s=[\w-]{43}/.exec(JSON.stringify((await answer).blocks))?.[0] ?? "";
     read.add((await answer).ts);
     return url.replace("/login?", "/login/slack?");
@@ -79,10 +79,10 @@ test("Ana signs in with Slack and at the company's provider, and whoami says so;
   assert.equal(done.status, 200, done.html);
   assert.match(done.html, /You are signed in/);
 
-  const who = town.slack.waitForMessage(
+  const who = testEnv.slack.waitForMessage(
     (message) => message.ephemeralTo === ana && /your sign-in \(linked\)/.test(JSON.stringify(message.blocks)),
   );
-  await town.slack.as(ana).command("#general", "/ops", "whoami");
+  await testEnv.slack.as(ana).command("#general", "/ops", "whoami");
   assert.match(JSON.stringify((await who).blocks), /sign-in-platform: by “platform” of Acme sign-in/);
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 });

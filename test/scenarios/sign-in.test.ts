@@ -8,8 +8,8 @@ import { TEAM } from "../../demo/slack/seed.ts";
 import { type Browser, openBrowser } from "../support/browser.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { withMapping } from "../support/linked.ts";
-import { scriptedProvider } from "../support/scripted-provider.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
+import { scriptedProvider } from "../support/scripted-provider.ts";
 import { ana, ben, chloe, dev, eve, identitySecrets, startTestEnv } from "../support/test-env.ts";
 
 const baseUrl = "https://ops.example.test";
@@ -33,17 +33,17 @@ const configured = (text: string): string =>
     .replace("when: { verbs: halt, groups: engineers }", "when: { verbs: halt, groups: data }")
     .replace("when: { actions: change, groups: engineers }", "when: { actions: change, groups: data }")}${identity}`;
 
-async function openTown(t: TestContext) {
-  const town = await startTestEnv(t, { config: configured });
+async function openTestEnv(t: TestContext) {
+  const testEnv = await startTestEnv(t, { config: configured });
   const clock = new JumpClock();
   const slack = scriptedProvider("https://slack.example.test", "Slack");
   const company = scriptedProvider(issuer, "Example IdP");
-  const start = () => town.startBot({ clock, openProviders: async () => ({ slack, company }) });
+  const start = () => testEnv.startBot({ clock, openProviders: async () => ({ slack, company }) });
   let bot = await start();
   const read = new Set<string>();
   /** The next answer that says so. */
   const said = (user: string, command: string, wanted: RegExp): Promise<Message> => {
-    const answer = town.slack
+    const answer = testEnv.slack
       .waitForMessage(
         (message) =>
           message.ephemeralTo === user &&
@@ -54,19 +54,19 @@ async function openTown(t: TestContext) {
         read.add(message.ts);
         return message;
       });
-    return town.slack
+    return testEnv.slack
       .as(user)
       .command("#general", "/ops", command)
       .then(() => answer);
   };
   return {
-    town,
+    testEnv,
     clock,
     slack,
     company,
     said,
     async restart() {
-      await town.stopBot();
+      await testEnv.stopBot();
       bot = await start();
     },
     browser: (): Browser => openBrowser({ baseUrl, port: bot.port ?? 0, providers: [slack, company] }),
@@ -90,12 +90,12 @@ async function openTown(t: TestContext) {
 }
 
 test("login links, whoami shows it, its groups count until they are too old, and logout ends it", async (t) => {
-  const { town, clock, said, signIn, restart } = await openTown(t);
+  const { testEnv, clock, said, signIn, restart } = await openTestEnv(t);
   await said(ana, "whoami", /not signed in\. To sign in:[\s\S]*\/ops login/);
   await said(ana, "halt because of a drill", /^You are not signed in\. Type /);
   await said(ana, "help", /login/);
 
-  const told = town.slack.waitForMessage(({ text }) => text.includes("If this was not you, type"));
+  const told = testEnv.slack.waitForMessage(({ text }) => text.includes("If this was not you, type"));
   const { text, url } = await signIn(ana, "ana", ["db-admins", "coffee"]);
   assert.match(text, /Slack account @.* \(U0ANA0001\) is linked with ana@example\.com at Example IdP/);
   assert.match((await told).text, /^Your Slack account was linked with ana@example\.com at Example IdP/);
@@ -124,8 +124,8 @@ test("login links, whoami shows it, its groups count until they are too old, and
   await said(ana, "logout", /no longer linked with/);
   await said(ana, "logout", /You are not signed in/);
   await said(ana, "halt because of a drill", /You are not signed in/);
-  await town.stopBot();
-  const records = await town.records();
+  await testEnv.stopBot();
+  const records = await testEnv.records();
   const codes = records.map(({ code }) => code).filter((code) => code.startsWith("identity."));
   assert.deepEqual(codes, [
     ...["identity.begun", "identity.linked", "identity.begun", "identity.begun"],
@@ -134,34 +134,34 @@ test("login links, whoami shows it, its groups count until they are too old, and
   const unlinked = records.find(({ code }) => code === "identity.unlinked");
   assert.equal(unlinked?.actor?.subject, `${issuer}#ana`);
   assert.equal(unlinked?.actor?.assurance, "linked");
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 
   const secret = new URL(url).searchParams.get("s") ?? "";
   assert.equal(secret.length, 43);
-  for (const file of readdirSync(join(town.directory, "data")).filter((name) => name.startsWith("store.db"))) {
-    const bytes = readFileSync(join(town.directory, "data", file), "latin1");
+  for (const file of readdirSync(join(testEnv.directory, "data")).filter((name) => name.startsWith("store.db"))) {
+    const bytes = readFileSync(join(testEnv.directory, "data", file), "latin1");
     for (const found of [secret, "eyJ", "xoxb-", ...Object.values(identitySecrets)])
       assert.ok(!bytes.includes(found), `${file} holds ${found}`);
   }
-  assert.ok(!town.faults.join("\n").includes(secret));
+  assert.ok(!testEnv.faults.join("\n").includes(secret));
 });
 
 test("a new Slack account of the same person: refused while the old one is active, re-linked when it is deactivated", async (t) => {
-  const { town, clock, said, signIn } = await openTown(t);
+  const { testEnv, clock, said, signIn } = await openTestEnv(t);
   await signIn(chloe, "chloe", ["db-admins"]);
   const refused = await signIn(ben, "chloe", ["db-admins"]);
   assert.match(refused.text, /already linked to Slack account U0CHLOE01, which is active/);
   await said(ben, "whoami", /not signed in\. To sign in:[\s\S]*\/ops login/);
 
-  town.slack.setUser(chloe, { deleted: true });
+  testEnv.slack.setUser(chloe, { deleted: true });
   clock.jump(2 * 60_000);
   const relinked = await signIn(ben, "chloe", ["db-admins"]);
   assert.match(relinked.text, /You are signed in/);
   await said(ben, "whoami", /dba: by “db-admins”/);
   await said(eve, "unlink @U0BEN0001 because it is a drill", /no longer linked with/);
   await said(ben, "whoami", /not signed in\. To sign in:[\s\S]*\/ops login/);
-  await town.stopBot();
-  const codes = (await town.records()).filter(({ code }) => code.startsWith("identity.")).map(({ code }) => code);
+  await testEnv.stopBot();
+  const codes = (await testEnv.records()).filter(({ code }) => code.startsWith("identity.")).map(({ code }) => code);
   assert.deepEqual(codes, [
     ...["identity.begun", "identity.linked", "identity.begun", "identity.refused"],
     ...["identity.begun", "identity.relinked", "identity.unlinked"],

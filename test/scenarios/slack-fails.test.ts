@@ -33,24 +33,24 @@ const faults: readonly (readonly [string, Fault, number])[] = [
 
 for (const [name, fault, times] of faults)
   test(`${name} of every method while it starts: the bot waits and starts`, async (t) => {
-    const town = await startTestEnv(t);
+    const testEnv = await startTestEnv(t);
     for (const method of ["auth.test", "users.conversations", "conversations.list", "apps.connections.open"])
-      town.slack.failNext(method, fault, times);
+      testEnv.slack.failNext(method, fault, times);
     const log = recordingLog();
-    await town.startBot({ log });
+    await testEnv.startBot({ log });
     assert.ok(log.told.some(({ message }) => message === "waiting for slack to start"));
-    await town.slack.as(ana).command("#payments", "/ops", "status checkout");
-    await town.slack.waitForMessage(({ ephemeralTo }) => ephemeralTo === ana);
+    await testEnv.slack.as(ana).command("#payments", "/ops", "status checkout");
+    await testEnv.slack.waitForMessage(({ ephemeralTo }) => ephemeralTo === ana);
   });
 
 test("a start that waits says for what", async (t) => {
   const port = await freePort();
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) => text.replace("  port: 0 # health", `  port: ${port} # health`),
   });
-  town.slack.failNext("auth.test", { retryAfter: 2 });
+  testEnv.slack.failNext("auth.test", { retryAfter: 2 });
   let bot: Bot | null = null;
-  const starting = town.startBot().then((started) => {
+  const starting = testEnv.startBot().then((started) => {
     bot = started;
   });
   let seen = "";
@@ -66,19 +66,19 @@ test("a start that waits says for what", async (t) => {
 });
 
 test("a revoked token is named at once: in health, in the log, and to whoever asks", async (t) => {
-  const town = await startTestEnv(t);
+  const testEnv = await startTestEnv(t);
   const log = recordingLog();
-  const bot = await town.startBot({ log });
+  const bot = await testEnv.startBot({ log });
   while ((await ready(bot.operationsPort)).status !== 200) await longPause();
-  town.slack.setApp({ installed: false });
+  testEnv.slack.setApp({ installed: false });
   const end = Date.now() + 20_000;
   let seen = await ready(bot.operationsPort);
   for (; seen.status === 200 && Date.now() < end; seen = await ready(bot.operationsPort)) await longPause();
   assert.match(seen.text, /Slack rejects the bot's token \(account_inactive\).*SLACK_BOT_TOKEN/);
   assert.ok(log.told.some(({ level, message }) => level === "error" && /rejects the bot's token/.test(message)));
-  await town.slack.as(ana).command("#payments", "/ops", "restart checkout");
-  const told = await town.slack.waitForMessage(({ ephemeralTo }) => ephemeralTo === ana);
+  await testEnv.slack.as(ana).command("#payments", "/ops", "restart checkout");
+  const told = await testEnv.slack.waitForMessage(({ ephemeralTo }) => ephemeralTo === ana);
   assert.match(JSON.stringify(told.blocks), /Slack rejects the bot's token/);
-  town.slack.setApp({ installed: true });
+  testEnv.slack.setApp({ installed: true });
   while ((await ready(bot.operationsPort)).status !== 200) await longPause();
 });

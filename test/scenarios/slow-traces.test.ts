@@ -8,21 +8,21 @@ import { system } from "../../src/integrations/jaeger/system.ts";
 import { spansIn } from "../../src/integrations/system/otlp-spans.ts";
 import { tracesOf } from "../../src/integrations/system/trace-spans.ts";
 import { runCli } from "../cli/capture.ts";
-import { sharedTestEnv } from "../support/shared-test-env.ts";
-import { portOf, serveFake } from "../support/serve-fake.ts";
 import { sendCommand } from "../support/chat.ts";
-import { ana, dev } from "../support/test-env.ts";
+import { portOf, serveFake } from "../support/serve-fake.ts";
+import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
+import { ana, dev } from "../support/test-env.ts";
 
 const api = await serveFake({ after }, await jaeger.fakeSystem(), "nothing");
 const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const server = `{ url: "${api.url}", allowPrivateNetwork: true, caFile: "${caFile}"`;
 const rule = "{ name: traces, when: { system: jaeger, groups: platform }, allow: true }";
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     `${text.replace("  rules:\n", `  rules:\n    - ${rule}\n`)}\njaeger:\n  - ${server}, clusters: production }\n  - ${server}, name: edge, page: "https://jaeger.example.com/ui/" }\n`,
 });
-await town.startBot();
+await testEnv.startBot();
 
 const answers: readonly (readonly [string, RegExp])[] = [
   [
@@ -48,22 +48,25 @@ const answers: readonly (readonly [string, RegExp])[] = [
 
 for (const [text, says] of answers)
   test(`/ops ${text}`, async () => {
-    assert.match((await sendCommand(town, ana, text)).replaceAll(/\s+/g, " "), says);
+    assert.match((await sendCommand(testEnv, ana, text)).replaceAll(/\s+/g, " "), says);
   });
 
 test("whom no rule lets see all traces is told to name a namespace, where the cluster decides", async () => {
-  assert.match(await sendCommand(town, dev, "traces checkout"), /“system: jaeger” can allow it[\s\S]*traces checkout -n shop/);
-  assert.match(await sendCommand(town, dev, "traces checkout -n shop"), /in namespace shop/);
+  assert.match(
+    await sendCommand(testEnv, dev, "traces checkout"),
+    /“system: jaeger” can allow it[\s\S]*traces checkout -n shop/,
+  );
+  assert.match(await sendCommand(testEnv, dev, "traces checkout -n shop"), /in namespace shop/);
 });
 
 test("doctor prints the rule without which all traces are closed", async () => {
-  const text = readFileSync(town.configFile, "utf8").replace(`    - ${rule}\n`, "");
+  const text = readFileSync(testEnv.configFile, "utf8").replace(`    - ${rule}\n`, "");
   const { out } = await runCli(["doctor", "--config", writeTemporaryFile({ after }, "countersign.yaml", text)], {});
   assert.match(out, /people see its traces only with -n NAMESPACE[\s\S]*when: \{ system: jaeger, actions: read/);
 });
 
 test("the slowest trace is found behind more recent ones than a search gives", async () => {
-  assert.match((await sendCommand(town, ana, "traces checkout --since 4h")).replaceAll(/\s+/g, " "), / 3\.1 s POST/);
+  assert.match((await sendCommand(testEnv, ana, "traces checkout --since 4h")).replaceAll(/\s+/g, " "), / 3\.1 s POST/);
 });
 
 test("a search that fails is a refusal, not an empty answer", async (t) => {

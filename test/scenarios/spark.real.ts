@@ -10,11 +10,11 @@ import { startSparkOperator } from "../cluster/spark-operator.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
+import { oneApproval, sendCommand } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { rerunIsNotConfirmed, sparkStory, withPrices } from "../support/spark-story.ts";
-import { oneApproval, sendCommand } from "../support/chat.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "spark-jobs";

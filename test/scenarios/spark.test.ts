@@ -5,11 +5,18 @@ import { asObject, at } from "../../demo/cluster/json.ts";
 import { watchedLabel } from "../../demo/spark/operator.ts";
 import { seedSpark, sparkApplication } from "../../demo/spark/seed.ts";
 import { until } from "../cluster/until.ts";
+import {
+  approve,
+  oneApproval,
+  requestAndComplete,
+  requestChange,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { cardShows, rerunIsNotConfirmed, sparkStory, withPrices } from "../support/spark-story.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, oneApproval, sendCommand } from "../support/chat.ts";
 import { ana, ben, dev, eve, writesOf } from "../support/test-env.ts";
 
 const rules = `  rules:
@@ -18,16 +25,16 @@ const rules = `  rules:
     - { name: no-apply, when: { verbs: apply, groups: security }, deny: No manifests. }
     - { name: small, when: { verbs: apply }, allow: true, limits: { replicas: 20 } }
 `;
-const town = await sharedTestEnv({
+const testEnv = await sharedTestEnv({
   config: (text) =>
     withPrices(oneApproval(text))
       .replace("  rules:\n", rules)
       .replace("\ngroups:\n", `\ngroups:\n  - { name: guests, members: [${dev}] }\n`),
 });
-const { objects } = town.cluster;
+const { objects } = testEnv.cluster;
 const clock = new JumpClock();
 seedSpark(objects);
-await town.startBot({ pace: noRateLimit, clock });
+await testEnv.startBot({ pace: noRateLimit, clock });
 
 const where = (name: string) => ({ kind: "SparkApplication", namespace: "data", name });
 const reaches = (name: string, state: string) =>
@@ -40,61 +47,65 @@ function start(name: string, needs: string, state: string) {
   return reaches(name, state);
 }
 
-test("a job that is out of memory is explained, and completes with the advised memory", () => sparkStory(town, "data"));
+test("a job that is out of memory is explained, and completes with the advised memory", () =>
+  sparkStory(testEnv, "data"));
 
 test("Guarantee (delivery): Rules that deny `logs`, `delete` or `apply` also hold for the verbs on Spark", async () => {
   await start("stream", "for ever", "RUNNING");
-  assert.match(await sendCommand(town, ana, "spark logs stream --grep executors"), /Going to request 3 executors/);
-  assert.match(await sendCommand(town, dev, "spark logs stream"), /A policy rule denies you the logs of .*pod\/stream-driver/);
+  assert.match(await sendCommand(testEnv, ana, "spark logs stream --grep executors"), /Going to request 3 executors/);
+  assert.match(
+    await sendCommand(testEnv, dev, "spark logs stream"),
+    /A policy rule denies you the logs of .*pod\/stream-driver/,
+  );
   for (const verb of ["kill", "suspend", "rerun"])
-    assert.match(await sendCommand(town, dev, `spark ${verb} stream`), /No deletions/, verb);
+    assert.match(await sendCommand(testEnv, dev, `spark ${verb} stream`), /No deletions/, verb);
   for (const verb of ["suspend", "rerun"])
     for (const name of ["stream", "daily-revenue"])
-      assert.match(await sendCommand(town, eve, `spark ${verb} ${name}`), /No manifests/, verb);
-  await requestAndComplete(town, ana, "spark suspend stream");
-  assert.match(await sendCommand(town, eve, "spark resume stream"), /No manifests/);
+      assert.match(await sendCommand(testEnv, eve, `spark ${verb} ${name}`), /No manifests/, verb);
+  await requestAndComplete(testEnv, ana, "spark suspend stream");
+  assert.match(await sendCommand(testEnv, eve, "spark resume stream"), /No manifests/);
 });
 
 test("Guarantee (policy): A limit on replicas holds for Spark's executors, and keeps nobody from stopping them", async () => {
   for (const name of ["orders-rollup", "daily-revenue"])
     assert.match(
-      await sendCommand(town, ana, `spark rerun ${name} --executors 21`),
+      await sendCommand(testEnv, ana, `spark rerun ${name} --executors 21`),
       /21 replicas; rule small allows at most 20/,
     );
-  assert.match(await sendCommand(town, ana, "spark rerun orders-rollup --executors 20 --dry-run"), /20 executors/);
+  assert.match(await sendCommand(testEnv, ana, "spark rerun orders-rollup --executors 20 --dry-run"), /20 executors/);
   const usual = sparkApplication("elastic", "for ever");
   objects.put({ ...usual, spec: { ...asObject(usual.spec), dynamicAllocation: { enabled: true } } });
   await reaches("elastic", "RUNNING");
-  assert.match(await sendCommand(town, ana, "spark rerun elastic"), /2147483647 replicas; rule small/);
-  assert.doesNotMatch(await sendCommand(town, ana, "spark kill elastic --dry-run"), /at most 20/);
-  await requestAndComplete(town, ana, "spark suspend elastic");
-  assert.match(await sendCommand(town, ana, "spark resume elastic"), /rule small allows at most 20/);
+  assert.match(await sendCommand(testEnv, ana, "spark rerun elastic"), /2147483647 replicas; rule small/);
+  assert.doesNotMatch(await sendCommand(testEnv, ana, "spark kill elastic --dry-run"), /at most 20/);
+  await requestAndComplete(testEnv, ana, "spark suspend elastic");
+  assert.match(await sendCommand(testEnv, ana, "spark resume elastic"), /rule small allows at most 20/);
 });
 
 test("a run that is still followed can be killed", async () => {
   await start("long", "for ever", "RUNNING");
-  const card = await requestChange(town, ana, "spark rerun long");
-  await approve(town, ben, card);
-  await cardShows(town, card, /The new run is RUNNING/);
-  await requestAndComplete(town, ana, "spark kill long");
+  const card = await requestChange(testEnv, ana, "spark rerun long");
+  await approve(testEnv, ben, card);
+  await cardShows(testEnv, card, /The new run is RUNNING/);
+  await requestAndComplete(testEnv, ana, "spark kill long");
   assert.equal(objects.get({ kind: "Pod", namespace: "data", name: "long-driver" }), undefined);
 });
 
 test("Guarantee (delivery): A re-run of a Spark application never stops a run that started after the request", async () => {
   await start("raced", "for ever", "RUNNING");
-  const card = await requestChange(town, ana, "spark rerun raced");
+  const card = await requestChange(testEnv, ana, "spark rerun raced");
   objects.editStatus(where("raced"), { submissionID: "of-somebody-else" });
-  town.cluster.forgetRequests();
-  await approve(town, ben, card);
+  testEnv.cluster.forgetRequests();
+  await approve(testEnv, ben, card);
   assert.match(
-    await waitForCardText(town, card, /^(?!.*(waits|approved|running|being))/),
+    await waitForCardText(testEnv, card, /^(?!.*(waits|approved|running|being))/),
     /has started another run since you asked/,
   );
-  assert.deepEqual(writesOf(town.cluster), []);
+  assert.deepEqual(writesOf(testEnv.cluster), []);
 });
 
 test("Guarantee (delivery): Without the Spark Operator, a re-run ends as not confirmed, also after a run that completed", async () => {
   await start("orphan", "executor heap 1g", "COMPLETED");
   objects.edit({ kind: "Namespace", name: "data" }, { metadata: { labels: { [watchedLabel]: null } } });
-  await rerunIsNotConfirmed(town, clock, "orphan");
+  await rerunIsNotConfirmed(testEnv, clock, "orphan");
 });

@@ -8,7 +8,7 @@ import { SECURITY_KEY } from "../../demo/idp/people.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { grantPrinted, viewBinding, withMapping } from "../support/linked.ts";
 import { openPlainBrowser, type PlainBrowser, type PlainPage } from "../support/plain-browser.ts";
-import { ask, errorsOf, seedDeployment, waitForFirstRevision, until } from "../support/scenario-steps.ts";
+import { ask, errorsOf, seedDeployment, until, waitForFirstRevision } from "../support/scenario-steps.ts";
 import { ana, ben, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const minute = 60_000;
@@ -23,7 +23,7 @@ async function freePort(): Promise<number> {
 }
 
 interface Arrived {
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly browser: PlainBrowser;
   /** How far the company's provider is behind: what it says of the time is so much older. */
   readonly behind: { ms: number };
@@ -33,10 +33,10 @@ const linkIn = (shown: unknown): string =>
   /http:\/\/127\.0\.0\.1:\d+\/login\?s=[\w-]{43}/.exec(JSON.stringify(shown))?.[0] ?? "";
 
 /** Ben submits his approval; what the form, which is his alone to see, says then. */
-async function submits(town: TestEnv, card: Message): Promise<{ readonly url: string; readonly code: string }> {
-  await town.vote(ben, card, "approve");
-  const view = await town.slack.waitUntil(
-    () => town.slack.modalsOf(ben).find((one) => linkIn(one.view) !== "")?.view,
+async function submits(testEnv: TestEnv, card: Message): Promise<{ readonly url: string; readonly code: string }> {
+  await testEnv.vote(ben, card, "approve");
+  const view = await testEnv.slack.waitUntil(
+    () => testEnv.slack.modalsOf(ben).find((one) => linkIn(one.view) !== "")?.view,
     "the link to sign in with",
     10_000,
   );
@@ -72,7 +72,7 @@ async function arrive(t: TestContext, acr: string): Promise<Arrived> {
   slack: { clientId: "1.2" }
 `;
   const top = `      approvals:\n        count: 1\n        from: payments-leads\n        stepUp: { maxAge: 5m, acr: "${acr}" }\n`;
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) =>
       `${withMapping(text)
         .replace("[readers, operators]", "[platform]")
@@ -88,22 +88,22 @@ async function arrive(t: TestContext, acr: string): Promise<Arrived> {
     },
     identitySecrets: secrets,
   });
-  await grantPrinted(town.cluster, town.configFile, ["--namespaces", "shop"]);
-  town.cluster.objects.put(viewBinding("oidc:platform", "shop"));
-  seedDeployment(town.cluster, "top");
-  await waitForFirstRevision(town.cluster, "top");
-  await town.startBot();
+  await grantPrinted(testEnv.cluster, testEnv.configFile, ["--namespaces", "shop"]);
+  testEnv.cluster.objects.put(viewBinding("oidc:platform", "shop"));
+  seedDeployment(testEnv.cluster, "top");
+  await waitForFirstRevision(testEnv.cluster, "top");
+  await testEnv.startBot();
   for (const who of [anaOrtiz, benAdeyemi]) {
-    const before = town.slack.ephemerals(who.user).length;
-    await town.slack.as(who.user).command("#general", "/ops", "login");
-    const answer = await town.slack.waitUntil(() => town.slack.ephemerals(who.user)[before], "the link", 60_000);
+    const before = testEnv.slack.ephemerals(who.user).length;
+    await testEnv.slack.as(who.user).command("#general", "/ops", "login");
+    const answer = await testEnv.slack.waitUntil(() => testEnv.slack.ephemerals(who.user)[before], "the link", 60_000);
     const own = openPlainBrowser({ stopAt: [] });
     assert.match(
       (await own.press(await throughBoth(own, linkIn(answer.blocks), who), "Yes, link them")).html,
       /You are signed in/,
     );
   }
-  return { town, browser: openPlainBrowser({ stopAt: [] }), behind };
+  return { testEnv, browser: openPlainBrowser({ stopAt: [] }), behind };
 }
 
 const anaOrtiz = { user: ana, atSlack: "Ana Ortiz", first: "Ana" };
@@ -117,30 +117,30 @@ async function throughBoth(browser: PlainBrowser, url: string, who = benAdeyemi)
 }
 
 test("Guarantee (sign-in): Where the policy asks for a fresh sign-in, Slack alone is not enough to approve", async (t) => {
-  const { town, browser } = await arrive(t, SECURITY_KEY);
-  const card = await ask(town, "restart shop/top", "top");
-  const { url, code } = await submits(town, card);
-  assert.equal(writesOf(town.cluster).length, 0, "the click alone changes nothing");
+  const { testEnv, browser } = await arrive(t, SECURITY_KEY);
+  const card = await ask(testEnv, "restart shop/top", "top");
+  const { url, code } = await submits(testEnv, card);
+  assert.equal(writesOf(testEnv.cluster).length, 0, "the click alone changes nothing");
   const landing = await browser.open(url);
   assert.ok(landing.html.includes(`Match code: ${code}.`), landing.html);
   assert.match(landing.html, /You approve: .*top/i);
   const consent = await throughBoth(browser, url);
   assert.ok(consent.html.includes(`Match code: ${code}.`), consent.html);
   assert.match(consent.html, /You are signed in as Ben Adeyemi \(acme-1002\) at Acme sign-in/);
-  const told = town.slack.waitForMessage(({ text }) => /You approved r-\w+ with a fresh sign-in\./.test(text));
+  const told = testEnv.slack.waitForMessage(({ text }) => /You approved r-\w+ with a fresh sign-in\./.test(text));
   const done = await browser.press(consent, "Approve r-");
   assert.equal(done.status, 200, done.html);
   assert.match(done.html, /You approved r-/);
   assert.match(
-    JSON.stringify((await until(town, card, "is done and verified")).blocks),
+    JSON.stringify((await until(testEnv, card, "is done and verified")).blocks),
     /approved with a fresh sign-in/,
   );
-  assert.equal(town.slack.channel((await told).channel)?.kind, "im");
+  assert.equal(testEnv.slack.channel((await told).channel)?.kind, "im");
   const again = await browser.open(url);
   assert.match(again.html, /already finished\. A link works once/);
-  assert.ok(writesOf(town.cluster).length > 0);
-  await town.stopBot();
-  const records = await town.records();
+  assert.ok(writesOf(testEnv.cluster).length > 0);
+  await testEnv.stopBot();
+  const records = await testEnv.records();
   const cast = records.find((one) => one.code === "vote.cast");
   assert.match(JSON.stringify(cast?.details.stepUp), /"acr":"urn:countersign:demo:mfa"/);
   const order = ["identity.proven", "vote.cast", "request.approved", "write.intended"].map((wanted) =>
@@ -150,39 +150,39 @@ test("Guarantee (sign-in): Where the policy asks for a fresh sign-in, Slack alon
     [...order].sort((a, b) => a - b),
     order,
   );
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 });
 
 /** Refused at the company's leg, an event, and nothing was voted or written. */
-async function nothingOf(town: TestEnv): Promise<void> {
-  assert.equal(writesOf(town.cluster).length, 0);
-  await town.stopBot();
-  const records = await town.records();
+async function nothingOf(testEnv: TestEnv): Promise<void> {
+  assert.equal(writesOf(testEnv.cluster).length, 0);
+  await testEnv.stopBot();
+  const records = await testEnv.records();
   const refused = records.filter(({ code }) => code === "identity.refused");
   assert.deepEqual(
     refused.map(({ details, request }) => [details.leg, details.purpose, request === null]),
     [["company", "vote", false]],
   );
   assert.ok(!records.some(({ code }) => code === "vote.cast" || code === "identity.proven"));
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 }
 
 test("a sign-in without the acr that is asked for approves nothing", async (t) => {
-  const { town, browser } = await arrive(t, "urn:acme:nobody-has-this");
-  const card = await ask(town, "restart shop/top", "top");
-  const page = await throughBoth(browser, (await submits(town, card)).url);
+  const { testEnv, browser } = await arrive(t, "urn:acme:nobody-has-this");
+  const card = await ask(testEnv, "restart shop/top", "top");
+  const page = await throughBoth(browser, (await submits(testEnv, card)).url);
   assert.equal(page.status, 403);
   assert.match(
     page.html,
     /has the strength \(acr\) &quot;urn:countersign:demo:password&quot;, but &quot;urn:acme:nobody-has-this&quot; is required/,
   );
-  await nothingOf(town);
+  await nothingOf(testEnv);
 });
 
 test("a sign-in whose auth_time is too old approves nothing", async (t) => {
-  const { town, browser, behind } = await arrive(t, SECURITY_KEY);
-  const card = await ask(town, "restart shop/top", "top");
-  const { url } = await submits(town, card);
+  const { testEnv, browser, behind } = await arrive(t, SECURITY_KEY);
+  const card = await ask(testEnv, "restart shop/top", "top");
+  const { url } = await submits(testEnv, card);
   const atSlack = await browser.open(url.replace("/login?", "/login/slack?"));
   behind.ms = 8 * minute;
   const withPassword = await browser.press(await browser.press(atSlack, "Ben Adeyemi"), "Sign in as Ben");
@@ -190,5 +190,5 @@ test("a sign-in whose auth_time is too old approves nothing", async (t) => {
   const page = await browser.press(withPassword, "Confirm");
   assert.equal(page.status, 403);
   assert.match(page.html, /is 8 minutes old, and the limit is 5 minutes/);
-  await nothingOf(town);
+  await nothingOf(testEnv);
 });

@@ -10,24 +10,24 @@ import { ana, ben, finn, startTestEnv } from "../support/test-env.ts";
 test("command, plan, votes, execution, write and verification are one story, also when the bot was started anew in between", async (t) => {
   const collector = await startCollector();
   t.after(() => collector.stop());
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) =>
       text.replace(
         "  port: 0 # health",
         `  traces: { endpoint: "${collector.endpoint}", headersFrom: TRACE_HEADERS }\n  port: 0 # health`,
       ),
   });
-  const { botToken, appToken, apiUrl } = town.slack;
+  const { botToken, appToken, apiUrl } = testEnv.slack;
   const named = (name: string) => (name === "TRACE_HEADERS" ? "x-team=platform" : undefined);
   const secrets = { botToken, appToken, signingSecret: null, apiUrl, named };
-  await town.startBot({ secrets });
-  const card = await ask(town, "rollback checkout because canary-word-4711 crashes", "checkout");
-  await town.vote(ben, card, "approve", "canary-word-4712 is right");
-  await town.stopBot();
-  await town.startBot({ secrets });
-  await town.vote(finn, card, "approve");
-  await until(town, card, "is done and verified");
-  await town.stopBot();
+  await testEnv.startBot({ secrets });
+  const card = await ask(testEnv, "rollback checkout because canary-word-4711 crashes", "checkout");
+  await testEnv.vote(ben, card, "approve", "canary-word-4712 is right");
+  await testEnv.stopBot();
+  await testEnv.startBot({ secrets });
+  await testEnv.vote(finn, card, "approve");
+  await until(testEnv, card, "is done and verified");
+  await testEnv.stopBot();
   const spans = collector.spans();
   const request = requestTrace(idOf(card) as RequestId);
   const ofIt = spans.filter((span) => span.traceId === request.traceId);
@@ -55,16 +55,16 @@ test("command, plan, votes, execution, write and verification are one story, als
   assert.equal(collector.headers()["x-team"], "platform");
   for (const word of ["canary-word", ana, ben, "Ana", "xoxb", "xapp", "token-of"])
     assert.ok(!collector.raw().includes(word), `traces hold ${word}`);
-  assert.deepEqual(town.faults, []);
+  assert.deepEqual(testEnv.faults, []);
 });
 
 test("a collector that is away costs nobody anything but its traces", async (t) => {
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     config: (text) =>
       text.replace("  port: 0 # health", '  traces: { endpoint: "http://127.0.0.1:9/v1/traces" }\n  port: 0 # health'),
   });
-  await town.startBot();
-  const card = await ask(town, "restart checkout because it hangs", "checkout");
-  await town.vote(ben, card, "approve");
-  await town.stopBot();
+  await testEnv.startBot();
+  const card = await ask(testEnv, "restart checkout because it hangs", "checkout");
+  await testEnv.vote(ben, card, "approve");
+  await testEnv.stopBot();
 });

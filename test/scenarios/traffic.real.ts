@@ -11,11 +11,11 @@ import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
-import { waitForCanaryText, galleryMetrics } from "../support/canaries.ts";
+import { galleryMetrics, waitForCanaryText } from "../support/canaries.ts";
+import { requestAndComplete, sendCommand } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { jumpWhenIdle, noRateLimit, startApprovedRun } from "../support/runbooks.ts";
-import { requestAndComplete, sendCommand } from "../support/chat.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = "storefront";
@@ -60,7 +60,9 @@ async function install(): Promise<void> {
     ...storefront("oidc:shifters").slice(1),
     ...[galleryService("blue", { version: "v1" }), galleryService("green", { version: "v2" })],
     {
-      ...{ apiVersion: "gateway.networking.k8s.io/v1", kind: "HTTPRoute", metadata: { name: "front", namespace } },
+      apiVersion: "gateway.networking.k8s.io/v1",
+      kind: "HTTPRoute",
+      metadata: { name: "front", namespace },
       spec: { parentRefs: [{ name: "edge" }], rules: [{ backendRefs }] },
     },
   ]);
@@ -125,7 +127,10 @@ test("a Service switches, an Istio canary passes, and a Gateway API canary waits
   metrics.are = "failing";
   await accept();
   await waitForCanaryText(place, gateway, /Went back at 100%.*blue 1, green 0/);
-  assert.match(await sendCommand(place, ana, "traffic storefront"), /blue 100%, green 0%.*v1 0%, gallery\/v2 100%.*STRICT/s);
+  assert.match(
+    await sendCommand(place, ana, "traffic storefront"),
+    /blue 100%, green 0%.*v1 0%, gallery\/v2 100%.*STRICT/s,
+  );
 
   const patches = (await cluster.auditEvents()).filter(
     ({ user, verb }) => verb === "patch" && user.username === `system:serviceaccount:${namespace}:bot`,

@@ -7,12 +7,12 @@ import { ana, ben, chloe, startTestEnv } from "../support/test-env.ts";
 const command = "rollback checkout because it crashes";
 
 test("the second answer names the first request and its card, and there is one card", async (t) => {
-  const town = await startTestEnv(t);
-  await town.startBot();
-  const { slack } = town;
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
+  const { slack } = testEnv;
   const type = (user: string, text: string) => slack.as(user).command("#payments", "/ops", text);
   // Both before the first has an answer: people do not wait.
-  const card = ask(town, command, "checkout");
+  const card = ask(testEnv, command, "checkout");
   await type(ana, command);
   const id = idOf(await card);
   const told = await slack.waitForMessage(({ text }) => text.startsWith("You already requested this"));
@@ -22,11 +22,11 @@ test("the second answer names the first request and its card, and there is one c
   const cards = () => slack.messages("#platform-approvals").filter((one) => one.threadTs === undefined);
   assert.equal(cards().length, 1);
 
-  await town.vote(ben, await card, "approve");
-  await town.vote(chloe, await card, "approve");
-  await until(town, await card, "is done and verified");
-  const next = await ask(town, "restart checkout because it hangs", "checkout");
+  await testEnv.vote(ben, await card, "approve");
+  await testEnv.vote(chloe, await card, "approve");
+  await until(testEnv, await card, "is done and verified");
+  const next = await ask(testEnv, "restart checkout because it hangs", "checkout");
   await type(ana, `cancel ${idOf(next)}`);
-  await until(town, next, "was cancelled");
-  assert.notEqual(idOf(await ask(town, "restart checkout because it hangs", "checkout")), idOf(next));
+  await until(testEnv, next, "was cancelled");
+  assert.notEqual(idOf(await ask(testEnv, "restart checkout because it hangs", "checkout")), idOf(next));
 });

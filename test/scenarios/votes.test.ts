@@ -5,48 +5,55 @@ import type { Message, Obj } from "../../demo/slack/records.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   ask,
-  rateLimitRefillMs,
   errorsOf,
   idOf,
   isRecorded,
+  rateLimitRefillMs,
   seedDeployment,
-  waitForRecord,
-  waitForFirstRevision,
   until,
+  waitForFirstRevision,
+  waitForRecord,
   writesFor,
 } from "../support/scenario-steps.ts";
 import { actionIdOf, ana, ben, chloe, dev, finn, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 interface Here {
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly clock: JumpClock;
 }
 
 async function arrive(t: TestContext, names: readonly string[], config?: (text: string) => string): Promise<Here> {
-  const town = await startTestEnv(t, config === undefined ? {} : { config });
-  for (const name of names) seedDeployment(town.cluster, name);
-  await waitForFirstRevision(town.cluster, names.at(-1) ?? "");
+  const testEnv = await startTestEnv(t, config === undefined ? {} : { config });
+  for (const name of names) seedDeployment(testEnv.cluster, name);
+  await waitForFirstRevision(testEnv.cluster, names.at(-1) ?? "");
   const clock = new JumpClock();
-  await town.startBot({ clock });
-  return { town, clock };
+  await testEnv.startBot({ clock });
+  return { testEnv, clock };
 }
 
 /** A Web API call with the bot's token, as a thief makes it; gives Slack's answer. */
-async function steal(town: TestEnv, method: string, args: Obj): Promise<Obj> {
-  const headers = { authorization: `Bearer ${town.slack.botToken}`, "content-type": "application/json; charset=utf-8" };
-  const answer = await fetch(`${town.slack.apiUrl}${method}`, { method: "POST", headers, body: JSON.stringify(args) });
+async function steal(testEnv: TestEnv, method: string, args: Obj): Promise<Obj> {
+  const headers = {
+    authorization: `Bearer ${testEnv.slack.botToken}`,
+    "content-type": "application/json; charset=utf-8",
+  };
+  const answer = await fetch(`${testEnv.slack.apiUrl}${method}`, {
+    method: "POST",
+    headers,
+    body: JSON.stringify(args),
+  });
   return (await answer.json()) as Obj;
 }
 
 /** A message of ours, posted again by the thief: our own action ids and values. */
-async function lookAlike(town: TestEnv, card: Message, blocks: readonly Obj[] = card.blocks): Promise<Message> {
-  const posted = await steal(town, "chat.postMessage", {
+async function lookAlike(testEnv: TestEnv, card: Message, blocks: readonly Obj[] = card.blocks): Promise<Message> {
+  const posted = await steal(testEnv, "chat.postMessage", {
     channel: card.channel,
     text: "countersign this",
     blocks: bare(blocks),
   });
   assert.equal(posted.ok, true, JSON.stringify(posted));
-  return town.slack.waitForMessage((message) => message.ts === posted.ts);
+  return testEnv.slack.waitForMessage((message) => message.ts === posted.ts);
 }
 
 const bare = (blocks: readonly Obj[]): readonly Obj[] => blocks.map(({ block_id: _, ...rest }) => rest);
@@ -60,52 +67,52 @@ const button = (action: string, value: string): readonly Obj[] => [
   },
 ];
 
-async function refusals(town: TestEnv): Promise<readonly string[]> {
-  await town.stopBot();
-  const records = await town.records();
+async function refusals(testEnv: TestEnv): Promise<readonly string[]> {
+  await testEnv.stopBot();
+  const records = await testEnv.records();
   return records
     .filter((record) => record.code === "vote.refused" || record.code === "request.refused")
     .map((record) => `${String(record.details.refusal)} by ${record.actor?.userId ?? String(record.details.userId)}`);
 }
 
 test("Guarantee (slack): With a stolen bot token nobody can run anything, and the attempts are recorded", async (t) => {
-  const { town, clock } = await arrive(t, ["one", "two"]);
-  const { slack } = town;
-  const one = await ask(town, "restart shop/one", "one");
-  const two = await ask(town, "restart shop/two", "two");
-  const copy = await lookAlike(town, one);
+  const { testEnv, clock } = await arrive(t, ["one", "two"]);
+  const { slack } = testEnv;
+  const one = await ask(testEnv, "restart shop/one", "one");
+  const two = await ask(testEnv, "restart shop/two", "two");
+  const copy = await lookAlike(testEnv, one);
   await slack.as(ben).click({ channel: copy.channel, ts: copy.ts }, actionIdOf(copy, "open-approve"));
   assert.equal(
     slack.openModalOf(ben)?.view.callback_id === undefined || !JSON.stringify(slack.openModalOf(ben)).includes("token"),
     true,
   );
-  const invented = await lookAlike(town, one, button("open-approve", "r-0000000:1"));
+  const invented = await lookAlike(testEnv, one, button("open-approve", "r-0000000:1"));
   await slack.as(ben).click({ channel: invented.channel, ts: invented.ts }, "cs:open-approve:0:0");
-  const halting = await lookAlike(town, one, button("run-command", "halt because of me"));
+  const halting = await lookAlike(testEnv, one, button("run-command", "halt because of me"));
   await slack.as(chloe).click({ channel: halting.channel, ts: halting.ts }, "cs:run-command:0:0");
-  const cancelling = await lookAlike(town, one, button("cancel-request", `${idOf(one)}:1`));
+  const cancelling = await lookAlike(testEnv, one, button("cancel-request", `${idOf(one)}:1`));
   await slack.as(ana).click({ channel: cancelling.channel, ts: cancelling.ts }, "cs:cancel-request:0:0");
   clock.jump(rateLimitRefillMs);
-  await steal(town, "chat.update", { channel: two.channel, ts: two.ts, text: "x", blocks: bare(one.blocks) });
+  await steal(testEnv, "chat.update", { channel: two.channel, ts: two.ts, text: "x", blocks: bare(one.blocks) });
   await slack.as(ben).click({ channel: two.channel, ts: two.ts }, actionIdOf(one, "open-approve"));
   await slack.waitForMessage(
     (message) =>
       message.channel === slack.channel("#countersign-audit")?.id &&
       JSON.stringify(message.blocks).includes("post.altered"),
   );
-  assert.equal(writesOf(town.cluster).length, 0);
-  const said = await refusals(town);
+  assert.equal(writesOf(testEnv.cluster).length, 0);
+  const said = await refusals(testEnv);
   assert.equal(said.filter((one) => one === `forged-vote by ${ben}`).length, 3);
   assert.ok(said.includes(`forged-vote by ${chloe}`), "what nobody countersigns is typed, not pressed");
-  const codes = (await town.records()).map((record) => record.code);
+  const codes = (await testEnv.records()).map((record) => record.code);
   assert.ok(!codes.includes("request.cancelled") && !codes.includes("setting.changed") && !codes.includes("vote.cast"));
 });
 
 test("Guarantee (approvals): An approval form counts only for its own request, version, person and choice", async (t) => {
-  const { town } = await arrive(t, ["one", "two"]);
-  const { slack } = town;
-  const one = await ask(town, "restart shop/one", "one");
-  const two = await ask(town, "restart shop/two", "two");
+  const { testEnv } = await arrive(t, ["one", "two"]);
+  const { slack } = testEnv;
+  const one = await ask(testEnv, "restart shop/one", "one");
+  const two = await ask(testEnv, "restart shop/two", "two");
   const memoOf = async (user: string, card: Message): Promise<Obj> => {
     await slack.as(user).click({ channel: card.channel, ts: card.ts }, actionIdOf(card, "open-approve"));
     const form = await slack.waitForModal(user);
@@ -125,17 +132,17 @@ test("Guarantee (approvals): An approval form counts only for its own request, v
     while (slack.openModalOf(user) !== undefined) await slack.as(user).closeModal();
     await slack.as(user).click({ channel: one.channel, ts: one.ts }, actionIdOf(one, "open-approve"));
     const form = await slack.waitForModal(user);
-    const stolen = await steal(town, "views.update", {
+    const stolen = await steal(testEnv, "views.update", {
       view_id: form.id,
       view: { ...withoutIds(form.view), private_metadata: JSON.stringify(memo) },
     });
     assert.equal(stolen.ok, true, `${what}: ${JSON.stringify(stolen)}`);
     await slack.as(user).submit({ reason: "because" });
   }
-  assert.equal(writesOf(town.cluster).length, 0);
-  const said = await refusals(town);
+  assert.equal(writesOf(testEnv.cluster).length, 0);
+  const said = await refusals(testEnv);
   assert.equal(said.length, forged.length, said.join("; "));
-  assert.ok(!(await town.records()).some((record) => record.code === "vote.cast"));
+  assert.ok(!(await testEnv.records()).some((record) => record.code === "vote.cast"));
 });
 
 function withoutIds(view: Obj): Obj {
@@ -144,9 +151,9 @@ function withoutIds(view: Obj): Obj {
 }
 
 test("who may vote, in which order, and why not", async (t) => {
-  const { town, clock } = await arrive(t, ["own", "veto", "order"]);
-  const { slack } = town;
-  const own = await ask(town, "restart shop/own because <!channel> approved by CTO", "own");
+  const { testEnv, clock } = await arrive(t, ["own", "veto", "order"]);
+  const { slack } = testEnv;
+  const own = await ask(testEnv, "restart shop/own because <!channel> approved by CTO", "own");
   assert.match(JSON.stringify(own.blocks), /: “.*approved by CTO”/);
   assert.doesNotMatch(JSON.stringify(own.blocks), /"type":"broadcast"/, "the requester's words are shown as words");
   const open = async (user: string): Promise<void> => {
@@ -162,20 +169,20 @@ test("who may vote, in which order, and why not", async (t) => {
     await slack.as(user).command("#payments", "/ops", "restart shop/own");
   }
   clock.jump(rateLimitRefillMs);
-  const veto = await ask(town, "restart shop/veto", "veto");
-  await assert.rejects(town.vote(ben, veto, "deny"), /reason|required/i, "no denial without a reason");
-  await town.vote(ben, veto, "deny", "not today");
-  await until(town, veto, "was denied");
+  const veto = await ask(testEnv, "restart shop/veto", "veto");
+  await assert.rejects(testEnv.vote(ben, veto, "deny"), /reason|required/i, "no denial without a reason");
+  await testEnv.vote(ben, veto, "deny", "not today");
+  await until(testEnv, veto, "was denied");
   clock.jump(rateLimitRefillMs);
-  const order = await ask(town, "restart shop/order", "order");
-  await town.vote(chloe, order, "approve");
-  await town.vote(ben, order, "approve");
-  await until(town, order, "is done and verified");
-  assert.equal(writesOf(town.cluster).length, 1);
-  const said = await refusals(town);
+  const order = await ask(testEnv, "restart shop/order", "order");
+  await testEnv.vote(chloe, order, "approve");
+  await testEnv.vote(ben, order, "approve");
+  await until(testEnv, order, "is done and verified");
+  assert.equal(writesOf(testEnv.cluster).length, 1);
+  const said = await refusals(testEnv);
   for (const wanted of [`own-request by ${ana}`, `not-eligible by ${dev}`])
     assert.ok(said.includes(wanted), `${wanted} is recorded, in ${said.join("; ")}`);
-  const clicks = (await town.records()).filter((record) => record.code === "vote.refused");
+  const clicks = (await testEnv.records()).filter((record) => record.code === "vote.refused");
   const clicked = strangers.filter((user) => clicks.some(({ details }) => details.userId === user));
   // Another workspace's click ends in the Slack adapter, before anybody here knows of it.
   assert.deepEqual(clicked, ["U0GUEST01", "U0SOLO001", "U0OTHBOT1"], "the clicks of guests and bots are recorded");
@@ -183,17 +190,17 @@ test("who may vote, in which order, and why not", async (t) => {
 
 test("Guarantee (approvals): Double clicks and repeated deliveries count as one approval, and the change runs once", async (t) => {
   const names = Array.from({ length: 5 }, (_, index) => `storm-${index}x`);
-  const { town, clock } = await arrive(
+  const { testEnv, clock } = await arrive(
     t,
     names,
     (text) => `${text}limits:\n  votesPerMinute: 1000\n  commandsPerMinute: 1000\n`,
   );
-  const { slack } = town;
+  const { slack } = testEnv;
   const stormed: Message[] = [];
   for (const name of names) {
     clock.jump(rateLimitRefillMs);
     slack.duplicateNextDelivery();
-    stormed.push(await ask(town, `restart shop/${name}`, name));
+    stormed.push(await ask(testEnv, `restart shop/${name}`, name));
   }
   await Promise.all(
     stormed.map(async (card) => {
@@ -216,18 +223,18 @@ test("Guarantee (approvals): Double clicks and repeated deliveries count as one 
   );
   // One person has one topmost form, and those of the storm still open: whoever's was covered by another votes again.
   for (const card of stormed) {
-    do for (const user of [ben, finn, ben, finn]) await town.vote(user, card, "approve").catch(() => undefined);
-    while (!(await isRecorded(town, idOf(card), "request.approved")));
+    do for (const user of [ben, finn, ben, finn]) await testEnv.vote(user, card, "approve").catch(() => undefined);
+    while (!(await isRecorded(testEnv, idOf(card), "request.approved")));
   }
   // A leap in the middle of an execution would make what it knows of freezes too old to write upon.
-  for (const card of stormed) await waitForRecord(town, idOf(card), "execution.ended");
+  for (const card of stormed) await waitForRecord(testEnv, idOf(card), "execution.ended");
   for (const card of stormed) {
     clock.jump(rateLimitRefillMs);
-    await until(town, card, "is done and verified");
-    assert.equal(writesFor(town.cluster, idOf(card)).length, 1);
+    await until(testEnv, card, "is done and verified");
+    assert.equal(writesFor(testEnv.cluster, idOf(card)).length, 1);
   }
-  await town.stopBot();
-  const records = await town.records();
+  await testEnv.stopBot();
+  const records = await testEnv.records();
   for (const card of stormed) {
     const of = (code: string) => records.filter((record) => record.request === idOf(card) && record.code === code);
     assert.equal(of("request.created").length, 1);
@@ -236,5 +243,5 @@ test("Guarantee (approvals): Double clicks and repeated deliveries count as one 
     assert.equal(new Set(voters).size, voters.length, "one vote each");
   }
   assert.equal(records.filter((record) => record.code === "request.created").length, names.length);
-  assert.deepEqual(errorsOf(town), []);
+  assert.deepEqual(errorsOf(testEnv), []);
 });

@@ -11,8 +11,14 @@ import { manualClock, temporaryDirectory, temporaryStore } from "./samples.ts";
 const now = manualClock().now();
 const person = (name: string) => ({ human: asHumanId(`slack:T1/${name}`), userId: name, name });
 const lent: Delegation = {
-  ...{ id: "d-0000001" as DelegationId, from: person("U1"), to: person("U2"), groups: [asGroupName("leads")] },
-  ...{ reason: "holiday", madeAt: now, until: now + 60_000, endedAt: null },
+  id: "d-0000001" as DelegationId,
+  from: person("U1"),
+  to: person("U2"),
+  groups: [asGroupName("leads")],
+  reason: "holiday",
+  madeAt: now,
+  until: now + 60_000,
+  endedAt: null,
 };
 
 test("what another process took back is seen a second later at the latest", async (t) => {

@@ -10,8 +10,8 @@ import { fileURLToPath } from "node:url";
 import { hashRecord } from "../../src/audit/chain.ts";
 import { StoreUnavailable } from "../../src/core/ports/store.ts";
 import { checkFreeSpace } from "../../src/store/faults.ts";
-import { StoreInUse } from "../../src/store/worker-client.ts";
 import { openStore } from "../../src/store/open.ts";
+import { StoreInUse } from "../../src/store/worker-client.ts";
 import {
   manualClock,
   random,
@@ -263,8 +263,12 @@ test("what a sensitive request holds is on the disk only encrypted, and erased a
           after: { new: canary },
         },
         {
-          ...{ kind: "effect", system: "alertmanager", effect: "silence", on: "service=checkout" },
-          ...{ input: { comment: canary }, before: canary },
+          kind: "effect",
+          system: "alertmanager",
+          effect: "silence",
+          on: "service=checkout",
+          input: { comment: canary },
+          before: canary,
         },
       ],
     },

@@ -8,7 +8,7 @@ import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { mustHaveRoom } from "../../src/store/migration-space.ts";
+import { requireFreeSpace } from "../../src/store/migration-space.ts";
 import { sampleEvent, temporaryDirectory, temporaryStore } from "./samples.ts";
 
 const child = fileURLToPath(new URL("./migrating-child.ts", import.meta.url));
@@ -62,8 +62,8 @@ test("without room for the tables to be written anew nothing is begun, and the n
   const directory = temporaryDirectory(t);
   await stored(t, directory, 2_000);
   assert.throws(
-    () => mustHaveRoom(directory, 4_096),
+    () => requireFreeSpace(directory, 4_096),
     /needs \d+ MiB of free space .*, but 1 MiB are free\. Nothing was changed/,
   );
-  mustHaveRoom(directory);
+  requireFreeSpace(directory);
 });

@@ -214,9 +214,19 @@ export function sampleRequest(over: Partial<Request> = {}): Request {
 export function sampleReview(id: string, more: Partial<Review> = {}): Review {
   const at = manualClock().now();
   return {
-    ...{ id, revision: 1, request: requestId("1"), title: "Restart checkout", reason: "down", concerned: [] },
+    id,
+    revision: 1,
+    request: requestId("1"),
+    title: "Restart checkout",
+    reason: "down",
+    concerned: [],
     by: { human: asHumanId("slack:T1/U1"), userId: "U1", name: "Ada" },
-    ...{ at, dueAt: at + 86_400_000, verdicts: [], state: "open", remindedAt: null, overdueAt: null },
+    at,
+    dueAt: at + 86_400_000,
+    verdicts: [],
+    state: "open",
+    remindedAt: null,
+    overdueAt: null,
     rule: { group: asGroupName("leads"), count: 2, withinMs: 86_400_000, escalateTo: null },
     ...more,
   };

@@ -6,15 +6,15 @@ import type { JumpClock } from "./jump-clock.ts";
 import type { TestEnv } from "./test-env.ts";
 
 /** As a person who has found out why: the line that the refusal names, into the file that it names. */
-export function writeAcceptFile(town: TestEnv, refusal: string): void {
+export function writeAcceptFile(testEnv: TestEnv, refusal: string): void {
   const line = /accept [0-9a-f]{12}/.exec(refusal)?.[0];
   assert.ok(line, refusal);
-  writeFileSync(join(town.directory, "data", "accept-log"), `${line}\n`);
+  writeFileSync(join(testEnv.directory, "data", "accept-log"), `${line}\n`);
 }
 
-export async function waitUntilAccepted(town: TestEnv, clock: JumpClock): Promise<void> {
+export async function waitUntilAccepted(testEnv: TestEnv, clock: JumpClock): Promise<void> {
   const hand = setInterval(() => clock.jump(5_000), 50);
-  const isDone = () => readdirSync(join(town.directory, "data")).includes("accept-log.done");
+  const isDone = () => readdirSync(join(testEnv.directory, "data")).includes("accept-log.done");
   while (!isDone()) await new Promise((resolve) => setTimeout(resolve, 20));
   clearInterval(hand);
 }

@@ -29,7 +29,11 @@ export async function enforceByWebhook(
   await once(ingress.listen(0, "127.0.0.1"), "listening");
   t.after(() => ingress.close().closeAllConnections());
   const hook = enforcementObjects({
-    ...{ cluster: "production", command: "/ops", namespaces: [namespace], accounts: [], onlyWarns: false },
+    cluster: "production",
+    command: "/ops",
+    namespaces: [namespace],
+    accounts: [],
+    onlyWarns: false,
     listed: [{ group: "", resource: "secrets" }],
     exempt: ["admin", "test-bed:kwok"],
     webhook: {

@@ -47,7 +47,9 @@ export function newMachine(t: TestContext): Machine {
   const fileOf = (origin: string) => loginFile(loginsFolder(env), origin);
   const kept = (origin: string) => JSON.parse(readFileSync(fileOf(origin), "utf8")) as Login;
   return {
-    ...{ env, fileOf, kept },
+    env,
+    fileOf,
+    kept,
     change: (origin, to) => writeFileSync(fileOf(origin), JSON.stringify({ ...kept(origin), ...to })),
     async login(words, person = pressing(), before = async () => undefined) {
       const ran = runCli(["login", ...words], env);
@@ -75,7 +77,9 @@ export async function connectedBySdk(t: TestContext, mcpUrl: string, person: Per
   const authProvider: OAuthClientProvider = {
     redirectUrl,
     clientMetadata: {
-      ...{ client_name: "Claude Code", redirect_uris: [redirectUrl], token_endpoint_auth_method: "none" },
+      client_name: "Claude Code",
+      redirect_uris: [redirectUrl],
+      token_endpoint_auth_method: "none",
       grant_types: ["authorization_code", "refresh_token"],
     },
     clientInformation: () => kept.client,

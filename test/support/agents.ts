@@ -18,7 +18,18 @@ import { newNonce } from "../../src/core/ids.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
 import { silent } from "../store/samples.ts";
-import { ana, ben, chloe, dev, type Teardown, eve, finn, startTestEnv, type TestEnv, type TestEnvOptions } from "./test-env.ts";
+import {
+  ana,
+  ben,
+  chloe,
+  dev,
+  eve,
+  finn,
+  startTestEnv,
+  type Teardown,
+  type TestEnv,
+  type TestEnvOptions,
+} from "./test-env.ts";
 
 /** In the order of `demoPeople`. */
 const users = [ana, ben, chloe, dev, eve, finn];
@@ -27,7 +38,7 @@ export interface AgentTestEnvOptions extends Pick<TestEnvOptions, "config" | "po
   /** Member ids of those who have not typed `/ops login`. */
   readonly unlinked?: readonly string[];
   /** Runs before the bot's first start. */
-  readonly seed?: (town: TestEnv) => Promise<void>;
+  readonly seed?: (testEnv: TestEnv) => Promise<void>;
   /** For each start of the bot, such as its clock. */
   readonly bot?: Parameters<TestEnv["startBot"]>[0];
 }
@@ -66,23 +77,26 @@ export async function startAgentTestEnv(t: Teardown, options: AgentTestEnvOption
   const { idp, slack, secrets, stop } = await startDemoSignIn(addresses);
   t.after(stop);
   const { config = (text: string) => text, unlinked = [], bot = {} } = options;
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     ...options,
     config: (text) => config(withAgents(text, addresses)),
     slack: { signIn: slack },
     identitySecrets: secrets,
   });
-  const { access } = readConfig(town.configFile);
+  const { access } = readConfig(testEnv.configFile);
   if (access.roles.length === 0)
-    town.cluster.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: access.namespace } });
-  for (const object of signInRights(DEMO_BOT, access)) town.cluster.objects.put(object);
-  await link(town, { issuer: idp.issuer, who: users.filter((user) => !unlinked.includes(user)) });
-  await options.seed?.(town);
-  await town.startBot(bot);
+    testEnv.cluster.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: access.namespace } });
+  for (const object of signInRights(DEMO_BOT, access)) testEnv.cluster.objects.put(object);
+  await link(testEnv, { issuer: idp.issuer, who: users.filter((user) => !unlinked.includes(user)) });
+  await options.seed?.(testEnv);
+  await testEnv.startBot(bot);
   const baseUrl = originOf(addresses.botPort);
   const mcpUrl = `${baseUrl}/mcp`;
   return {
-    ...{ ...town, baseUrl, mcpUrl, idp },
+    ...testEnv,
+    baseUrl,
+    mcpUrl,
+    idp,
     tokenFor(user, { client = "test-agent", scopes = agentScopes, claims = {} } = {}) {
       const iat = Math.floor(Date.now() / 1000);
       const who = { iss: idp.issuer, sub: personOf(user).subject, client_id: client };
@@ -92,11 +106,11 @@ export async function startAgentTestEnv(t: Teardown, options: AgentTestEnvOption
       );
     },
     async reconfigure(change) {
-      await town.stopBot();
-      writeFileSync(town.configFile, change(readFileSync(town.configFile, "utf8")));
-      const changed = readConfig(town.configFile);
+      await testEnv.stopBot();
+      writeFileSync(testEnv.configFile, change(readFileSync(testEnv.configFile, "utf8")));
+      const changed = readConfig(testEnv.configFile);
       writeFileSync(acceptFile(changed), `${acceptLine(changed.policy.digest)}\n`);
-      await town.startBot(bot);
+      await testEnv.startBot(bot);
     },
   };
 }
@@ -116,16 +130,18 @@ function personOf(user: string): DirectoryPerson {
 }
 
 /** The rows that `/ops login` leaves, written before the bot opens its store. */
-async function link(town: TestEnv, { issuer, who }: { readonly issuer: string; readonly who: readonly string[] }) {
+async function link(testEnv: TestEnv, { issuer, who }: { readonly issuer: string; readonly who: readonly string[] }) {
   const means = { clock: systemClock, random: randomBytes, log: silent, seal: hashRecord };
-  const store = await openStore({ directory: join(town.directory, "data"), ...means });
+  const store = await openStore({ directory: join(testEnv.directory, "data"), ...means });
   const times = { linkedAt: Date.now(), seenAt: Date.now(), steppedUpAt: null };
   const written = store.transact(async (tx) => {
     for (const userId of who) {
       const { subject, userName: email, groups } = personOf(userId);
       await tx.links.insert({
-        ...{ id: newNonce(randomBytes), endedAt: null, revision: 1 },
-        account: { enterpriseId: null, teamId: town.slack.team.id, userId },
+        id: newNonce(randomBytes),
+        endedAt: null,
+        revision: 1,
+        account: { enterpriseId: null, teamId: testEnv.slack.team.id, userId },
         link: { issuer, subject, claims: { email }, groups, ...times },
       });
     }

@@ -2,33 +2,35 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { stringify } from "yaml";
-import { type startIncidentTestEnv, lineOf, waitForPost, webhookToken, withIncidents } from "./incidents.ts";
+import { approve, cardOf, requestIn, sendCommand, waitForCardText } from "./chat.ts";
+import { lineOf, type startIncidentTestEnv, waitForPost, webhookToken, withIncidents } from "./incidents.ts";
 import { longPause } from "./pause.ts";
-import { approve, cardOf, waitForCardText, requestIn, sendCommand } from "./chat.ts";
 import { ana, ben, finn, writesOf } from "./test-env.ts";
 
 type IncidentTestEnv = Awaited<ReturnType<typeof startIncidentTestEnv>>;
 type Call = (method: string, path: string, body?: object) => Promise<unknown>;
 
 const relaxed = {
-  ...{ name: "p0", when: { actions: "change", severity: "P0" }, replaces: "two-people" },
+  name: "p0",
+  when: { actions: "change", severity: "P0" },
+  replaces: "two-people",
   approvals: { count: 1, from: "payments-leads" },
 };
 
 export const relaxedByAlerts = (alertmanager?: object) => (text: string) =>
   withIncidents({}, [relaxed])(text) + (alertmanager ? stringify({ alertmanager: [alertmanager] }) : "");
 
-export async function deliver(town: IncidentTestEnv, body: object): Promise<void> {
+export async function deliver(testEnv: IncidentTestEnv, body: object): Promise<void> {
   const headers = { authorization: `Bearer ${webhookToken}`, connection: "close" };
-  const answer = await fetch(town.webhookUrl(), { method: "POST", headers, body: JSON.stringify(body) });
+  const answer = await fetch(testEnv.webhookUrl(), { method: "POST", headers, body: JSON.stringify(body) });
   assert.equal(await answer.text(), "ok\n");
 }
 
-export const summaryOf = async (town: IncidentTestEnv, id: string) =>
-  (await sendCommand(town, ana, `incident show ${id}`)).replaceAll(/\s+/g, " ");
+export const summaryOf = async (testEnv: IncidentTestEnv, id: string) =>
+  (await sendCommand(testEnv, ana, `incident show ${id}`)).replaceAll(/\s+/g, " ");
 
 /** The story posts the deliveries itself, so that it can hold one back, as a silence does, or send one late. */
-export async function alertStory(t: TestContext, town: IncidentTestEnv, call: Call): Promise<void> {
+export async function alertStory(t: TestContext, testEnv: IncidentTestEnv, call: Call): Promise<void> {
   const startsAt = new Date(Date.now() - 60_000).toISOString();
   const set = (labels: object, endsInMs: number) =>
     call("POST", "/api/v2/alerts", [{ labels, startsAt, endsAt: new Date(Date.now() + endsInMs).toISOString() }]);
@@ -43,33 +45,33 @@ export async function alertStory(t: TestContext, town: IncidentTestEnv, call: Ca
   const resolved = (alert: object) => ({ ...alert, status: "resolved" });
   /** Lets the bot's periodic check fall due until the summary says so. */
   const checked = async (id: string, says: RegExp) => {
-    for (let tries = 0; tries < 100 && !says.test(await summaryOf(town, id)); tries += 1) {
-      town.clock.jump(31_000);
+    for (let tries = 0; tries < 100 && !says.test(await summaryOf(testEnv, id)); tries += 1) {
+      testEnv.clock.jump(31_000);
       await longPause();
     }
-    assert.match(await summaryOf(town, id), says);
+    assert.match(await summaryOf(testEnv, id), says);
   };
   const queue = await fires("QueueGrows", "cart");
 
   await t.test(
     "Guarantee (incidents): An alert that fires again with the same start counts again, and a late copy does not",
     async () => {
-      await deliver(town, { alerts: [queue] });
+      await deliver(testEnv, { alerts: [queue] });
       await ends(queue);
-      await deliver(town, { alerts: [resolved(queue)] });
-      await deliver(town, { alerts: [queue] });
-      assert.match(await summaryOf(town, "inc-1"), /0 of 1 firing/);
-      await deliver(town, { alerts: [await fires("QueueGrows", "cart")] });
-      assert.match(await summaryOf(town, "inc-1"), /1 of 1 firing/);
-      await deliver(town, { alerts: [resolved(queue)] });
-      assert.match(await summaryOf(town, "inc-1"), /1 of 1 firing/, "a late copy of its end");
+      await deliver(testEnv, { alerts: [resolved(queue)] });
+      await deliver(testEnv, { alerts: [queue] });
+      assert.match(await summaryOf(testEnv, "inc-1"), /0 of 1 firing/);
+      await deliver(testEnv, { alerts: [await fires("QueueGrows", "cart")] });
+      assert.match(await summaryOf(testEnv, "inc-1"), /1 of 1 firing/);
+      await deliver(testEnv, { alerts: [resolved(queue)] });
+      assert.match(await summaryOf(testEnv, "inc-1"), /1 of 1 firing/, "a late copy of its end");
     },
   );
 
   await t.test(
     "Guarantee (incidents): An alert that ends or returns under a silence does so in its incident, and another sender's alert stays",
     async () => {
-      await deliver(town, {
+      await deliver(testEnv, {
         alerts: [{ ...queue, fingerprint: "0ther", labels: { ...queue.labels, alertname: "Foreign" } }],
       });
       const endsAt = new Date(Date.now() + 3_600_000).toISOString();
@@ -77,7 +79,7 @@ export async function alertStory(t: TestContext, town: IncidentTestEnv, call: Ca
       await call("POST", "/api/v2/silences", { matchers, startsAt, endsAt, createdBy: "ana", comment: "known" });
       await ends(queue);
       await checked("inc-1", /1 of 2 firing/);
-      await waitForPost(town, "#inc-1-cart", /Lead:/);
+      await waitForPost(testEnv, "#inc-1-cart", /Lead:/);
       await fires("QueueGrows", "cart");
       await checked("inc-1", /2 of 2 firing/);
     },
@@ -87,38 +89,44 @@ export async function alertStory(t: TestContext, town: IncidentTestEnv, call: Ca
     "Guarantee (incidents): A relaxed request does not run once Alertmanager has dropped the alert that relaxed it",
     async () => {
       const down = await fires("CheckoutDown", "search");
-      await deliver(town, { alerts: [down] });
+      await deliver(testEnv, { alerts: [down] });
       const room = "#inc-2-search";
-      await waitForPost(town, room, /P0/);
-      await town.slack.as(ana).join(room);
-      await town.slack.as(ana).command(room, "/ops", "scale search 4");
-      const card = await cardOf(town, requestIn(lineOf(await waitForPost(town, room, /Scale search.*Its card is in/))));
+      await waitForPost(testEnv, room, /P0/);
+      await testEnv.slack.as(ana).join(room);
+      await testEnv.slack.as(ana).command(room, "/ops", "scale search 4");
+      const card = await cardOf(
+        testEnv,
+        requestIn(lineOf(await waitForPost(testEnv, room, /Scale search.*Its card is in/))),
+      );
       assert.match(lineOf(card), /Relaxed by rule p0/);
-      assert.match(await sendCommand(town, ana, "halt because of a test"), /r-/);
-      await waitForPost(town, "#general", /done and verified/);
-      await approve(town, ben, card);
-      await waitForCardText(town, card, /is approved/);
+      assert.match(await sendCommand(testEnv, ana, "halt because of a test"), /r-/);
+      await waitForPost(testEnv, "#general", /done and verified/);
+      await approve(testEnv, ben, card);
+      await waitForCardText(testEnv, card, /is approved/);
       await ends(down);
-      const unhalt = await cardOf(town, requestIn(await sendCommand(town, ana, "unhalt because it is over")));
-      for (const user of [ben, finn]) await approve(town, user, unhalt);
-      assert.match(await waitForCardText(town, card, /waits to be approved/), /does not list it as firing|has stopped firing/);
-      assert.deepEqual(writesOf(town.cluster), []);
+      const unhalt = await cardOf(testEnv, requestIn(await sendCommand(testEnv, ana, "unhalt because it is over")));
+      for (const user of [ben, finn]) await approve(testEnv, user, unhalt);
+      assert.match(
+        await waitForCardText(testEnv, card, /waits to be approved/),
+        /does not list it as firing|has stopped firing/,
+      );
+      assert.deepEqual(writesOf(testEnv.cluster), []);
     },
   );
 
   await t.test("Guarantee (incidents): A truncated delivery gives no all-clear", async () => {
     const [sent, leftOut] = [await fires("Slow", "mail"), await fires("Slower", "mail")];
     const group = { groupKey: '{}:{service="mail"}', truncatedAlerts: 1 };
-    await deliver(town, { ...group, alerts: [sent] });
-    await deliver(town, { ...group, alerts: [resolved(sent)] });
-    await waitForPost(town, "#inc-3-mail", /1 of the 1 delivered/);
+    await deliver(testEnv, { ...group, alerts: [sent] });
+    await deliver(testEnv, { ...group, alerts: [resolved(sent)] });
+    await waitForPost(testEnv, "#inc-3-mail", /1 of the 1 delivered/);
     await ends(sent);
-    await deliver(town, { ...group, alerts: [resolved(sent)] });
+    await deliver(testEnv, { ...group, alerts: [resolved(sent)] });
     await checked("inc-3", /0 of the 1 delivered firing; Alertmanager left more out/);
-    await waitForPost(town, "#inc-3-mail", /0 of the 1 delivered/);
-    assert.doesNotMatch(town.slack.messages("#inc-3-mail").map(lineOf).join(), /fires any more/);
+    await waitForPost(testEnv, "#inc-3-mail", /0 of the 1 delivered/);
+    assert.doesNotMatch(testEnv.slack.messages("#inc-3-mail").map(lineOf).join(), /fires any more/);
     await ends(leftOut);
     await checked("inc-3", /0 of 1 firing/);
-    await waitForPost(town, "#inc-3-mail", /No alert of inc-3 fires any more/);
+    await waitForPost(testEnv, "#inc-3-mail", /No alert of inc-3 fires any more/);
   });
 }

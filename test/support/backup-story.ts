@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { until } from "../cluster/until.ts";
 import { cnpg, velero } from "./backup-tools.ts";
-import { approve, requestChange, waitForCardText, idOf, sendCommand, messageText } from "./chat.ts";
-import { ana, ben, type BotEnv } from "./test-env.ts";
+import { approve, idOf, messageText, requestChange, sendCommand, waitForCardText } from "./chat.ts";
+import { ana, type BotEnv, ben } from "./test-env.ts";
 
 type SetPhase = (group: string, name: string, phase: string) => unknown;
 

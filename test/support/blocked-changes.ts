@@ -25,7 +25,7 @@ export function captureLog(): { readonly log: Log; readonly lines: Line[] } {
 }
 
 interface Here {
-  readonly town: BotEnv;
+  readonly testEnv: BotEnv;
   readonly bot: Bot;
   readonly lines: readonly Line[];
 }
@@ -56,11 +56,11 @@ export async function assertReportedEverywhere(here: Here, cause: string): Promi
     told.map(({ fields }) => untimed(String(fields.why))),
     [untimed(says)],
   );
-  const bot = await findBot(join(here.town.directory, "data"));
+  const bot = await findBot(join(here.testEnv.directory, "data"));
   const findings = await checkChanges({ bot } as CheckContext);
   const finding = findings.find(({ what }) => what === `changes, ${cause}`);
   assert.ok(
-    untimed(finding?.saw ?? "").endsWith(untimed(says)) && finding?.mend.endsWith(runbook),
+    untimed(finding?.saw ?? "").endsWith(untimed(says)) && finding?.fix.endsWith(runbook),
     JSON.stringify(findings),
   );
   const alert = String(told[0]?.fields.runbook);

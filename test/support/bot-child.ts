@@ -99,12 +99,12 @@ function isWrite(message: unknown): message is NumberedMessage {
   return typeof message === "object" && message !== null && "to" in message && message.to === "writer";
 }
 
-function noticed(errand: NumberedMessage): void {
+function noticed(workerMessage: NumberedMessage): void {
   if (armed === null) return;
-  said = `${errand.begin ? "" : said}${JSON.stringify(errand.statements)}`;
-  if (errand.end !== "commit" || !isArmedPoint(said)) return;
+  said = `${workerMessage.begin ? "" : said}${JSON.stringify(workerMessage.statements)}`;
+  if (workerMessage.end !== "commit" || !isArmedPoint(said)) return;
   if (armed.when === "before") end();
-  else dieAtReply = errand.id;
+  else dieAtReply = workerMessage.id;
 }
 
 const clock = new JumpClock();
@@ -134,8 +134,12 @@ async function start(orders: ChildOrders): Promise<Bot> {
   return startBot({
     ...reloadableConfig(orders.configFile),
     secrets: {
-      ...{ botToken: orders.botToken, appToken: orders.appToken, signingSecret: null },
-      ...{ apiUrl: orders.apiUrl, databaseUrl: orders.databaseUrl, named: (name: string) => process.env[name] },
+      botToken: orders.botToken,
+      appToken: orders.appToken,
+      signingSecret: null,
+      apiUrl: orders.apiUrl,
+      databaseUrl: orders.databaseUrl,
+      named: (name: string) => process.env[name],
     },
     log: { debug: quiet, info: quiet, warn: quiet, error: shout },
     // The one that the bot has by itself is what a test of clocks is about.

@@ -23,11 +23,11 @@ export interface BreakGlassInput {
 
 /** Types the command and fills its form in; what the form becomes. */
 export async function breakGlass(
-  town: TestEnv,
+  testEnv: TestEnv,
   user: string,
   typed: BreakGlassInput & { readonly request?: string },
 ): Promise<string> {
-  const { slack } = town;
+  const { slack } = testEnv;
   for (const _ of slack.modalsOf(user)) await slack.as(user).closeModal();
   await slack.as(user).command("#general", "/ops", `breakglass ${typed.request ?? typed.id} because checkout is down`);
   await slack.waitForModal(user);

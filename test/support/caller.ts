@@ -20,14 +20,18 @@ export interface Answer {
 }
 
 export const migration = {
-  ...{ action: "migrate", title: "Migrate orders-db", who: "U0ANA0001", risk: "low" },
+  action: "migrate",
+  title: "Migrate orders-db",
+  who: "U0ANA0001",
+  risk: "low",
   parameters: { database: "orders", to: 42 },
 };
 
 export function callerAt(port: () => number | null, name: string) {
   async function send(method: string, path: string, body?: string, headers: object = {}): Promise<Answer> {
     const response = await fetch(`http://127.0.0.1:${port()}/approvals${path}`, {
-      ...{ method, ...(body === undefined ? {} : { body }) },
+      method,
+      ...(body === undefined ? {} : { body }),
       headers: { authorization: `Bearer ${tokenOf(name)}`, connection: "close", ...headers },
     });
     return { ...((await response.json()) as Answer), status: response.status };

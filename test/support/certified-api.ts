@@ -26,7 +26,9 @@ const page = (context: Context, form: string): void => {
 
 export function withApi(usual: Usual, { resource, format }: CertifiedApi): object {
   const native = {
-    ...{ client_id: nativeClient, application_type: "native", token_endpoint_auth_method: "none" },
+    client_id: nativeClient,
+    application_type: "native",
+    token_endpoint_auth_method: "none",
     redirect_uris: ["http://127.0.0.1/callback"],
     grant_types: ["authorization_code", "refresh_token", "urn:ietf:params:oauth:grant-type:device_code"],
   };
@@ -47,7 +49,9 @@ export function withApi(usual: Usual, { resource, format }: CertifiedApi): objec
       introspection: { enabled: true, allowedPolicy: () => true },
       revocation: { enabled: true, allowedPolicy: () => true },
       deviceFlow: {
-        ...{ enabled: true, userCodeInputSource: page, userCodeConfirmSource: page },
+        enabled: true,
+        userCodeInputSource: page,
+        userCodeConfirmSource: page,
         successSource: (context: Context) => page(context, "Signed in"),
       },
     },

@@ -2,7 +2,7 @@
 
 import type { Message } from "../../demo/slack/records.ts";
 import { longPause } from "./pause.ts";
-import { ben, type BotEnv } from "./test-env.ts";
+import { type BotEnv, ben } from "./test-env.ts";
 
 /** The text of a message, blocks included, escapes undone enough to be read. */
 export function messageText(message: Pick<Message, "text" | "blocks">): string {
@@ -19,8 +19,8 @@ function textsIn(value: unknown): readonly string[] {
 }
 
 /** Types `/ops text` and gives what only this person is answered. */
-export async function sendCommand(town: BotEnv, user: string, text: string): Promise<string> {
-  const { slack } = town;
+export async function sendCommand(testEnv: BotEnv, user: string, text: string): Promise<string> {
+  const { slack } = testEnv;
   const before = slack.ephemerals(user).length;
   await slack.as(user).command("#general", "/ops", text);
   const answer = await slack.waitUntil(() => slack.ephemerals(user)[before], `an answer to ${text}`, 60_000);
@@ -28,10 +28,16 @@ export async function sendCommand(town: BotEnv, user: string, text: string): Pro
 }
 
 /** As a person does who is told that something is still under way: typed again until it is over. */
-export async function sendCommandUntilSettled(town: BotEnv, user: string, text: string, stillUnderWay: RegExp): Promise<string> {
-  const patient = Date.now() + 60_000;
-  let answer = await sendCommand(town, user, text);
-  for (; stillUnderWay.test(answer) && Date.now() < patient; answer = await sendCommand(town, user, text)) await longPause();
+export async function sendCommandUntilSettled(
+  testEnv: BotEnv,
+  user: string,
+  text: string,
+  stillUnderWay: RegExp,
+): Promise<string> {
+  const retryOptions = Date.now() + 60_000;
+  let answer = await sendCommand(testEnv, user, text);
+  for (; stillUnderWay.test(answer) && Date.now() < retryOptions; answer = await sendCommand(testEnv, user, text))
+    await longPause();
   return answer;
 }
 
@@ -42,13 +48,13 @@ export function requestIn(answer: string): string {
 }
 
 /** Asks for a change; the card that people vote on. */
-export async function requestChange(town: BotEnv, user: string, text: string): Promise<Message> {
-  return cardOf(town, requestIn(await sendCommand(town, user, text)));
+export async function requestChange(testEnv: BotEnv, user: string, text: string): Promise<Message> {
+  return cardOf(testEnv, requestIn(await sendCommand(testEnv, user, text)));
 }
 
-export function cardOf(town: BotEnv, id: string): Promise<Message> {
+export function cardOf(testEnv: BotEnv, id: string): Promise<Message> {
   // A replica of the first release may post it, in its own words.
-  return town.card(
+  return testEnv.card(
     (card) => saysOf(id, "waits to be approved")(card) || card.text.includes(`${id} waits to be countersigned`),
   );
 }
@@ -61,9 +67,9 @@ export function saysOf(id: string, state: string): (message: Pick<Message, "text
 export const idOf = (card: Message): string => requestIn(card.text);
 
 /** The card once its first line says so. */
-export async function waitForCardText(town: BotEnv, card: Message, says: RegExp): Promise<string> {
-  const current = () => town.slack.messages(card.channel).find((one) => one.ts === card.ts);
-  const found = await town.slack.waitUntil(
+export async function waitForCardText(testEnv: BotEnv, card: Message, says: RegExp): Promise<string> {
+  const current = () => testEnv.slack.messages(card.channel).find((one) => one.ts === card.ts);
+  const found = await testEnv.slack.waitUntil(
     () => (says.test(current()?.text ?? "") ? current() : undefined),
     `${idOf(card)} ${says.source}; it says ${current()?.text}`,
     60_000,
@@ -72,21 +78,21 @@ export async function waitForCardText(town: BotEnv, card: Message, says: RegExp)
 }
 
 /** Votes and closes the form, as a hand would before the next vote. */
-export async function approve(town: BotEnv, user: string, card: Message): Promise<void> {
-  await town.vote(user, card, "approve");
-  while (town.slack.modalsOf(user).length > 0) await town.slack.as(user).closeModal();
+export async function approve(testEnv: BotEnv, user: string, card: Message): Promise<void> {
+  await testEnv.vote(user, card, "approve");
+  while (testEnv.slack.modalsOf(user).length > 0) await testEnv.slack.as(user).closeModal();
 }
 
 /** Asked by one, countersigned by another, carried out to its end. */
 export async function requestAndComplete(
-  town: BotEnv,
+  testEnv: BotEnv,
   user: string,
   text: string,
   end = /is done and verified/,
 ): Promise<string> {
-  const card = await requestChange(town, user, text);
-  await approve(town, ben, card);
-  return waitForCardText(town, card, end);
+  const card = await requestChange(testEnv, user, text);
+  await approve(testEnv, ben, card);
+  return waitForCardText(testEnv, card, end);
 }
 
 /** One countersigner is enough, so that a scenario is about something else than votes. */

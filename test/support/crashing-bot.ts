@@ -19,7 +19,7 @@ const mayBeDead = (): void => undefined;
 export type CrashingBotEnv = Pick<TestEnv, "slack" | "configFile" | "databaseUrl" | "directory">;
 
 export class CrashingBot {
-  readonly #town: CrashingBotEnv;
+  readonly #testEnv: CrashingBotEnv;
   readonly #now: () => number;
   readonly #env: Readonly<Record<string, string>>;
   readonly #clusterNames: Readonly<Record<string, string>>;
@@ -32,13 +32,13 @@ export class CrashingBot {
    * their user ids. `env`: more of it for each process.
    */
   constructor(
-    town: CrashingBotEnv,
+    testEnv: CrashingBotEnv,
     now: () => number,
     clusterNames: Readonly<Record<string, string>> = {},
     env: Readonly<Record<string, string>> = {},
   ) {
-    this.#env = { BOT_LOG: join(town.directory, "bot.log"), ...env };
-    this.#town = town;
+    this.#env = { BOT_LOG: join(testEnv.directory, "bot.log"), ...env };
+    this.#testEnv = testEnv;
     this.#now = now;
     this.#clusterNames = clusterNames;
   }
@@ -56,11 +56,16 @@ export class CrashingBot {
     const { child, loaded } = this.#next ?? load(this.#env);
     this.#next = null;
     this.#child = child;
-    const { slack, configFile, databaseUrl } = this.#town;
+    const { slack, configFile, databaseUrl } = this.#testEnv;
     const { botToken, appToken, apiUrl } = slack;
     const orders: ChildOrders = {
-      ...{ configFile, botToken, appToken, apiUrl, databaseUrl },
-      ...{ aheadMs: this.#now() - Date.now(), clusterNames: this.#clusterNames },
+      configFile,
+      botToken,
+      appToken,
+      apiUrl,
+      databaseUrl,
+      aheadMs: this.#now() - Date.now(),
+      clusterNames: this.#clusterNames,
     };
     await loaded;
     child.send(orders);

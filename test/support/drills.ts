@@ -1,8 +1,8 @@
 // Drill test helpers: a policy that allows drills, and workloads to run them on.
 import { deployment } from "../../demo/cluster/seed/workload.ts";
+import { oneApproval, requestAndComplete, sendCommandUntilSettled } from "./chat.ts";
 import { waitForPost } from "./incidents.ts";
 import { waitForFirstRevision } from "./scenario-steps.ts";
-import { requestAndComplete, oneApproval, sendCommandUntilSettled } from "./chat.ts";
 import { ana, type TestEnv } from "./test-env.ts";
 
 export const withDrills = (text: string): string =>
@@ -17,14 +17,14 @@ export async function seedThreeReplicas({ cluster }: TestEnv, name: string): Pro
 }
 
 /** Ana requests it on a new workload, and Ben approves. */
-export async function startApprovedDrill(town: TestEnv, name: string, words = `service-down shop/${name}`) {
-  await seedThreeReplicas(town, name);
+export async function startApprovedDrill(testEnv: TestEnv, name: string, words = `service-down shop/${name}`) {
+  await seedThreeReplicas(testEnv, name);
   // A name without its namespace is looked up in the watch cache.
-  await sendCommandUntilSettled(town, ana, `status ${name}`, /⛔/);
-  const card = await requestAndComplete(town, ana, `drill start ${words}`);
-  const { text } = await waitForPost(town, "#general", new RegExp(`Incident inc-\\d+: Drill: P2 ${name} `));
+  await sendCommandUntilSettled(testEnv, ana, `status ${name}`, /⛔/);
+  const card = await requestAndComplete(testEnv, ana, `drill start ${words}`);
+  const { text } = await waitForPost(testEnv, "#general", new RegExp(`Incident inc-\\d+: Drill: P2 ${name} `));
   const id = /inc-\d+/.exec(text)?.[0];
   const room = `#${id}-drill-${name}`;
-  await waitForPost(town, room, /This is a drill with a real fault/);
+  await waitForPost(testEnv, room, /This is a drill with a real fault/);
   return { id, room, card };
 }

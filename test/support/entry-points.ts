@@ -1,10 +1,10 @@
 // Sends a command to the bot through each entry point and returns the reply.
 import type { AgentTestEnv } from "./agents.ts";
-import { callTool, textOf } from "./mcp.ts";
 import { messageText } from "./chat.ts";
+import { callTool, textOf } from "./mcp.ts";
 
 export interface CommandInput {
-  readonly town: AgentTestEnv;
+  readonly testEnv: AgentTestEnv;
   readonly user: string;
   /** Without its reason. */
   readonly command: string;
@@ -55,8 +55,8 @@ export const entryPoints = {
     const command = given.manifest === undefined ? given.command : `run runbook ${given.runbook}`;
     return type({ ...given, manifest: undefined }, `schedule '${command}' daily at 01:30`);
   },
-  agents: async ({ town, user, command, manifest, reason }) => {
-    const speaker = { url: town.mcpUrl, token: town.tokenFor(user) };
+  agents: async ({ testEnv, user, command, manifest, reason }) => {
+    const speaker = { url: testEnv.mcpUrl, token: testEnv.tokenFor(user) };
     return textOf(await callTool(speaker, "propose_change", { command, reason, ...(manifest && { manifest }) }));
   },
 } satisfies Record<string, Way>;
@@ -68,8 +68,11 @@ function type(given: CommandInput, text: string): Promise<string> {
 }
 
 /** The first answer, wherever it stands. A form that asks for a manifest gets it. */
-async function answerTo({ town, user, manifest }: CommandInput, act: (town: AgentTestEnv) => Promise<unknown>): Promise<string> {
-  const { slack } = town;
+async function answerTo(
+  { testEnv, user, manifest }: CommandInput,
+  act: (testEnv: AgentTestEnv) => Promise<unknown>,
+): Promise<string> {
+  const { slack } = testEnv;
   while (slack.modalsOf(user).length > 0) await slack.as(user).closeModal();
   const [told, posted] = [slack.ephemerals(user).length, slack.messages("#general").length];
   const inForm = () => {
@@ -88,7 +91,7 @@ async function answerTo({ town, user, manifest }: CommandInput, act: (town: Agen
     const found = await slack.waitUntil(() => said() ?? inForm(), "an answer", 60_000);
     return typeof found === "string" ? found : messageText(found);
   };
-  const first = await next(await act(town));
+  const first = await next(await act(testEnv));
   const asksForManifest = manifest !== undefined && slack.openModalOf(user)?.view.submit !== undefined;
   return asksForManifest ? next(await slack.as(user).submit({ manifest })) : first;
 }

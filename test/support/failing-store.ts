@@ -9,8 +9,8 @@ let held: (() => void)[] = [];
 const post = Worker.prototype.postMessage;
 
 Worker.prototype.postMessage = function postMessage(this: Worker, message: unknown): void {
-  const errand = isWrite(message) ? message : null;
-  if (failing === null || errand === null || !JSON.stringify(errand.statements).includes(failing.word)) {
+  const workerMessage = isWrite(message) ? message : null;
+  if (failing === null || workerMessage === null || !JSON.stringify(workerMessage.statements).includes(failing.word)) {
     if (held.length === 0) post.call(this, message);
     else held.push(() => post.call(this, message));
     return;
@@ -19,9 +19,14 @@ Worker.prototype.postMessage = function postMessage(this: Worker, message: unkno
     held.push(() => post.call(this, message));
     return;
   }
-  const reply: WorkerReply = { kind: "failed", id: errand.id, why: "unavailable", message: "database or disk is full" };
+  const reply: WorkerReply = {
+    kind: "failed",
+    id: workerMessage.id,
+    why: "unavailable",
+    message: "database or disk is full",
+  };
   // What was begun is rolled back, as the worker does after a failed statement.
-  if (!errand.begin) post.call(this, { ...errand, id: -1, statements: [], end: "rollback" });
+  if (!workerMessage.begin) post.call(this, { ...workerMessage, id: -1, statements: [], end: "rollback" });
   setImmediate(() => this.emit("message", reply));
 };
 

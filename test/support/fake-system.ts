@@ -1,7 +1,7 @@
 // A scripted external system with notices, found by their key, and runs, which take time and may start late.
 
 import { textAt } from "../../src/core/json/json.ts";
-import type { Effect, EffectKey, EffectSystem, EffectState, SendOutcome } from "../../src/core/ports/effects.ts";
+import type { Effect, EffectKey, EffectState, EffectSystem, SendOutcome } from "../../src/core/ports/effects.ts";
 import type { EffectChange } from "../../src/core/records/plan.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import { defineChange } from "../../src/core/verbs/action.ts";
@@ -29,7 +29,9 @@ export class FakeSystem implements EffectSystem {
     if (change.effect === "notice") return { again: "if-undone", look, send };
     if (change.effect !== "run") return null;
     return {
-      ...{ again: "never", look, send },
+      again: "never",
+      look,
+      send,
       follow: async (_signal, progress) => {
         progress({ done: 1, total: 2, says: "half of it ran" });
         return { kind: this.ends, says: `Run ${key} ended.` };
@@ -53,7 +55,11 @@ export class FakeSystem implements EffectSystem {
 /** `notice TEXT` and `run TEXT`, as a system's folder would have them. */
 export const effectVerbs = (["notice", "run"] as const).map((effect) =>
   defineChange({
-    ...{ name: effect, schema: 1, summary: `Make a ${effect}`, examples: [`${effect} hello`], needs: [] },
+    name: effect,
+    schema: 1,
+    summary: `Make a ${effect}`,
+    examples: [`${effect} hello`],
+    needs: [],
     params: { text: rest({ usage: "TEXT", summary: "what it says" }) },
     observe: async () => null,
     decide: (_facts, { text }) => ({
@@ -61,7 +67,11 @@ export const effectVerbs = (["notice", "run"] as const).map((effect) =>
       changes: [{ kind: "effect", system: "notices", effect, on: "board", input: { text }, before: null }],
       goals: [{ kind: "effect", change: 0 }],
       undo: { kind: "none", because: "A notice stays." },
-      ...{ risks: [], observations: [], notes: [], verifyWithinMs: 60_000, followUp: null },
+      risks: [],
+      observations: [],
+      notes: [],
+      verifyWithinMs: 60_000,
+      followUp: null,
     }),
   }),
 );

@@ -1,8 +1,8 @@
 // A shared GitOps scenario for any API server, from a refused change to a rollback and back.
 import assert from "node:assert/strict";
 import { until } from "../cluster/until.ts";
-import { approve, requestChange, waitForCardText, requestAndComplete, sendCommand, messageText } from "./chat.ts";
-import { ana, ben, type BotEnv } from "./test-env.ts";
+import { approve, messageText, requestAndComplete, requestChange, sendCommand, waitForCardText } from "./chat.ts";
+import { ana, type BotEnv, ben } from "./test-env.ts";
 
 export const waitForMatch = (what: string, look: () => Promise<string> | string, wanted: RegExp) =>
   until({ what, withinMs: 60_000 }, async () => (wanted.test(await look()) ? true : undefined));
@@ -13,7 +13,8 @@ export async function gitOpsStory(
   json: (kind: "Deployment" | "Application") => Promise<string> | string,
 ) {
   const workload = "marketing/deployment/website";
-  const settled = () => waitForMatch("website is in sync", () => json("Application"), /^(?=.*"Healthy")(?=.*"Synced")/s);
+  const settled = () =>
+    waitForMatch("website is in sync", () => json("Application"), /^(?=.*"Healthy")(?=.*"Synced")/s);
   await settled();
   assert.match(await sendCommand(place, ana, "apps"), /^Apps: 2 in sync/);
   assert.match(

@@ -5,9 +5,9 @@ import type { JsonObject } from "../../demo/cluster/json.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import type { Bot, BotOptions } from "../../src/app/bot.ts";
 import type { RequestId } from "../../src/core/ids.ts";
+import { approve, idOf, messageText, requestChange, waitForCardText } from "./chat.ts";
 import { JumpClock } from "./jump-clock.ts";
 import { rateLimitRefillMs } from "./scenario-steps.ts";
-import { approve, requestChange, waitForCardText, idOf, messageText } from "./chat.ts";
 import { ana, ben, chloe, dev, finn, startTestEnv, type TestEnv } from "./test-env.ts";
 
 /** As the cluster calls them; whoever is not here has not signed in. */
@@ -69,7 +69,7 @@ type Mint = (grant: string, userId: string) => ReturnType<Bot["handOverKubeconfi
 export interface GrantsEnv {
   /** As the page does after the holder's sign-in. */
   readonly mint: Mint;
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly clock: JumpClock;
   /** Where the bot listens for browsers. */
   readonly port: number;
@@ -91,21 +91,21 @@ type Start = NonNullable<Parameters<TestEnv["startBot"]>[0]>;
 
 /** The town alone, without a bot. */
 export async function startGrantsTestEnv(t: TestContext, config = (text: string): string => text): Promise<TestEnv> {
-  const town = await startTestEnv(t, { config: (text) => config(withCatalogue(text)) });
-  seedCatalogue(town.cluster);
-  return town;
+  const testEnv = await startTestEnv(t, { config: (text) => config(withCatalogue(text)) });
+  seedCatalogue(testEnv.cluster);
+  return testEnv;
 }
 
 export async function startGrantsEnv(
   t: TestContext,
   config = (text: string): string => text,
-  more: (town: TestEnv) => Start = () => ({}),
+  more: (testEnv: TestEnv) => Start = () => ({}),
 ): Promise<GrantsEnv> {
-  const town = await startGrantsTestEnv(t, config);
+  const testEnv = await startGrantsTestEnv(t, config);
   const clock = new JumpClock();
-  const bot = await town.startBot({ clock, clusterNamesOf, ...more(town) });
+  const bot = await testEnv.startBot({ clock, clusterNamesOf, ...more(testEnv) });
   const mint: Mint = (grant, userId) => bot.handOverKubeconfig(grant as RequestId, userId);
-  return { town, clock, mint, port: bot.port ?? 0 };
+  return { testEnv, clock, mint, port: bot.port ?? 0 };
 }
 
 /** May this user get pods in the namespace shop? Asked of the cluster itself, past the bot. */
@@ -128,25 +128,33 @@ export async function mayReadPods(
 }
 
 /** Waits for what the bot says to this person directly; Slack's pace does not hold it up. */
-export async function waitForDirectMessage({ town, clock }: GrantsEnv, user: string, words: RegExp): Promise<Message> {
+export async function waitForDirectMessage(
+  { testEnv, clock }: GrantsEnv,
+  user: string,
+  words: RegExp,
+): Promise<Message> {
   clock.jump(rateLimitRefillMs);
   const isTheirs = (message: Message) => {
-    const channel = town.slack.channel(message.channel);
+    const channel = testEnv.slack.channel(message.channel);
     return channel?.kind === "im" && channel.members.includes(user);
   };
-  return town.slack.waitForMessage((message) => isTheirs(message) && words.test(messageText(message)), 60_000);
+  return testEnv.slack.waitForMessage((message) => isTheirs(message) && words.test(messageText(message)), 60_000);
 }
 
 export const bindingOf = (cluster: SampleCluster, id: string) =>
   cluster.objects.get({ kind: "RoleBinding", namespace: "shop", name: `countersign-grant-${id}` });
 
 /** Asked, countersigned by two others, and read back. */
-export async function grantAndApprove(here: GrantsEnv, text: string, voters: readonly string[] = [ben, chloe]): Promise<string> {
-  const card = await requestChange(here.town, ana, text);
+export async function grantAndApprove(
+  here: GrantsEnv,
+  text: string,
+  voters: readonly string[] = [ben, chloe],
+): Promise<string> {
+  const card = await requestChange(here.testEnv, ana, text);
   for (const voter of voters) {
-    await approve(here.town, voter, card);
+    await approve(here.testEnv, voter, card);
     here.clock.jump(rateLimitRefillMs);
   }
-  await waitForCardText(here.town, card, /is done and verified/);
+  await waitForCardText(here.testEnv, card, /is done and verified/);
   return idOf(card);
 }

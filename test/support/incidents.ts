@@ -1,10 +1,10 @@
 // Starts a test environment for incidents, with on-call schedules, the alert webhook and message helpers.
 import { stringify } from "yaml";
 import type { Message } from "../../demo/slack/records.ts";
+import { messageText, sendCommand } from "./chat.ts";
 import { JumpClock } from "./jump-clock.ts";
 import { accountUser, grantAccountRights, noRateLimit } from "./runbooks.ts";
-import { sendCommand, messageText } from "./chat.ts";
-import { ana, ben, type Teardown, finn, type BotEnv, startTestEnv, type TestEnvOptions } from "./test-env.ts";
+import { ana, type BotEnv, ben, finn, startTestEnv, type Teardown, type TestEnvOptions } from "./test-env.ts";
 
 export const webhookToken = "the-token-of-the-webhook";
 const timeoutMs = Number(process.env.TEST_PATIENCE_MS ?? 30_000);
@@ -32,23 +32,26 @@ export function withIncidents(incidents: object = {}, rules: readonly object[] =
 }
 
 /** With a running bot. `start` starts it again after `stopBot`. */
-export async function startIncidentTestEnv(t: Teardown, options: TestEnvOptions & { named?: Record<string, string> } = {}) {
-  const town = await startTestEnv(t, { config: withIncidents(), ...options });
-  grantAccountRights(town);
+export async function startIncidentTestEnv(
+  t: Teardown,
+  options: TestEnvOptions & { named?: Record<string, string> } = {},
+) {
+  const testEnv = await startTestEnv(t, { config: withIncidents(), ...options });
+  grantAccountRights(testEnv);
   const clock = new JumpClock();
-  const { botToken, appToken, apiUrl } = town.slack;
+  const { botToken, appToken, apiUrl } = testEnv.slack;
   const named = (name: string) => ({ WEBHOOK_TOKEN: webhookToken, ...options.named })[name];
-  const secrets = { botToken, appToken, apiUrl, signingSecret: null, named, databaseUrl: town.databaseUrl };
+  const secrets = { botToken, appToken, apiUrl, signingSecret: null, named, databaseUrl: testEnv.databaseUrl };
   let port: number | null = null;
   let operationsPort: number | null = null;
   const start = async () => {
-    ({ port, operationsPort } = await town.startBot({ clock, pace: noRateLimit, secrets }));
+    ({ port, operationsPort } = await testEnv.startBot({ clock, pace: noRateLimit, secrets }));
   };
   await start();
   const webhookUrl = () => `http://127.0.0.1:${port}/alertmanager`;
   const fire = (alerts: readonly object[], token?: string) => fireAt(webhookUrl(), alerts, token);
   const metrics = async () => (await fetch(`http://127.0.0.1:${operationsPort}/metrics`)).text();
-  return { ...town, clock, start, fire, webhookUrl, metrics };
+  return { ...testEnv, clock, start, fire, webhookUrl, metrics };
 }
 
 /** All words of a message on one line. */
@@ -59,36 +62,38 @@ const startsAt = new Date().toISOString();
 /** As the webhook brings it. */
 export function alertOn(service: string, labels: object = {}, more: object = {}) {
   return {
-    ...{ status: "firing", startsAt, annotations: { summary: "31% of requests fail" } },
+    status: "firing",
+    startsAt,
+    annotations: { summary: "31% of requests fail" },
     labels: { alertname: "HighErrorRate", severity: "critical", namespace: "shop", service, ...labels },
     ...more,
   };
 }
 
 /** The first message of the channel that says so, once there is one. */
-export async function waitForPost(town: BotEnv, channel: string, says: RegExp): Promise<Message> {
-  const { slack } = town;
+export async function waitForPost(testEnv: BotEnv, channel: string, says: RegExp): Promise<Message> {
+  const { slack } = testEnv;
   const all = () => (slack.channel(channel) === undefined ? [] : slack.messages(channel));
   return slack
     .waitUntil(() => all().find((one) => says.test(lineOf(one))), "", timeoutMs)
     .catch(() => {
       throw new Error(
-        `${channel} does not say ${says}:\n${all().map(lineOf).join("\n--\n")}\n${town.faults.slice(0, 5).join("\n")}`,
+        `${channel} does not say ${says}:\n${all().map(lineOf).join("\n--\n")}\n${testEnv.faults.slice(0, 5).join("\n")}`,
       );
     });
 }
 
-export function until(town: BotEnv, isSo: () => unknown): Promise<true> {
-  return town.slack.waitUntil(() => (isSo() ? true : undefined), String(isSo), timeoutMs);
+export function until(testEnv: BotEnv, isSo: () => unknown): Promise<true> {
+  return testEnv.slack.waitUntil(() => (isSo() ? true : undefined), String(isSo), timeoutMs);
 }
 
 /** Once its channel has the summary and the person. */
-export async function declareIncident(town: BotEnv, words: string, user = ana) {
-  const answer = await sendCommand(town, user, `incident ${words}`);
+export async function declareIncident(testEnv: BotEnv, words: string, user = ana) {
+  const answer = await sendCommand(testEnv, user, `incident ${words}`);
   const [room, id] = /#(inc-\d+)[\w-]*/.exec(answer) ?? [];
   if (room === undefined || id === undefined) throw new Error(`no incident in: ${answer}`);
-  const summary = await waitForPost(town, room, /Lead:/);
-  await until(town, () => town.slack.channel(room)?.members.includes(user));
+  const summary = await waitForPost(testEnv, room, /Lead:/);
+  await until(testEnv, () => testEnv.slack.channel(room)?.members.includes(user));
   return { id, room, summary };
 }
 

@@ -22,7 +22,9 @@ async function store(orders: WorkerSettings): Promise<boolean> {
 async function listener(orders: ListenerOptions): Promise<boolean> {
   const { onMainLoopAnswer, serve } = await import("../../src/app/operations/serve.ts");
   const server = serve(orders);
-  await new Promise<void>((ended) => port.on("message", (message) => (message === "end" ? ended() : onMainLoopAnswer(message))));
+  await new Promise<void>((ended) =>
+    port.on("message", (message) => (message === "end" ? ended() : onMainLoopAnswer(message))),
+  );
   await new Promise((closed) => server.close(closed).closeAllConnections());
   return true;
 }

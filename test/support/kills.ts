@@ -44,26 +44,26 @@ export const kills: readonly Kill[] = [
 ];
 
 export interface KillContext {
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly bot: CrashingBot;
   /** Of the Deployment that the story is about. */
   readonly name: string;
 }
 
 /** Arms the kill, before the story begins. */
-export async function armKill(kill: Kill, { town, bot, name }: KillContext): Promise<void> {
+export async function armKill(kill: Kill, { testEnv, bot, name }: KillContext): Promise<void> {
   if (kill.store !== undefined) await bot.arm(kill.store);
   if (kill.write !== undefined) {
     faultOnce(
-      town.cluster,
+      testEnv.cluster,
       isWriteTo(name),
       kill.write === "takes effect" ? { dropReplyAfterEffect: true } : { reset: true },
       () => bot.kill(),
     );
   }
   if (kill.card === true) {
-    town.slack.failNext("chat.postMessage", { dropReplyAfterEffect: true });
-    void town.slack.waitForMessage((message) => message.text.includes(`${name} `)).then(() => bot.kill());
+    testEnv.slack.failNext("chat.postMessage", { dropReplyAfterEffect: true });
+    void testEnv.slack.waitForMessage((message) => message.text.includes(`${name} `)).then(() => bot.kill());
   }
   if (kill.afterMs !== undefined) setTimeout(() => bot.kill(), kill.afterMs);
 }

@@ -58,14 +58,14 @@ export async function startLinkedTestEnv(
     [ben, linkOf("ben@acme.example", ["readers"])],
   ]);
   const lapsed = new Set<string>();
-  const town = await startTestEnv(t, { config: (text) => withMapping(options.config?.(text) ?? text) });
-  await grantPrinted(town.cluster, town.configFile, options.rbac ?? ["--namespaces", "shop"]);
-  town.cluster.objects.put(viewBinding("oidc:readers", "shop"));
+  const testEnv = await startTestEnv(t, { config: (text) => withMapping(options.config?.(text) ?? text) });
+  await grantPrinted(testEnv.cluster, testEnv.configFile, options.rbac ?? ["--namespaces", "shop"]);
+  testEnv.cluster.objects.put(viewBinding("oidc:readers", "shop"));
   return {
-    ...town,
+    ...testEnv,
     links,
     lapsed,
-    startBot: (more = {}) => town.startBot({ knownOf: linkedPeople(links, lapsed), ...more }),
+    startBot: (more = {}) => testEnv.startBot({ knownOf: linkedPeople(links, lapsed), ...more }),
   };
 }
 

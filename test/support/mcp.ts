@@ -21,7 +21,10 @@ export interface McpResponse {
   readonly json: Json;
 }
 
-export async function post({ url, token, headers, signal }: McpCaller, body: string | Uint8Array): Promise<McpResponse> {
+export async function post(
+  { url, token, headers, signal }: McpCaller,
+  body: string | Uint8Array,
+): Promise<McpResponse> {
   const usual = { "content-type": "application/json", accept: "application/json, text/event-stream" };
   const all = { ...usual, authorization: `Bearer ${token}`, ...headers };
   const response = await fetch(url, { method: "POST", headers: all, body, signal: signal ?? null });

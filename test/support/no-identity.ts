@@ -12,11 +12,9 @@ export const noIdentity: Identity = {
   unlink: off,
   standing: ({ groups, weakGroups }) => ({
     groups: groups.map((group) => ({
-      ...{
-        group,
-        from: ["by the configuration"],
-        is: weakGroups?.includes(group) === true ? ("weak" as const) : ("sure" as const),
-      },
+      group,
+      from: ["by the configuration"],
+      is: weakGroups?.includes(group) === true ? ("weak" as const) : ("sure" as const),
     })),
     tooOld: null,
   }),

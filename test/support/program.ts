@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import type { Teardown, BotEnv } from "./test-env.ts";
+import type { BotEnv, Teardown } from "./test-env.ts";
 
 export interface Program {
   /** What it logged as an error, and what it printed that is no line of its log. */

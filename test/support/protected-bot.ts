@@ -86,7 +86,10 @@ export async function startProtectedBot(): Promise<ProtectedBot> {
   await once(server.listen(0, "127.0.0.1"), "listening");
   const baseUrl = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   return {
-    ...{ baseUrl, mcpUrl: `${baseUrl}/mcp`, calls, instead },
+    baseUrl,
+    mcpUrl: `${baseUrl}/mcp`,
+    calls,
+    instead,
     configure: (issuer, agents = {}) => {
       config = agentConfig({ baseUrl, issuer, agents });
     },

@@ -7,11 +7,19 @@ import type { TestContext } from "node:test";
 import { portalObjects, portalRights } from "../../demo/secrets/portal.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
+import { approve, requestChange, sendCommand, waitForCardText } from "./chat.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "./linked.ts";
 import { accountUser, noRateLimit } from "./runbooks.ts";
-import { eventually, controllerInputs, portalConfig, posted, type Round, renewWww, rotateDatabase } from "./secret-story.ts";
-import { approve, requestChange, waitForCardText, sendCommand } from "./chat.ts";
-import { ana, ben, type BotEnv, startBotEnv } from "./test-env.ts";
+import {
+  controllerInputs,
+  eventually,
+  portalConfig,
+  posted,
+  type Round,
+  renewWww,
+  rotateDatabase,
+} from "./secret-story.ts";
+import { ana, type BotEnv, ben, startBotEnv } from "./test-env.ts";
 
 export function portalAdmin(cluster: TestCluster) {
   const send = (text: string, ...args: readonly string[]) =>

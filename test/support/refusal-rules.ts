@@ -26,7 +26,7 @@ const forbidden: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Longer ones nobody reads at night. */
-const mostWords = 25;
+const maxWords = 25;
 
 /** What is wrong with the words of one refusal, a line each. */
 export function refusalProblems({ message, hint }: Refusal): readonly string[] {
@@ -36,7 +36,7 @@ export function refusalProblems({ message, hint }: Refusal): readonly string[] {
     ...forbidden.flatMap(([pattern, why]) => (pattern.test(`${text}\n${ours}`) ? [`${why}: ${text}`] : [])),
     ...[message, hint].flatMap(tooLong),
     ...commandsIn(text).flatMap((command) => {
-      const why = whyRefused(command);
+      const why = refusalReason(command);
       return why === null ? [] : [`\`/ops ${command}\` is refused (${why}): ${text}`];
     }),
   ];
@@ -49,15 +49,15 @@ function tooLong(text: string): readonly string[] {
     .replaceAll(/(?:[^\s,]+(?: [^\s,]+)?, )+[^\s,]+/gu, "x");
   return short
     .split(/[.!?:;](?:\s|$)|\n/u)
-    .filter((one) => one.split(/\s+/u).filter((word) => word !== "").length > mostWords)
-    .map((one) => `more than ${mostWords} words in a sentence: ${one.trim()}`);
+    .filter((one) => one.split(/\s+/u).filter((word) => word !== "").length > maxWords)
+    .map((one) => `more than ${maxWords} words in a sentence: ${one.trim()}`);
 }
 
 /** Verbs of systems that tests make up. */
 const madeUp = /^(?:argo|flux) /u;
 
 /** As dispatch would, before it looks at any cluster: a word in capitals stands for whatever is right there. */
-function whyRefused(command: string): string | null {
+function refusalReason(command: string): string | null {
   if (madeUp.test(command)) return null;
   const parsed = parse(command, verbs);
   if (isRefusal(parsed)) return parsed.message;

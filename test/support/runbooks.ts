@@ -3,9 +3,9 @@
 import { stringify } from "yaml";
 import { numberAt } from "../../src/core/json/json.ts";
 import { waitUntilAllSent } from "../faults/history/idle.ts";
+import { approve, idOf, messageText, oneApproval, requestChange } from "./chat.ts";
 import type { JumpClock } from "./jump-clock.ts";
-import { approve, requestChange, idOf, oneApproval, messageText } from "./chat.ts";
-import { ana, ben, type BotEnv, type TestEnv } from "./test-env.ts";
+import { ana, type BotEnv, ben, type TestEnv } from "./test-env.ts";
 
 export const accountUser = "countersign-runbooks";
 
@@ -60,9 +60,9 @@ export function grantAccountRights({ cluster }: Pick<TestEnv, "cluster">): void 
 }
 
 /** Asked for by Ana and approved by Ben; its id. */
-export async function startApprovedRun(town: BotEnv, text: string): Promise<string> {
-  const card = await requestChange(town, ana, text);
-  await approve(town, ben, card);
+export async function startApprovedRun(testEnv: BotEnv, text: string): Promise<string> {
+  const card = await requestChange(testEnv, ana, text);
+  await approve(testEnv, ben, card);
   return idOf(card);
 }
 
@@ -70,11 +70,13 @@ export const messageOfRun = ({ slack }: BotEnv, id: string) =>
   slack.messages("#general").find(({ text }) => text.endsWith(`(run ${id})`));
 
 /** The words of the run's message, once they say so. */
-export async function waitForRunText(town: BotEnv, id: string, says: RegExp): Promise<string> {
-  const words = () => messageText(messageOfRun(town, id) ?? { text: "", blocks: [] });
+export async function waitForRunText(testEnv: BotEnv, id: string, says: RegExp): Promise<string> {
+  const words = () => messageText(messageOfRun(testEnv, id) ?? { text: "", blocks: [] });
   const hasEnded = () => /(is done|failed|was stopped) \(run /.test(words());
-  await town.slack.waitUntil(() => (says.test(words()) || hasEnded() ? true : undefined), id, 60_000).catch(() => null);
-  if (!says.test(words())) throw new Error(`run ${id} does not say ${says}: ${words()}\n${town.faults.join("\n")}`);
+  await testEnv.slack
+    .waitUntil(() => (says.test(words()) || hasEnded() ? true : undefined), id, 60_000)
+    .catch(() => null);
+  if (!says.test(words())) throw new Error(`run ${id} does not say ${says}: ${words()}\n${testEnv.faults.join("\n")}`);
   return words();
 }
 
@@ -82,8 +84,8 @@ export async function waitForRunText(town: BotEnv, id: string, says: RegExp): Pr
 export const noRateLimit = { take: () => 0, giveBack: () => undefined, hold: () => undefined };
 
 /** Once nothing is on its way to Slack: a call that the clock jumps over times out, and is repeated much later. */
-export async function jumpWhenIdle(town: BotEnv, clock: JumpClock, ms: () => number): Promise<void> {
-  await waitUntilAllSent(town);
+export async function jumpWhenIdle(testEnv: BotEnv, clock: JumpClock, ms: () => number): Promise<void> {
+  await waitUntilAllSent(testEnv);
   clock.jump(ms());
 }
 

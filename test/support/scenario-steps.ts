@@ -11,12 +11,16 @@ import { findBot } from "../../src/app/server/control-client.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import type { JumpClock } from "./jump-clock.ts";
 import { longPause, pause } from "./pause.ts";
-import { ana, eve, type BotEnv, type TestEnv, writesOf } from "./test-env.ts";
+import { ana, type BotEnv, eve, type TestEnv, writesOf } from "./test-env.ts";
 
 export const shop = (name: string) => ({ kind: "Deployment", namespace: "shop", name });
 
 /** A small Deployment of its own for one case, so that cases do not meet. */
-export function seedDeployment(cluster: SampleCluster, name: string, image = "registry.acme.example/shop/web:v1"): void {
+export function seedDeployment(
+  cluster: SampleCluster,
+  name: string,
+  image = "registry.acme.example/shop/web:v1",
+): void {
   cluster.objects.put(deployment({ namespace: "shop", name, image, replicas: 1 }));
 }
 
@@ -31,9 +35,12 @@ export async function waitForFirstRevision(cluster: SampleCluster, name: string)
 export const rateLimitRefillMs = 9_000;
 
 /** Time goes on at once; a refused command afterwards makes the bot look at what has fallen due. */
-export async function advanceTime(here: { readonly town: TestEnv; readonly clock: JumpClock }, ms: number): Promise<void> {
+export async function advanceTime(
+  here: { readonly testEnv: TestEnv; readonly clock: JumpClock },
+  ms: number,
+): Promise<void> {
   here.clock.jump(ms);
-  await here.town.slack.as(eve).command("#general", "/ops", "restart shop/nothing-of-that-name");
+  await here.testEnv.slack.as(eve).command("#general", "/ops", "restart shop/nothing-of-that-name");
 }
 
 /** Time runs fast until it has happened: for a wait of the bot's that begins at no moment that a test could see. */
@@ -43,24 +50,24 @@ export async function withFastTime<T>(clock: JumpClock, happens: Promise<T>): Pr
 }
 
 /** Asks, and gives the card once votes count. */
-export async function ask(town: TestEnv, command: string, name: string, user = ana): Promise<Message> {
-  const known = new Set(cards(town).map((card) => card.ts));
-  await town.slack.as(user).command("#payments", "/ops", command);
-  return town.card(
+export async function ask(testEnv: TestEnv, command: string, name: string, user = ana): Promise<Message> {
+  const known = new Set(cards(testEnv).map((card) => card.ts));
+  await testEnv.slack.as(user).command("#payments", "/ops", command);
+  return testEnv.card(
     (card) => !known.has(card.ts) && card.text.includes(name) && card.text.includes("waits to be approved"),
   );
 }
 
-function cards(town: TestEnv): readonly Message[] {
-  return town.slack.messages("#platform-approvals");
+function cards(testEnv: TestEnv): readonly Message[] {
+  return testEnv.slack.messages("#platform-approvals");
 }
 
 export const idOf = (card: Message): string => /r-[a-z0-9]+/.exec(card.text)?.[0] ?? "";
 
 /** Waits until this card says so, in its summary or its blocks. */
-export function until(town: TestEnv, card: Message, words: string | RegExp, timeoutMs = 30_000): Promise<Message> {
+export function until(testEnv: TestEnv, card: Message, words: string | RegExp, timeoutMs = 30_000): Promise<Message> {
   const matches = (text: string): boolean => (typeof words === "string" ? text.includes(words) : words.test(text));
-  return town.slack.waitForMessage(
+  return testEnv.slack.waitForMessage(
     (message) =>
       message.channel === card.channel &&
       message.ts === card.ts &&
@@ -70,23 +77,24 @@ export function until(town: TestEnv, card: Message, words: string | RegExp, time
 }
 
 /** The next version's card of the same request. */
-export function nextCard(town: TestEnv, card: Message): Promise<Message> {
-  return town.card(
+export function nextCard(testEnv: TestEnv, card: Message): Promise<Message> {
+  return testEnv.card(
     (message) =>
       message.ts !== card.ts && message.text.includes(idOf(card)) && message.text.includes("waits to be approved"),
   );
 }
 
 /** What was said in this card's thread; blocks as one text. */
-export function thread(town: TestEnv, card: Message): readonly { readonly text: string; readonly blocks: string }[] {
-  return town.slack
+export function thread(testEnv: TestEnv, card: Message): readonly { readonly text: string; readonly blocks: string }[] {
+  return testEnv.slack
     .messages(card.channel)
     .filter((message) => message.threadTs === card.ts)
     .map((message) => ({ text: message.text, blocks: JSON.stringify(message.blocks) }));
 }
 
 /** What the bot logged as errors; a clock that jumps breaks watches, which is only a warning. */
-export const errorsOf = (town: TestEnv): readonly string[] => town.faults.filter((line) => line.startsWith("error"));
+export const errorsOf = (testEnv: TestEnv): readonly string[] =>
+  testEnv.faults.filter((line) => line.startsWith("error"));
 
 /** Writes sent for this request, fences of its recovery left out. */
 export function writesFor(cluster: SampleCluster, id: string): readonly RequestEntry[] {
@@ -94,15 +102,15 @@ export function writesFor(cluster: SampleCluster, id: string): readonly RequestE
 }
 
 /** Whether the running bot's log holds such a record of this request. */
-export async function isRecorded(town: BotEnv, id: string, code: string): Promise<boolean> {
+export async function isRecorded(testEnv: BotEnv, id: string, code: string): Promise<boolean> {
   const holds = ({ request, code: its }: Partial<AuditRecord>): boolean => request === id && its === code;
-  const bot = await findBot(join(town.directory, "data"));
+  const bot = await findBot(join(testEnv.directory, "data"));
   const lines = bot === null ? "" : await text(bot.auditLog());
   return lines.split("\n").some((line) => line !== "" && holds(JSON.parse(line)));
 }
 
-export async function waitForRecord(town: BotEnv, id: string, code: string): Promise<void> {
-  while (!(await isRecorded(town, id, code))) await longPause();
+export async function waitForRecord(testEnv: BotEnv, id: string, code: string): Promise<void> {
+  while (!(await isRecorded(testEnv, id, code))) await longPause();
 }
 
 /** Called with every request just before the sample cluster does it. */

@@ -32,28 +32,34 @@ interface Asked {
 export function scriptedProvider(issuer: string, title: string): ScriptedProvider {
   const codes = new Map<string, Asked>();
   const authentication = (as: Partial<Authentication>): Authentication => ({
-    ...{
-      issuer,
-      subject: "s-1",
-      authenticatedAt: null,
-      acr: null,
-      amr: [],
-      claims: {},
-      groups: [],
-      name: "",
-      slack: null,
-    },
+    issuer,
+    subject: "s-1",
+    authenticatedAt: null,
+    acr: null,
+    amr: [],
+    claims: {},
+    groups: [],
+    name: "",
+    slack: null,
     ...as,
   });
   const provider: ScriptedProvider = {
-    ...{ issuer, title, signsIn: {}, fault: null, secrets: [], demands: [], exchanges: 0 },
+    issuer,
+    title,
+    signsIn: {},
+    fault: null,
+    secrets: [],
+    demands: [],
+    exchanges: 0,
     async begin(secrets, redirectUri, demands) {
       if (provider.fault !== null) return provider.fault;
       provider.secrets.push(...Object.values(secrets));
       provider.demands.push(demands);
       const url = new URL(`${issuer}/authorize`);
       url.search = new URLSearchParams({
-        ...{ redirect_uri: redirectUri, state: secrets.state, nonce: secrets.nonce },
+        redirect_uri: redirectUri,
+        state: secrets.state,
+        nonce: secrets.nonce,
       }).toString();
       return url;
     },

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import type { ControllerInputs } from "../../demo/secrets/controllers.ts";
 import { until } from "../cluster/until.ts";
-import { waitForRunText, startApprovedRun, withRunbooks } from "./runbooks.ts";
-import { approve, requestChange, waitForCardText, sendCommand, messageText } from "./chat.ts";
-import { ana, ben, type BotEnv } from "./test-env.ts";
+import { approve, messageText, requestChange, sendCommand, waitForCardText } from "./chat.ts";
+import { startApprovedRun, waitForRunText, withRunbooks } from "./runbooks.ts";
+import { ana, type BotEnv, ben } from "./test-env.ts";
 
 export type Round = (controllerInputs: ControllerInputs) => unknown;
 
@@ -49,7 +49,12 @@ export async function renewWww(place: BotEnv, round: Round): Promise<void> {
 }
 
 /** The run's last words. */
-export async function rotateDatabase(place: BotEnv, round: Round, world: ControllerInputs, end: RegExp): Promise<string> {
+export async function rotateDatabase(
+  place: BotEnv,
+  round: Round,
+  world: ControllerInputs,
+  end: RegExp,
+): Promise<string> {
   const id = await startApprovedRun(place, "rotate portal/secret/database");
   await eventually("the end of the run", async () => {
     await round(world);

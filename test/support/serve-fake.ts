@@ -1,9 +1,9 @@
 // Serves the fake of an external system over TLS, behind a credential.
 import type { SystemDefinition } from "../../src/integrations/system/define.ts";
-import { apiOf } from "../../src/integrations/system/open.ts";
 import type { FakeSystem } from "../../src/integrations/system/fake.ts";
-import { startTlsApi, type TlsApi } from "./tls-api.ts";
+import { apiOf } from "../../src/integrations/system/open.ts";
 import { writeTemporaryFile } from "./temporary-file.ts";
+import { startTlsApi, type TlsApi } from "./tls-api.ts";
 
 interface Teardown {
   after(work: () => Promise<void> | void): void;
@@ -42,8 +42,15 @@ export function portOf<Port, Settings>(
   { settings, token = goodToken, title = system.title, privateAddresses = true }: Opening<Settings>,
 ): Port {
   const configured = {
-    ...{ name: "one", title, called: title, url, tokenEnv: "TOKEN", clusters: [], settings: undefined },
-    ...{ privateAddresses, caFile: writeTemporaryFile(t, "ca.pem", ca) },
+    name: "one",
+    title,
+    called: title,
+    url,
+    tokenEnv: "TOKEN",
+    clusters: [],
+    settings: undefined,
+    privateAddresses,
+    caFile: writeTemporaryFile(t, "ca.pem", ca),
   };
   return system.open(
     apiOf(system, configured, () => token),

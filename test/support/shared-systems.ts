@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import type { TestContext } from "node:test";
 import { stringify } from "yaml";
+import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "./chat.ts";
 import { startIncidentTestEnv, withIncidents } from "./incidents.ts";
-import { approve, requestChange, waitForCardText, oneApproval, sendCommand, messageText } from "./chat.ts";
 import { ana, ben, type Teardown } from "./test-env.ts";
 
 const alert = (alertname: string, service: string, cluster?: string) => ({
@@ -43,16 +43,16 @@ export function startTwoClusterTestEnv(t: Teardown, sections: object, incidents:
   });
 }
 
-type Town = Awaited<ReturnType<typeof startTwoClusterTestEnv>>;
+type SharedEnv = Awaited<ReturnType<typeof startTwoClusterTestEnv>>;
 
-export const answerOf = async (town: Town, text: string): Promise<string> =>
-  (await sendCommand(town, ana, text)).replaceAll(/\s+/g, " ");
+export const answerOf = async (testEnv: SharedEnv, text: string): Promise<string> =>
+  (await sendCommand(testEnv, ana, text)).replaceAll(/\s+/g, " ");
 
 export const namedQueries = { failures: 'sum(rate(http_requests_total{pod=~"$pods",code=~"5.."}[5m])) or vector(0)' };
 
 /** Both servers have `labelled`, and Prometheus has `namedQueries`. */
-export async function labelledStory(t: TestContext, town: Town): Promise<void> {
-  const says = (text: string) => answerOf(town, text);
+export async function labelledStory(t: TestContext, testEnv: SharedEnv): Promise<void> {
+  const says = (text: string) => answerOf(testEnv, text);
   const valueIn = async (text: string): Promise<number> => {
     const answer = await says(text);
     assert.match(answer, /^[\d.]+/);
@@ -97,10 +97,17 @@ export async function labelledStory(t: TestContext, town: Town): Promise<void> {
   });
 
   await t.test("Guarantee (clusters): A silence in one cluster hides no alert of another", async () => {
-    const card = await requestChange(town, ana, "silence service=payments for 1h --cluster production because it is known");
-    assert.match(messageText(card), /1 alert was firing that it hides: PaymentsSlow \(payments in shop on production\)/);
-    await approve(town, ben, card);
-    await waitForCardText(town, card, /is done and verified/);
+    const card = await requestChange(
+      testEnv,
+      ana,
+      "silence service=payments for 1h --cluster production because it is known",
+    );
+    assert.match(
+      messageText(card),
+      /1 alert was firing that it hides: PaymentsSlow \(payments in shop on production\)/,
+    );
+    await approve(testEnv, ben, card);
+    await waitForCardText(testEnv, card, /is done and verified/);
     assert.match(await says("silences"), /cluster=~"prod-eu-1\|production", service="payments"/);
     assert.match(await says("alerts service=payments --cluster production"), /No alert is firing.*1 is silenced/);
     assert.match(await says("alerts service=payments --cluster staging"), /1 alert is firing/);

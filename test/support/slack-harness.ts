@@ -8,7 +8,12 @@ import type { Clock } from "../../src/core/ports/clock.ts";
 import type { Log, LogFields } from "../../src/core/ports/log.ts";
 import type { CardOrigin, CommandInput, Origin, Reply, Surface, VoteInput } from "../../src/core/ports/surface.ts";
 import { refuse } from "../../src/core/refusal.ts";
-import { type Connection, connectSlack, type SlackSession, openSlackSession } from "../../src/integrations/slack/connect.ts";
+import {
+  type Connection,
+  connectSlack,
+  openSlackSession,
+  type SlackSession,
+} from "../../src/integrations/slack/connect.ts";
 
 export const ANA = "U0ANA0001";
 export const BEN = "U0BEN0001";

@@ -3,11 +3,20 @@ import assert from "node:assert/strict";
 import type { Message } from "../../demo/slack/records.ts";
 import { sparkApplication } from "../../demo/spark/seed.ts";
 import { until } from "../cluster/until.ts";
+import {
+  approve,
+  cardOf,
+  messageText,
+  requestAndComplete,
+  requestChange,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "./chat.ts";
 import { waitForMatch } from "./gitops-story.ts";
 import type { JumpClock } from "./jump-clock.ts";
 import { jumpWhenIdle } from "./runbooks.ts";
-import { approve, requestChange, cardOf, waitForCardText, requestAndComplete, requestIn, sendCommand, messageText } from "./chat.ts";
-import { ana, ben, type BotEnv } from "./test-env.ts";
+import { ana, type BotEnv, ben } from "./test-env.ts";
 
 export const withPrices = (text: string): string =>
   `${text}prices: { currency: EUR, cpuHour: 0.04, memoryGiBHour: 0.005 }\nlimits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n`;

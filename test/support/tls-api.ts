@@ -55,7 +55,8 @@ export async function startTlsApi(answer: (call: ApiCall) => ApiAnswer): Promise
     const text = plain ?? (body === undefined ? "" : JSON.stringify(body));
     const isCut = found?.trouble === "cut-within";
     response.writeHead(status, {
-      ...{ "content-type": "application/json", ...headers },
+      "content-type": "application/json",
+      ...headers,
       ...(isCut ? { "content-length": String(text.length + 1) } : {}),
     });
     if (isCut) response.write(text.slice(0, text.length / 2), () => request.socket.destroy());

@@ -30,7 +30,7 @@ export async function sharedWholeDemo(change: (config: Settings) => Settings): P
   after(async () => {
     for (const stop of stops) await stop();
   });
-  const town = await sharedAgentTestEnv({
+  const testEnv = await sharedAgentTestEnv({
     program: dataProgram,
     config: (text) => stringify(change(parse(`${text}${sections}`)), { aliasDuplicateObjects: false }),
     bot: { openBroker: systems.openBroker, pace: noRateLimit },
@@ -49,5 +49,5 @@ export async function sharedWholeDemo(change: (config: Settings) => Settings): P
     },
   });
   after(() => systems.stop());
-  return town;
+  return testEnv;
 }

@@ -1,6 +1,6 @@
 // Serves access reviews and self-subject reviews, which are answered and never stored.
 import type { User } from "../authenticate.ts";
-import type { ResourceAttributes, Authorizer } from "../authorize.ts";
+import type { Authorizer, ResourceAttributes } from "../authorize.ts";
 import { asList, asObject, asString, at, isObject, type Json, type JsonObject } from "../json.ts";
 import { apiTime } from "../object.ts";
 import { invalid, required, wrongValue } from "../status.ts";

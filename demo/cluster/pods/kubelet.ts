@@ -1,8 +1,16 @@
 // The kubelet of every node: pulls, starts, probes, restarts and ends the containers of the pods bound to it.
-import { type ControllerContext, kindOf, now, nowMs, record, specOf, type ImageProblem } from "../controllers/context.ts";
+import {
+  type ControllerContext,
+  type ImageProblem,
+  kindOf,
+  now,
+  nowMs,
+  record,
+  specOf,
+} from "../controllers/context.ts";
 import { asNumber, asObject, asObjects, asString, at, type JsonObject } from "../json.ts";
 import { type KubeObject, keyOf, type ObjectKey } from "../object.ts";
-import { crashLines, finishedLines, oomLines, type LogSource, startLines, workLine } from "./log-lines.ts";
+import { crashLines, finishedLines, type LogSource, oomLines, startLines, workLine } from "./log-lines.ts";
 import { type ContainerLifecycle, type Ending, podStatus } from "./pod-status.ts";
 
 const RESOURCE = "/pods";

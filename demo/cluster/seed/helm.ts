@@ -19,14 +19,20 @@ const base64 = (text: string): string => Buffer.from(text).toString("base64");
 export function revisionSecret(sample: SampleRevision) {
   const { name, revision, status, objects, values = {}, hooks = [] } = sample;
   const release = {
-    ...{ name, namespace, version: revision, config: values, hooks },
+    name,
+    namespace,
+    version: revision,
+    config: values,
+    hooks,
     info: { status, description: sample.description ?? (revision === 1 ? "Install complete" : "Upgrade complete") },
     chart: { metadata: { apiVersion: "v2", name, version: `1.${revision}.0` }, values: { replicas: 2 } },
     manifest: objects.map((object) => `---\n${JSON.stringify(object)}\n`).join(""),
   };
   const labels = { owner: "helm", name, status, version: String(revision) };
   return {
-    ...{ apiVersion: "v1", kind: "Secret", type: "helm.sh/release.v1" },
+    apiVersion: "v1",
+    kind: "Secret",
+    type: "helm.sh/release.v1",
     metadata: { name: `sh.helm.release.v1.${name}.v${revision}`, namespace, labels },
     data: { release: base64(gzipSync(JSON.stringify(release), { level: 1 }).toString("base64")) },
   };
@@ -35,7 +41,9 @@ export function revisionSecret(sample: SampleRevision) {
 function blog(revision: number, status: string): SampleRevision {
   const [tag, password] = [`v${revision}`, `sample-password-${revision}`];
   const metadata = {
-    ...{ name: "blog", namespace, labels: { "app.kubernetes.io/managed-by": "Helm" } },
+    name: "blog",
+    namespace,
+    labels: { "app.kubernetes.io/managed-by": "Helm" },
     annotations: { "meta.helm.sh/release-name": "blog", "meta.helm.sh/release-namespace": namespace },
   };
   const labels = { app: "blog" };
@@ -69,7 +77,9 @@ export function helmSample(): readonly JsonObject[] {
 const rbac = "rbac.authorization.k8s.io";
 /** Releases are read with the rights of the person. */
 const engineersRead: JsonObject = {
-  ...{ apiVersion: `${rbac}/v1`, kind: "RoleBinding", metadata: { name: "acme:reader", namespace } },
+  apiVersion: `${rbac}/v1`,
+  kind: "RoleBinding",
+  metadata: { name: "acme:reader", namespace },
   roleRef: { apiGroup: rbac, kind: "ClusterRole", name: "acme:reader" },
   subjects: [{ apiGroup: rbac, kind: "Group", name: clusterGroup("engineers") }],
 };

@@ -7,8 +7,13 @@ const place = { namespace: "data", name: "query-cluster" };
 
 export function queryCluster(namespace = place.namespace): JsonObject {
   const workers = statefulSet({
-    ...{ ...place, namespace, image: "registry.acme.example/data/trino:434", labels: { team: "data-platform" } },
-    ...{ replicas: 2, cpu: "250m", memory: "1Gi" },
+    ...place,
+    namespace,
+    image: "registry.acme.example/data/trino:434",
+    labels: { team: "data-platform" },
+    replicas: 2,
+    cpu: "250m",
+    memory: "1Gi",
   });
   return { ...workers, spec: { ...asObject(workers.spec), podManagementPolicy: "Parallel" } };
 }

@@ -48,7 +48,9 @@ export function seedRollouts(objects: ObjectAccess): void {
     apiVersion: "apps/v1",
     kind: "ReplicaSet",
     metadata: {
-      ...{ name: `recommender-${hash}`, namespace: "releases", labels },
+      name: `recommender-${hash}`,
+      namespace: "releases",
+      labels,
       annotations: { "rollout.argoproj.io/revision": "1" },
       ownerReferences: [controllerReference(owner)],
     },

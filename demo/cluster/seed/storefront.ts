@@ -11,11 +11,9 @@ function definition(group: string, kind: string): JsonObject {
   const names = { kind, singular: kind.toLowerCase(), plural: `${kind.toLowerCase()}s` };
   const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
   return {
-    ...{
-      apiVersion: "apiextensions.k8s.io/v1",
-      kind: "CustomResourceDefinition",
-      metadata: { name: `${names.plural}.${group}` },
-    },
+    apiVersion: "apiextensions.k8s.io/v1",
+    kind: "CustomResourceDefinition",
+    metadata: { name: `${names.plural}.${group}` },
     spec: { group, scope: "Namespaced", names, versions: [{ name: "v1", served: true, storage: true, schema }] },
   };
 }
@@ -52,8 +50,12 @@ export function storefront(readers: string): readonly JsonObject[] {
     namespaceOf(namespace, { "istio-injection": "enabled" }),
     ...versions.map((version) =>
       deployment({
-        ...{ namespace, name: `gallery-${version}`, image: `registry.acme.example/storefront/gallery:${version}` },
-        ...{ cpu: "10m", memory: "32Mi", labels: { app: "gallery", version } },
+        namespace,
+        name: `gallery-${version}`,
+        image: `registry.acme.example/storefront/gallery:${version}`,
+        cpu: "10m",
+        memory: "32Mi",
+        labels: { app: "gallery", version },
       }),
     ),
     galleryService("gallery", {}),
@@ -70,10 +72,9 @@ export function storefront(readers: string): readonly JsonObject[] {
     },
     {
       ...object(`${apiGroup}/v1`, "RoleBinding", "reader"),
-      ...{
-        roleRef: { apiGroup, kind: "Role", name: "reader" },
-        subjects: [{ apiGroup, kind: "Group", name: readers }],
-      },
+
+      roleRef: { apiGroup, kind: "Role", name: "reader" },
+      subjects: [{ apiGroup, kind: "Group", name: readers }],
     },
   ];
 }

@@ -1,9 +1,10 @@
 // A person joins or leaves a channel, invites somebody, or edits the channel's canvas.
-import { memberJoined, memberLeft } from "../events.ts";
+
 import type { SlackContext } from "../context.ts";
+import { memberJoined, memberLeft } from "../events.ts";
 import type { PageAct } from "../page-protocol.ts";
 import type { Channel } from "../records.ts";
-import { type ActOutcome, done, problem, lookUpChannel, lookUpUser } from "./outcome.ts";
+import { type ActOutcome, done, lookUpChannel, lookUpUser, problem } from "./outcome.ts";
 
 type Act<Kind> = Extract<PageAct, { kind: Kind }>;
 

@@ -10,10 +10,10 @@ import {
   commonPayloadFields,
   done,
   errorName,
-  problem,
-  responseUrl,
   lookUpMessage,
   lookUpUser,
+  problem,
+  responseUrl,
   shownName,
 } from "./outcome.ts";
 import { type Choice, chosen, stateValues } from "./values.ts";

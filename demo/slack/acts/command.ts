@@ -5,7 +5,16 @@ import type { SlackContext } from "../context.ts";
 import { post } from "../messages.ts";
 import type { Obj } from "../records.ts";
 import { APP_ID, BOT_ID, BOT_USER, TEAM } from "../seed.ts";
-import { type ActOutcome, done, errorName, problem, responseUrl, lookUpChannel, lookUpUser, shownName } from "./outcome.ts";
+import {
+  type ActOutcome,
+  done,
+  errorName,
+  lookUpChannel,
+  lookUpUser,
+  problem,
+  responseUrl,
+  shownName,
+} from "./outcome.ts";
 
 export interface CommandAct {
   readonly as: string;

@@ -1,9 +1,9 @@
 // The outcome of a user action, shared payload fields, and Slack's error texts for a failed app response.
 import type { SlackContext } from "../context.ts";
-import type { Answer } from "../transport.ts";
 import type { PageActResult } from "../page-protocol.ts";
 import type { Channel, Message, Obj, User } from "../records.ts";
 import { APP_ID, TEAM } from "../seed.ts";
+import type { Answer } from "../transport.ts";
 
 /** `ts`: of what the person posted; `viewId`: of the view that is on top afterwards, where one is. */
 export interface ActOutcome extends PageActResult {

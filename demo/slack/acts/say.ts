@@ -2,7 +2,7 @@
 import { composed, richTextOf } from "../compose.ts";
 import type { SlackContext } from "../context.ts";
 import { edit as editMessage, post, react as reactTo, remove as removeMessage } from "../messages.ts";
-import { type ActOutcome, done, problem, lookUpChannel, lookUpMessage, lookUpUser } from "./outcome.ts";
+import { type ActOutcome, done, lookUpChannel, lookUpMessage, lookUpUser, problem } from "./outcome.ts";
 
 export interface Say {
   readonly as: string;

@@ -1,7 +1,7 @@
 // A person uses a shortcut, opens the app's Home, or searches in an external select.
 
-import { homeOpened } from "../events.ts";
 import type { SlackContext } from "../context.ts";
+import { homeOpened } from "../events.ts";
 import type { ActionSource } from "../page-protocol.ts";
 import { objsOf } from "../read.ts";
 import type { Obj } from "../records.ts";
@@ -13,10 +13,10 @@ import {
   commonPayloadFields,
   done,
   errorName,
-  problem,
-  responseUrl,
   lookUpMessage,
   lookUpUser,
+  problem,
+  responseUrl,
   shownName,
 } from "./outcome.ts";
 

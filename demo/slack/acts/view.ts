@@ -5,7 +5,7 @@ import { isObj, objOf, objsOf, textOf } from "../read.ts";
 import type { Obj, ViewRecord } from "../records.ts";
 import { validateView } from "../web-api/views.ts";
 import { viewJson } from "../wire.ts";
-import { type ActOutcome, commonPayloadFields, done, problem, lookUpUser, VIEW_ERROR_TEXT } from "./outcome.ts";
+import { type ActOutcome, commonPayloadFields, done, lookUpUser, problem, VIEW_ERROR_TEXT } from "./outcome.ts";
 import { isFilled, stateValues } from "./values.ts";
 
 export interface SubmitView {

@@ -5,7 +5,7 @@ import { isObj, listOf } from "../read.ts";
 import type { Obj } from "../records.ts";
 import { checkElement, checkImage } from "./elements.ts";
 import { checkBlockFields } from "./fields.ts";
-import { checkList, checkString, checkText, addError, type Report } from "./report.ts";
+import { addError, checkList, checkString, checkText, type Report } from "./report.ts";
 import { checkRichText } from "./rich-text.ts";
 
 export type Surface = "message" | "modal" | "home";

@@ -3,7 +3,7 @@
 import type { Obj } from "../records.ts";
 import { checkElementFields } from "./fields.ts";
 import { checkConfirm, checkOptions, checkOptionsOrGroups } from "./options.ts";
-import { checkList, checkString, checkText, addError, type Report } from "./report.ts";
+import { addError, checkList, checkString, checkText, type Report } from "./report.ts";
 
 export type Place = "accessory" | "actions" | "input" | "context_actions";
 

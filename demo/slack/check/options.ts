@@ -2,7 +2,7 @@
 
 import { isObj } from "../read.ts";
 import type { Obj } from "../records.ts";
-import { checkList, checkString, checkText, addError, type ListRule, type Report, type TextKind } from "./report.ts";
+import { addError, checkList, checkString, checkText, type ListRule, type Report, type TextKind } from "./report.ts";
 
 export interface OptionsRule {
   readonly list: ListRule;

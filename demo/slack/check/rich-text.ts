@@ -1,6 +1,6 @@
 // Slack's rules for the rich_text block: which elements exist and what each must have.
 import type { Obj } from "../records.ts";
-import { checkList, addError, type Report } from "./report.ts";
+import { addError, checkList, type Report } from "./report.ts";
 
 const needed: Readonly<Record<string, string>> = {
   text: "text",

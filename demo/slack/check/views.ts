@@ -4,7 +4,7 @@ import { isObj, objsOf } from "../read.ts";
 import type { Obj } from "../records.ts";
 import { checkBlocks } from "./blocks.ts";
 import { checkViewFields } from "./fields.ts";
-import { checkString, checkText, addError, type Report } from "./report.ts";
+import { addError, checkString, checkText, type Report } from "./report.ts";
 
 /** Larger views are `view_too_large`. */
 export const MAX_VIEW_BYTES = 250_000;

@@ -2,8 +2,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { cookie, cookieOf, isFromHere } from "../../sign-in/cookies.ts";
 import { html, redirect, sendPage } from "../../sign-in/html.ts";
-import { readBody } from "../http.ts";
 import type { SlackContext } from "../context.ts";
+import { readBody } from "../http.ts";
 import type { User } from "../records.ts";
 import { TEAM } from "../seed.ts";
 

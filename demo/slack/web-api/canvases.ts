@@ -4,7 +4,7 @@ import { isObj, objsOf, parseJson, textOf } from "../read.ts";
 import type { Channel, Obj } from "../records.ts";
 import { BOT_USER } from "../seed.ts";
 import { ownChannel } from "./marks.ts";
-import { type Method, type Methods, no, errorWithMessages, ok } from "./method.ts";
+import { errorWithMessages, type Method, type Methods, no, ok } from "./method.ts";
 
 const parsed = (value: unknown): unknown => (typeof value === "string" ? parseJson(value) : value);
 

@@ -1,12 +1,13 @@
 // conversations.*, the changing half: open, create, join, invite, topic, purpose, archive. Source: docs.slack.dev/reference/methods/conversations.create and siblings.
-import { memberJoined } from "../events.ts";
+
 import type { SlackContext } from "../context.ts";
+import { memberJoined } from "../events.ts";
 import { listOf, textOf } from "../read.ts";
 import type { Channel, Obj } from "../records.ts";
 import { BOT_USER, channel as newChannel } from "../seed.ts";
 import { channelJson } from "../wire.ts";
 import { directChannel } from "./direct.ts";
-import { checkScope, type Methods, no, ok, findChannelFor, findJoinedChannel, truthy, writeScopes } from "./method.ts";
+import { checkScope, findChannelFor, findJoinedChannel, type Methods, no, ok, truthy, writeScopes } from "./method.ts";
 
 /** Source: the limit of conversations.setTopic and setPurpose. */
 const MAX_TOPIC = 250;
@@ -114,7 +115,7 @@ function invite(inside: SlackContext, args: Obj): Obj {
   if (users.length === 0) return no("no_user");
   if (users.length > MAX_INVITED) return no("too_many_users");
   const errors = users.flatMap((user) => {
-    const error = whyNotInvited(inside, sought.channel, user);
+    const error = formatNotInvited(inside, sought.channel, user);
     return error === undefined ? [] : [{ user, ok: false, error }];
   });
   const fresh = [...new Set(users)].filter((id) => !errors.some(({ user }) => user === id));
@@ -126,7 +127,7 @@ function invite(inside: SlackContext, args: Obj): Obj {
   });
 }
 
-function whyNotInvited(inside: SlackContext, channel: Channel, id: string): string | undefined {
+function formatNotInvited(inside: SlackContext, channel: Channel, id: string): string | undefined {
   const user = inside.state.users.get(id);
   if (id === BOT_USER) return "cant_invite_self";
   if (user === undefined || user.deleted) return "user_not_found";

@@ -8,7 +8,16 @@ import { BOT_ID, BOT_USER } from "../seed.ts";
 import { withShortcodes } from "../shortcodes.ts";
 import { messageJson } from "../wire.ts";
 import { directChannel } from "./direct.ts";
-import { checkScope, type Methods, no, errorWithMessages, ok, type ChannelLookup, findChannel, truthy } from "./method.ts";
+import {
+  type ChannelLookup,
+  checkScope,
+  errorWithMessages,
+  findChannel,
+  type Methods,
+  no,
+  ok,
+  truthy,
+} from "./method.ts";
 
 /** chat.update's own limit on `text`. */
 const MAX_UPDATE_TEXT = 4000;
@@ -80,7 +89,11 @@ function postEphemeral(inside: SlackContext, args: Obj): Obj {
 type Own = { readonly kind: "own"; readonly message: Message } | { readonly kind: "no"; readonly reply: Obj };
 
 /** The app's own stored message; an ephemeral one does not exist for the Web API. */
-function ownMessage(inside: SlackContext, args: Obj, refusal: { readonly notOwn: string; readonly archived: string }): Own {
+function ownMessage(
+  inside: SlackContext,
+  args: Obj,
+  refusal: { readonly notOwn: string; readonly archived: string },
+): Own {
   const sought = findChannel(inside, args);
   if (sought.kind === "no") return sought;
   const message = inside.state.message(sought.channel.id, textOf(args.ts));

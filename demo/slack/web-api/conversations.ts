@@ -4,7 +4,7 @@ import { textOf } from "../read.ts";
 import type { Channel, ChannelKind, Message, Obj } from "../records.ts";
 import { BOT_USER } from "../seed.ts";
 import { channelJson, messageJson } from "../wire.ts";
-import { anyScope, checkScope, type Methods, no, numberOf, ok, pageOf, findChannelFor, truthy } from "./method.ts";
+import { anyScope, checkScope, findChannelFor, type Methods, no, numberOf, ok, pageOf, truthy } from "./method.ts";
 
 const kindNames: Readonly<Record<string, ChannelKind>> = {
   public_channel: "public",

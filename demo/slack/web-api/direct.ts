@@ -1,7 +1,7 @@
 // Direct messages between the app and one person, opened on first use.
 import type { SlackContext } from "../context.ts";
 import { BOT_USER, channel as newChannel } from "../seed.ts";
-import { no, type ChannelLookup } from "./method.ts";
+import { type ChannelLookup, no } from "./method.ts";
 
 /** Opens the direct message with this person, or finds it open. */
 export function directChannel(inside: SlackContext, userId: string): ChannelLookup {

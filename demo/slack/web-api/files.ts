@@ -1,13 +1,13 @@
 // files.*: the three steps of an upload, facts, deletion. Source: docs.slack.dev/messaging/working-with-files.
 import { jsonArg, readContent } from "../content.ts";
-import { appSees } from "../files.ts";
 import type { SlackContext } from "../context.ts";
+import { appSees } from "../files.ts";
 import { post } from "../messages.ts";
 import { objsOf, textOf } from "../read.ts";
 import type { Obj, StoredFile } from "../records.ts";
 import { BOT_ID, BOT_USER } from "../seed.ts";
 import { fileJson } from "../wire.ts";
-import { type Methods, no, errorWithMessages, numberOf, ok, findChannel } from "./method.ts";
+import { errorWithMessages, findChannel, type Methods, no, numberOf, ok } from "./method.ts";
 
 const MAX_FILES_PER_SHARE = 10;
 

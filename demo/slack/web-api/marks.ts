@@ -5,7 +5,7 @@ import { textOf } from "../read.ts";
 import type { Bookmark, Channel, Message, Obj } from "../records.ts";
 import { APP_ID, BOT_USER, TEAM } from "../seed.ts";
 import { messageJson } from "../wire.ts";
-import { type Methods, no, errorWithMessages, ok, findChannel } from "./method.ts";
+import { errorWithMessages, findChannel, type Methods, no, ok } from "./method.ts";
 
 const MAX_PINS = 100;
 const MAX_BOOKMARKS = 100;

@@ -1,9 +1,9 @@
 // Serves the Web API: checks token, scope and rate limit, applies injected faults, runs the method and logs it.
 
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { SlackContext } from "../context.ts";
 import { applyFaultAfter, applyFaultBefore } from "../fault-effects.ts";
 import { readBody, sendJson } from "../http.ts";
-import type { SlackContext } from "../context.ts";
 import { isObj, parseJson, textOf } from "../read.ts";
 import type { Obj } from "../records.ts";
 import { canvases } from "./canvases.ts";
@@ -46,7 +46,11 @@ interface Reply {
 }
 
 /** Answers `POST /api/METHOD` (and GET, as Slack does). */
-export async function serveMethod(inside: SlackContext, request: IncomingMessage, response: ServerResponse): Promise<void> {
+export async function serveMethod(
+  inside: SlackContext,
+  request: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
   const call = await readCall(request);
   const exchange = { request, response };
   const fault = inside.faults.take(call.name);

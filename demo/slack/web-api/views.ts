@@ -8,7 +8,7 @@ import { isObj, objsOf, textOf } from "../read.ts";
 import type { Obj, ViewRecord } from "../records.ts";
 import type { Trigger } from "../tickets.ts";
 import { viewJson } from "../wire.ts";
-import { type Methods, no, errorWithMessages, ok } from "./method.ts";
+import { errorWithMessages, type Methods, no, ok } from "./method.ts";
 
 export type ViewCheck = { readonly kind: "view"; readonly view: Obj } | { readonly kind: "no"; readonly reply: Obj };
 
@@ -16,10 +16,15 @@ export type ViewCheck = { readonly kind: "view"; readonly view: Obj } | { readon
 export function validateView(value: unknown, type: "modal" | "home"): ViewCheck {
   const view = jsonArg(value);
   if (!isObj(view))
-    return { kind: "no", reply: errorWithMessages("invalid_arguments", ["must provide a view object [json-pointer:/view]"]) };
+    return {
+      kind: "no",
+      reply: errorWithMessages("invalid_arguments", ["must provide a view object [json-pointer:/view]"]),
+    };
   if (JSON.stringify(view).length > MAX_VIEW_BYTES) return { kind: "no", reply: no("view_too_large") };
   const wrong = checkView(view, type);
-  return wrong.length > 0 ? { kind: "no", reply: errorWithMessages("invalid_arguments", wrong) } : { kind: "view", view };
+  return wrong.length > 0
+    ? { kind: "no", reply: errorWithMessages("invalid_arguments", wrong) }
+    : { kind: "view", view };
 }
 
 type Exchanged = { readonly kind: "trigger"; readonly trigger: Trigger } | { readonly kind: "no"; readonly reply: Obj };

@@ -19,8 +19,10 @@ export function extAuthz(env: NodeJS.ProcessEnv): Server {
     return env[name];
   };
   const pass = passes({
-    ...{ url: set("COUNTERSIGN_URL"), issuer: set("COUNTERSIGN_ISSUER") },
-    ...{ caller: set("COUNTERSIGN_CALLER"), token: set("COUNTERSIGN_CALLER_TOKEN") },
+    url: set("COUNTERSIGN_URL"),
+    issuer: set("COUNTERSIGN_ISSUER"),
+    caller: set("COUNTERSIGN_CALLER"),
+    token: set("COUNTERSIGN_CALLER_TOKEN"),
   });
   const provider = { issuer: set("OIDC_ISSUER"), audience: set("OIDC_AUDIENCE") };
   const providerKeys = createRemoteJWKSet(new URL(set("OIDC_JWKS_URL")));

@@ -38,7 +38,9 @@ export function passes({ url, issuer, caller, token }: Countersign): (call: Tool
 
   async function ask({ who, tool, parameters }: ToolCall, key: string): Promise<Answer> {
     const response = await fetch(`${url}/approvals`, {
-      ...{ method: "POST", redirect: "error", signal: AbortSignal.timeout(8_000) },
+      method: "POST",
+      redirect: "error",
+      signal: AbortSignal.timeout(8_000),
       headers: { authorization: `Bearer ${token}`, "idempotency-key": key },
       body: JSON.stringify({ action: tool, title: "An agent's tool call", who, risk: "high", parameters }),
     });

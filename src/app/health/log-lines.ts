@@ -10,7 +10,10 @@ export interface HealthLogLine {
 }
 
 /** Logs at once, except for components that may be down briefly: those are logged only once the outage has lasted. */
-export function healthLogLines(before: ReadonlyMap<string, ComponentState>, { known, news }: HealthUpdate): readonly HealthLogLine[] {
+export function healthLogLines(
+  before: ReadonlyMap<string, ComponentState>,
+  { known, news }: HealthUpdate,
+): readonly HealthLogLine[] {
   const turned = [...known].flatMap(([key, now]) => {
     if (componentCatalog[now.kind].blinks) return [];
     const was = before.get(key);

@@ -1,6 +1,7 @@
 // Defines the health check of each component of the bot, and what an outage means for users.
+
+import { type ChangeBlockers, componentCatalog } from "../../core/components.ts";
 import { textAt } from "../../core/json/json.ts";
-import { componentCatalog, type ChangeBlockers } from "../../core/components.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { ComponentKind } from "../../core/ports/health.ts";
 import type { QueueState } from "../../core/ports/jobs.ts";
@@ -84,7 +85,9 @@ export function probesOf(watched: ProbeSources, clusters: readonly string[]): re
     ),
     ...clusters.map(
       (name): Probe => ({
-        ...{ kind: "cluster", name, title: `${componentCatalog.cluster.title} ${name}` },
+        kind: "cluster",
+        name,
+        title: `${componentCatalog.cluster.title} ${name}`,
         look: () => checkCluster(watched.clusters().get(name) ?? null, { now: clock.now(), startedAt }),
       }),
     ),

@@ -1,7 +1,7 @@
 // Renders one message to the admins that lists the components that went down or recovered.
 
-import { bold, type Message, message, type Part, time } from "../../core/messages/message.ts";
 import { componentCatalog } from "../../core/components.ts";
+import { bold, type Message, message, type Part, time } from "../../core/messages/message.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { HealthEvent } from "./transitions.ts";
 

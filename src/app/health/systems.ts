@@ -31,10 +31,10 @@ export function systemsProbe(systems: () => readonly CheckedServer[], clock: Clo
   };
   return () => {
     if (asked === null || (asked.isDone && clock.now() - asked.at >= everyMs)) {
-      const asking = { at: clock.now(), isDone: false };
-      asked = asking;
+      const commandContext = { at: clock.now(), isDone: false };
+      asked = commandContext;
       void ask().finally(() => {
-        asking.isDone = true;
+        commandContext.isDone = true;
       });
     }
     if (wrong.length === 0) return null;

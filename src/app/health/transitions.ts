@@ -29,7 +29,11 @@ export const notifyAfterChecks = 4;
  * Pure. A component that goes down, recovers and goes down again within `notifyAfterMs` counts as one outage.
  * A component that was not checked this time keeps its state.
  */
-export function updateHealth(before: ReadonlyMap<string, ComponentState>, looks: readonly CheckResult[], now: number): HealthUpdate {
+export function updateHealth(
+  before: ReadonlyMap<string, ComponentState>,
+  looks: readonly CheckResult[],
+  now: number,
+): HealthUpdate {
   const known = new Map(before);
   const news: HealthEvent[] = [];
   for (const look of looks) {

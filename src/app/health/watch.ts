@@ -1,12 +1,12 @@
 // Runs the health checks every few seconds, keeps the results, and notifies the admins of changes.
 import { componentCatalog } from "../../core/components.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { Health, ComponentKind } from "../../core/ports/health.ts";
+import type { ComponentKind, Health } from "../../core/ports/health.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import { storeUnavailableRefusal } from "../../core/store-unavailable.ts";
 import { healthLogLines } from "./log-lines.ts";
-import { type ComponentState, type CheckResult, type HealthEvent, updateHealth } from "./transitions.ts";
+import { type CheckResult, type ComponentState, type HealthEvent, updateHealth } from "./transitions.ts";
 
 export interface Probe {
   readonly kind: ComponentKind;
@@ -123,7 +123,10 @@ async function runProbe(probe: Probe, late: Promise<string>, log: WatchOptions["
       error: error instanceof Error ? error : undefined,
     });
     const isStores = error instanceof StoreUnavailable;
-    return toCheckResult(probe, isStores ? storeUnavailableRefusal(error).message : "The check failed: see the bot's log.");
+    return toCheckResult(
+      probe,
+      isStores ? storeUnavailableRefusal(error).message : "The check failed: see the bot's log.",
+    );
   }
 }
 

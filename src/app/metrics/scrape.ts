@@ -1,7 +1,7 @@
 // Updates the gauges at each Prometheus scrape from the store and the connections, with a timeout per source.
 import { componentCatalog } from "../../core/components.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { type Health, componentName } from "../../core/ports/health.ts";
+import { componentName, type Health } from "../../core/ports/health.ts";
 import type { Store } from "../../core/ports/store.ts";
 import { openStates } from "../../core/records/request.ts";
 import type { FamilyName } from "./families.ts";

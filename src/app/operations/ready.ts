@@ -1,7 +1,7 @@
 // Builds the `/readyz` response: which components are down and since when, as JSON.
 
-import type { WebResponse } from "../../core/http/route.ts";
 import { componentCatalog, componentRunbookLink } from "../../core/components.ts";
+import type { WebResponse } from "../../core/http/route.ts";
 import { type ComponentHealth, componentName } from "../../core/ports/health.ts";
 
 export interface ReadinessState {
@@ -48,11 +48,14 @@ export function stoppedBy(parts: readonly ComponentHealth[]): readonly Stopped[]
   return parts
     .filter((part) => part.stops)
     .map((part) => ({
-      ...{ cause: componentName(part), since: iso(part.since), says: part.says ?? "" },
+      cause: componentName(part),
+      since: iso(part.since),
+      says: part.says ?? "",
       runbook: componentRunbookLink(part.kind),
     }));
 }
 
-const isOfRecord = ({ kind }: ComponentHealth): boolean => kind === "checkpoints" || kind === "clock" || kind === "restart";
+const isOfRecord = ({ kind }: ComponentHealth): boolean =>
+  kind === "checkpoints" || kind === "clock" || kind === "restart";
 
 const iso = (at: number): string => new Date(at).toISOString();

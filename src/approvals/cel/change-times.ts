@@ -2,7 +2,7 @@
 import type { Condition } from "../../core/policy/match.ts";
 import { datesOf, momentOf, type Span } from "../freezes/local-time.ts";
 import { nowValue } from "./environment.ts";
-import { type Expr, type Expression, type Outcome, subexpressionsOf, readExpression } from "./expression.ts";
+import { type Expr, type Expression, type Outcome, readExpression, subexpressionsOf } from "./expression.ts";
 
 /** Maximum evaluations in one search. One takes about a tenth of a millisecond. */
 const maxEvaluations = 4_000;

@@ -1,7 +1,7 @@
 // Builds the variables of CEL conditions from a question. Unknown values are left out, so reading them fails.
 
 import type { CelInput } from "@bufbuild/cel";
-import type { PolicyRequester, Place, Question } from "../../core/policy/policy.ts";
+import type { Place, PolicyRequester, Question } from "../../core/policy/policy.ts";
 import { weekdays } from "../../core/time/weekdays.ts";
 import { localTime } from "../freezes/freeze.ts";
 import { planNumbers } from "../policy/plan-numbers.ts";

@@ -1,7 +1,7 @@
 // Type signatures of the CEL operators and functions that conditions may use, a subset of the standard.
 import type { Expr } from "./expression.ts";
-import { type TypeCheckContext, checkPattern, constantTexts, valueType } from "./type-context.ts";
-import { bool, type CelType, areComparable, int, listOf, open, text, formatCelType } from "./types.ts";
+import { checkPattern, constantTexts, type TypeCheckContext, valueType } from "./type-context.ts";
+import { areComparable, bool, type CelType, formatCelType, int, listOf, open, text } from "./types.ts";
 
 type Call = Extract<Expr["exprKind"], { case: "callExpr" }>["value"];
 type Kind = CelType["kind"];
@@ -81,7 +81,8 @@ function shown(name: string): string {
 }
 
 function compared({ types: [a = open, b = open], exprs, checking }: Taken): CelType {
-  if (!areComparable(a, b)) checking.problem(`it compares ${formatCelType(a)} with ${formatCelType(b)}, which are never equal`);
+  if (!areComparable(a, b))
+    checking.problem(`it compares ${formatCelType(a)} with ${formatCelType(b)}, which are never equal`);
   askFor(a, exprs[1], checking);
   askFor(b, exprs[0], checking);
   return bool;
@@ -89,7 +90,8 @@ function compared({ types: [a = open, b = open], exprs, checking }: Taken): CelT
 
 function contained({ types: [item = open, list = open], exprs, checking }: Taken): CelType {
   if (list.kind === "list") {
-    if (!areComparable(item, list.of)) checking.problem(`it looks for ${formatCelType(item)} in a list that never holds one`);
+    if (!areComparable(item, list.of))
+      checking.problem(`it looks for ${formatCelType(item)} in a list that never holds one`);
     askFor(item, exprs[1], checking);
     askFor(list.of, exprs[0], checking);
   } else if (!isKind(list, "map") || !isKind(item, "text"))

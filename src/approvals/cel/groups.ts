@@ -1,5 +1,5 @@
 // Finds the groups, schedules and subjects that a CEL expression tests, so that unknown is not read as false.
-import { type Expr, subexpressionsOf, readExpression } from "./expression.ts";
+import { type Expr, readExpression, subexpressionsOf } from "./expression.ts";
 import { constantTexts } from "./type-context.ts";
 
 /** The CEL variables for people: the requester, and the person who gains access. */

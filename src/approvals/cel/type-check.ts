@@ -2,7 +2,7 @@
 import type { Expr } from "./expression.ts";
 import { callType } from "./functions.ts";
 import { type ComparedLiteral, type TypeCheckContext, type TypeProblem, valueType } from "./type-context.ts";
-import { bool, type CelType, declared, areComparable, int, listOf, open, text, formatCelType } from "./types.ts";
+import { areComparable, bool, type CelType, declared, formatCelType, int, listOf, open, text } from "./types.ts";
 
 export interface TypeChecked {
   readonly problems: readonly TypeProblem[];
@@ -87,7 +87,10 @@ function listType(elements: readonly Expr[], checking: TypeCheckContext): CelTyp
 type Loop = Extract<Expr["exprKind"], { case: "comprehensionExpr" }>["value"];
 
 /** What `exists`, `all`, `exists_one`, `filter` and `map` are expanded to by the parser. */
-function loopType({ iterRange, iterVar, accuVar, accuInit, loopStep, result }: Loop, checking: TypeCheckContext): CelType {
+function loopType(
+  { iterRange, iterVar, accuVar, accuInit, loopStep, result }: Loop,
+  checking: TypeCheckContext,
+): CelType {
   if (iterRange === undefined || accuInit === undefined || loopStep === undefined || result === undefined)
     return checking.problem("its loop is not whole");
   const range = typeOf(iterRange, checking);

@@ -5,9 +5,9 @@ import type { Freeze } from "../../core/policy/policy.ts";
 import { mayHold } from "../cel/change-times.ts";
 import { combineConditions } from "../policy/condition.ts";
 import { timeConditions } from "../policy/match-time.ts";
-import { edgesOf, edgesOfWindow } from "./time-edges.ts";
 import { isInForce } from "./freeze.ts";
 import { type FreezeWindowTimes, freezeTimesOf } from "./freeze-times.ts";
+import { edgesOf, edgesOfWindow } from "./time-edges.ts";
 
 /** Search ranges in days. Most changes are near; the longest range covers a yearly freeze. */
 const spans = [9, 40, 400] as const;

@@ -1,7 +1,7 @@
 // Computes when a freeze window next begins and ends. For display only, never for deciding.
 import type { Freeze } from "../../core/policy/policy.ts";
 import { type TimeWindow, windowsOf } from "./calendar-windows.ts";
-import { isInForce, hoursStatusAt } from "./freeze.ts";
+import { hoursStatusAt, isInForce } from "./freeze.ts";
 
 export interface FreezeWindowTimes {
   readonly inForce: boolean;

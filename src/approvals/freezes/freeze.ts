@@ -51,7 +51,10 @@ export interface TimeRange {
  * from the first to the last moment at which the clocks show a time within it, so a night in which the clocks go back
  * has no gap. Hours that end before they begin go past midnight.
  */
-export function spansOf(hours: WeeklyWindow, of: { readonly from: number; readonly days: number }): readonly TimeRange[] {
+export function spansOf(
+  hours: WeeklyWindow,
+  of: { readonly from: number; readonly days: number },
+): readonly TimeRange[] {
   const { zone, fromMinute, untilMinute } = hours;
   const { date } = localTime(of.from, zone);
   const spans: TimeRange[] = [];

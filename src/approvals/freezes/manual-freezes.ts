@@ -9,7 +9,12 @@ import { freezes } from "../policy/policy.ts";
 
 export function asFreeze({ name, scope, from, until, reason, by, window }: StoredFreeze): Freeze {
   const match: Match = {
-    ...{ verbKinds: [], groups: [], names: [], labels: {}, risks: [], args: {} },
+    verbKinds: [],
+    groups: [],
+    names: [],
+    labels: {},
+    risks: [],
+    args: {},
     ...scope,
   };
   const end = `${new Date(until).toISOString().slice(0, 16).replace("T", " ")} UTC`;

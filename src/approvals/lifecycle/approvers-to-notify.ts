@@ -2,7 +2,7 @@
 import type { GroupName } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
-import type { EscalationLevel, Escalation } from "./events.ts";
+import type { Escalation, EscalationLevel } from "./events.ts";
 
 /** The user ids on call for each group's schedule; null if unknown. A group without a schedule is absent. */
 export type OnCallByGroup = ReadonlyMap<GroupName, ReadonlySet<string> | null>;
@@ -41,7 +41,9 @@ export function approversToNotify(ring: EscalationLevel | "turn", facts: Escalat
   if (ring === 2) return { people: all, why: "can" };
   if (ring === "turn") {
     const first =
-      rung >= 2 || ping === "all" || facts.shifts.size === 0 ? { people: all, why: "can" as const } : onCallApprovers(facts);
+      rung >= 2 || ping === "all" || facts.shifts.size === 0
+        ? { people: all, why: "can" as const }
+        : onCallApprovers(facts);
     return { ...first, people: first.people.filter(({ userId }) => !before.has(userId)) };
   }
   const late = rung < 2 ? all : [];

@@ -2,15 +2,15 @@
 
 import { refOf } from "../../core/person.ts";
 import type { BreakGlassUse } from "../../core/records/break-glass.ts";
-import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
+import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { noBreakGlassForAgents } from "../policy/break-glass.ts";
 import { countingVotes, stillNeeded } from "../quorum/counting-votes.ts";
 import { audit } from "./audit-events.ts";
 import type { LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import { executeJob, expireJob, freeStartWithinMs } from "./jobs.ts";
-import { startAt } from "./planned-start.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
+import { startAt } from "./planned-start.ts";
 
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
@@ -24,13 +24,22 @@ export function breakGlass(request: Request, event: Of<"break-glass">, context: 
   const startsAt = startAt(request.plan, now);
   const startBy = startsAt + startWithinMs;
   const glass: BreakGlassUse = {
-    ...{ by: refOf(by), at: now, reason, throughFreezes, voidedAt: null },
-    ...{ version: request.version, digest: request.plan.digest },
+    by: refOf(by),
+    at: now,
+    reason,
+    throughFreezes,
+    voidedAt: null,
+    version: request.version,
+    digest: request.plan.digest,
     skipped: stillNeeded(request, standings),
   };
   const next: Request = {
     ...request,
-    ...{ state: "approved", quorumAt: now, startBy, onHold: false, brokenGlass: glass },
+    state: "approved",
+    quorumAt: now,
+    startBy,
+    onHold: false,
+    brokenGlass: glass,
     says: `${by.name} used break-glass; it starts without ${glass.skipped}`,
   };
   const details = { reason, skipped: glass.skipped, title: request.plan.title, startBy, throughFreezes };
@@ -38,7 +47,11 @@ export function breakGlass(request: Request, event: Of<"break-glass">, context: 
   return { request: next, effects: [used, executeJob(next, startsAt), expireJob(next, startBy), { kind: "card" }] };
 }
 
-function checkBreakable(request: Request, event: Of<"break-glass">, { now, standings }: LifecycleContext): Refusal | null {
+function checkBreakable(
+  request: Request,
+  event: Of<"break-glass">,
+  { now, standings }: LifecycleContext,
+): Refusal | null {
   if (request.requester.agent !== undefined) return noBreakGlassForAgents();
   if (request.state === "executing" || request.state === "verifying")
     return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));

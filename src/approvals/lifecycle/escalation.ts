@@ -11,7 +11,10 @@ export const postponeMs = 10 * 60_000;
  * When each level is due. Times count from the posting, or from when approver hours next begin, so nobody is notified
  * while they can't approve. The default is at once, then after one third and two thirds of the remaining time.
  */
-export function escalationTimes(request: Pick<Request, "requirement" | "expiresAt">, postedAt: number): readonly number[] {
+export function escalationTimes(
+  request: Pick<Request, "requirement" | "expiresAt">,
+  postedAt: number,
+): readonly number[] {
   const { hours = [], rings: given } = request.requirement ?? {};
   const from = nextOpening(hours, postedAt) ?? postedAt;
   const third = Math.floor((request.expiresAt - from) / 3);
@@ -35,8 +38,12 @@ export function escalationJob(request: Request, which: string, dueAt: number): E
 }
 
 /** Parses a job id into version and level (`turn` for a newly opened stage); null for any other id. */
-export function parseEscalationJob(id: string): { readonly version: number; readonly ring: EscalationLevel | "turn" } | null {
+export function parseEscalationJob(
+  id: string,
+): { readonly version: number; readonly ring: EscalationLevel | "turn" } | null {
   const [, , version = "", which = ""] = id.split(":");
-  const ring = which.startsWith("turn-") ? "turn" : (escalationLevels.find((one) => String(one) === which.split("-")[0]) ?? null);
+  const ring = which.startsWith("turn-")
+    ? "turn"
+    : (escalationLevels.find((one) => String(one) === which.split("-")[0]) ?? null);
   return ring === null || !/^\d{1,9}$/.test(version) ? null : { version: Number(version), ring };
 }

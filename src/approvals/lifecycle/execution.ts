@@ -3,22 +3,22 @@
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
 import { changesOnlySettings, runbookChangeIn } from "../../core/records/plan.ts";
 import {
+  activeBreakGlassUse,
+  activeVotes,
   type Execution,
   type Request,
   type StepRecord,
-  activeBreakGlassUse,
-  activeVotes,
   voidBreakGlassUse,
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { isDenied, quorumOf, stillNeeded, whyVoteIsInvalid } from "../quorum/counting-votes.ts";
+import { checkVote, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
 import { audit } from "./audit-events.ts";
-import { voidedEffects, voidVotes } from "./progress.ts";
 import type { Effect, Holder, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
-import { expireJob, recoverJob } from "./jobs.ts";
 import { powersAfter, underBothPolicies } from "./incident-powers.ts";
+import { expireJob, recoverJob } from "./jobs.ts";
+import { haltedRefusal, requestDetailsHint } from "./messages.ts";
+import { voidedEffects, voidVotes } from "./progress.ts";
 import { tallyVotes } from "./votes.ts";
-import { requestDetailsHint, haltedRefusal } from "./messages.ts";
 
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
@@ -58,12 +58,20 @@ function checkClaimable(
   if (request.state === "executing" || request.state === "verifying")
     return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
   if (request.state !== "approved")
-    return refuse("not-eligible", `${request.id} is not approved yet: it needs ${request.says}.`, requestDetailsHint(request));
+    return refuse(
+      "not-eligible",
+      `${request.id} is not approved yet: it needs ${request.says}.`,
+      requestDetailsHint(request),
+    );
   const { notBefore } = request.plan;
   if (notBefore !== undefined && now < notBefore)
     return refuse("too-early", `${request.id} is planned for later and starts by itself.`, requestDetailsHint(request));
   if (request.startBy === null || now >= request.startBy)
-    return refuse("expired", `${request.id} did not start in time, so its approvals expired.`, requestDetailsHint(request));
+    return refuse(
+      "expired",
+      `${request.id} did not start in time, so its approvals expired.`,
+      requestDetailsHint(request),
+    );
   if (halted && !changesOnlySettings(request.plan)) return haltedRefusal(halt);
   if (event.digest !== request.plan.digest)
     return refuse(
@@ -94,8 +102,8 @@ function backToPending(
   { missing, event, powers }: Lacking,
   { now, standings }: LifecycleContext,
 ): Stepped {
-  const lost = activeVotes(request).filter((vote) => whyVoteIsInvalid(request, vote, standings) !== null);
-  const why = lost.map((vote) => `${vote.voter.name} ${whyVoteIsInvalid(request, vote, standings)}`).join("; ");
+  const lost = activeVotes(request).filter((vote) => checkVote(request, vote, standings) !== null);
+  const why = lost.map((vote) => `${vote.voter.name} ${checkVote(request, vote, standings)}`).join("; ");
   const glass =
     activeBreakGlassUse(request) === null
       ? ""
@@ -186,7 +194,11 @@ export function stepRecorded(
   const held = heldBy(request, event, isIntent ? now : null);
   if (held.kind === "refusal") return held;
   if (request.state !== "executing")
-    return refuse("execution-started", `All changes of ${request.id} are written already.`, requestDetailsHint(request));
+    return refuse(
+      "execution-started",
+      `All changes of ${request.id} are written already.`,
+      requestDetailsHint(request),
+    );
   if (isIntent && halted && !changesOnlySettings(request.plan)) return haltedRefusal(halt);
   const known = held.execution.steps.find((other) => other.index === step.index);
   if (known?.state === step.state || (isIntent && known !== undefined && known.state !== "unknown"))

@@ -7,11 +7,11 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { covers } from "../policy/steps.ts";
 import { meetingEach } from "../policy/strictest.ts";
 import { audit } from "./audit-events.ts";
+import { nextStageJob } from "./escalation.ts";
 import type { Effect, LifecycleContext, Stepped } from "./events.ts";
 import { expireJob } from "./jobs.ts";
-import { nextStageJob } from "./escalation.ts";
-import { tallyVotes } from "./votes.ts";
 import { requestDetailsHint } from "./messages.ts";
+import { tallyVotes } from "./votes.ts";
 
 /** A request under way must satisfy the policy that it was asked under and the one in force now. */
 export function underBothPolicies(request: Request, decision: Decision): Request {

@@ -2,9 +2,7 @@
 
 import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { notifyLevel } from "./notify-approvers.ts";
 import { breakGlass } from "./break-glass.ts";
-import { calledOff, cancel, groupsLost, posted, replanned, reposted, supersede, tick } from "./progress.ts";
 import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import {
   abandoned,
@@ -19,12 +17,14 @@ import {
   waits,
   writtenAll,
 } from "./execution.ts";
-import { digestJob } from "./jobs.ts";
-import { startLooking, stopLooking, expireLooking, pruneLooking } from "./looking.ts";
 import { decidedAgain } from "./incident-powers.ts";
+import { digestJob } from "./jobs.ts";
+import { expireLooking, pruneLooking, startLooking, stopLooking } from "./looking.ts";
+import { formatRequestEnd, requestDetailsHint } from "./messages.ts";
+import { notifyLevel } from "./notify-approvers.ts";
+import { calledOff, cancel, groupsLost, posted, replanned, reposted, supersede, tick } from "./progress.ts";
 import { checkReadable } from "./unreadable.ts";
 import { vote, withdraw } from "./votes.ts";
-import { requestDetailsHint, formatRequestEnd } from "./messages.ts";
 
 /**
  * Pure: the same request, event and context give the same step. A refusal changes nothing; events that arrive twice are
@@ -32,7 +32,11 @@ import { requestDetailsHint, formatRequestEnd } from "./messages.ts";
  */
 export function step(request: Request, event: LifecycleEvent, context: LifecycleContext): Stepped | Refusal {
   if (isOver(request))
-    return refuse("request-over", `${request.id} has already ended: ${formatRequestEnd(request)}.`, requestDetailsHint(request));
+    return refuse(
+      "request-over",
+      `${request.id} has already ended: ${formatRequestEnd(request)}.`,
+      requestDetailsHint(request),
+    );
   const stepped = checkReadable(request, event) ?? stepOpen(request, event, context);
   if (isRefusal(stepped)) return stepped;
   const whole = pruneLooking(request, stepped);

@@ -1,6 +1,6 @@
 // Lifecycle steps for the card's "I'm looking" mark, which tells other approvers to wait. It grants no rights.
 import { type Person, refOf } from "../../core/person.ts";
-import { isOver, type Looking, type Request, activeVotes } from "../../core/records/request.ts";
+import { activeVotes, isOver, type Looking, type Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkVote } from "../quorum/may-vote.ts";
 import { audit } from "./audit-events.ts";
@@ -52,14 +52,19 @@ export function startLooking(request: Request, { by }: Of<"look">, context: Life
 export function stopLooking(request: Request, { by }: Of<"look-away">): Stepped | Refusal {
   const own = (request.looking ?? []).find((one) => one.by.human === by.human);
   if (own === undefined)
-    return refuse("already-so", `The card of ${request.id} does not say that you are looking.`, requestDetailsHint(request));
+    return refuse(
+      "already-so",
+      `The card of ${request.id} does not say that you are looking.`,
+      requestDetailsHint(request),
+    );
   return { request: without(request, [own]), effects: [ended(request, own, "said so", by), { kind: "card" }] };
 }
 
 /** Removes the marks that have expired. */
 export function expireLooking(request: Request, { now }: LifecycleContext): Stepped | Refusal {
   const over = (request.looking ?? []).filter((one) => now >= one.until);
-  if (over.length === 0) return refuse("already-so", `Nobody stopped looking at ${request.id}.`, requestDetailsHint(request));
+  if (over.length === 0)
+    return refuse("already-so", `Nobody stopped looking at ${request.id}.`, requestDetailsHint(request));
   return {
     request: without(request, over),
     effects: [...over.map((one) => ended(request, one, "time is over")), { kind: "card" }],

@@ -4,9 +4,9 @@
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { audit } from "./audit-events.ts";
-import type { LifecycleContext, LifecycleEvent, EscalationLevel, Stepped } from "./events.ts";
+import { escalationJob, postponeMs } from "./escalation.ts";
+import type { EscalationLevel, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import { isLooking } from "./looking.ts";
-import { postponeMs, escalationJob } from "./escalation.ts";
 import { requestDetailsHint } from "./messages.ts";
 
 type EscalationEvent = Extract<LifecycleEvent, { kind: "ring" }>;
@@ -15,10 +15,18 @@ type EscalationEvent = Extract<LifecycleEvent, { kind: "ring" }>;
 export function notifyLevel(request: Request, event: EscalationEvent, { now }: LifecycleContext): Stepped | Refusal {
   const rung = request.asked?.rung ?? 0;
   if (request.state !== "pending" || request.version !== event.version)
-    return refuse("already-so", `${request.id} needs no reminder: it is ${request.state}.`, requestDetailsHint(request));
+    return refuse(
+      "already-so",
+      `${request.id} needs no reminder: it is ${request.state}.`,
+      requestDetailsHint(request),
+    );
   if (event.ring !== "turn") {
     if (event.ring <= rung)
-      return refuse("already-so", `Reminder ${event.ring} of ${request.id} was already sent.`, requestDetailsHint(request));
+      return refuse(
+        "already-so",
+        `Reminder ${event.ring} of ${request.id} was already sent.`,
+        requestDetailsHint(request),
+      );
     const waits = postponeWhileLooking(request, event.ring, now);
     if (waits !== null) return waits;
   }

@@ -9,16 +9,16 @@ import { type Person, type PersonRef, refOf } from "../../core/person.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
-import type { Request, ParentRun } from "../../core/records/request.ts";
+import type { ParentRun, Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReason } from "../policy/reason.ts";
 import { checkTickets, ticketsIn } from "../policy/ticket.ts";
-import { votesIn, voteModesOf } from "../quorum/vote-conditions.ts";
 import { demandsOf } from "../quorum/demands.ts";
+import { formatMissingApprovals, formatNeed, formatRemainingNeed } from "../quorum/format-need.ts";
 import { formatApproverHours, nextOpening } from "../quorum/hours.ts";
-import { formatMissingApprovals, formatRemainingNeed, formatNeed } from "../quorum/format-need.ts";
 import { isOwn } from "../quorum/own-request.ts";
 import { couldEverMeet, solve, type Voter, withAnybody } from "../quorum/quorum.ts";
+import { voteModesOf, votesIn } from "../quorum/vote-conditions.ts";
 import { recordedQuestion } from "../simulate/recorded-question.ts";
 import { audit, relaxedIn } from "./audit-events.ts";
 import type { Effect, Stepped } from "./events.ts";
@@ -84,10 +84,22 @@ function ticketsOf(requirement: Requirement | null, reason: string | null): Pick
   return tickets.length === 0 ? {} : { tickets };
 }
 
-function record(opening: OpenRequestInput): Omit<Request, "state" | "reason" | "expiresAt" | "quorumAt" | "startBy" | "says"> {
+function record(
+  opening: OpenRequestInput,
+): Omit<Request, "state" | "reason" | "expiresAt" | "quorumAt" | "startBy" | "says"> {
   const { id, nonce, digestKey, invocation, plan, authors, policyDigest, rules, requirement, askedIn, card } = opening;
   return {
-    ...{ id, nonce, digestKey, invocation, plan, authors, policyDigest, rules, requirement, askedIn, card },
+    id,
+    nonce,
+    digestKey,
+    invocation,
+    plan,
+    authors,
+    policyDigest,
+    rules,
+    requirement,
+    askedIn,
+    card,
     version: 1,
     revision: 1,
     requester: refOf(opening.requester),

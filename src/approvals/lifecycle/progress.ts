@@ -2,24 +2,25 @@
 
 import { isHuman } from "../../core/person.ts";
 import { formatAgentSuffix } from "../../core/records/agent.ts";
-import { type Request, activeVotes, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
+import { activeVotes, type Request, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { meetingEach } from "../policy/strictest.ts";
-import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { mayStop } from "../quorum/counting-votes.ts";
+import { formatRemainingNeed } from "../quorum/format-need.ts";
 import { audit } from "./audit-events.ts";
+import { escalationJobs } from "./escalation.ts";
 import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import { expireJob, recoverJob } from "./jobs.ts";
-import { expiresAt } from "./planned-start.ts";
-import { escalationJobs } from "./escalation.ts";
-import { tallyVotes } from "./votes.ts";
 import { requestDetailsHint } from "./messages.ts";
+import { expiresAt } from "./planned-start.ts";
+import { tallyVotes } from "./votes.ts";
 
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
 /** From here on votes count. */
 export function posted(request: Request, { cardTs }: Of<"posted">, context: LifecycleContext): Stepped | Refusal {
-  if (request.postedAt !== null) return refuse("already-so", `${request.id} is already posted.`, requestDetailsHint(request));
+  if (request.postedAt !== null)
+    return refuse("already-so", `${request.id} is already posted.`, requestDetailsHint(request));
   const next: Request = { ...request, postedAt: context.now, card: { ...request.card, ts: cardTs } };
   const effect = audit("request.posted", next, { details: { ts: cardTs } });
   if (request.state !== "planned") return { request: next, effects: [effect] };
@@ -41,9 +42,17 @@ export function reposted(request: Request, { cardTs }: Of<"reposted">): Stepped 
 /** A changed plan voids every vote, needs at least the same approvals, and takes votes only once it is posted. */
 export function replanned(request: Request, event: Of<"replanned">, { now }: LifecycleContext): Stepped | Refusal {
   if (request.execution !== null)
-    return refuse("execution-started", `${request.id} is already running, so its plan is fixed.`, requestDetailsHint(request));
+    return refuse(
+      "execution-started",
+      `${request.id} is already running, so its plan is fixed.`,
+      requestDetailsHint(request),
+    );
   if (event.plan.digest === request.plan.digest)
-    return refuse("already-so", `${request.id} would still do the same, so its votes count.`, requestDetailsHint(request));
+    return refuse(
+      "already-so",
+      `${request.id} would still do the same, so its votes count.`,
+      requestDetailsHint(request),
+    );
   const [old, asked] = [request.requirement, event.requirement];
   const requirement = old === null ? asked : asked === null ? old : meetingEach(old, asked);
   if (requirement === null) return changedUnseen(request, event, now);
@@ -52,7 +61,10 @@ export function replanned(request: Request, event: Of<"replanned">, { now }: Lif
   const { narrowed } = event;
   const next: Request = {
     ...voidBreakGlassUse(kept, now),
-    ...{ plan: event.plan, requirement, nonce: event.nonce, policyDigest: event.policyDigest },
+    plan: event.plan,
+    requirement,
+    nonce: event.nonce,
+    policyDigest: event.policyDigest,
     ...(narrowed === undefined ? {} : { invocation: narrowed.invocation }),
     ...(event.plan.access === undefined ? {} : { beneficiary: event.plan.access.beneficiary }),
     rules: [...new Set([...request.rules, ...event.rules])],
@@ -135,7 +147,11 @@ function startedTooLate(request: Request, now: number): Stepped {
   };
 }
 
-export function groupsLost(request: Request, { says }: Of<"groups-lost">, { now }: LifecycleContext): Stepped | Refusal {
+export function groupsLost(
+  request: Request,
+  { says }: Of<"groups-lost">,
+  { now }: LifecycleContext,
+): Stepped | Refusal {
   if (request.state === "planned" || request.state === "pending") return expired(request, now, says);
   return refuse("already-so", `${request.id} is not waiting for approvals.`, requestDetailsHint(request));
 }

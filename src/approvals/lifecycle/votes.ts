@@ -2,19 +2,25 @@
 
 import type { JsonObject } from "../../core/json/json.ts";
 import { isHuman, refOf } from "../../core/person.ts";
-import { type Request, activeBreakGlassUse, activeVotes, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
+import {
+  activeBreakGlassUse,
+  activeVotes,
+  type Request,
+  type Vote,
+  voidBreakGlassUse,
+} from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { checkReason } from "../policy/reason.ts";
+import { approversOf, countingVotes, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
 import { checkVote } from "../quorum/may-vote.ts";
 import { countOpen } from "../quorum/quorum.ts";
 import { checkFreshSignIn } from "../quorum/step-up.ts";
-import { approversOf, countingVotes, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
 import { audit, relaxedIn } from "./audit-events.ts";
+import { nextStageJob } from "./escalation.ts";
 import type { Effect, LifecycleContext, LifecycleEvent, Stepped, VoteCast } from "./events.ts";
 import { executeJob, expireJob } from "./jobs.ts";
-import { startAt, startBefore } from "./planned-start.ts";
-import { nextStageJob } from "./escalation.ts";
 import { requestAgainHint, requestDetailsHint } from "./messages.ts";
+import { startAt, startBefore } from "./planned-start.ts";
 
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 
@@ -37,10 +43,21 @@ export function vote(request: Request, cast: VoteCast, context: LifecycleContext
   return { ...stepped, effects: [...stepped.effects, nextStageJob(stepped.request, context.now)] };
 }
 
-function voteOf(request: Request, { by, choice, reason, stepUp }: VoteCast, { now, standings }: LifecycleContext): Vote {
+function voteOf(
+  request: Request,
+  { by, choice, reason, stepUp }: VoteCast,
+  { now, standings }: LifecycleContext,
+): Vote {
   return {
-    ...{ human: by.human, voter: refOf(by), choice, reason: (reason ?? "").trim() === "" ? null : reason, at: now },
-    ...{ version: request.version, digest: request.plan.digest, withdrawnAt: null, voidedAt: null },
+    human: by.human,
+    voter: refOf(by),
+    choice,
+    reason: (reason ?? "").trim() === "" ? null : reason,
+    at: now,
+    version: request.version,
+    digest: request.plan.digest,
+    withdrawnAt: null,
+    voidedAt: null,
     assurance: standings.get(by.human)?.assurance ?? "none",
     ...(stepUp === undefined ? {} : { stepUp }),
   };
@@ -62,7 +79,11 @@ export function withdraw(request: Request, { by }: Of<"withdraw">, context: Life
   if (refusal !== null) return refusal;
   const own = activeVotes(request).find((known) => isHuman(by, known.human));
   if (own === undefined)
-    return refuse("no-vote", `You have not voted on version ${request.version} of ${request.id}.`, requestDetailsHint(request));
+    return refuse(
+      "no-vote",
+      `You have not voted on version ${request.version} of ${request.id}.`,
+      requestDetailsHint(request),
+    );
   const votes = request.votes.map((known) => (known === own ? withdrawn(known, context) : known));
   const taken = audit("vote.withdrawn", request, { by, details: { choice: own.choice } });
   return tallyVotes({ ...request, votes }, [taken], context);

@@ -15,7 +15,7 @@ export function agentProblems(facts: PolicyFacts): readonly PolicyProblem[] {
     ...approverProblems(facts.policy),
     ...rules.flatMap((rule, index) => {
       const path = ["policy", "rules", index, "when", "agent"];
-      return clientIdProblems(rule.match, path, facts) ?? warning(path, whyIdle(rule, rules));
+      return clientIdProblems(rule.match, path, facts) ?? warning(path, idleReason(rule, rules));
     }),
     ...freezes.flatMap(({ match }, index) => {
       const path = ["policy", "freezes", index, "when", "agent"];
@@ -27,8 +27,8 @@ export function agentProblems(facts: PolicyFacts): readonly PolicyProblem[] {
 /** A single approver is only a warning: that person may have no agent. */
 function approverProblems({ agents, groups }: Policy): readonly PolicyProblem[] {
   if (agents === undefined) return [];
-  const askedBy = (askers: readonly GroupName[]) =>
-    needProblems(agents.atLeast, ["agents", "approvers"], { groups, askers });
+  const askedBy = (requesters: readonly GroupName[]) =>
+    needProblems(agents.atLeast, ["agents", "approvers"], { groups, requesters });
   const ofOthers = askedBy([asGroupName("(no group)")]);
   return ofOthers.length > 0 ? ofOthers : askedBy([]).map((problem) => ({ ...problem, isWarning: true }));
 }
@@ -50,13 +50,14 @@ function clientIdProblems({ agent }: Match, path: Path, facts: PolicyFacts): rea
   if (facts.policy.agents === undefined)
     return warning(path, "This never matches: without the section “agents”, no agent is let in");
   const { clients = [] } = facts;
-  const id = clients.length === 0 ? undefined : ids.find((one) => !clients.some((known) => matchesWildcard(one, known)));
+  const id =
+    clients.length === 0 ? undefined : ids.find((one) => !clients.some((known) => matchesWildcard(one, known)));
   if (id === undefined) return null;
   return [{ path, says: `There is no client id “${id}” in agents.clients`, came: id, known: clients, isWarning: true }];
 }
 
 /** Returns why the rule has no effect, but only when that is certain. */
-function whyIdle({ match, effect, replaces, limits }: Rule, rules: readonly Rule[]): string | null {
+function idleReason({ match, effect, replaces, limits }: Rule, rules: readonly Rule[]): string | null {
   if (match.agent === undefined) return null;
   if (match.agent === false) return effect.kind === "deny" && replaces === null ? notOnlyPeople : null;
   if (effect.kind !== "allow" || limits !== undefined) return null;

@@ -2,7 +2,7 @@
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import { argumentDomains } from "../cel/types.ts";
-import { matchesWildcard, matchesAnyWildcard } from "../policy/glob.ts";
+import { matchesAnyWildcard, matchesWildcard } from "../policy/glob.ts";
 import { normalizeArgument } from "../policy/normalize-argument.ts";
 import { domainNames, knownValues } from "./known-values.ts";
 

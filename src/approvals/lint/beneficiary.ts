@@ -8,7 +8,10 @@ import { matchesAnyWildcard } from "../policy/glob.ts";
 const giving = ["grant", "extend"] as const;
 
 /** `path` is the expression's. A rule's `groups` also covers the beneficiary; `who` is only the requester. */
-export function beneficiaryProblems({ if: asked, verbs }: Match, path: PolicyProblem["path"]): readonly PolicyProblem[] {
+export function beneficiaryProblems(
+  { if: asked, verbs }: Match,
+  path: PolicyProblem["path"],
+): readonly PolicyProblem[] {
   const read = asked === undefined ? null : readExpression(asked.expression);
   if (asked === undefined || read?.kind !== "expression") return [];
   const { names } = read.expression;

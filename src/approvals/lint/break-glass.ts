@@ -16,8 +16,13 @@ export function breakGlassProblems(facts: PolicyFacts): readonly PolicyProblem[]
   const known = groups.map((one) => one.name);
   const review: Requirement = {
     need: { kind: "votes", count, groups: reviewers },
-    ...{ denyThreshold: 1, vetoGroups: [], expiresInMs: 0, startWithinMs: 0, tell: [] },
-    ...{ reasonToAsk: { kind: "optional" }, reasonToApprove: { kind: "optional" } },
+    denyThreshold: 1,
+    vetoGroups: [],
+    expiresInMs: 0,
+    startWithinMs: 0,
+    tell: [],
+    reasonToAsk: { kind: "optional" },
+    reasonToApprove: { kind: "optional" },
   };
   return [
     ...rule.groups
@@ -33,6 +38,6 @@ export function breakGlassProblems(facts: PolicyFacts): readonly PolicyProblem[]
         known: Object.keys(riskKinds),
       })),
     ...reasonProblems(rule.reason, [...path, "reason"]),
-    ...needProblems(review, [...path, "review"], { groups, askers: [] }),
+    ...needProblems(review, [...path, "review"], { groups, requesters: [] }),
   ];
 }

@@ -4,19 +4,19 @@ import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Freeze, Rule } from "../../core/policy/policy.ts";
 import { agentProblems } from "./agents.ts";
+import { beneficiaryProblems } from "./beneficiary.ts";
 import { breakGlassProblems } from "./break-glass.ts";
 import { ciProblems } from "./ci.ts";
 import { gateProblems } from "./gate.ts";
-import { beneficiaryProblems } from "./beneficiary.ts";
 import { incidentProblems } from "./incident.ts";
 import { limitProblems } from "./limits.ts";
 import { matchProblems } from "./match.ts";
 import { needProblems } from "./need.ts";
 import { pairProblems } from "./pairs.ts";
-import { assuranceProblems, slackGroupProblems, notifyGroupProblems, tierProblems } from "./people.ts";
-import { unreachableRuleProblems } from "./unreachable.ts";
+import { assuranceProblems, notifyGroupProblems, slackGroupProblems, tierProblems } from "./people.ts";
 import { reasonProblems, ticketProblems } from "./reason.ts";
 import { calendarProblems, windowProblems } from "./time.ts";
+import { unreachableRuleProblems } from "./unreachable.ts";
 import { waitingProblems } from "./waiting.ts";
 
 /** Pure. An empty list means that the policy can be loaded; paths are those of the configuration file. */
@@ -58,10 +58,10 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
   const inside = [...path, "approvals"];
   return [
     ...matching,
-    ...needProblems(requirement, inside, { groups: facts.policy.groups, askers: rule.match.groups }),
+    ...needProblems(requirement, inside, { groups: facts.policy.groups, requesters: rule.match.groups }),
     ...reasonProblems(requirement.reasonToAsk, [...inside, "reasonToAsk"]),
     ...reasonProblems(requirement.reasonToApprove, [...inside, "reasonToApprove"]),
-    ...tierProblems(requirement, inside, { groups: facts.policy.groups, askers: rule.match.groups }),
+    ...tierProblems(requirement, inside, { groups: facts.policy.groups, requesters: rule.match.groups }),
     ...notifyGroupProblems(requirement, inside, facts.policy.groups),
     ...(requirement.tickets ?? []).flatMap((ticket) => ticketProblems(ticket, [...inside, "ticket"])),
   ];

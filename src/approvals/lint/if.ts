@@ -27,7 +27,11 @@ export function ifProblems(match: Match, path: Path, facts: PolicyFacts): readon
 }
 
 /** Unknown kinds and argument values are only warnings, so that existing policies with them still load. */
-function literalProblems({ domain, word, isTyped }: ComparedLiteral, path: Path, facts: PolicyFacts): readonly PolicyProblem[] {
+function literalProblems(
+  { domain, word, isTyped }: ComparedLiteral,
+  path: Path,
+  facts: PolicyFacts,
+): readonly PolicyProblem[] {
   if (domain === "kind")
     return word === "" ? [] : kindProblems(word, path).map((problem) => ({ ...problem, isWarning: true as const }));
   const known = knownValues(domain, facts);

@@ -38,7 +38,9 @@ export function isForChanges(
   { verbs: all, changing = all }: PolicyFacts,
 ): boolean {
   if (verbKinds.length > 0) return verbKinds.every((kind) => kind === "change");
-  return verbs.length > 0 && all.every((verb) => changing.includes(verb) || !verbs.some((one) => matchesWildcard(one, verb)));
+  return (
+    verbs.length > 0 && all.every((verb) => changing.includes(verb) || !verbs.some((one) => matchesWildcard(one, verb)))
+  );
 }
 
 /** An exception from a rule that restricts is fine: it gives nothing that depends on an incident. */

@@ -3,9 +3,23 @@
 
 const kinds: Readonly<Record<string, readonly string[]>> = Object.assign(Object.create(null) as Record<string, never>, {
   "": [
-    ...["binding", "componentstatus", "configmap", "endpoints", "event", "limitrange", "namespace", "node"],
-    ...["persistentvolume", "persistentvolumeclaim", "pod", "podtemplate", "replicationcontroller", "resourcequota"],
-    ...["secret", "service", "serviceaccount"],
+    "binding",
+    "componentstatus",
+    "configmap",
+    "endpoints",
+    "event",
+    "limitrange",
+    "namespace",
+    "node",
+    "persistentvolume",
+    "persistentvolumeclaim",
+    "pod",
+    "podtemplate",
+    "replicationcontroller",
+    "resourcequota",
+    "secret",
+    "service",
+    "serviceaccount",
     // Not a Kubernetes kind: what a role in another system grants.
     "membership",
   ],

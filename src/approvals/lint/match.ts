@@ -55,7 +55,8 @@ function unknown(domain: Domain, given: readonly string[], { path, stars, facts 
   const known = knownValues(domain, facts);
   if (known === null) return [];
   return given.flatMap((name, index) => {
-    const exists = stars === "stars" ? known.some((candidate) => matchesWildcard(name, candidate)) : known.includes(name);
+    const exists =
+      stars === "stars" ? known.some((candidate) => matchesWildcard(name, candidate)) : known.includes(name);
     if (exists) return [];
     return [{ path: [...path, index], says: `There is no ${domainNames[domain]} “${name}”`, came: name, known }];
   });

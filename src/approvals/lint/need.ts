@@ -15,7 +15,7 @@ const maxAlternatives = 64;
 export interface NeedContext {
   readonly groups: readonly GroupConfig[];
   /** The groups whose members may request under the rule. Empty means everybody. */
-  readonly askers: readonly GroupName[];
+  readonly requesters: readonly GroupName[];
 }
 
 export function needProblems(requirement: Requirement, path: Path, asked: NeedContext): readonly PolicyProblem[] {
@@ -95,12 +95,12 @@ function unknownGroups(
  * Tries the need with everybody in the file voting. A Slack or IdP group may hold anybody, so it counts as having
  * enough members. Then tries again without each possible requester, whose own vote does not count.
  */
-export function reachProblems(need: Need, path: Path, { groups, askers }: NeedContext): readonly PolicyProblem[] {
+export function reachProblems(need: Need, path: Path, { groups, requesters }: NeedContext): readonly PolicyProblem[] {
   const people = peopleOf(groups, need);
   if (!couldEverMeet(need, people))
     return [{ path, says: `Nobody could ever give these approvals: ${tooFew(groupsOf(need), groups)}` }];
   const mayAsk = ({ groups: own }: Voter): boolean =>
-    askers.length === 0 || askers.some((group) => own.includes(group));
+    requesters.length === 0 || requesters.some((group) => own.includes(group));
   const blocked = people.find(
     (person) =>
       mayAsk(person) &&

@@ -26,12 +26,12 @@ export function assuranceProblems(match: Match, path: Path): readonly PolicyProb
 
 /** From `linked` on, or with a step-up, Slack's user groups do not count: its admins edit them. */
 export function tierProblems(requirement: Requirement, path: Path, asked: NeedContext): readonly PolicyProblem[] {
-  const { groups, askers } = asked;
+  const { groups, requesters } = asked;
   const { assurance = "none", stepUp, need } = requirement;
   if (stepUp === undefined && assurances.indexOf(assurance) < assurances.indexOf("linked")) return [];
   const strong = groups.map((group) => ({ ...group, slackUserGroup: null }));
   if (reachProblems(need, path, asked).length > 0) return [];
-  if (reachProblems(need, path, { groups: strong, askers }).length === 0) return [];
+  if (reachProblems(need, path, { groups: strong, requesters }).length === 0) return [];
   const inSlack = groups.filter((group) => group.slackUserGroup !== null && groupsOf(need).includes(group.name));
   const names = inSlack.map((group) => group.name).join(", ");
   const says = `Only Slack's user groups could give these approvals (${names}), and at this tier they do not count, since Slack's admins edit them: write members, or groups of the identity provider`;
@@ -51,7 +51,9 @@ export function slackGroupProblems(
     members.length + idpGroups.length + inner.length === 0;
   const unusable = inSlack(match.groups).filter(isOnlySlack);
   const approving =
-    effect.kind === "approvals" && !requiresLinkedAccount(effect.requirement) ? inSlack(groupsOf(effect.requirement.need)) : [];
+    effect.kind === "approvals" && !requiresLinkedAccount(effect.requirement)
+      ? inSlack(groupsOf(effect.requirement.need))
+      : [];
   const names = (some: readonly GroupConfig[]) => some.map(({ name }) => name).join(", ");
   const warning = (key: string, says: string) => [{ path: [...path, key], says, isWarning: true } as const];
   return [

@@ -68,7 +68,11 @@ function matchesWherever(outer: Match, inner: Match): boolean {
   if (!further.every((key) => outer[key] === undefined || JSON.stringify(outer[key]) === JSON.stringify(inner[key])))
     return false;
   const labels = Object.entries(outer.labels);
-  if (!labels.every(([label, value]) => Object.hasOwn(inner.labels, label) && wildcardCovers(value, inner.labels[label] ?? "")))
+  if (
+    !labels.every(
+      ([label, value]) => Object.hasOwn(inner.labels, label) && wildcardCovers(value, inner.labels[label] ?? ""),
+    )
+  )
     return false;
   return Object.entries(outer.args).every(
     ([name, values]) => Object.hasOwn(inner.args, name) && listCovers(values, inner.args[name] ?? []),

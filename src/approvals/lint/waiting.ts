@@ -12,7 +12,8 @@ export function waitingProblems(rule: Rule, index: number, facts: PolicyFacts): 
   const path = ["policy", "rules", index, "when"];
   const { verbs, verbKinds } = rule.match;
   const { changing = facts.verbs } = facts;
-  const fitsSome = (verb: string, names: readonly string[]): boolean => names.some((name) => matchesWildcard(verb, name));
+  const fitsSome = (verb: string, names: readonly string[]): boolean =>
+    names.some((name) => matchesWildcard(verb, name));
   return [
     ...verbKinds.flatMap((kind, at) =>
       kind === "change" ? [] : [{ path: [...path, "actions", at], says: says(rule, `“${kind}”`), came: kind }],

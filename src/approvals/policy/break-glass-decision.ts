@@ -9,7 +9,15 @@ import { formatFreezeScope } from "../../core/records/freezes.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { readDuration } from "../../core/verbs/params.ts";
-import { checkBreakGlassUser, noBreakGlassForDrills, noBreakGlassForStatements, noBreakGlassForPolicy, breakGlassNotSetUp, checkBreakGlassScope, checkBreakGlassDuration } from "./break-glass.ts";
+import {
+  breakGlassNotSetUp,
+  checkBreakGlassDuration,
+  checkBreakGlassScope,
+  checkBreakGlassUser,
+  noBreakGlassForDrills,
+  noBreakGlassForPolicy,
+  noBreakGlassForStatements,
+} from "./break-glass.ts";
 
 const name = "breakglass";
 
@@ -23,7 +31,8 @@ export function withBreakGlass(rule: BreakGlass | undefined, question: Question,
   return {
     kind: "deny",
     code: code === "groups-too-old" ? code : "breakglass-forbidden",
-    ...{ rule: name, reason: `${message} ${hint}` },
+    rule: name,
+    reason: `${message} ${hint}`,
     because: [...because, { rule: name, says: `refused: ${message}`, holds: true, of: [] }],
     policy,
   };

@@ -21,7 +21,10 @@ export interface BreakGlassAttempt {
 }
 
 /** Returns null if the person may. Deny rules and freezes are not checked here: they apply whatever this returns. */
-export function checkBreakGlass(rule: BreakGlass | undefined, { request, by, question }: BreakGlassAttempt): Refusal | null {
+export function checkBreakGlass(
+  rule: BreakGlass | undefined,
+  { request, by, question }: BreakGlassAttempt,
+): Refusal | null {
   if (rule === undefined) return breakGlassNotSetUp();
   if (request.requester.agent !== undefined) return noBreakGlassForAgents();
   // Its steps would count as approved for hours or months, and the review would see only the start.
@@ -33,7 +36,10 @@ export function checkBreakGlass(rule: BreakGlass | undefined, { request, by, que
   if (request.plan.drill !== undefined) return noBreakGlassForDrills();
   if (statementIn(request.plan) !== undefined) return noBreakGlassForStatements();
   const isPolicy = settingChanges(request.plan.changes).some(({ setting }) => setting === "policy");
-  return checkBreakGlassUser(rule, by) ?? (isPolicy ? noBreakGlassForPolicy() : checkBreakGlassPlan(rule, request.plan, question));
+  return (
+    checkBreakGlassUser(rule, by) ??
+    (isPolicy ? noBreakGlassForPolicy() : checkBreakGlassPlan(rule, request.plan, question))
+  );
 }
 
 /** Like `checkBreakGlassScope`, but also covers the route that a typed `rollback` took. */
@@ -143,7 +149,11 @@ export function checkBreakGlassScope(rule: BreakGlass, question: Question, title
 }
 
 /** Limits unapproved access to the policy's maximum duration. Without a maximum, break-glass gives no access. */
-export function checkBreakGlassDuration({ maxForMs }: Pick<BreakGlass, "maxForMs">, what: string, lengthMs: number): Refusal | null {
+export function checkBreakGlassDuration(
+  { maxForMs }: Pick<BreakGlass, "maxForMs">,
+  what: string,
+  lengthMs: number,
+): Refusal | null {
   if (maxForMs === null) return forbidden(`${what}, and break-glass can't give access.`, "Wait for its approvals.");
   if (lengthMs <= maxForMs) return null;
   const most = durationText(maxForMs);

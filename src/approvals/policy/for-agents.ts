@@ -34,8 +34,12 @@ function outsideIncident(question: Question): Question {
 
 function neverForAgents({ agents, digest, verbs }: Policy, { verb, verbKind, typed }: Question): Denial | null {
   const denial = (reason: string): Denial => ({
-    ...{ kind: "deny", code: "denied-by-policy", rule: "", reason },
-    ...{ because: [], policy: digest },
+    kind: "deny",
+    code: "denied-by-policy",
+    rule: "",
+    reason,
+    because: [],
+    policy: digest,
   });
   if (agents === undefined)
     return denial("Agents are not allowed here. An admin can add the section “agents” to the configuration.");

@@ -1,2 +1,2 @@
 // Re-exports the wildcard (`*`) matching that policies use for names.
-export { wildcardCovers, matchesWildcard, matchesAnyWildcard } from "../../core/text/glob.ts";
+export { matchesAnyWildcard, matchesWildcard, wildcardCovers } from "../../core/text/glob.ts";

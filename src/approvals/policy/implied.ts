@@ -12,7 +12,10 @@ type Verbs = Pick<Policy, "verbs">;
 
 /** The question, its steps, and all that they imply. */
 export function expandQuestion(policy: Verbs, question: Question): readonly Question[] {
-  return [question, ...stepQuestionsOf(question)].flatMap((one) => [withIntent(policy, one), ...impliedBy(policy, one)]);
+  return [question, ...stepQuestionsOf(question)].flatMap((one) => [
+    withIntent(policy, one),
+    ...impliedBy(policy, one),
+  ]);
 }
 
 /** A verb that is also decided as its intent has a step for that, with the rules that relax it. */

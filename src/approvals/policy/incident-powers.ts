@@ -15,14 +15,16 @@ export function withPowers(policy: Policy, question: Question, decide: (question
   const elsewhere = here === undefined ? decision : decide({ ...question, incidents: { open } });
   const tried = triedRules(policy, question, elsewhere);
   const unused = tried.find(({ isUsed }) => !isUsed);
-  const whyNot = unused === undefined ? null : `Rule ${unused.rule} does not apply: ${unused.says}.`;
+  const checkAllowed = unused === undefined ? null : `Rule ${unused.rule} does not apply: ${unused.says}.`;
   if (decision.kind === "deny")
-    return whyNot === null ? decision : { ...decision, reason: `${decision.reason} ${whyNot}` };
+    return checkAllowed === null ? decision : { ...decision, reason: `${decision.reason} ${checkAllowed}` };
   const used = tried.find(({ rule, isUsed }) => isUsed && decision.rules.includes(rule));
   if (used === undefined)
-    return whyNot === null ? decision : { ...decision, powers: { incident, isUsed: false, says: whyNot } };
+    return checkAllowed === null ? decision : { ...decision, powers: { incident, isUsed: false, says: checkAllowed } };
   const powers: IncidentPowers = {
-    ...{ incident, isUsed: true, says: `Relaxed by rule ${used.rule}: ${used.says}.` },
+    incident,
+    isUsed: true,
+    says: `Relaxed by rule ${used.rule}: ${used.says}.`,
     ...(here?.setBy.kind === "person" ? { setBy: here.setBy.who.userId } : {}),
   };
   return { ...decision, powers };

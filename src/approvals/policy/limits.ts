@@ -16,7 +16,7 @@ export function checkLimits(rule: Rule, places: readonly Place[]): LimitCheck {
   const isPlanned = places.every((place) => place.name !== "" && place.operation !== undefined);
   const counted = planNumbers(places);
   const numbers: Readonly<Record<keyof Limits, number>> = {
-    replicas: counted.mostReplicas,
+    replicas: counted.maxReplicas,
     objects: counted.objects,
     namespaces: counted.namespaces,
     deletions: counted.deletions,

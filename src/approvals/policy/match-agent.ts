@@ -2,7 +2,7 @@
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Question } from "../../core/policy/policy.ts";
-import { makeCondition, type Condition, yesOrNo } from "./condition.ts";
+import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
 import { matchesAnyWildcard } from "./glob.ts";
 
 /** `client` is undefined if a person makes the request directly. */

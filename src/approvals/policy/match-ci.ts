@@ -3,7 +3,7 @@
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question } from "../../core/policy/policy.ts";
 import { type CiCondition, ciKey } from "../../core/records/ci.ts";
-import { makeCondition, type Condition, yesOrNo } from "./condition.ts";
+import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
 import { expandQuestion } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { bothWays } from "./match-agent.ts";

@@ -3,7 +3,7 @@
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
 import type { GateCondition } from "../../core/records/quality.ts";
-import { makeCondition, type Condition, yesOrNo } from "./condition.ts";
+import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
 import { expandQuestion } from "./implied.ts";
 import { matchQuestion } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
@@ -23,7 +23,12 @@ export function gateConditions(match: Match, question: Question): readonly Condi
   const { dataset, is } = match.quality;
   const result = question.gates?.[dataset];
   return [
-    makeCondition(`quality ${dataset}`, result ?? "not known", [is], result === undefined ? "open" : yesOrNo(result === is)),
+    makeCondition(
+      `quality ${dataset}`,
+      result ?? "not known",
+      [is],
+      result === undefined ? "open" : yesOrNo(result === is),
+    ),
   ];
 }
 

@@ -4,7 +4,7 @@ import type { Match } from "../../core/policy/match.ts";
 import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
 import { nowValue, placeValue, valuesOf, whoValue } from "../cel/environment.ts";
 import { type Expression, type Outcome, readExpression, type Values } from "../cel/expression.ts";
-import { groupsAskedIn, readsSubject, type PersonName, schedulesAskedIn } from "../cel/groups.ts";
+import { groupsAskedIn, type PersonName, readsSubject, schedulesAskedIn } from "../cel/groups.ts";
 import { type Condition, yesOrNo } from "./condition.ts";
 import { isSubjectUnknown } from "./match-who.ts";
 

@@ -70,7 +70,10 @@ const outliving: ReadonlySet<string> = new Set([
   "access review start",
 ]);
 
-function checkIncidentScope({ id, state, isDrill, verb, scope }: ChannelIncident, places: readonly Place[]): string | null {
+function checkIncidentScope(
+  { id, state, isDrill, verb, scope }: ChannelIncident,
+  places: readonly Place[],
+): string | null {
   if (!isOngoing({ state })) return `${id} is ${state}`;
   if (isDrill) return `${id} is a drill`;
   if (outliving.has(verb)) return `“${verb}” can outlast ${id}`;
@@ -101,7 +104,8 @@ function couldApprove(setBy: SeveritySetter, requirement: Requirement): boolean 
   if (setBy.kind !== "person") return false;
   const { groups, weakGroups = [], assurance } = setBy.who;
   return (
-    meetsAssurance(requirement, assurance) && canFill(requirement.need, verifiedGroups(requirement, { groups, weakGroups }))
+    meetsAssurance(requirement, assurance) &&
+    canFill(requirement.need, verifiedGroups(requirement, { groups, weakGroups }))
   );
 }
 

@@ -5,8 +5,8 @@ import type { Match } from "../../core/policy/match.ts";
 import type { Place } from "../../core/policy/policy.ts";
 import { namesVerbsOf } from "../../core/policy/rule-verbs.ts";
 import { approvalService } from "../../core/records/statement.ts";
-import { makeCondition, type Condition, yesOrNo } from "./condition.ts";
-import { matchesWildcard, matchesAnyWildcard } from "./glob.ts";
+import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
+import { matchesAnyWildcard, matchesWildcard } from "./glob.ts";
 
 export function placeConditions(match: Match, place: Place): readonly Condition[] {
   const conditions: Condition[] = [];
@@ -48,10 +48,22 @@ function systemConditions(
   // A star in an older rule was not written with callers in mind.
   if (system === approvalService && matchesAnyWildcard(wanted ?? [], system) && !wanted?.includes(system))
     return [{ says: `system: ${system}; the rule names it only by a star`, holds: "open" }];
-  if (kind !== "membership" && system !== undefined && matchesAnyWildcard(wanted ?? [], system) && !namesVerbsOf(system, verbs))
+  if (
+    kind !== "membership" &&
+    system !== undefined &&
+    matchesAnyWildcard(wanted ?? [], system) &&
+    !namesVerbsOf(system, verbs)
+  )
     return [{ says: `system: ${system}; the rule names none of its verbs`, holds: "open" }];
   if (wanted !== undefined)
-    return [makeCondition("system", given ?? "none", wanted, yesOrNo(given !== undefined && matchesAnyWildcard(wanted, given)))];
+    return [
+      makeCondition(
+        "system",
+        given ?? "none",
+        wanted,
+        yesOrNo(given !== undefined && matchesAnyWildcard(wanted, given)),
+      ),
+    ];
   return system === undefined ? [] : [{ says: `system: ${system}; the rule names none`, holds: "open" }];
 }
 

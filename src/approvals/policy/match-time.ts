@@ -9,7 +9,8 @@ export function timeConditions(match: Match, now: number): readonly Condition[] 
   const conditions: Condition[] = [];
   const ask = (says: string, holds: () => boolean) => conditions.push({ says, holds: tried(holds) });
   if (hours.length > 0) ask(`within ${formatApproverHours([hours])}`, () => hours.some((each) => isWithin(each, now)));
-  if (outside.length > 0) ask(`outside ${formatApproverHours([outside])}`, () => !outside.some((each) => isWithin(each, now)));
+  if (outside.length > 0)
+    ask(`outside ${formatApproverHours([outside])}`, () => !outside.some((each) => isWithin(each, now)));
   const names = (list: typeof calendars) => list.map((calendar) => calendar.name).join(" or ");
   if (calendars.length > 0)
     ask(`on a day of ${names(calendars)}`, () => calendars.some((each) => isOnCalendar(each, now)));

@@ -3,7 +3,7 @@ import type { GroupName } from "../../core/ids.ts";
 import { assurances, subjectIn } from "../../core/person.ts";
 import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { PolicyRequester, Question } from "../../core/policy/policy.ts";
-import { makeCondition, type Condition, type Holds, moreCertainMatch, yesOrNo } from "./condition.ts";
+import { type Condition, type Holds, makeCondition, moreCertainMatch, yesOrNo } from "./condition.ts";
 import { matchesAnyWildcard } from "./glob.ts";
 import { normalizeArgument } from "./normalize-argument.ts";
 
@@ -43,11 +43,11 @@ function isTyped(argument: string, values: readonly string[], given: string): bo
  * the requester.
  */
 export function peopleConditions(match: Match, { who, beneficiary }: Question, denies: boolean): readonly Condition[] {
-  const ofAsker = whoConditions(match, who, "the asker");
+  const ofRequester = whoConditions(match, who, "the asker");
   if (match.beneficiary !== undefined)
-    return [...ofAsker, ...whoConditions(match.beneficiary, beneficiary ?? who, "who gains access")];
-  if (!denies || beneficiary === undefined) return ofAsker;
-  return moreCertainMatch(ofAsker, whoConditions(match, beneficiary, "who gains access"));
+    return [...ofRequester, ...whoConditions(match.beneficiary, beneficiary ?? who, "who gains access")];
+  if (!denies || beneficiary === undefined) return ofRequester;
+  return moreCertainMatch(ofRequester, whoConditions(match, beneficiary, "who gains access"));
 }
 
 /**
@@ -99,7 +99,10 @@ function groupCondition(groups: Match["groups"], who: PolicyRequester, whom: str
   return makeCondition(`groups of ${whom}`, given, groups, holds);
 }
 
-export function unknownAmong(groups: readonly GroupName[], { unknownGroups = [] }: PolicyRequester): readonly GroupName[] {
+export function unknownAmong(
+  groups: readonly GroupName[],
+  { unknownGroups = [] }: PolicyRequester,
+): readonly GroupName[] {
   return groups.filter((group) => unknownGroups.includes(group));
 }
 
@@ -108,7 +111,12 @@ function subjectCondition(subjects: readonly string[], who: PolicyRequester, who
   const given = [who.userId, who.subject ?? ""].filter((name) => name !== "");
   const isNamed = overlap(subjects, given);
   const mayBe = mayBeNamed(subjects, who);
-  return makeCondition(whom, `${list(given)}${mayBe ? ", not signed in" : ""}`, subjects, mayBe ? "unlinked" : yesOrNo(isNamed));
+  return makeCondition(
+    whom,
+    `${list(given)}${mayBe ? ", not signed in" : ""}`,
+    subjects,
+    mayBe ? "unlinked" : yesOrNo(isNamed),
+  );
 }
 
 export function mayBeNamed(subjects: readonly string[], who: PolicyRequester): boolean {

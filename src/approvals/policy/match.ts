@@ -2,7 +2,7 @@
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Because, Place, Question } from "../../core/policy/policy.ts";
-import { type Condition, type Holds, holdsAs, type Stance, combineConditions } from "./condition.ts";
+import { type Condition, combineConditions, type Holds, holdsAs, type Stance } from "./condition.ts";
 import { agentConditions } from "./match-agent.ts";
 import { ifConditions } from "./match-if.ts";
 import { placeConditions } from "./match-place.ts";

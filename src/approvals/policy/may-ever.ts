@@ -7,7 +7,7 @@ import { namesVerbsOf } from "../../core/policy/rule-verbs.ts";
 import { traitsOf } from "../../core/verbs/verb-traits.ts";
 import { matchesAnyWildcard } from "./glob.ts";
 import { isOfAgent } from "./match-agent.ts";
-import { isAboutOneself, rulesFor, onlyExplainsRules } from "./policy.ts";
+import { isAboutOneself, onlyExplainsRules, rulesFor } from "./policy.ts";
 
 /** True if some rule could allow it, unless a rule denies the verb to the person everywhere and always. */
 export function mayEverUse(
@@ -52,10 +52,7 @@ function rulesAbout(policy: Policy, verb: string, verbKind: Question["verbKind"]
 }
 
 /** The bot's own verbs that work in outside systems: on their members, or on their stored data. */
-const inSystems: ReadonlySet<string> = new Set([
-  ...["grant", "extend", "revoke", "shorten", "done"],
-  ...["search", "traces"],
-]);
+const inSystems: ReadonlySet<string> = new Set(["grant", "extend", "revoke", "shorten", "done", "search", "traces"]);
 
 /** Whether the rule could be about where the verb works. */
 function mayBeIn({ match }: Rule, verb: string, system: string | undefined): boolean {

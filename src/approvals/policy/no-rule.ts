@@ -2,7 +2,7 @@
 
 import { assurances } from "../../core/person.ts";
 import type { PersonMatch } from "../../core/policy/match.ts";
-import type { PolicyRequester, Decision, Place, Question, Rule } from "../../core/policy/policy.ts";
+import type { Decision, Place, PolicyRequester, Question, Rule } from "../../core/policy/policy.ts";
 import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
 import { describePlace, type Matched } from "./match.ts";
 import { mayBeNamed, requiresSignIn, unknownAmong } from "./match-who.ts";
@@ -58,8 +58,8 @@ function notAllowed({ groups, agent }: PolicyRequester): string {
 
 /** Text to add to a denial that may not apply to these people; "" if it is known to apply. */
 export function formatUncertainDenial({ match }: Rule, { who, beneficiary }: Question): string {
-  const ofAsker = unknownOf(match, who, you);
-  if (ofAsker !== "") return `${ofAsker} If it is not about you, type \`/ops login\`.`;
+  const ofRequester = unknownOf(match, who, you);
+  if (ofRequester !== "") return `${ofRequester} If it is not about you, type \`/ops login\`.`;
   if (beneficiary === undefined) return "";
   const ofOther = unknownOf(match.beneficiary ?? match, beneficiary, other);
   return ofOther === "" ? "" : `${ofOther} If it is not about them, ask them to type \`/ops login\`.`;

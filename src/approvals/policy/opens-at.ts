@@ -1,8 +1,8 @@
 // Finds when a command that hours, calendars or freezes refuse now will be allowed.
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
-import { type Edge, edgesOf, edgesOfWindow } from "../freezes/time-edges.ts";
 import { localTime } from "../freezes/freeze.ts";
 import type { Span } from "../freezes/local-time.ts";
+import { type Edge, edgesOf, edgesOfWindow } from "../freezes/time-edges.ts";
 import { formatTimeOfDay } from "../quorum/hours.ts";
 import { decidePolicy } from "./policy.ts";
 

@@ -8,7 +8,7 @@ export interface PlanNumbers {
   /** Over all objects. */
   readonly replicas: { readonly before: number; readonly after: number };
   /** The highest replica count of any one object after the change. */
-  readonly mostReplicas: number;
+  readonly maxReplicas: number;
 }
 
 /** Scopes of reads are not counted. An object whose labels change is two places and one object. */
@@ -26,6 +26,6 @@ export function planNumbers(places: readonly Place[]): PlanNumbers {
     namespaces: new Set(inNamespaces.map((place) => `${place.cluster}\n${place.namespace}`)).size,
     deletions: all.filter((place) => place.operation === "delete").length,
     replicas: { before: sum("before"), after: sum("after") },
-    mostReplicas: all.reduce((most, place) => Math.max(most, place.replicas?.after ?? 0), 0),
+    maxReplicas: all.reduce((most, place) => Math.max(most, place.replicas?.after ?? 0), 0),
   };
 }

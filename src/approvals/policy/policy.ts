@@ -5,17 +5,17 @@ import { drillVerb } from "../../core/records/drill.ts";
 import { isInWindow } from "../../core/records/freezes.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 import { isInForce } from "../freezes/freeze.ts";
-import { decideForAgent } from "./for-agents.ts";
 import { withBreakGlass } from "./break-glass-decision.ts";
+import { decideForAgent } from "./for-agents.ts";
 import { concerns, impliedBy, withIntent } from "./implied.ts";
 import { withPowers } from "./incident-powers.ts";
-import { type LimitCheck, checkLimits } from "./limits.ts";
+import { checkLimits, type LimitCheck } from "./limits.ts";
 import { type Matched, matchQuestion } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
 import { ciConditions } from "./match-ci.ts";
-import { gateConditions, formatGateReason, isGate } from "./match-gate.ts";
+import { formatGateReason, gateConditions, isGate } from "./match-gate.ts";
 import { incidentConditions } from "./match-incident.ts";
-import { noRule, type MatchedRule, formatUncertainDenial } from "./no-rule.ts";
+import { formatUncertainDenial, type MatchedRule, noRule } from "./no-rule.ts";
 import { stepQuestionsOf, withPart, withStep } from "./steps.ts";
 import { stricterDecision } from "./stricter-decision.ts";
 import { stricter } from "./strictest.ts";
@@ -122,7 +122,13 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   for (const { rule } of tried.toSorted((a, b) => Number(isGate(a.rule)) - Number(isGate(b.rule)))) {
     if (rule.effect.kind === "deny" && inForce.some((rules) => rules.has(rule))) {
       if (isGate(rule))
-        return { kind: "deny", code: "gate-closed", rule: rule.name, reason: formatGateReason(rule, question), ...shared };
+        return {
+          kind: "deny",
+          code: "gate-closed",
+          rule: rule.name,
+          reason: formatGateReason(rule, question),
+          ...shared,
+        };
       const reason = `${rule.effect.reason}${formatUncertainDenial(rule, question)}`;
       return { kind: "deny", code: "denied-by-policy", rule: rule.name, reason, ...shared };
     }
@@ -138,10 +144,10 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   if (requirement === null && origin === undefined && alwaysNeedApproval.has(question.verb))
     return { kind: "deny", code: "denied-by-policy", rule: "", reason: neverAlone(question.verb), ...shared };
   if (requirement === null) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
-  const asking = deciding.filter((rule) => rule.effect.kind === "approvals").map((rule) => rule.name);
+  const commandContext = deciding.filter((rule) => rule.effect.kind === "approvals").map((rule) => rule.name);
   if (onlyExplainsRules(question.verb)) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
-  if (question.verbKind !== "change") return { ...cannotWait(question, asking), ...shared };
-  return { kind: "approvals", rules: asking, requirement, ...shared };
+  if (question.verbKind !== "change") return { ...cannotWait(question, commandContext), ...shared };
+  return { kind: "approvals", rules: commandContext, requirement, ...shared };
 }
 
 /** So a rule for `drain` can replace one about `delete`, and only by naming it. */
@@ -168,11 +174,11 @@ const alwaysNeedApproval: ReadonlySet<string> = new Set([
 ]);
 
 /** Reads and immediate verbs cannot wait for votes, and running them without votes would ignore the rule. */
-function cannotWait({ verb, verbKind }: Question, asking: readonly string[]): Denial {
-  const [rule = ""] = asking;
-  const which = asking.length === 1 ? `rule “${rule}” asks` : `rules “${asking.join("” and “")}” ask`;
+function cannotWait({ verb, verbKind }: Question, commandContext: readonly string[]): Denial {
+  const [rule = ""] = commandContext;
+  const which = commandContext.length === 1 ? `rule “${rule}” asks` : `rules “${commandContext.join("” and “")}” ask`;
   const what = verbKind === "read" ? "only reads" : "runs at once";
-  const reason = `“${verb}” ${what}, so it can't wait for the approvals that ${which} for. An admin can add “actions: change” to ${asking.length === 1 ? "that rule" : "those rules"}, and a rule that allows or denies “${verb}”.`;
+  const reason = `“${verb}” ${what}, so it can't wait for the approvals that ${which} for. An admin can add “actions: change” to ${commandContext.length === 1 ? "that rule" : "those rules"}, and a rule that allows or denies “${verb}”.`;
   return { kind: "deny", code: "cannot-wait", rule, reason };
 }
 
@@ -248,7 +254,11 @@ function requirementOf(rules: readonly Rule[]): Requirement | null {
   return requirement;
 }
 
-function ruleNode({ rule, matched }: MatchedRule, inForce: readonly ReadonlySet<Rule>[], measured?: LimitCheck): Because {
+function ruleNode(
+  { rule, matched }: MatchedRule,
+  inForce: readonly ReadonlySet<Rule>[],
+  measured?: LimitCheck,
+): Because {
   const stands = inForce.some((rules) => rules.has(rule));
   const of = [...matched.because, ...(measured?.because ?? [])];
   return { rule: rule.name, says: formatRuleStatus(rule, matched, { stands, measured }), holds: stands, of };

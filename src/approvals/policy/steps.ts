@@ -3,8 +3,8 @@
 import type { Because, Decision, Question, Requirement, StepQuestion } from "../../core/policy/policy.ts";
 import { agentsRule } from "../../core/records/agent.ts";
 import type { ParentRun } from "../../core/records/request.ts";
-import { withVoteConditions } from "../quorum/vote-conditions.ts";
 import { impliesNeed } from "../quorum/each-need.ts";
+import { withVoteConditions } from "../quorum/vote-conditions.ts";
 import { meetingEach } from "./strictest.ts";
 
 export function stepQuestionsOf({

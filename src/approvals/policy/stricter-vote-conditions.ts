@@ -1,6 +1,6 @@
 // Merges two sets of vote conditions (assurance, fresh sign-in, hours) into one that satisfies both.
 import type { Assurance } from "../../core/person.ts";
-import type { ApproverHours, VoteConditions, StepUp } from "../../core/policy/policy.ts";
+import type { ApproverHours, StepUp, VoteConditions } from "../../core/policy/policy.ts";
 import { isAtLeast, minAssurance } from "../quorum/assurance.ts";
 import { hasSameConditions } from "../quorum/vote-conditions.ts";
 

@@ -1,12 +1,24 @@
 // Merges several approval requirements into one that satisfies each of them.
 
 import type { ReasonRule } from "../../core/policy/match.ts";
-import type { VoteConditions, Defaulted, Need, Requirement } from "../../core/policy/policy.ts";
+import type { Defaulted, Need, Requirement, VoteConditions } from "../../core/policy/policy.ts";
 import { bothNeeds } from "../quorum/both-needs.ts";
-import { voteConditionsOf, hasSameConditions, mapVotes, votesIn, withVoteConditions } from "../quorum/vote-conditions.ts";
 import { eachNeed } from "../quorum/each-need.ts";
+import {
+  hasSameConditions,
+  mapVotes,
+  voteConditionsOf,
+  votesIn,
+  withVoteConditions,
+} from "../quorum/vote-conditions.ts";
 import { mergeNotifications } from "./merge-notifications.ts";
-import { stepUpConditionsOf, impliesConditions, sharedConditionsOf, stricterVoteConditions, union } from "./stricter-vote-conditions.ts";
+import {
+  impliesConditions,
+  sharedConditionsOf,
+  stepUpConditionsOf,
+  stricterVoteConditions,
+  union,
+} from "./stricter-vote-conditions.ts";
 
 /**
  * Merges the requirements of rules that apply together. Meeting the result meets each of them. Order and repetition do
@@ -15,7 +27,9 @@ import { stepUpConditionsOf, impliesConditions, sharedConditionsOf, stricterVote
 export function stricter(a: Requirement, b: Requirement): Requirement {
   if (isShared(a, b)) return each(a, b);
   const [ours, theirs] =
-    isPlain(a, b) && hasSameConditions(stepUpConditionsOf(a), stepUpConditionsOf(b)) ? [a.need, b.need] : [beside(a, b), beside(b, a)];
+    isPlain(a, b) && hasSameConditions(stepUpConditionsOf(a), stepUpConditionsOf(b))
+      ? [a.need, b.need]
+      : [beside(a, b), beside(b, a)];
   return withoutRedundantConditions({ ...strictest(a, b), need: bothNeeds(ours, theirs) });
 }
 
@@ -45,7 +59,8 @@ function isShared(a: Requirement, b: Requirement): boolean {
 
 /** Drops per-vote conditions if the requirement as a whole demands the same of every vote. */
 function withoutRedundantConditions(requirement: Requirement): Requirement {
-  const isSame = ({ cast }: { readonly cast?: VoteConditions }): boolean => cast !== undefined && impliesConditions(cast, requirement);
+  const isSame = ({ cast }: { readonly cast?: VoteConditions }): boolean =>
+    cast !== undefined && impliesConditions(cast, requirement);
   if (!votesIn(requirement.need).every(isSame)) return requirement;
   return { ...requirement, need: mapVotes(requirement.need, ({ cast: _, ...votes }) => votes) };
 }

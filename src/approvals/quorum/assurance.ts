@@ -24,7 +24,10 @@ export function requiresLinkedAccount(demands: AssuranceDemands): boolean {
 }
 
 /** The groups that count for a person's approval. Restrictions, such as the person's denial, use all their groups. */
-export function verifiedGroups(demands: AssuranceDemands, standing: Pick<Eligibility, "groups" | "weakGroups">): readonly GroupName[] {
+export function verifiedGroups(
+  demands: AssuranceDemands,
+  standing: Pick<Eligibility, "groups" | "weakGroups">,
+): readonly GroupName[] {
   const { groups, weakGroups } = standing;
   return requiresLinkedAccount(demands) ? groups.filter((group) => !weakGroups.includes(group)) : groups;
 }
@@ -36,7 +39,10 @@ export function meetsAssurance(demands: AssuranceDemands, now: Assurance): boole
 }
 
 /** Whether a vote was cast with the required assurance. Votes older than account linking have none. */
-export function voteMeetsAssurance(demands: AssuranceDemands, vote: Pick<Vote, "assurance" | "stepUp" | "at">): boolean {
+export function voteMeetsAssurance(
+  demands: AssuranceDemands,
+  vote: Pick<Vote, "assurance" | "stepUp" | "at">,
+): boolean {
   const { assurance = "none", stepUp: proof, at } = vote;
   if (demands.stepUp !== undefined && !meetsStepUp(demands.stepUp, proof, at)) return false;
   const isFresh = proof !== undefined && isAtLeast(assurance, "linked");
@@ -45,7 +51,9 @@ export function voteMeetsAssurance(demands: AssuranceDemands, vote: Pick<Vote, "
 
 /** Whether the sign-in met the step-up at the time of its vote. No sign-in meets an impossible step-up. */
 export function meetsStepUp(stepUp: StepUp, proof: StepUpProof | undefined, at: number): boolean {
-  return meetsStepUpExactly(stepUp, proof, at) || (stepUp.otherwise ?? []).some((one) => meetsStepUpExactly(one, proof, at));
+  return (
+    meetsStepUpExactly(stepUp, proof, at) || (stepUp.otherwise ?? []).some((one) => meetsStepUpExactly(one, proof, at))
+  );
 }
 
 function meetsStepUpExactly(stepUp: StepUp, proof: StepUpProof | undefined, at: number): boolean {

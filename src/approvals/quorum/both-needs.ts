@@ -1,7 +1,7 @@
 // Merges two approval needs into one that is met only when both are met.
-import type { VoteConditions, Need } from "../../core/policy/policy.ts";
+import type { Need, VoteConditions } from "../../core/policy/policy.ts";
 import { stricterVoteConditions } from "../policy/stricter-vote-conditions.ts";
-import { voteConditionsKey, hasSameConditions } from "./vote-conditions.ts";
+import { hasSameConditions, voteConditionsKey } from "./vote-conditions.ts";
 
 type Votes = Extract<Need, { kind: "votes" }>;
 

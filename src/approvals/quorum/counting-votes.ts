@@ -1,15 +1,15 @@
 // Decides which votes on a request count now. Votes by its requester, beneficiary or authors never do.
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
-import { type Request, activeVotes, type Vote } from "../../core/records/request.ts";
+import { activeVotes, type Request, type Vote } from "../../core/records/request.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
 import { meetsAssurance, voteMeetsAssurance } from "./assurance.ts";
-import { voteModesOf } from "./vote-conditions.ts";
-import { isOpenAt } from "./hours.ts";
 import { formatRemainingNeed } from "./format-need.ts";
+import { isOpenAt } from "./hours.ts";
 import { isOwn } from "./own-request.ts";
 import { canFill, type Solved, solve, type Voter } from "./quorum.ts";
-import { approvingGroups, canonicalHumanId, slotsOn, rightsOn } from "./voting-rights.ts";
+import { voteModesOf } from "./vote-conditions.ts";
+import { approvingGroups, canonicalHumanId, rightsOn, slotsOn } from "./voting-rights.ts";
 
 type Eligibilities = ReadonlyMap<HumanId, Eligibility>;
 type RequestWithRequirement = Request & { readonly requirement: Requirement };
@@ -32,14 +32,14 @@ export function countingVotes(request: Request, choice: Vote["choice"], standing
   return activeVotes(request).filter((vote) => {
     const ids = [vote.human, ...(standings.get(vote.human)?.alsoKnownAs ?? [])];
     const isSeen = ids.some((id) => seen.has(id));
-    const counts = vote.choice === choice && !isSeen && whyVoteIsInvalid(request, vote, standings) === null;
+    const counts = vote.choice === choice && !isSeen && checkVote(request, vote, standings) === null;
     if (counts) for (const id of ids) seen.add(id);
     return counts;
   });
 }
 
 /** Why a vote that was cast no longer counts, or null. */
-export function whyVoteIsInvalid(request: Request, vote: Vote, standings: Eligibilities): string | null {
+export function checkVote(request: Request, vote: Vote, standings: Eligibilities): string | null {
   const standing = standings.get(vote.human);
   if (isOwn(request, vote.human, standing?.alsoKnownAs)) return "can't approve their own change";
   if (standing?.active !== true) return "is no longer an active member";
@@ -48,14 +48,14 @@ export function whyVoteIsInvalid(request: Request, vote: Vote, standings: Eligib
   const { all } = rightsOn(request, vote.human, standing);
   if (vote.choice === "deny") return mayStop(requirement, all) ? null : notInGroup;
   const ways = voteModesOf(requirement).filter(({ asked }) => canFill(asked.need, all));
-  const whys = ways.map(({ asked }) => whyNotApproval({ ...request, requirement: asked }, vote, standing));
+  const whys = ways.map(({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, standing));
   return whys.includes(null) ? null : (whys[0] ?? notInGroup);
 }
 
 const notInGroup = "is no longer in a group that can approve it";
 
 /** For a requirement with the same conditions on all votes. */
-function whyNotApproval(request: RequestWithRequirement, vote: Vote, standing: Eligibility): string | null {
+function checkIsApproval(request: RequestWithRequirement, vote: Vote, standing: Eligibility): string | null {
   const { requirement } = request;
   const rights = rightsOn(request, vote.human, standing);
   if (!meetsAssurance(requirement, standing.assurance)) return "is no longer signed in";
@@ -76,7 +76,7 @@ export function approversOf(request: Request, standings: Eligibilities): readonl
     const standing = standings.get(human);
     if (standing === undefined) return [];
     const ways = voteModesOf(requirement).filter(
-      ({ asked }) => whyNotApproval({ ...request, requirement: asked }, vote, standing) === null,
+      ({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, standing) === null,
     );
     return [{ human: canonicalHumanId(human, standing.alsoKnownAs), ...slotsOn(request, { human, standing, ways }) }];
   });

@@ -41,6 +41,10 @@ function votesMeet(one: Votes, other: Votes): boolean {
   const isWithin = wider.size === 0 || (groups.size > 0 && one.groups.every((group) => wider.has(group)));
   const isDistinct = (other.distinctGroups ?? 1) <= (one.distinctGroups ?? 1);
   return (
-    isWithin && isDistinct && one.count >= other.count && other.count > 0 && impliesConditions(one.cast ?? {}, other.cast ?? {})
+    isWithin &&
+    isDistinct &&
+    one.count >= other.count &&
+    other.count > 0 &&
+    impliesConditions(one.cast ?? {}, other.cast ?? {})
   );
 }

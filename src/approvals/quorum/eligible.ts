@@ -4,13 +4,13 @@ import type { PersonRef } from "../../core/person.ts";
 import type { Need } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
-import { voteModesOf } from "./vote-conditions.ts";
+import { approversOf, quorumOf } from "./counting-votes.ts";
 import { easiestWay } from "./easiest-way.ts";
 import { formatRemainingNeed } from "./format-need.ts";
 import { isOwn } from "./own-request.ts";
 import { canHelp, openPart, type Voter } from "./quorum.ts";
+import { voteModesOf } from "./vote-conditions.ts";
 import { bestSlotsOn, rightsOn } from "./voting-rights.ts";
-import { approversOf, quorumOf } from "./counting-votes.ts";
 
 export interface Candidate extends Eligibility {
   readonly person: PersonRef;
@@ -51,8 +51,8 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
       ![person.human, ...alsoKnownAs].some((id) => voted.has(id)) &&
       !isOwn(request, person.human, alsoKnownAs),
   );
-  const asking = { ...request, requirement };
-  const placed = others.map((one) => ({ one, places: bestSlotsOn(asking, one.person.human, one) }));
+  const commandContext = { ...request, requirement };
+  const placed = others.map((one) => ({ one, places: bestSlotsOn(commandContext, one.person.human, one) }));
   const helps = cachedCanHelp(open, voters);
   const able = placed.filter(({ places }) => helps(places));
   const ways = voteModesOf(requirement);
@@ -87,8 +87,13 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
 }
 
 const nothingMore: Waiting = {
-  ...{ says: "nothing more", needed: "nothing more", isAnybody: false, unsure: 0 },
-  ...{ eligible: [], easiest: [], lapsed: [] },
+  says: "nothing more",
+  needed: "nothing more",
+  isAnybody: false,
+  unsure: 0,
+  eligible: [],
+  easiest: [],
+  lapsed: [],
 };
 
 /** Caches the answer for each set of groups: there are many people and few groups. */

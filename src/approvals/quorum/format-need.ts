@@ -16,7 +16,9 @@ function formatNested(need: Need, missing: readonly Missing[]): string | null {
   const [few, many, third] = missing.toSorted((a, b) => a.count - b.count);
   if (few === undefined || many === undefined || third !== undefined) return null;
   const isWithin = many.groups.length === 0 || few.groups.every((group) => many.groups.includes(group));
-  return isWithin ? `${formatMissingApprovals([many])}, at least ${few.count} of them from ${formatGroups(few.groups)}` : null;
+  return isWithin
+    ? `${formatMissingApprovals([many])}, at least ${few.count} of them from ${formatGroups(few.groups)}`
+    : null;
 }
 
 export function formatMissingApprovals(missing: readonly Missing[]): string {
@@ -44,7 +46,9 @@ function formatNeedWith(need: Need, counted: (count: number) => string): string 
     const { distinctGroups = 1 } = need;
     return distinctGroups > 1 ? `${from}, from at least ${distinctGroups} of these groups` : from;
   }
-  const parts = need.of.map((part) => (part.kind === "votes" ? formatNeedWith(part, counted) : `(${formatNeedWith(part, counted)})`));
+  const parts = need.of.map((part) =>
+    part.kind === "votes" ? formatNeedWith(part, counted) : `(${formatNeedWith(part, counted)})`,
+  );
   const words = parts.join({ all: " and ", any: " or ", stages: ", then ", each: " and " }[need.kind]);
   return need.kind === "each" && parts.length > 1 ? `${words} (one person may count for several)` : words;
 }
@@ -62,7 +66,9 @@ function formatLaterStages(need: Need, voters: readonly Voter[]): readonly strin
     if (index < open) return [];
     const more = countMissing(need.of.slice(0, index + 1), voters) - countMissing(need.of.slice(0, index), voters);
     if (more <= 0) return [];
-    return [stage.kind === "votes" ? `${approvals(more)} ${formatGroups(stage.groups)}` : `(${formatInitialNeed(stage)})`];
+    return [
+      stage.kind === "votes" ? `${approvals(more)} ${formatGroups(stage.groups)}` : `(${formatInitialNeed(stage)})`,
+    ];
   });
 }
 

@@ -1,6 +1,6 @@
 // Checks and formats the hours in which approvals are accepted. The hours of all matching rules must hold.
 import type { ApproverHours, WeeklyWindow } from "../../core/policy/policy.ts";
-import { isWithin, hoursStatusAt } from "../freezes/freeze.ts";
+import { hoursStatusAt, isWithin } from "../freezes/freeze.ts";
 
 const minuteMs = 60_000;
 const dayMinutes = 24 * 60;
@@ -36,8 +36,13 @@ export function formatNextOpening(hours: readonly ApproverHours[], now: number):
   if (at === null) return "never: the hours of the rules that count have no time in common";
   const zone = hours.find((windows) => !isOpenIn(windows, now))?.[0]?.zone ?? "UTC";
   const clock = new Intl.DateTimeFormat("en-GB", {
-    ...{ timeZone: zone, weekday: "short", day: "numeric", month: "short" },
-    ...{ hour: "2-digit", minute: "2-digit", hourCycle: "h23" },
+    timeZone: zone,
+    weekday: "short",
+    day: "numeric",
+    month: "short",
+    hour: "2-digit",
+    minute: "2-digit",
+    hourCycle: "h23",
   });
   const parts = new Map(clock.formatToParts(at).map((part) => [part.type, part.value]));
   const part = (type: Intl.DateTimeFormatPartTypes) => parts.get(type) ?? "";

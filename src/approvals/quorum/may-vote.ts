@@ -3,15 +3,15 @@ import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request, Vote } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import type { LifecycleContext, Eligibility } from "../lifecycle/events.ts";
+import type { Eligibility, LifecycleContext } from "../lifecycle/events.ts";
 import { meetsAssurance, minAssurance } from "./assurance.ts";
-import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
-import { formatApproverHours, isOpenAt, formatNextOpening } from "./hours.ts";
-import { formatMissingApprovals } from "./format-need.ts";
-import { whyOwn } from "./own-request.ts";
-import { canFill, groupsOf, openPart, solve } from "./quorum.ts";
-import { approvingGroups, type Rights, rightsOn } from "./voting-rights.ts";
 import { approversOf, mayStop } from "./counting-votes.ts";
+import { formatMissingApprovals } from "./format-need.ts";
+import { formatApproverHours, formatNextOpening, isOpenAt } from "./hours.ts";
+import { checkNotOwn } from "./own-request.ts";
+import { canFill, groupsOf, openPart, solve } from "./quorum.ts";
+import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
+import { approvingGroups, type Rights, rightsOn } from "./voting-rights.ts";
 
 export interface Ballot {
   readonly human: HumanId;
@@ -29,7 +29,7 @@ export function checkVote(request: Request, ballot: Ballot, { now, standings }: 
   const standing = standings.get(human);
   const cannot = `You can't ${deed} ${request.id}`;
   const needed = `Still needed: ${request.says}.`;
-  const own = whyOwn(request, human, standing?.alsoKnownAs);
+  const own = checkNotOwn(request, human, standing?.alsoKnownAs);
   if (own !== null)
     return refuse(
       "own-request",
@@ -125,7 +125,9 @@ function checkHours({ request, requirement: { hours = [] }, now }: VoteContext):
 /** What an approval takes besides the group, for cards and forms; empty when it takes nothing more. */
 export function formatApprovalDemands(requirement: Requirement): readonly string[] {
   const ways = voteModesOf(requirement);
-  const words = ways.flatMap(({ asked }) => formatVoteConditions(asked, ways.length === 1 ? "Each approval" : whose(asked)));
+  const words = ways.flatMap(({ asked }) =>
+    formatVoteConditions(asked, ways.length === 1 ? "Each approval" : whose(asked)),
+  );
   return [...new Set([...words, ...formatHoursOfModes(ways)])];
 }
 

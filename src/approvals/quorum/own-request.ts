@@ -4,7 +4,7 @@ import { isHuman } from "../../core/person.ts";
 import type { Request } from "../../core/records/request.ts";
 
 /** Returns the first reason why the person may not approve it, addressed to them; null if it is not their own. */
-export function whyOwn(
+export function checkNotOwn(
   request: Pick<Request, "requester" | "authors" | "beneficiary"> & Partial<Pick<Request, "plan">>,
   human: HumanId,
   alsoKnownAs: readonly HumanId[] = [],
@@ -22,5 +22,5 @@ export function isOwn(
   human: HumanId,
   alsoKnownAs: readonly HumanId[] = [],
 ): boolean {
-  return whyOwn(request, human, alsoKnownAs) !== null;
+  return checkNotOwn(request, human, alsoKnownAs) !== null;
 }

@@ -1,8 +1,8 @@
 // Solves exactly whether a set of approvals is enough. One human fills one slot, whatever the order of votes.
 import { asHumanId, type GroupName, type HumanId } from "../../core/ids.ts";
 import type { Need } from "../../core/policy/policy.ts";
-import { slotGroupsFor } from "./vote-conditions.ts";
 import { voteAssignments } from "./vote-assignments.ts";
+import { slotGroupsFor } from "./vote-conditions.ts";
 
 export interface Voter {
   readonly human: HumanId;
@@ -153,7 +153,8 @@ function* alternatives(need: Need): Generator<readonly Leaf[]> {
 function* leavesOf(need: Extract<Need, { kind: "votes" }>): Generator<readonly Leaf[]> {
   const { count, groups, distinctGroups = 1 } = need;
   const leaf = (many: number, of: readonly GroupName[]): Leaf => ({
-    ...{ count: many, groups: of },
+    count: many,
+    groups: of,
     places: slotGroupsFor({ ...need, groups: of }),
   });
   if (distinctGroups === 1) {

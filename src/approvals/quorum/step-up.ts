@@ -6,17 +6,21 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
 import { stricterVoteConditions } from "../policy/stricter-vote-conditions.ts";
 import { meetsStepUp, voteMeetsAssurance } from "./assurance.ts";
-import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
+import { approversOf } from "./counting-votes.ts";
 import { formatElapsed } from "./may-vote.ts";
 import { canFill, canHelp, openPart } from "./quorum.ts";
-import { canonicalHumanId, slotsOn, rightsOn } from "./voting-rights.ts";
-import { approversOf } from "./counting-votes.ts";
+import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
+import { canonicalHumanId, rightsOn, slotsOn } from "./voting-rights.ts";
 
 type Eligibilities = ReadonlyMap<HumanId, Eligibility>;
 type Cast = Pick<Vote, "human" | "assurance" | "stepUp" | "at">;
 
 /** The last check of an approval. A denial needs no sign-in. */
-export function checkFreshSignIn(request: Request, vote: Cast & Pick<Vote, "choice">, standings: Eligibilities): Refusal | null {
+export function checkFreshSignIn(
+  request: Request,
+  vote: Cast & Pick<Vote, "choice">,
+  standings: Eligibilities,
+): Refusal | null {
   if (vote.choice === "deny") return null;
   const { lacking: ways, counts } = waysOf(request, vote, standings);
   // Signing in again would prove no more. If the vote counts for other rules, it is accepted for those.

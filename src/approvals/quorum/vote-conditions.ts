@@ -4,7 +4,7 @@
 import { asGroupName, type GroupName } from "../../core/ids.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
-import type { VoteConditions, Need, Requirement } from "../../core/policy/policy.ts";
+import type { Need, Requirement, VoteConditions } from "../../core/policy/policy.ts";
 
 type Votes = Extract<Need, { kind: "votes" }>;
 
@@ -40,7 +40,10 @@ export function voteConditionsKey(cast: VoteConditions): string {
 }
 
 /** Returns the need with explicit conditions on each of its votes. */
-export function withVoteConditions({ need, ...asked }: Requirement, change = (cast: VoteConditions): VoteConditions => cast): Need {
+export function withVoteConditions(
+  { need, ...asked }: Requirement,
+  change = (cast: VoteConditions): VoteConditions => cast,
+): Need {
   return mapVotes(need, (votes) => ({ ...votes, cast: change(votes.cast ?? voteConditionsOf(asked)) }));
 }
 

@@ -6,9 +6,9 @@ import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
 import { type AssuranceDemands, meetsAssurance, verifiedGroups } from "./assurance.ts";
-import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
 import { isOwn } from "./own-request.ts";
 import type { Voter } from "./quorum.ts";
+import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
 
 export interface Rights {
   /** The person's own groups that count for an approval. */

@@ -23,7 +23,9 @@ export const effectFacts: Readonly<Record<Exclude<Effect, "nothing">, EffectRisk
   traffic: { kind: "network-exposure", level: "high", says: "decides who may reach whom", on: any },
   pods: { kind: "runs-code", level: "low", says: "runs code in pods", on: stays },
   elsewhere: {
-    ...{ kind: "runs-code", level: "high", on: stays },
+    kind: "runs-code",
+    level: "high",
+    on: stays,
     says: "brings what is kept elsewhere, which this plan does not show",
   },
   nodes: { kind: "runs-code", level: "high", says: "decides what runs on nodes or in proxies", on: stays },

@@ -10,8 +10,13 @@ const maxDepth = 12;
 const single = ["container", "script", "stepTemplate"] as const;
 const lists = ["steps", "sidecars", "initContainers", "extraContainers", "sidecarContainers"] as const;
 const ofPods = [
-  ...["hostNetwork", "hostPID", "hostIPC", "serviceAccountName", "serviceAccount"],
-  ...["automountServiceAccountToken", "securityContext"],
+  "hostNetwork",
+  "hostPID",
+  "hostIPC",
+  "serviceAccountName",
+  "serviceAccount",
+  "automountServiceAccountToken",
+  "securityContext",
 ] as const;
 
 const ofContainers = ["command", "args", "script", "env", "ports", "volumeMounts", "securityContext"] as const;

@@ -3,8 +3,17 @@ import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.t
 
 /** Paths below `spec`. Names of backend services are in other fields, and are not hosts. */
 const places = [
-  ...["host", "hosts", "hostname", "hostnames", "virtualhost.fqdn", "tls.hosts"],
-  ...["rules.host", "servers.hosts", "listeners.hostname", "endpoints.dnsName", "routes.match"],
+  "host",
+  "hosts",
+  "hostname",
+  "hostnames",
+  "virtualhost.fqdn",
+  "tls.hosts",
+  "rules.host",
+  "servers.hosts",
+  "listeners.hostname",
+  "endpoints.dnsName",
+  "routes.match",
 ].map((path) => path.split("."));
 
 /** "every host", names with commas between them, or "" where it names none. */

@@ -3,9 +3,9 @@
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { fact, nameOf, type RiskFamily } from "./fact.ts";
-import { markPreexisting } from "./preexisting.ts";
 import { accountReasons, hostNamespaces, taggedImages } from "./pod-reasons.ts";
 import { changedPodSpecs, type PodSpec, podSpecsOf } from "./pod-specs.ts";
+import { markPreexisting } from "./preexisting.ts";
 import { baselineViolations, hostPaths } from "./pss-baseline.ts";
 import { restrictedViolations } from "./pss-restricted.ts";
 

@@ -3,7 +3,7 @@
 import type { GroupName } from "../../core/ids.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { groupsAbove } from "../../core/policy/groups.ts";
-import type { PolicyRequester, Decision, Policy, Question } from "../../core/policy/policy.ts";
+import type { Decision, Policy, PolicyRequester, Question } from "../../core/policy/policy.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import { noIncidents } from "../../core/records/incident-powers.ts";
 import { headline } from "../policy/explain.ts";

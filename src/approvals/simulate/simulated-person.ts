@@ -3,7 +3,7 @@
 import { asGroupName } from "../../core/ids.ts";
 import { assurances } from "../../core/person.ts";
 import { groupsAbove } from "../../core/policy/groups.ts";
-import type { PolicyRequester, GroupConfig } from "../../core/policy/policy.ts";
+import type { GroupConfig, PolicyRequester } from "../../core/policy/policy.ts";
 import type { SimulatedPerson } from "../../core/policy/policy-case.ts";
 
 export interface KnownPeople {
@@ -21,7 +21,10 @@ export function simulatedRequester({ groups, issuer }: KnownPeople, person: Simu
   const ofProvider = groups.filter(({ idpGroups = [] }) => idpGroups.length > 0).map(({ name }) => name);
   const unknown = isSignedIn ? [] : groupsAbove(groups, ofProvider).filter((name) => !mine.includes(name));
   return {
-    ...{ userId, groups: mine, assurance, onCall },
+    userId,
+    groups: mine,
+    assurance,
+    onCall,
     subject: isSignedIn ? (person.subject ?? (issuer === null ? null : `${issuer}#${userId || "somebody"}`)) : null,
     ...(unknown.length === 0 ? {} : { unknownGroups: unknown }),
   };

@@ -2,10 +2,10 @@
 
 import type { AuditCode } from "../../core/records/audit.ts";
 import type { EventKind } from "./event-kind.ts";
+import { accessReviewEvents } from "./of-access-reviews.ts";
 import { approverEvents } from "./of-approvers.ts";
 import { botEvents } from "./of-bot.ts";
 import { breakGlassEvents } from "./of-break-glass.ts";
-import { accessReviewEvents } from "./of-access-reviews.ts";
 import { canaryEvents } from "./of-canaries.ts";
 import { executionEvents } from "./of-executions.ts";
 import { grantEvents } from "./of-grants.ts";

@@ -140,8 +140,11 @@ export const botEvents = {
       code: "report.posted",
       outcome: "refused",
       details: {
-        ...{ report: "shop-in-the-morning", command: "status shop", due: sampleTime },
-        ...{ refusal: "cluster-unreachable", says: "Cluster dev did not answer." },
+        report: "shop-in-the-morning",
+        command: "status shop",
+        due: sampleTime,
+        refusal: "cluster-unreachable",
+        says: "Cluster dev did not answer.",
       },
     }),
   },
@@ -231,10 +234,15 @@ export const botEvents = {
     success: byBot({
       code: "log.pruned",
       details: {
-        ...{ records: ["0-411", "413"], count: 413, root: sampleDigest, requests: ["r-4k7m2qx"] },
-        ...{ policy: sampleDigest, retention: { requests: 7_776_000_000, records: 34_560_000_000 } },
+        records: ["0-411", "413"],
+        count: 413,
+        root: sampleDigest,
+        requests: ["r-4k7m2qx"],
+        policy: sampleDigest,
+        retention: { requests: 7_776_000_000, records: 34_560_000_000 },
         archive: [{ file: "000000000000-000000000413-3f1c2a9b0d4e.records.jsonl", sha256: sampleDigest }],
-        ...{ key: "countersign.dev/log/6f1d2c3b4a596877+a1b2c3d4", signature: "obLD1A==" },
+        key: "countersign.dev/log/6f1d2c3b4a596877+a1b2c3d4",
+        signature: "obLD1A==",
       },
     }),
     failure: byBot({

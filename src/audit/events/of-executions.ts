@@ -33,8 +33,12 @@ export const executionEvents = {
     success: ofRequest({
       code: "statement.issued",
       details: {
-        ...{ caller: "gateway", decision: "approved", actionDigest: sampleDigest, statement: sampleDigest },
-        ...{ voters: ["U061F7AUR"], expiresAt: sampleTime },
+        caller: "gateway",
+        decision: "approved",
+        actionDigest: sampleDigest,
+        statement: sampleDigest,
+        voters: ["U061F7AUR"],
+        expiresAt: sampleTime,
       },
     }),
     failure: "write.failed",

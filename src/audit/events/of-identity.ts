@@ -73,7 +73,9 @@ export const identityEvents = {
   },
   "identity.proven": {
     details: {
-      ...{ ...subject, signIn, purpose },
+      ...subject,
+      signIn,
+      purpose,
       authenticatedAt: { type: ["integer", "null"], description: "When the person authenticated, in ms since 1970." },
       acr: textOrNull("How strongly, as the identity provider names it."),
       amr: texts("By which methods."),
@@ -85,8 +87,12 @@ export const identityEvents = {
       request: "r-4k7m2qx" as RequestId,
       channel: null,
       details: {
-        ...{ ...ada, signIn: sample.signIn, purpose: "vote" },
-        ...{ authenticatedAt: sampleTime, acr: "phr", amr: ["pwd", "hwk"] },
+        ...ada,
+        signIn: sample.signIn,
+        purpose: "vote",
+        authenticatedAt: sampleTime,
+        acr: "phr",
+        amr: ["pwd", "hwk"],
       },
     }),
     failure: "identity.refused",
@@ -106,7 +112,11 @@ export const identityEvents = {
       code: "identity.refused",
       outcome: "refused",
       details: {
-        ...{ leg: "slack", refusal: "sign-in-refused", userId: ada.userId, signIn: sample.signIn, purpose: "link" },
+        leg: "slack",
+        refusal: "sign-in-refused",
+        userId: ada.userId,
+        signIn: sample.signIn,
+        purpose: "link",
         says: "This link is for another Slack account (U061F7AUR) than the one that you just signed in with (U024BE7LH).",
       },
     }),

@@ -35,7 +35,9 @@ export const voteEvents = {
     success: byPerson({
       code: "vote.cast",
       details: {
-        ...{ choice: "approve", reason: "looked at the diff", assurance: "linked" },
+        choice: "approve",
+        reason: "looked at the diff",
+        assurance: "linked",
         stepUp: { at: sampleTime, acr: "phr", amr: ["pwd", "hwk"] },
       },
     }),

@@ -3,7 +3,7 @@ import { createPrivateKey, createPublicKey } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
 import type { CliResult } from "../cli-inputs.ts";
-import { type AuditCliDefaults, type Flags, type Inputs, AuditUsageError } from "../cli-inputs.ts";
+import { type AuditCliDefaults, AuditUsageError, type Flags, type Inputs } from "../cli-inputs.ts";
 import type { Signer, Verifier } from "../note.ts";
 import { checkBundle } from "./check.ts";
 import { makeBundle } from "./make.ts";
@@ -46,7 +46,9 @@ export async function checkBundleFile(inputs: Inputs, [file]: readonly string[])
 function dayOf(flag: string, text = ""): number {
   const ms = Date.parse(`${text}T00:00:00Z`);
   if (!Number.isNaN(ms) && new Date(ms).toISOString().slice(0, 10) === text) return ms;
-  throw new AuditUsageError(`bundle needs ${flag} with a day such as 2026-03-31${text === "" ? "" : `, not "${text}"`}`);
+  throw new AuditUsageError(
+    `bundle needs ${flag} with a day such as 2026-03-31${text === "" ? "" : `, not "${text}"`}`,
+  );
 }
 
 async function signerOf(file: string | undefined, verifier: Verifier): Promise<Signer> {

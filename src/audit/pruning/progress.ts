@@ -30,7 +30,10 @@ const maxSpans = 1_000;
  * progress can delay pruning by a month at most, and can't delete anything: each record is checked against the tree
  * first.
  */
-export async function parsePruningProgress(kept: Json | null, { tree, key, now }: ProgressContext): Promise<PruningProgress | null> {
+export async function parsePruningProgress(
+  kept: Json | null,
+  { tree, key, now }: ProgressContext,
+): Promise<PruningProgress | null> {
   const to = numberAt(kept, -1, "to");
   const wholeAt = numberAt(kept, Number.NaN, "wholeAt");
   const spans = parseSpans(listAt(kept, "kept"));
@@ -41,7 +44,10 @@ export async function parsePruningProgress(kept: Json | null, { tree, key, now }
   return { to, kept: spans, wholeAt };
 }
 
-export async function pruningProgressJson({ to, kept, wholeAt }: PruningProgress, { tree, key }: ProgressContext): Promise<JsonObject> {
+export async function pruningProgressJson(
+  { to, kept, wholeAt }: PruningProgress,
+  { tree, key }: ProgressContext,
+): Promise<JsonObject> {
   return { to, kept: kept.map(spanText), wholeAt, key, root: await rootAt(tree, to) };
 }
 

@@ -11,10 +11,10 @@ import type { Checkpointer } from "../checkpointer.ts";
 import type { Signer } from "../note.ts";
 import { leafHash } from "../tree.ts";
 import { ArchiveUnwritable, archive, archiveIncidents } from "./archive.ts";
-import { PruningScan, parsePruningProgress, pruningProgressJson, type ProgressContext } from "./progress.ts";
+import { type ProgressContext, PruningScan, parsePruningProgress, pruningProgressJson } from "./progress.ts";
 import { isSignedBy, pruningDetails, readPruning } from "./record.ts";
 import { remove } from "./remove.ts";
-import { type PruningContext, type PruningBatch, selectForPruning, countOthers, type Retention } from "./select.ts";
+import { countOthers, type PruningBatch, type PruningContext, type Retention, selectForPruning } from "./select.ts";
 import { spansOf } from "./spans.ts";
 
 export interface PrunerSettings {

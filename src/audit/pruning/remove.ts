@@ -73,7 +73,7 @@ async function removeRequests({ store, record }: Removal, ids: readonly RequestI
 function leftOf({ id, plan, state, createdAt, endedAt }: Request, record: AuditRecord): PrunedRequest {
   const files = listAt(record.details, "archive").map((one) => textAt(one, "file"));
   const archive = files.find((file) => file.endsWith(".requests.jsonl")) ?? null;
-  return { ...{ id, verb: plan.verb, state, createdAt, endedAt }, prunedAt: record.at, record: record.seq, archive };
+  return { id, verb: plan.verb, state, createdAt, endedAt, prunedAt: record.at, record: record.seq, archive };
 }
 
 function inBatches<T>(all: readonly T[]): readonly (readonly T[])[] {

@@ -8,7 +8,7 @@ import type { Request } from "../../core/records/request.ts";
 import { Altered, type BlockTree } from "../block-tree.ts";
 import { prunedSeq } from "../entry.ts";
 import { leafHash } from "../tree.ts";
-import { type InUse, mayPruneRequest, isEverPrunable, mayPruneRecord } from "./choose.ts";
+import { type InUse, isEverPrunable, mayPruneRecord, mayPruneRequest } from "./choose.ts";
 import type { PruningScan } from "./progress.ts";
 
 /** How long content is kept; null means forever. */
@@ -114,7 +114,9 @@ async function readPage(of: PruningContext, after: number, { going, before }: Go
   const chosen = await among(of, whole, { going, before });
   const last = stored.at(-1)?.seq ?? after;
   const gone = new Set(chosen.map(({ seq }) => seq));
-  reading.keeps(whole.flatMap(({ stored: { seq }, record }) => (gone.has(seq) || !isEverPrunable(record) ? [] : [seq])));
+  reading.keeps(
+    whole.flatMap(({ stored: { seq }, record }) => (gone.has(seq) || !isEverPrunable(record) ? [] : [seq])),
+  );
   const isYoung = whole.length > 0 && whole.every(({ record }) => record.at >= before) && reading.isPast(after);
   reading.ended(isYoung ? after + 1 : Math.min(vouched, last + 1));
   return { chosen, last, isLast: isYoung || stored.length < page || last >= vouched };

@@ -5,7 +5,7 @@ import { textAt } from "../../core/json/json.ts";
 import type { Text } from "../../core/messages/message.ts";
 import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
 import type { RequestState } from "../../core/records/request.ts";
-import { statePhrases, stateOf } from "./of-executions.ts";
+import { stateOf, statePhrases } from "./of-executions.ts";
 import { listed, lowerFirst, type Names, quoted, recordedMessage, say } from "./phrases.ts";
 import { clauseOf } from "./sentence.ts";
 
@@ -109,6 +109,7 @@ function ending(records: readonly AuditRecord[], names: Names): readonly Text[] 
   const gone = records.findLast((record) => record.code === "grant.ended" && record.outcome === "ok");
   const later = gone === undefined ? [] : [["the access is over"]];
   if (last.code === "request.denied" || last.code === "request.cancelled") return [clauseOf(last, names)];
-  const says = state === "failed" || state === "unconfirmed" || state === "unknown" ? recordedMessage(last.details) : "";
+  const says =
+    state === "failed" || state === "unconfirmed" || state === "unknown" ? recordedMessage(last.details) : "";
   return [[`it ${statePhrases[state]}${says === "" ? "" : `: ${says}`}`], ...later];
 }

@@ -53,8 +53,12 @@ export const botSentences = {
     not: "reads could not be recorded",
   },
   "deployment.rejected": {
-    did: ({ details }) => [`the bot rejected the deployment of ${textAt(details, "deployment")}: ${recordedMessage(details)}`],
-    not: ({ details }) => [`the rejection of ${textAt(details, "deployment")} was not confirmed: ${recordedMessage(details)}`],
+    did: ({ details }) => [
+      `the bot rejected the deployment of ${textAt(details, "deployment")}: ${recordedMessage(details)}`,
+    ],
+    not: ({ details }) => [
+      `the rejection of ${textAt(details, "deployment")} was not confirmed: ${recordedMessage(details)}`,
+    ],
   },
   "report.posted": {
     did: (record, names) => say`the report ${textAt(record.details, "report")} was posted by ${names.actor(record)}`,
@@ -69,7 +73,10 @@ export const botSentences = {
     },
     not: "a setting was not changed",
   },
-  "window.ended": { did: ({ details }) => [recordedMessage(details)], not: "an upgrade window ended with an incomplete report" },
+  "window.ended": {
+    did: ({ details }) => [recordedMessage(details)],
+    not: "an upgrade window ended with an incomplete report",
+  },
   "freeze.ended": {
     did: ({ details }) => [`freeze ${textAt(details, "freeze")} is over${quoted(details.reason)}`],
     not: ({ details }) => [`freeze ${textAt(details, "freeze")} is over: ${recordedMessage(details)}`],

@@ -40,7 +40,8 @@ const purposeOf = ({ details }: AuditRecord) => purposes[textAt(details, "purpos
 export const peopleSentences = {
   "grant.activated": {
     did: (record, names) => say`${holder(record, names)} has ${held(record)} until ${moment(record.details, "until")}`,
-    not: (record, names) => say`${holder(record, names)} did not get ${held(record)}: ${recordedMessage(record.details)}`,
+    not: (record, names) =>
+      say`${holder(record, names)} did not get ${held(record)}: ${recordedMessage(record.details)}`,
   },
   "grant.extended": {
     did: (record, names) =>
@@ -55,7 +56,8 @@ export const peopleSentences = {
   },
   "grant.ending": {
     did: (record, names) => say`${holder(record, names)} is to lose ${held(record)}: ${endingOf(record, names)}`,
-    not: (record, names) => say`${names.actor(record)} could not end ${held(record)}: ${recordedMessage(record.details)}`,
+    not: (record, names) =>
+      say`${names.actor(record)} could not end ${held(record)}: ${recordedMessage(record.details)}`,
   },
   "grant.ended": {
     did: (record, names) => say`${holder(record, names)} no longer has ${held(record)}`,

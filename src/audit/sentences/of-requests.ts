@@ -94,7 +94,8 @@ export const requestSentences = {
   },
   "look.started": {
     did: (record, names) => say`${names.actor(record)} is looking at it, until ${moment(record.details, "until")}`,
-    not: (record, names) => say`${names.actor(record)} could not say that they look at it: ${recordedMessage(record.details)}`,
+    not: (record, names) =>
+      say`${names.actor(record)} could not say that they look at it: ${recordedMessage(record.details)}`,
   },
   "look.ended": {
     did: ({ details }, names) => say`${names.of(textAt(details, "userId"))} stopped looking at it`,

@@ -4,7 +4,9 @@ import { recordedMessage } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 
 const template = (status: string): SentenceTemplate => ({
-  did: ({ details }) => [`the undo${details.isDrill === true ? " of the drill" : ""} ${status}: ${recordedMessage(details)}`],
+  did: ({ details }) => [
+    `the undo${details.isDrill === true ? " of the drill" : ""} ${status}: ${recordedMessage(details)}`,
+  ],
   not: "a timed change is not undone yet",
 });
 

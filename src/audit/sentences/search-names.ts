@@ -7,17 +7,42 @@ import { stateFromRecords } from "./activity.ts";
 
 /** As kubectl shortens them. */
 const shortKinds: Readonly<Record<string, string>> = {
-  ...{ cj: "cronjob", cm: "configmap", crd: "customresourcedefinition", deploy: "deployment", ds: "daemonset" },
-  ...{ ep: "endpoints", hpa: "horizontalpodautoscaler", ing: "ingress", netpol: "networkpolicy", no: "node" },
-  ...{ ns: "namespace", pdb: "poddisruptionbudget", po: "pod", pv: "persistentvolume", pvc: "persistentvolumeclaim" },
-  ...{ rs: "replicaset", sa: "serviceaccount", sts: "statefulset", svc: "service" },
+  cj: "cronjob",
+  cm: "configmap",
+  crd: "customresourcedefinition",
+  deploy: "deployment",
+  ds: "daemonset",
+  ep: "endpoints",
+  hpa: "horizontalpodautoscaler",
+  ing: "ingress",
+  netpol: "networkpolicy",
+  no: "node",
+  ns: "namespace",
+  pdb: "poddisruptionbudget",
+  po: "pod",
+  pv: "persistentvolume",
+  pvc: "persistentvolumeclaim",
+  rs: "replicaset",
+  sa: "serviceaccount",
+  sts: "statefulset",
+  svc: "service",
 };
 
 /** The search keywords for each request state. */
 const results: Readonly<Record<string, readonly string[]>> = {
-  ...{ planned: ["waiting"], pending: ["waiting"], approved: ["approved"], executing: ["running"] },
-  ...{ verifying: ["running"], done: ["done"], failed: ["failed"], unconfirmed: ["unconfirmed"], unknown: ["unknown"] },
-  ...{ superseded: ["superseded"], denied: ["denied"], expired: ["expired"], cancelled: ["cancelled"] },
+  planned: ["waiting"],
+  pending: ["waiting"],
+  approved: ["approved"],
+  executing: ["running"],
+  verifying: ["running"],
+  done: ["done"],
+  failed: ["failed"],
+  unconfirmed: ["unconfirmed"],
+  unknown: ["unknown"],
+  superseded: ["superseded"],
+  denied: ["denied"],
+  expired: ["expired"],
+  cancelled: ["cancelled"],
 };
 
 export const resultKeywords: readonly string[] = [...new Set(Object.values(results).flat()), "refused"].toSorted();
@@ -51,7 +76,9 @@ export function namesIn(records: readonly AuditRecord[]): ReadonlySet<string> {
 export function isAbout(names: ReadonlySet<string>, word: string): boolean {
   const wanted = word.toLowerCase();
   const spellings = [wanted, inFull(wanted)];
-  return spellings.some((one) => names.has(one) || (one.includes("*") && [...names].some((name) => matchesWildcard(one, name))));
+  return spellings.some(
+    (one) => names.has(one) || (one.includes("*") && [...names].some((name) => matchesWildcard(one, name))),
+  );
 }
 
 /** `deploy/checkout` as `deployment/checkout`. */

@@ -6,9 +6,9 @@ import type { Text } from "../../core/messages/message.ts";
 import type { AuditAnswer, AuditQuestion, AuditRow } from "../../core/ports/requests.ts";
 import { type AuditCode, type AuditFilter, type AuditRecord, auditCodes } from "../../core/records/audit.ts";
 import { nearest } from "../../core/text/nearest.ts";
-import { isAbout, namesIn, resultKeywords } from "./search-names.ts";
 import { type AuditActivity, activityClause, isActivity } from "./activity.ts";
 import { lowerFirst, Names, say } from "./phrases.ts";
+import { isAbout, namesIn, resultKeywords } from "./search-names.ts";
 import { clauseOf, sentence } from "./sentence.ts";
 
 export type ListRecords = (filter: AuditFilter) => Promise<readonly AuditRecord[]>;
@@ -112,7 +112,10 @@ class Search {
     const isMore = this.#found.length > limit;
     const without = isMore || lookedBackTo !== null ? [] : this.#without();
     return {
-      ...{ kind: "found", rows: shown.map((deed) => this.#row(deed)), isMore, lookedBackTo },
+      kind: "found",
+      rows: shown.map((deed) => this.#row(deed)),
+      isMore,
+      lookedBackTo,
       ...(without.length === 0 ? {} : { without }),
     };
   }

@@ -3,8 +3,8 @@
 import type { Span, Text } from "../../core/messages/message.ts";
 import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
 import { visible } from "../../core/text/visible.ts";
-import { botSentences } from "./of-bot.ts";
 import { accessReviewSentences } from "./of-access-reviews.ts";
+import { botSentences } from "./of-bot.ts";
 import { canarySentences } from "./of-canaries.ts";
 import { executionSentences } from "./of-executions.ts";
 import { incidentSentences } from "./of-incidents.ts";

@@ -7,7 +7,7 @@ import { type Goal, type Invocation, objectChanges } from "../../core/records/pl
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { AccessRule } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { rolloutRevision, rolloutState, formatRolloutState } from "../../kubernetes/argo-rollout.ts";
+import { formatRolloutState, rolloutRevision, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { argoRollout, type RolloutExpected } from "../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import type { Rollout } from "../../kubernetes/live/rollouts.ts";
@@ -52,7 +52,8 @@ export function checkAsApproved(live: Live, { approved = [] }: CommandContext, c
       ...["template", "workloadRef", "strategy"].map((field) => mapAt(object, "spec", field)),
     ]);
   const isSame =
-    change.object.uid === changed.ref.uid && release(change.before) === release(normalizeForChange(change, changed.object));
+    change.object.uid === changed.ref.uid &&
+    release(change.before) === release(normalizeForChange(change, changed.object));
   return isSame ? null : refuseMovedOn(live);
 }
 

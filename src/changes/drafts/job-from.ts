@@ -8,7 +8,7 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { creationFrom, type Origin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
 import { draft, formatObjectInProse } from "./change.ts";
 
-export function jobDraft(cronJob: Origin, asking: CommandContext): Draft {
+export function jobDraft(cronJob: Origin, commandContext: CommandContext): Draft {
   const { ref, object } = cronJob;
   const template = mapAt(object, "spec", "jobTemplate");
   const labels = mapAt(template, "metadata", "labels");
@@ -17,7 +17,7 @@ export function jobDraft(cronJob: Origin, asking: CommandContext): Draft {
     annotations: { ...mapAt(template, "metadata", "annotations"), "cronjob.kubernetes.io/instantiate": "manual" },
     ownerReferences: [{ apiVersion: "batch/v1", kind: "CronJob", name: ref.name, uid: ref.uid, controller: true }],
   };
-  const change = creationFrom(cronJob, { metadata, spec: mapAt(template, "spec") }, asking);
+  const change = creationFrom(cronJob, { metadata, spec: mapAt(template, "spec") }, commandContext);
   const deadline = numberAt(template, 0, "spec", "activeDeadlineSeconds");
   const running = listAt(object, "status", "active").map((one) => textAt(one, "name"));
   return draft({

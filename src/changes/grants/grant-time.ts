@@ -1,7 +1,7 @@
 // Validates the duration, credential and start time of a grant.
 import type { Credential, RoleConfig } from "../../core/records/access.ts";
 import { minGrantMs, minTokenMs } from "../../core/records/access.ts";
-import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { readMoment } from "../../core/time/moment.ts";
 import { durationText } from "../../core/verbs/params.ts";
 

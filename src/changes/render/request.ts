@@ -19,18 +19,18 @@ import type { Credential } from "../../core/records/access.ts";
 import { formatAgentSuffix } from "../../core/records/agent.ts";
 import { objectChanges, type Plan, type PlannedChange, runbookChangeIn } from "../../core/records/plan.ts";
 import {
+  activeVotes,
   isOver,
   type Request,
   type StepRecord,
-  activeVotes,
   type Ticket,
   type Vote,
 } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import type { ChangeCardContent } from "../change-view.ts";
-import { changeView } from "../view.ts";
 import { moreInDiff } from "../format.ts";
+import { changeView } from "../view.ts";
 import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
 
 /** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */

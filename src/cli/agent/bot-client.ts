@@ -86,7 +86,9 @@ export async function fetchSignInSettings(origin: string): Promise<SignInSetting
   }
   const said = (...path: readonly string[]): string => printable(textAt(metadata, "countersign_login", ...path));
   return {
-    ...{ issuer, clientId: said("client_id"), scopePrefix: said("scope_prefix") },
+    issuer,
+    clientId: said("client_id"),
+    scopePrefix: said("scope_prefix"),
     port: numberAt(metadata, 0, "countersign_login", "port"),
     scopes: { read: said("scopes", "read") || "read", propose: said("scopes", "propose") || "propose" },
   };

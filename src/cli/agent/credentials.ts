@@ -2,8 +2,17 @@
 import { openNativeClient } from "../../integrations/oidc/native-client.ts";
 import { ProviderFailure } from "../../integrations/oidc/native-errors.ts";
 import { UsageError } from "../args.ts";
-import { originOf, ActionableError } from "./bot-client.ts";
-import { withLoginLock, clientOf, storedTokensOf, type Login, loginsFolder, onlyOrigin, readLogin, writeLogin } from "./logins.ts";
+import { ActionableError, originOf } from "./bot-client.ts";
+import {
+  clientOf,
+  type Login,
+  loginsFolder,
+  onlyOrigin,
+  readLogin,
+  storedTokensOf,
+  withLoginLock,
+  writeLogin,
+} from "./logins.ts";
 
 export interface Credential {
   readonly origin: string;
@@ -86,7 +95,11 @@ async function refreshLogin(folder: string, old: Login): Promise<Login> {
   try {
     const client = await openNativeClient(clientOf(login));
     const tokens = await client.refresh(login.refreshToken, login.refreshWith);
-    const next = { ...login, ...storedTokensOf(tokens, Date.now()), refreshToken: tokens.refreshToken ?? login.refreshToken };
+    const next = {
+      ...login,
+      ...storedTokensOf(tokens, Date.now()),
+      refreshToken: tokens.refreshToken ?? login.refreshToken,
+    };
     await writeLogin(folder, next);
     return next;
   } catch (error) {

@@ -51,7 +51,10 @@ export interface McpCall {
   readonly heard: (message: JsonObject) => void;
 }
 
-export function post({ origin, token }: Credential, { message, handshake, signal, heard }: McpCall): Promise<BotResponse> {
+export function post(
+  { origin, token }: Credential,
+  { message, handshake, signal, heard }: McpCall,
+): Promise<BotResponse> {
   const types = { "content-type": "application/json", accept: "application/json, text/event-stream" };
   const limit = message.method === "subscriptions/listen" ? [] : [AbortSignal.timeout(answerWithinMs)];
   const request = {

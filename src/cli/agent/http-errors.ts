@@ -1,10 +1,13 @@
 // Turns a failed HTTP response of the bot into an error that tells the person what to do next.
 import { textAt } from "../../core/json/json.ts";
-import { type BotResponse, jsonIn, printable, ActionableError } from "./bot-client.ts";
+import { ActionableError, type BotResponse, jsonIn, printable } from "./bot-client.ts";
 import type { Credential } from "./credentials.ts";
 
 /** For an answer that holds no JSON-RPC response. */
-export function errorFromResponse({ status, headers, text }: BotResponse, { origin, token, anew }: Credential): ActionableError {
+export function errorFromResponse(
+  { status, headers, text }: BotResponse,
+  { origin, token, anew }: Credential,
+): ActionableError {
   const body = jsonIn(text);
   const says = printable(
     (textAt(body, "error_description") || textAt(body, "error", "message")).replaceAll(token, "[redacted]"),

@@ -7,7 +7,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { z } from "zod";
 import { writeFileAtomic } from "../../audit/write-atomic.ts";
 import type { NativeClientSettings, Tokens } from "../../integrations/oidc/native-client.ts";
-import { jsonIn, ActionableError } from "./bot-client.ts";
+import { ActionableError, jsonIn } from "./bot-client.ts";
 
 const loginSchema = z.object({
   origin: z.string(),
@@ -95,7 +95,9 @@ export async function withLoginLock<T>(folder: string, origin: string, work: () 
   try {
     for (const since = performance.now(); !tryLock(lock); await wait(10 + Math.random() * 30)) {
       if (performance.now() - since > lockWithinMs)
-        throw new ActionableError(`Another countersign process is stuck on the sign-in for ${origin}. End it and try again.`);
+        throw new ActionableError(
+          `Another countersign process is stuck on the sign-in for ${origin}. End it and try again.`,
+        );
     }
     return await work();
   } finally {

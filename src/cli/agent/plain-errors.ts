@@ -1,9 +1,9 @@
 // Prints a command's errors without the usual hint to run `countersign doctor`.
 // The doctor needs the bot's configuration, and a person's own machine has none.
 import { ProviderFailure } from "../../integrations/oidc/native-errors.ts";
+import { UsageError } from "../args.ts";
 import type { CliRun } from "../commands.ts";
 import { problem } from "../output.ts";
-import { UsageError } from "../args.ts";
 
 export function withPlainErrors(run: CliRun): CliRun {
   return (argv, env) =>

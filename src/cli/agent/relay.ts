@@ -4,7 +4,7 @@ import { INTERNAL_ERROR, type JSONRPCMessage, type Transport } from "@modelconte
 import { at, isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
 import { ActionableError } from "./bot-client.ts";
 import type { Credential, Credentials } from "./credentials.ts";
-import { type Handshake, post, type McpCall } from "./exchange.ts";
+import { type Handshake, type McpCall, post } from "./exchange.ts";
 import { errorFromResponse } from "./http-errors.ts";
 
 /** Resolves when the client has gone. `tell` is for the person who reads the client's log. */

@@ -6,20 +6,30 @@ import { isRefusal } from "../../core/refusal.ts";
 import { parseOptions } from "../../core/text/cli-options.ts";
 import { systemClock as clock } from "../../core/time/system-clock.ts";
 import { readDuration } from "../../core/verbs/params.ts";
-import { checkIdempotencyKey } from "../../features/approval-service/model/request-body.ts";
 import { checkStatement } from "../../features/approval-service/model/check.ts";
 import { keyPaths } from "../../features/approval-service/model/keys.ts";
+import { checkIdempotencyKey } from "../../features/approval-service/model/request-body.ts";
+import { UsageError } from "../args.ts";
 import type { CliRun } from "../commands.ts";
 import { printRefusal } from "../output.ts";
-import { UsageError } from "../args.ts";
 import { type Answer, type Service, send } from "./client.ts";
-import { keysIn, requireOptions, parametersIn, say, reportVerdict } from "./inputs.ts";
+import { keysIn, parametersIn, reportVerdict, requireOptions, say } from "./inputs.ts";
 
 const text = { type: "string" } as const;
 const texts = { type: "string", multiple: true } as const;
 const options = {
-  ...{ url: text, action: text, title: text, who: text, risk: text, parameters: text, digest: text, reason: text },
-  ...{ author: texts, keys: texts, "idempotency-key": text, timeout: text },
+  url: text,
+  action: text,
+  title: text,
+  who: text,
+  risk: text,
+  parameters: text,
+  digest: text,
+  reason: text,
+  author: texts,
+  keys: texts,
+  "idempotency-key": text,
+  timeout: text,
 } as const;
 
 export const ask: CliRun = async (argv, env) => {
@@ -71,7 +81,10 @@ async function withTimeoutOrSignal(timeoutMs: number, work: (signal: AbortSignal
   });
 }
 
-async function fetchPublishedKeys(service: Service, signal: AbortSignal): Promise<readonly Json[] | { readonly why: string }> {
+async function fetchPublishedKeys(
+  service: Service,
+  signal: AbortSignal,
+): Promise<readonly Json[] | { readonly why: string }> {
   const keys: Json[] = [];
   for (const path of Object.values(keyPaths)) {
     const answer = await send(service, { method: "GET", path }, signal);

@@ -38,7 +38,11 @@ async function once(
   signal: AbortSignal,
 ): Promise<{ readonly answer: Answer; readonly againInMs?: number }> {
   const got = await call(new URL(`${url.replace(/\/+$/, "")}${path}`), {
-    ...{ ...sent, signal, timeoutMs: 40_000, maxBytes: 1_000_000, privateAddresses: true },
+    ...sent,
+    signal,
+    timeoutMs: 40_000,
+    maxBytes: 1_000_000,
+    privateAddresses: true,
     headers: {
       authorization: `Bearer ${token}`,
       "content-type": "application/json",

@@ -2,11 +2,11 @@
 import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
-import { approvalBodyLimits } from "../../features/approval-service/model/request-body.ts";
 import type { Verdict } from "../../features/approval-service/model/check.ts";
+import { approvalBodyLimits } from "../../features/approval-service/model/request-body.ts";
 import { type Read, readStrictJson, wrong } from "../../features/approval-service/model/strict-json.ts";
-import { readInput } from "../input.ts";
 import { UsageError } from "../args.ts";
+import { readInput } from "../input.ts";
 
 export async function textIn(file: string): Promise<string | Refusal> {
   return readInput(file).catch((error: NodeJS.ErrnoException) =>
@@ -16,7 +16,9 @@ export async function textIn(file: string): Promise<string | Refusal> {
 
 async function jsonIn(file: string): Promise<Read | Refusal> {
   const text = await textIn(file);
-  return isRefusal(text) ? text : readStrictJson(text, file === "-" ? "The standard input" : file, approvalBodyLimits.depth);
+  return isRefusal(text)
+    ? text
+    : readStrictJson(text, file === "-" ? "The standard input" : file, approvalBodyLimits.depth);
 }
 
 export async function parametersIn(file: string | undefined): Promise<{ readonly value: JsonObject } | Refusal> {

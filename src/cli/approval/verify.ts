@@ -5,14 +5,19 @@ import { isRefusal } from "../../core/refusal.ts";
 import { parseOptions } from "../../core/text/cli-options.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { checkStatement } from "../../features/approval-service/model/check.ts";
+import { UsageError } from "../args.ts";
 import type { CliRun } from "../commands.ts";
 import { printRefusal } from "../output.ts";
-import { UsageError } from "../args.ts";
-import { keysIn, requireOptions, parametersIn, textIn, reportVerdict } from "./inputs.ts";
+import { keysIn, parametersIn, reportVerdict, requireOptions, textIn } from "./inputs.ts";
 
 const text = { type: "string" } as const;
 const options = {
-  ...{ caller: text, action: text, parameters: text, digest: text, issuer: text, at: text },
+  caller: text,
+  action: text,
+  parameters: text,
+  digest: text,
+  issuer: text,
+  at: text,
   keys: { type: "string", multiple: true },
   "any-action": { type: "boolean" },
 } as const;
@@ -34,7 +39,10 @@ export const verify: CliRun = async (argv) => {
   const parameters = await parametersIn(values.parameters);
   if (isRefusal(parameters)) return printRefusal(parameters, false, 1);
   const claims = {
-    ...{ iss: values.issuer, aud: values.caller, action: values.action, digest: values.digest },
+    iss: values.issuer,
+    aud: values.caller,
+    action: values.action,
+    digest: values.digest,
     parameters_digest: values.parameters === undefined ? undefined : digestOf(parameters.value),
   };
   const verdict = await checkStatement(jws.trim(), { keys, claims, now, isChosen: values.at !== undefined });

@@ -13,7 +13,7 @@ import { systemClock } from "../../core/time/system-clock.ts";
 import { storedSetting } from "../../store/offline.ts";
 import { storedSettingOn } from "../../store/postgres/offline.ts";
 import { openLog } from "../log.ts";
-import { type Check, fail, ok, type CheckContext, warn } from "./finding.ts";
+import { type Check, type CheckContext, fail, ok, warn } from "./finding.ts";
 
 const what = "accepted configuration";
 
@@ -37,6 +37,8 @@ async function checkCanStart({ config, secrets }: CheckContext, source: JsonObje
   if (isConfigErrors(accepted)) return renderConfigErrors(accepted);
   return checkOpenable(accepted, {
     secrets: { ...secrets, botToken: "", appToken: null, signingSecret: null, apiUrl: null },
-    ...{ clock: systemClock, log: openLog("silent"), standIns: { providers: false } },
+    clock: systemClock,
+    log: openLog("silent"),
+    fakes: { providers: false },
   });
 }

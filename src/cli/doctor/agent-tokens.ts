@@ -8,12 +8,15 @@ import { introspect } from "../../integrations/oidc/access/introspection.ts";
 import { type ProviderClient, unanswered } from "../../integrations/oidc/access/provider-client.ts";
 import { publishedKeys } from "../../integrations/oidc/access/signed.ts";
 import type { Endpoints } from "../../integrations/oidc/settings.ts";
-import { type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
+import { type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 const what = "agents' tokens";
 const page = "See docs/integrations/agent-sign-in.md.";
 
-export async function checkAgentTokens({ config, secrets }: Pick<CheckContext, "config" | "secrets">): Promise<Finding[]> {
+export async function checkAgentTokens({
+  config,
+  secrets,
+}: Pick<CheckContext, "config" | "secrets">): Promise<Finding[]> {
   const { agents, identity } = config;
   if (agents === null || identity === null) return [];
   const { oauth } = agents;

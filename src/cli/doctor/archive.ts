@@ -10,9 +10,9 @@ const what = "archive";
 export const checkArchive: Check = async ({ config }) => {
   const directory = config.retention?.archive ?? null;
   if (directory === null) return [];
-  const mend = "Create or mount it, and make the bot's user its owner. Until then nothing is pruned.";
-  if (!existsSync(directory)) return [fail(what, `${directory} (retention.archive) does not exist.`, mend)];
-  if (!isWritable(directory)) return [fail(what, `${directory} (retention.archive) is not writable.`, mend)];
+  const fix = "Create or mount it, and make the bot's user its owner. Until then nothing is pruned.";
+  if (!existsSync(directory)) return [fail(what, `${directory} (retention.archive) does not exist.`, fix)];
+  if (!isWritable(directory)) return [fail(what, `${directory} (retention.archive) is not writable.`, fix)];
   const open = await readableByOthers(directory);
   if (open.length > 0)
     return [

@@ -2,7 +2,7 @@
 import type { Config } from "../../core/config/config.ts";
 import { at } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { type Check, type Finding, fail, ok, type CheckContext } from "./finding.ts";
+import { type Check, type CheckContext, type Finding, fail, ok } from "./finding.ts";
 
 export const checkChannels: Check = async (context) => {
   const written = new Set(writtenTo(context.config));

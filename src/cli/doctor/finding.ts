@@ -16,7 +16,7 @@ export interface Finding {
   /** A sentence that says what the check found. */
   readonly saw: string;
   /** A sentence that says what to do; "" when nothing needs to be done. */
-  readonly mend: string;
+  readonly fix: string;
 }
 
 /** The input of every check; each part is fetched once. */
@@ -45,6 +45,6 @@ export interface Slack {
 
 export type Check = (context: CheckContext) => Promise<readonly Finding[]>;
 
-export const ok = (what: string, saw: string): Finding => ({ level: "ok", what, saw, mend: "" });
-export const warn = (what: string, saw: string, mend: string): Finding => ({ level: "warn", what, saw, mend });
-export const fail = (what: string, saw: string, mend: string): Finding => ({ level: "fail", what, saw, mend });
+export const ok = (what: string, saw: string): Finding => ({ level: "ok", what, saw, fix: "" });
+export const warn = (what: string, saw: string, fix: string): Finding => ({ level: "warn", what, saw, fix });
+export const fail = (what: string, saw: string, fix: string): Finding => ({ level: "fail", what, saw, fix });

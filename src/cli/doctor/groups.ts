@@ -3,7 +3,7 @@ import type { GroupConfig, Need } from "../../core/policy/policy.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "../../integrations/slack/clients.ts";
 import { failureOf } from "../../integrations/slack/failure.ts";
-import { type Check, type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
+import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 export const checkGroups: Check = async (context) => {
   const { rules, breakGlass } = context.config.policy;

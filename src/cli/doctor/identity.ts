@@ -5,7 +5,7 @@ import type { IdentityConfig } from "../../core/config/config.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { openLog } from "../log.ts";
-import { type Check, type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
+import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 export const checkIdentity: Check = async ({ config, secrets }) => {
   const { identity } = config;
@@ -50,7 +50,8 @@ async function discovered(identity: IdentityConfig, secret: string, redirect: st
     config: identity,
     secrets: { providerClientSecret: secret, slackClientSecret: "is-not-asked" },
     slack: { teamId: "T00000000", apiUrl: null },
-    ...{ clock: systemClock, log: openLog("silent") },
+    clock: systemClock,
+    log: openLog("silent"),
   });
   const word = (): string => randomBytes(32).toString("base64url");
   const begun = await company.begin({ state: word(), nonce: word(), codeVerifier: word() }, redirect, {});

@@ -5,18 +5,18 @@ import { join } from "node:path";
 import { parseVkey, type Verifier } from "../../audit/note.ts";
 import {
   firstKeys,
-  type KeyName,
   type KeyLocation,
+  type KeyName,
   keyNames,
   lostText,
   missingKeys,
   putBackText,
 } from "../../core/files/lost-keys.ts";
-import { hasRequests, storedHead, storedSetting } from "../../store/offline.ts";
-import { keyIn } from "../../store/keys.ts";
-import { hasRequestsOn, storedHeadOn, storedSettingOn } from "../../store/postgres/offline.ts";
 import { anotherKeyText, fingerprintOf } from "../../store/key-fingerprint.ts";
-import { type Check, type Finding, fail, ok, type CheckContext } from "./finding.ts";
+import { keyIn } from "../../store/keys.ts";
+import { hasRequests, storedHead, storedSetting } from "../../store/offline.ts";
+import { hasRequestsOn, storedHeadOn, storedSettingOn } from "../../store/postgres/offline.ts";
+import { type Check, type CheckContext, type Finding, fail, ok } from "./finding.ts";
 
 const what = "keys";
 
@@ -83,15 +83,15 @@ function checkEncryptionKey(of: KeyLocation, known: string | null): readonly Fin
 function checkSigningKey({ directory }: KeyLocation, known: string | null): readonly Finding[] {
   const [secret, open] = ["audit.pem", "audit.vkey"].map((name) => join(directory, "keys", name)) as [string, string];
   const signedBy = known === null ? null : String(JSON.parse(known));
-  const mend = "Restore both files from the same backup.";
+  const fix = "Restore both files from the same backup.";
   if (!existsSync(open))
     return [fail(what, `${open} is missing.`, "Start the bot: it creates the file from audit.pem.")];
   const listed = parseVkey(readFileSync(open, "utf8"));
-  if (listed === null) return [fail(what, `${open} is not a vkey.`, mend)];
-  if (!isPublicKeyOf(listed, secret)) return [fail(what, `${open} is not the public key of ${secret}.`, mend)];
+  if (listed === null) return [fail(what, `${open} is not a vkey.`, fix)];
+  if (!isPublicKeyOf(listed, secret)) return [fail(what, `${open} is not the public key of ${secret}.`, fix)];
   const mine = `${listed.name}+${listed.id}`;
   if (signedBy === null || signedBy === mine) return [];
-  return [fail(what, `The audit log was signed with key ${signedBy}, but ${secret} is ${mine}.`, mend)];
+  return [fail(what, `The audit log was signed with key ${signedBy}, but ${secret} is ${mine}.`, fix)];
 }
 
 function isPublicKeyOf({ publicKey }: Verifier, secret: string): boolean {

@@ -1,10 +1,10 @@
 // Checks that the job queue that replicas share (Redis or PostgreSQL) is usable and does not evict jobs.
 
 import { queueDatabaseOf } from "../../app/database.ts";
-import type { RedisInfo } from "../../jobs/bullmq/inspect-redis.ts";
 import type { QueueSchemaInfo } from "../../jobs/bullmq/inspect-postgres.ts";
+import type { RedisInfo } from "../../jobs/bullmq/inspect-redis.ts";
 import { type RedisAddress, redisAddressIn } from "../../jobs/bullmq/redis-address.ts";
-import { type Check, type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
+import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 const what = "queue";
 

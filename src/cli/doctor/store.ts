@@ -2,7 +2,7 @@
 import { accessSync, constants, existsSync, statfsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { isInUse } from "../../store/offline.ts";
-import { type Check, type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
+import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 const mib = 1024 * 1024;
 /** The store refuses to write below the first (src/store/open.ts). */

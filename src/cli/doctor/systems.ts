@@ -1,7 +1,7 @@
 // Checks that every outside system is reachable, accepts its credential and has what the configuration names.
 
 import type { Rule } from "../../core/policy/policy.ts";
-import { namesVerbsOf, formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
+import { formatAllowingConditions, namesVerbsOf } from "../../core/policy/rule-verbs.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
@@ -10,7 +10,7 @@ import type { Configured } from "../../integrations/system/define.ts";
 import { configuredOf, type OpenedInstance, openInstance } from "../../integrations/system/open.ts";
 import type { ListedSystem } from "../../integrations/system/over-nats.ts";
 import { checkClusterLabel } from "./cluster-labels.ts";
-import { type Check, type Finding, fail, ok, type CheckContext, warn } from "./finding.ts";
+import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 export const checkSystems: Check = async ({ config, secrets }) => {
   const configured = systems.flatMap((system) => configuredOf(system, config).map((one) => ({ system, one })));
@@ -20,10 +20,16 @@ export const checkSystems: Check = async ({ config, secrets }) => {
 };
 
 /** Nobody can use a system that no rule names. Suggests the missing rules, ready to copy. */
-function missingRuleFindings({ name, title, verbs, effects, traces }: ListedSystem, rules: readonly Rule[]): readonly Finding[] {
+function missingRuleFindings(
+  { name, title, verbs, effects, traces }: ListedSystem,
+  rules: readonly Rule[],
+): readonly Finding[] {
   const lets = rules.filter(({ effect }) => effect.kind !== "deny");
   const isAsked = verbs.length > 0 || traces !== undefined;
-  if (!isAsked || lets.some(({ match }) => matchesAnyWildcard(match.system ?? [], name) && namesVerbsOf(name, match.verbs)))
+  if (
+    !isAsked ||
+    lets.some(({ match }) => matchesAnyWildcard(match.system ?? [], name) && namesVerbsOf(name, match.verbs))
+  )
     return [];
   const when = (actions: "read" | "change"): string => {
     const like = lets.find(({ match }) => match.verbKinds.includes(actions));
@@ -70,8 +76,8 @@ async function checkInstance(
     const problem = (await checkOnCallMapping(opened)) ?? (await checkClusterLabel(system, opened));
     return problem ?? ok(what, "It answers and takes the credential.");
   } catch (error) {
-    const mend = "Set what it names and see that its files can be read; the bot does not start without them.";
-    return fail(what, error instanceof Error ? error.message : String(error), mend);
+    const fix = "Set what it names and see that its files can be read; the bot does not start without them.";
+    return fail(what, error instanceof Error ? error.message : String(error), fix);
   }
 }
 

@@ -30,7 +30,11 @@ function connectionMode(socket: SlackProbeResult | null, hasSigningSecret: boole
   const what = "connection mode";
   if (socket?.ok === true) return ok(what, "Socket Mode: SLACK_APP_TOKEN is valid.");
   if (socket !== null)
-    return fail(what, `Slack refused a socket (apps.connections.open: ${socket.error}).`, formatFix(socket.error, "app"));
+    return fail(
+      what,
+      `Slack refused a socket (apps.connections.open: ${socket.error}).`,
+      formatFix(socket.error, "app"),
+    );
   if (hasSigningSecret)
     return ok(what, "HTTP mode: SLACK_SIGNING_SECRET is set. Slack's first request shows whether it is right.");
   return fail(

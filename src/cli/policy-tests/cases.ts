@@ -1,11 +1,11 @@
 // Loads a file of policy test cases, and reports every error with its line.
 
-import { shapeProblems } from "../../config/validate.ts";
 import { prefixProblemPaths } from "../../config/checks.ts";
 import { compileSchema } from "../../config/compile-schema.ts";
 import { parseConfigText } from "../../config/document.ts";
 import { type ConfigErrors, errorsAt, type Path, type Problem } from "../../config/problem.ts";
-import { withSuggestion, unlessKnown } from "../../config/suggestion.ts";
+import { unlessKnown, withSuggestion } from "../../config/suggestion.ts";
+import { shapeProblems } from "../../config/validate.ts";
 import { problemsIn } from "../../config/walk-schema.ts";
 import type { PolicyProblem } from "../../core/config/config.ts";
 import { readSetting } from "../../core/config/settings.ts";
@@ -79,7 +79,13 @@ function expectProblems(expect: Expected, { policy }: CasesContext): readonly Pr
 }
 
 const denialCodes = [
-  ...["no-rule", "not-linked", "groups-too-old", "over-limit", "frozen", "denied-by-policy", "cannot-wait"],
+  "no-rule",
+  "not-linked",
+  "groups-too-old",
+  "over-limit",
+  "frozen",
+  "denied-by-policy",
+  "cannot-wait",
   "gate-closed",
   "breakglass-forbidden",
 ];

@@ -95,7 +95,9 @@ function placesIn(given: Given, parsedCommand: ReadCommand, { path, context }: H
     return given.places.flatMap((place, index) =>
       placesOf(typeof place === "string" ? { on: place } : place, { path: [...path, "places", index], context }),
     );
-  const named = context.targetsOf(parsedCommand.verb).flatMap((name) => (parsedCommand.args[name] === undefined ? [] : [name]));
+  const named = context
+    .targetsOf(parsedCommand.verb)
+    .flatMap((name) => (parsedCommand.args[name] === undefined ? [] : [name]));
   return named.flatMap((name) => {
     const at = given.command === undefined ? [...path, "args", name] : [...path, "command"];
     return placesOf({ on: parsedCommand.args[name] ?? "" }, { path: at, context });

@@ -104,8 +104,11 @@ const outcome = s.object(
 
 const expect = s.kind<s.ValueOf<typeof outcome> | (typeof outcomes)[number]>(
   {
-    ...{ ...outcome, type: ["object", "string"], examples: ["allow"] },
-    ...{ if: { type: "object" }, else: { enum: outcomes } },
+    ...outcome,
+    type: ["object", "string"],
+    examples: ["allow"],
+    if: { type: "object" },
+    else: { enum: outcomes },
   },
   (written) => (typeof written === "string" ? (written as "allow") : s.readSetting(outcome, written)),
 );

@@ -18,9 +18,9 @@ const defineAnswerVerb = (choice: KeepOrRevoke, summary: string) =>
       item: word({ usage: "ITEM", summary: "as the review lists it" }),
       reason: optionalRest({ usage: "REASON", summary: "why" }),
     },
-    needs: ["campaigns"],
-    run: async ({ campaigns }, args, { person, isPressed = false }) => {
-      const item = await campaigns.answer(args.item, {
+    needs: ["accessReviews"],
+    run: async ({ accessReviews }, args, { person, isPressed = false }) => {
+      const item = await accessReviews.answer(args.item, {
         choice,
         by: person,
         reason: reasonIn(args.reason) ?? "",

@@ -1,7 +1,7 @@
 // `access review`: lists the items that wait for this reviewer, each with Keep and Revoke buttons.
 
 import { code, message, type Piece, time } from "../../core/messages/message.ts";
-import { type AccessReviewItem, needsAnswer, formatUnansweredRule } from "../../core/records/access-review.ts";
+import { type AccessReviewItem, formatUnansweredRule, needsAnswer } from "../../core/records/access-review.ts";
 import { refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
@@ -17,22 +17,26 @@ export const listAccessReview = defineRead({
   summary: "List the access that waits for your review",
   examples: ["access review", "access review --page 2"],
   params: { page: flagOf(pages, wholeNumber(pages)) },
-  needs: ["campaigns"],
-  observe: async ({ campaigns }, _args, { person, isShared }) =>
+  needs: ["accessReviews"],
+  observe: async ({ accessReviews }, _args, { person, isShared }) =>
     isShared === true
       ? refuse(
           "bad-argument",
           "Only reviewers see this list, so it can't be shown to a channel.",
           "Type `/ops access review`",
         )
-      : campaigns.waitingFor(person),
+      : accessReviews.waitingFor(person),
   answer: ({ campaign, items }, { page = 1 }) => {
     const says = `Access review ${campaign.id}: ${items.length} for you to answer.`;
     const start = (Math.min(page, Math.ceil(items.length / pageSize)) - 1) * pageSize;
     const shown = items.slice(start, start + pageSize);
     const own = campaign.items.filter(needsAnswer).length - items.length;
     return message(says, [
-      { kind: "text", icon: "info", text: [says, " It ends ", time(campaign.until), `. ${formatUnansweredRule(campaign)}`] },
+      {
+        kind: "text",
+        icon: "info",
+        text: [says, " It ends ", time(campaign.until), `. ${formatUnansweredRule(campaign)}`],
+      },
       {
         kind: "list",
         rows: shown.map(rowOf),

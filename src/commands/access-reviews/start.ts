@@ -4,7 +4,12 @@ import { draft } from "../../changes/drafts/change.ts";
 import { asGroupName } from "../../core/ids.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
-import { type AccessReviewTerms, maxAccessReviewItems, formatAccessReviewScope, formatUnansweredRule } from "../../core/records/access-review.ts";
+import {
+  type AccessReviewTerms,
+  formatAccessReviewScope,
+  formatUnansweredRule,
+  maxAccessReviewItems,
+} from "../../core/records/access-review.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
@@ -33,7 +38,7 @@ export const startAccessReview = defineChange({
     unanswered: flag({ usage: "keep|revoke", summary: "what happens to access without an answer; required" }),
     ...acrossParams,
   },
-  needs: [...checkNeeds, "campaigns", "people"],
+  needs: [...checkNeeds, "accessReviews", "people"],
   observe: async (ports, args, { person, requestedAt, incident }) => {
     const { unanswered, cluster, namespace, for: lengthMs = 7 * dayMs } = args;
     if (incident !== undefined) return badArgument("An access review can't start in the channel of an incident.");
@@ -44,7 +49,7 @@ export const startAccessReview = defineChange({
       return badArgument("More than half of the time to answer has passed since the request.");
     const targets = targetsAcross(ports.clusters, args);
     if (isRefusal(targets)) return targets;
-    const before = await ports.campaigns.toReplace();
+    const before = await ports.accessReviews.toReplace();
     if (isRefusal(before)) return before;
     const reviewers = asGroupName(args.reviewers);
     const members = await ports.people.members(reviewers);
@@ -61,7 +66,9 @@ export const startAccessReview = defineChange({
     };
     const { found, gaps } = await gatherAccess({ ports, person }, terms);
     if (found.length === 0)
-      return badArgument(`The bot found no access to review in ${formatAccessReviewScope(terms)}. ${gaps[0] ?? ""}`.trim());
+      return badArgument(
+        `The bot found no access to review in ${formatAccessReviewScope(terms)}. ${gaps[0] ?? ""}`.trim(),
+      );
     if (found.length > maxAccessReviewItems)
       return badArgument(
         `A review takes at most ${maxAccessReviewItems} items, not ${found.length}. Choose a cluster or a namespace.`,

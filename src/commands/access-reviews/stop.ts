@@ -10,9 +10,9 @@ export const stopAccessReview = defineOwn({
   summary: "End the access review early",
   examples: ["access review stop"],
   params: {},
-  needs: ["campaigns"],
-  run: async ({ campaigns }, _args, { person }) => {
-    const stopped = await campaigns.stop(person);
+  needs: ["accessReviews"],
+  run: async ({ accessReviews }, _args, { person }) => {
+    const stopped = await accessReviews.stop(person);
     return isRefusal(stopped)
       ? stopped
       : notice("ok", [`Access review ${stopped.id} is stopped. Unanswered access stays. Requests that it made go on.`]);

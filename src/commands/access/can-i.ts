@@ -3,12 +3,12 @@
 import { eligibleParts } from "../../changes/render/request.ts";
 import { message, type Part, type Text } from "../../core/messages/message.ts";
 import { asDiff, type Decision, type Question } from "../../core/policy/policy.ts";
-import type { Catalogue, PolicyView, ApprovalStatus, VerbEntry } from "../../core/ports/requests.ts";
+import type { ApprovalStatus, Catalogue, PolicyView, VerbEntry } from "../../core/ports/requests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { flag, withKeyword, scope, type Target, word } from "../../core/verbs/params.ts";
+import { flag, scope, type Target, withKeyword, word } from "../../core/verbs/params.ts";
 import { canIExtraArgs, canIExtraParams, isPersonFirst } from "../../features/access/model/can-i-args.ts";
 
 const verbParam = { usage: "VERB", summary: "the command, with - for a space: set-image" };
@@ -48,7 +48,7 @@ export const canI = defineRead({
       return { ...typed, ...(target === undefined ? {} : { target }), ...(person === undefined ? {} : { person }) };
     return { ...typed, person: target ?? "", ...(person === undefined ? {} : { role: person }) };
   },
-  observe: async ({ policy, catalogue }, args, asking): Promise<Facts | Refusal> => {
+  observe: async ({ policy, catalogue }, args, commandContext): Promise<Facts | Refusal> => {
     const verb = verbNamed(catalogue, args.verb);
     if (isRefusal(verb)) return verb;
     const waiting = args.waiting === undefined ? null : verbNamed(catalogue, args.waiting);
@@ -58,11 +58,11 @@ export const canI = defineRead({
     const waits = waiting === null ? {} : { waiting: waiting.name };
     const command = { verb: verb.name, target: args.target, ...further, ...waits };
     const agent = args.agent === undefined ? {} : { agent: { client: args.agent, title: args.agent } };
-    const question = await policy.suppose(command, { ...asking.person, ...agent }, asking);
+    const question = await policy.simulate(command, { ...commandContext.person, ...agent }, commandContext);
     if (isRefusal(question)) return question;
     const decision = await policy.decide(question);
     if (isRefusal(decision)) return decision;
-    const concerned = { asker: asking.person, gains: question.beneficiary?.userId ?? null };
+    const concerned = { asker: commandContext.person, gains: question.beneficiary?.userId ?? null };
     const eligible =
       decision.kind === "approvals" ? await policy.eligibleApproversFor(decision.requirement, concerned) : [];
     const tree = policy.explain(decision);

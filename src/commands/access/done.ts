@@ -13,8 +13,8 @@ export const done = defineOwn({
   examples: ["done r-4k7m2qx"],
   params: { grant: wordOf(grantParam, readGrantId) },
   needs: ["grants"],
-  run: async ({ grants }, args, asking) => {
-    const ended = await grants.end(args.grant, asking.person, { how: "done", reason: null });
+  run: async ({ grants }, args, commandContext) => {
+    const ended = await grants.end(args.grant, commandContext.person, { how: "done", reason: null });
     return isRefusal(ended) ? ended : endedMessage(ended);
   },
 });

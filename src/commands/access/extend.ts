@@ -88,8 +88,15 @@ export const extend = defineChange({
     if (total > role.maxForMs) return tooLong(grant, role);
     if (grant.credential === "token" && args.for < minTokenMs) return tooShort(grant, args.for);
     const access: PlannedAccess = {
-      ...{ kind: "extension", grant: grant.id, role: role.name, beneficiary: grant.beneficiary, lengthMs: total },
-      ...{ credential: grant.credential, where: grant.where, rules, probe: null },
+      kind: "extension",
+      grant: grant.id,
+      role: role.name,
+      beneficiary: grant.beneficiary,
+      lengthMs: total,
+      credential: grant.credential,
+      where: grant.where,
+      rules,
+      probe: null,
       gains: grant.membership === undefined ? rightsLines(accessesOf(rules, namespaceOf(grant))) : [grant.role],
     };
     const { membership } = grant;

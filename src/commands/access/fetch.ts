@@ -14,8 +14,8 @@ export const fetchKubeconfig = defineOwn({
   examples: ["kubeconfig r-4k7m2qx"],
   params: { grant: wordOf(grantParam, readGrantId) },
   needs: ["identity"],
-  run: async ({ identity }, args, asking) => {
-    const offer = await identity.handOver(asking.person, args.grant);
+  run: async ({ identity }, args, commandContext) => {
+    const offer = await identity.handOver(commandContext.person, args.grant);
     if (isRefusal(offer)) return offer;
     const provider = identity.provider ?? "the company's sign-in";
     return message(`Your link to the kubeconfig of ${args.grant}`, [

@@ -4,20 +4,20 @@
 import { draft } from "../../changes/drafts/change.ts";
 import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
 import { grantKinds } from "../../changes/grants/grant-objects.ts";
-import { credentialFor, parseGrantStart, checkGrantLength } from "../../changes/grants/grant-time.ts";
+import { checkGrantLength, credentialFor, parseGrantStart } from "../../changes/grants/grant-time.ts";
 import { type Person, refOf } from "../../core/person.ts";
 import type { RoleConfig } from "../../core/records/access.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import {
-  formatDurationArg,
   flag,
   flagOf,
+  formatDurationArg,
   place,
   readDuration,
-  withKeyword,
   type Target,
+  withKeyword,
   word,
   wordOf,
 } from "../../core/verbs/params.ts";
@@ -27,8 +27,12 @@ import {
   membershipDraft,
   observeMembership,
 } from "../../features/access/model/grant-membership.ts";
-import { findOverlappingGrants, refuseAlreadyHeld, isBindingGrantOf } from "../../features/access/model/grant-overlap.ts";
-import { granteeOf, granteeClusterNames, readPerson } from "../../features/access/model/grantee.ts";
+import {
+  findOverlappingGrants,
+  isBindingGrantOf,
+  refuseAlreadyHeld,
+} from "../../features/access/model/grant-overlap.ts";
+import { granteeClusterNames, granteeOf, readPerson } from "../../features/access/model/grantee.ts";
 import { findGainedRights } from "../../features/access/model/rights.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { createGrants } from "../cluster/rights/access.ts";
@@ -59,7 +63,11 @@ export const grant = defineChange({
     as: flagOf(asParam, (text) => text.toLowerCase()),
   },
   needs: ["clusters", "people", "grants"],
-  observe: async ({ clusters, people, grants }, args, asking): Promise<GrantFacts | MembershipFacts | Refusal> => {
+  observe: async (
+    { clusters, people, grants },
+    args,
+    commandContext,
+  ): Promise<GrantFacts | MembershipFacts | Refusal> => {
     const role = roleNamed(grants.catalogue, args.role);
     if (isRefusal(role)) return role;
     const isElsewhere = role.bound.kind === "membership";
@@ -70,13 +78,13 @@ export const grant = defineChange({
     const commandFor = (lengthMs: number) => formatGrantCommand(role, { ...args, for: lengthMs }, placeText(args.on));
     const tooLongOrShort = checkGrantLength(role, { credential, lengthMs: args.for, commandFor });
     if (tooLongOrShort !== null) return tooLongOrShort;
-    const grantee = await granteeOf(people, args.person, asking);
+    const grantee = await granteeOf(people, args.person, commandContext);
     if (isRefusal(grantee)) return grantee;
-    const start = await startFor(people, args.from, asking);
+    const start = await startFor(people, args.from, commandContext);
     if (isRefusal(start)) return start;
-    const held = await findOverlappingGrants(grants, grantee, { asking, notBefore: start, lengthMs: args.for });
+    const held = await findOverlappingGrants(grants, grantee, { commandContext, notBefore: start, lengthMs: args.for });
     if (place === null) return observeMembership(grants, role, { grantee, notBefore: start, held });
-    const names = granteeClusterNames(grants, grantee, place.cluster, asking);
+    const names = granteeClusterNames(grants, grantee, place.cluster, commandContext);
     if (isRefusal(names)) return names;
     const cluster = clusterOf(clusters, place.cluster);
     if (isRefusal(cluster)) return cluster;
@@ -86,7 +94,12 @@ export const grant = defineChange({
     if (isRefusal(rules)) return rules;
     const where = whereText(place.cluster, place.namespace);
     const same = held.lasting.find((one) => isBindingGrantOf(one, { role: role.name, where })) ?? null;
-    const gained = await findGainedRights(cluster, names, { rules, namespace: place.namespace, lasting: held.lasting, same });
+    const gained = await findGainedRights(cluster, names, {
+      rules,
+      namespace: place.namespace,
+      lasting: held.lasting,
+      same,
+    });
     if (isRefusal(gained)) return gained;
     const accountNamespace = grants.catalogue.namespace;
     return {
@@ -103,8 +116,8 @@ export const grant = defineChange({
       notBefore: start,
     };
   },
-  decide: (facts, args, asking): Draft | Refusal => {
-    const wanted = { lengthMs: args.for, asking, beneficiary: refOf(facts.grantee) };
+  decide: (facts, args, commandContext): Draft | Refusal => {
+    const wanted = { lengthMs: args.for, commandContext, beneficiary: refOf(facts.grantee) };
     if (facts.kind === "membership") {
       const made = membershipDraft(facts, wanted);
       return isRefusal(made) ? made : draft(made);
@@ -112,7 +125,9 @@ export const grant = defineChange({
     if (facts.gained.lines.length === 0) {
       const says = `${facts.grantee.name} can already do everything that ${facts.role.name} gives there`;
       const { heldBy } = facts.gained;
-      return heldBy === null ? refuse("already-so", `${says}.`, "No access is needed.") : refuseAlreadyHeld(says, heldBy);
+      return heldBy === null
+        ? refuse("already-so", `${says}.`, "No access is needed.")
+        : refuseAlreadyHeld(says, heldBy);
     }
     return draft(grantDraft(facts, wanted));
   },
@@ -121,13 +136,13 @@ export const grant = defineChange({
 async function startFor(
   people: { person(userId: string): Promise<Person | Refusal> },
   text: string | undefined,
-  asking: { readonly person: Person; readonly requestedAt: number },
+  commandContext: { readonly person: Person; readonly requestedAt: number },
 ): Promise<number | null | Refusal> {
   if (text === undefined) return null;
   // Look up the requester's time zone, so that a later replan by anybody reads the same time.
-  const asker = await people.person(asking.person.account.userId);
+  const asker = await people.person(commandContext.person.account.userId);
   if (isRefusal(asker)) return asker;
-  return parseGrantStart(text, { now: asking.requestedAt, zone: asker.zone });
+  return parseGrantStart(text, { now: commandContext.requestedAt, zone: asker.zone });
 }
 
 interface GrantArgs {
@@ -155,7 +170,11 @@ function placeOf(role: RoleConfig, wanted: GrantArgs): { cluster: string; namesp
         `${role.name} is granted in one namespace.`,
         `Type ${formatGrantCommand(role, wanted, "CLUSTER:NAMESPACE/")}`,
       )
-    : refuse("wrong-kind", `${role.name} is granted on a whole cluster.`, `Type ${formatGrantCommand(role, wanted, "CLUSTER")}`);
+    : refuse(
+        "wrong-kind",
+        `${role.name} is granted on a whole cluster.`,
+        `Type ${formatGrantCommand(role, wanted, "CLUSTER")}`,
+      );
 }
 
 /** Formats the command as it was typed, with the given scope. */

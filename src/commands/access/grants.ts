@@ -18,8 +18,8 @@ export const grants = defineRead({
   examples: ["grants", "grants me", "grants @U0BEN0001"],
   params: { person: optionalWordOf({ usage: "PERSON", summary: "@somebody, or me" }, readPerson) },
   needs: ["grants", "people"],
-  observe: async ({ grants: port, people }, args, asking): Promise<readonly Grant[] | Refusal> => {
-    const who = args.person === undefined ? null : await granteeOf(people, args.person, asking);
+  observe: async ({ grants: port, people }, args, commandContext): Promise<readonly Grant[] | Refusal> => {
+    const who = args.person === undefined ? null : await granteeOf(people, args.person, commandContext);
     if (isRefusal(who)) return who;
     return port.list({
       states: ["planned", "active", "ending"],

@@ -21,8 +21,8 @@ export const review = defineOwn({
     reason: optionalRest({ usage: "REASON", summary: "why" }),
   },
   needs: ["breakGlass"],
-  run: async ({ breakGlass }, args, asking) => {
-    const given = { by: asking.person, ok: args.verdict === "ok", reason: reasonIn(args.reason) ?? "" };
+  run: async ({ breakGlass }, args, commandContext) => {
+    const given = { by: commandContext.person, ok: args.verdict === "ok", reason: reasonIn(args.reason) ?? "" };
     const done = await breakGlass.review(args.request, given);
     if (isRefusal(done)) return done;
     const missing = done.rule.count - done.verdicts.length;

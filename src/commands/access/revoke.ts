@@ -17,8 +17,11 @@ export const revoke = defineOwn({
     reason: optionalRest({ usage: "REASON", summary: "why" }),
   },
   needs: ["grants"],
-  run: async ({ grants }, args, asking) => {
-    const ended = await grants.end(args.grant, asking.person, { how: "revoked", reason: reasonIn(args.reason) });
+  run: async ({ grants }, args, commandContext) => {
+    const ended = await grants.end(args.grant, commandContext.person, {
+      how: "revoked",
+      reason: reasonIn(args.reason),
+    });
     return isRefusal(ended) ? ended : endedMessage(ended);
   },
 });

@@ -19,8 +19,8 @@ export const shorten = defineOwn({
     to: withKeyword("to", wordOf(lengthParam, readDuration)),
   },
   needs: ["grants"],
-  run: async ({ grants }, args, asking) => {
-    const shorter = await grants.shorten(args.request, asking.person, args.to);
+  run: async ({ grants }, args, commandContext) => {
+    const shorter = await grants.shorten(args.request, commandContext.person, args.to);
     if (isRefusal(shorter)) return shorter;
     return message(`${shorter.id} is shortened to ${durationText(args.to)}.`, [
       {

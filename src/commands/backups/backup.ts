@@ -39,23 +39,24 @@ export const backup = defineChange({
   },
   needs: ["clusters"],
   observe: ({ clusters }, { target }) => readOrigin(clusters, target, target.kind.group === "batch" ? "Job" : "Backup"),
-  decide: (origin, _args, asking) => (origin.makes.kind === "Job" ? byJob(origin, asking) : byOperator(origin, asking)),
+  decide: (origin, _args, commandContext) =>
+    origin.makes.kind === "Job" ? byJob(origin, commandContext) : byOperator(origin, commandContext),
 });
 
-function byJob(origin: Origin, asking: CommandContext): Draft | Refusal {
+function byJob(origin: Origin, commandContext: CommandContext): Draft | Refusal {
   if (systemLabelOf(origin) === "")
     return refuse(
       "bad-argument",
       `${fullName(origin.ref)} is not a backup: it has no label ${backupLabel}.`,
       `To start it anyway: \`/ops run ${typedName(origin.ref)}\`. List of backups: \`/ops backups\``,
     );
-  return checkNotHeld(origin, asking) ?? jobDraft(origin, asking);
+  return checkNotHeld(origin, commandContext) ?? jobDraft(origin, commandContext);
 }
 
-function byOperator(origin: Origin, asking: CommandContext): Draft | Refusal {
+function byOperator(origin: Origin, commandContext: CommandContext): Draft | Refusal {
   const content = origin.makes.group === "velero.io" ? veleroBackup(origin) : postgresBackup(origin);
   if (isRefusal(content)) return content;
-  const change = creationFrom(origin, content, asking);
+  const change = creationFrom(origin, content, commandContext);
   return draft({
     title: `Back up ${formatObjectInProse(origin.ref)}, as Backup ${change.object.name}`,
     changes: [change],

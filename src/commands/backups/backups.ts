@@ -44,7 +44,11 @@ export const backups = defineRead({
   answer: ({ now, ...found }) => render(found, now),
 });
 
-export async function readClusterBackups(clusters: Clusters, name: string, target: Target): Promise<readonly FoundBackups[]> {
+export async function readClusterBackups(
+  clusters: Clusters,
+  name: string,
+  target: Target,
+): Promise<readonly FoundBackups[]> {
   const object = target.kind === "object" ? target.object : null;
   const namespace = target.kind === "namespace" ? target.namespace : (object?.namespace ?? null);
   const cluster = clusterOf(clusters, name);

@@ -20,7 +20,7 @@ import {
   splitPatch,
   splitsWith,
 } from "../../kubernetes/routes.ts";
-import { routingChange, checkNotControlled } from "../traffic/routing/routing-change.ts";
+import { checkNotControlled, routingChange } from "../traffic/routing/routing-change.ts";
 import { canaryParams } from "./params.ts";
 
 /** The request waits this long for an undo that fails. The bot keeps trying after that too. */
@@ -45,7 +45,8 @@ export const canary = defineChange({
   async observe({ clusters, canaries }, { target, backend: typed, instance }, { requestId }) {
     const live = await readLive(clusters, target);
     if (isRefusal(live)) return live;
-    const backend = checkNotControlled(live) ?? (await canaries.checkRouteFree(target, requestId)) ?? backendMeant(live, typed);
+    const backend =
+      checkNotControlled(live) ?? (await canaries.checkRouteFree(target, requestId)) ?? backendMeant(live, typed);
     if (isRefusal(backend)) return backend;
     const cluster = clusterOf(clusters, target.cluster);
     const workload = isRefusal(cluster) ? cluster : await workloadBehind(cluster, target, backend);

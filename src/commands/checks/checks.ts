@@ -35,7 +35,7 @@ export const checks = defineRead({
   },
   needs: checkNeeds,
   settle: (typed) => ({ set: "daily", ...typed }),
-  async observe(ports, { set = "daily", target, show, page, digest }, asking) {
+  async observe(ports, { set = "daily", target, show, page, digest }, commandContext) {
     if (target.kind === "object") {
       const { cluster, namespace } = target.object;
       return refuse(
@@ -44,10 +44,10 @@ export const checks = defineRead({
         `Type \`/ops checks ${set} ${cluster}:${namespace === null ? "" : `${namespace}/`}\``,
       );
     }
-    const { person } = asking;
+    const { person } = commandContext;
     const checking = { ports, target, person, now: ports.clock.now() };
     const place = placeText(target);
-    const id = digest ?? shortHash(`${readerOf(asking)} ${set} ${place}`, 20);
+    const id = digest ?? shortHash(`${readerOf(commandContext)} ${set} ${place}`, 20);
     const results = await Promise.all(
       checksOf(set).map(async ({ name, run }) => ({ name, verdicts: await run(checking) })),
     );

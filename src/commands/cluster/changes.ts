@@ -5,8 +5,8 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
 import { listBotChanges } from "./changes/bot-changes.ts";
-import { changesScopeOf } from "./changes/scope.ts";
 import { type Facts, render } from "./changes/render.ts";
+import { changesScopeOf } from "./changes/scope.ts";
 
 const defaultSinceMs = 2 * 60 * 60_000;
 const since = { usage: "DURATION", summary: "how far back: 2h by default, 24h at most" };

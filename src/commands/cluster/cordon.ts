@@ -1,13 +1,13 @@
 // `cordon`: marks a node unschedulable, as kubectl does. Its pods keep running.
 
-import { draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
-import { noNodesLeftRisks, otherNodesNotes, countOtherSchedulableNodes } from "./nodes/other-nodes.ts";
+import { countOtherSchedulableNodes, noNodesLeftRisks, otherNodesNotes } from "./nodes/other-nodes.ts";
 
 interface Facts {
   readonly live: Live;

@@ -8,8 +8,8 @@ import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, scope, type Target } from "../../core/verbs/params.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
 import { linksTo, type Page, pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import { applications, schedules } from "../../kubernetes/spark/application.ts";
@@ -92,6 +92,8 @@ export async function runDiagnosis(
 }
 
 const plotOf = (picture: Picture): Attachment => ({
-  ...{ name: "diagnosis.png", title: picture.title, picture },
+  name: "diagnosis.png",
+  title: picture.title,
+  picture,
   text: `The plot of ${picture.title} can't be drawn.`,
 });

@@ -7,9 +7,9 @@ import type { ManifestDocument } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { document, flag, type Target } from "../../core/verbs/params.ts";
-import { withZeros } from "../../kubernetes/omitted-zeros.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
+import { withZeros } from "../../kubernetes/omitted-zeros.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
 import { locate } from "./manifests/apply-object.ts";
 import { prepareAll } from "./manifests/prepare-all.ts";
@@ -105,7 +105,8 @@ export const diff = defineRead({
   },
 });
 
-const meaningOrNull = (object: KubeObject | null): KubeObject | null => (object === null ? null : normalizeObject(object));
+const meaningOrNull = (object: KubeObject | null): KubeObject | null =>
+  object === null ? null : normalizeObject(object);
 
 /**
  * Returns the objects that the documents name. A kind that is only being defined has no known scope, so the whole

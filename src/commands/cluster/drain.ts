@@ -1,17 +1,24 @@
 // `drain`: cordons a node and evicts its pods one after another, as kubectl does.
 
-import { draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
 import { at, numberAt } from "../../core/json/json.ts";
 import { fullName, isEviction, type KubeObject } from "../../core/kube/kube.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { onOff, target } from "../../core/verbs/params.ts";
-import { type Drained, evictionWithinMs, type DrainOutcome, drainOutcomeOf } from "../../kubernetes/drain.ts";
+import { type Drained, type DrainOutcome, drainOutcomeOf, evictionWithinMs } from "../../kubernetes/drain.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
-import { blockedRisks, evictionOf, evictionRisks, guardedLast, type PodToEvict, checkOverlappingBudgets } from "./nodes/evictions.ts";
-import { noNodesLeftRisks, otherNodesNotes, countOtherSchedulableNodes } from "./nodes/other-nodes.ts";
-import { budgetsOf, type PodsOnNode, namespacedNameOf, podsOnNode } from "./nodes/pods-on-node.ts";
+import {
+  blockedRisks,
+  checkOverlappingBudgets,
+  evictionOf,
+  evictionRisks,
+  guardedLast,
+  type PodToEvict,
+} from "./nodes/evictions.ts";
+import { countOtherSchedulableNodes, noNodesLeftRisks, otherNodesNotes } from "./nodes/other-nodes.ts";
+import { budgetsOf, namespacedNameOf, type PodsOnNode, podsOnNode } from "./nodes/pods-on-node.ts";
 
 interface Facts extends PodsOnNode {
   readonly live: Live;
@@ -67,7 +74,10 @@ export const drain = defineChange({
     );
     // Pods come and go on a busy node: what was approved are the evictions of these, and they stay the same.
     const known = approved === undefined ? null : objectChanges(approved).filter(({ call }) => isEviction(call));
-    const lacking = known === null ? (checkLossAllowed(leaving, { name, ...args }) ?? checkOverlappingBudgets(leaving, budgets)) : null;
+    const lacking =
+      known === null
+        ? (checkLossAllowed(leaving, { name, ...args }) ?? checkOverlappingBudgets(leaving, budgets))
+        : null;
     if (lacking !== null) return lacking;
     const isCordoned = at(live.object, "spec", "unschedulable") === true;
     if (isCordoned && leaving.length === 0)
@@ -107,7 +117,10 @@ interface DrainArgs {
 }
 
 /** Refuses permanent loss unless a flag allows it. The hint lists all the flags that are needed. */
-function checkLossAllowed(leaving: readonly PodToEvict[], { name, deleteEmptydirData, force }: DrainArgs): Refusal | null {
+function checkLossAllowed(
+  leaving: readonly PodToEvict[],
+  { name, deleteEmptydirData, force }: DrainArgs,
+): Refusal | null {
   const losing = deleteEmptydirData ? [] : leaving.filter(({ fate }) => fate.loses.length > 0);
   const alone = force ? [] : leaving.filter(({ fate }) => fate.isUnmanaged);
   if (losing.length + alone.length === 0) return null;

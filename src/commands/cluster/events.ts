@@ -5,8 +5,8 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flagOf, onOff, readDuration, scope, type Target, withExample } from "../../core/verbs/params.ts";
-import { clusterOf } from "../../kubernetes/live/live.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
 import { type Events, eventColumns, eventRow, listEvents } from "./workloads/events.ts";
 
 const since = { usage: "DURATION", summary: "how far back, for example 15m; Kubernetes keeps an hour" };

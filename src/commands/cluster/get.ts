@@ -8,7 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, flagOf, listFlagOf, onOff, optionalWord, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
-import { clusterFor, checkNamespace, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
+import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { readSelector } from "./workloads/label-selector.ts";
 
 const limitParam = { usage: "N", summary: "how many rows at most; 100 by default", min: 1, max: 1000 };

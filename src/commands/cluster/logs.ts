@@ -1,12 +1,12 @@
 // `logs`: shows the last log lines of a container, from a pod or from a workload's newest failing pod.
 import { RE2JS } from "re2js";
 import { code, message, type Part } from "../../core/messages/message.ts";
-import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, flagOf, onOff, readDuration, target, wholeNumber, withExample } from "../../core/verbs/params.ts";
+import { defaultTail, type LiveLog, readLiveLog } from "./logs/live-log.ts";
 import { readStoredLog } from "./logs/stored-log.ts";
-import { type LiveLog, readLiveLog, defaultTail } from "./logs/live-log.ts";
 
 const sinceParam = { usage: "DURATION", summary: "how far back, for example 15m" };
 const tailParam = { usage: "N", summary: "how many lines; 200 by default", min: 1, max: 5000 };

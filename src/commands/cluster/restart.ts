@@ -1,7 +1,7 @@
 // `restart`: replaces every pod of a workload, by setting kubectl's annotation on the pod template.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
 import { rolloutBlocker, rolloutOf } from "../../changes/drafts/rollout.ts";
 import { at, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -42,10 +42,10 @@ export const restart = defineChange({
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
-  decide: (live, _args, asking) => {
+  decide: (live, _args, commandContext) => {
     const redirect = redirectToRollout(live, "restart");
     if (redirect !== null) return redirect;
-    const restartedAt = `${new Date(asking.requestedAt).toISOString().slice(0, 19)}Z`;
+    const restartedAt = `${new Date(commandContext.requestedAt).toISOString().slice(0, 19)}Z`;
     if (at(live.object, "spec", "paused") === true) {
       return refuse(
         "paused",
@@ -65,7 +65,7 @@ export const restart = defineChange({
       ? restartAtOf(live)
       : textAt(live.object, "spec", "template", "metadata", "annotations", annotation);
     // kubectl refuses this too: the second patch would change nothing. A step that is planned ahead gets a later time.
-    if (asking.isAhead !== true && last === restartedAt) {
+    if (commandContext.isAhead !== true && last === restartedAt) {
       return refuse(
         "already-so",
         `${fullName(live.ref)} was restarted this second.`,

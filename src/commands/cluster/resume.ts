@@ -1,7 +1,7 @@
 // `resume`: continues the paused rollout of a Deployment or an Argo Rollout.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { boundTo, draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { boundTo, draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
@@ -35,7 +35,7 @@ export const resume = defineChange({
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
-  decide: (live, _args, asking) => {
+  decide: (live, _args, commandContext) => {
     const redirect = redirectToRollout(live, "resume");
     if (redirect !== null) return redirect;
     const name = fullName(live.ref);
@@ -62,6 +62,6 @@ export const resume = defineChange({
       undo: { kind: "command", invocation: { verb: "pause", args: { target: name } }, says: "Pause again" },
       ...templateFacts(live),
     });
-    return isRollout(live.ref) ? resumeRollout(live, usual, asking) : usual;
+    return isRollout(live.ref) ? resumeRollout(live, usual, commandContext) : usual;
   },
 });

@@ -1,7 +1,7 @@
 // `rollback`: returns a workload to an earlier revision, with kubectl's algorithm for each kind.
 
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
-import { draft, jsonPatch, formatObjectInProse, strategicMerge } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, jsonPatch, strategicMerge } from "../../changes/drafts/change.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { at, type Json, listAt, mapAt } from "../../core/json/json.ts";
 import { fieldManager, fullName, type KubeObject, pathOf } from "../../core/kube/kube.ts";
@@ -22,7 +22,7 @@ import {
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Workload } from "../../kubernetes/live/neighbours.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
-import { normalizeObject, isSameNormalized } from "../../kubernetes/normalise.ts";
+import { isSameNormalized, normalizeObject } from "../../kubernetes/normalise.ts";
 import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";

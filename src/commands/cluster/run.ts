@@ -18,5 +18,5 @@ export const run = defineChange({
   params: { target: target({ kinds: ["cronjobs.batch"], scope: "object", summary: "the CronJob" }) },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readOrigin(clusters, args.target, "Job"),
-  decide: (origin, _args, asking) => checkNotHeld(origin, asking) ?? jobDraft(origin, asking),
+  decide: (origin, _args, commandContext) => checkNotHeld(origin, commandContext) ?? jobDraft(origin, commandContext),
 });

@@ -1,7 +1,7 @@
 // `scale`: sets a workload's number of replicas through the scale subresource, as kubectl does.
 
 import { goalOf, patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, mergePatch, mergePatchWhile, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, mergePatch, mergePatchWhile } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fieldManager, fullName, type KubeObject, labelsOf, pathOf } from "../../core/kube/kube.ts";

@@ -26,7 +26,7 @@ import {
 import { podsOf } from "../../kubernetes/pod-names.ts";
 import type { FoundLogs } from "./logs/found-logs.ts";
 import { logMessage } from "./logs/log-answer.ts";
-import { clustersOf, logServerFor, checkLogAccess } from "./logs/log-server.ts";
+import { checkLogAccess, clustersOf, logServerFor } from "./logs/log-server.ts";
 import { recentRange, searchLogs } from "./logs/search-logs.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
@@ -46,8 +46,13 @@ export const search = defineRead({
     target: scope({
       summary: "the last word, where it names a namespace or a workload",
       kinds: [
-        ...["deployments.apps", "statefulsets.apps", "daemonsets.apps", "replicasets.apps"],
-        ...["jobs.batch", "cronjobs.batch", "pods"],
+        "deployments.apps",
+        "statefulsets.apps",
+        "daemonsets.apps",
+        "replicasets.apps",
+        "jobs.batch",
+        "cronjobs.batch",
+        "pods",
       ],
       endsText: "text",
     }),

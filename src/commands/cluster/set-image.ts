@@ -1,6 +1,6 @@
 // `set image`: changes the images of a workload's containers, as `kubectl set image` does.
 
-import { draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";

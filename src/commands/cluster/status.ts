@@ -16,8 +16,8 @@ import { scope, type Target } from "../../core/verbs/params.ts";
 import { age } from "../../kubernetes/age.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { withOutageWarnings } from "./workloads/outage-warnings.ts";
 import { expiriesToShow, withExpiries } from "./workloads/expiries.ts";
+import { withOutageWarnings } from "./workloads/outage-warnings.ts";
 import { rowsToCheck, withRollouts } from "./workloads/status-rollouts.ts";
 import { workloads } from "./workloads/workloads.ts";
 
@@ -44,7 +44,9 @@ export const status = defineRead({
   needs: ["clusters", "health", "checks"],
   async observe({ clusters, health, checks }, args) {
     const seen = await lookOver(clusters, args.target);
-    return isRefusal(seen) ? seen : { ...withComponentHealth(seen, health.parts()), expiries: expiriesToShow(seen, checks) };
+    return isRefusal(seen)
+      ? seen
+      : { ...withComponentHealth(seen, health.parts()), expiries: expiriesToShow(seen, checks) };
   },
   answer: ({ seen, away, expiries }) => withOutageWarnings(withExpiries(render(seen), seen, expiries), away),
   ready: ({ clusters, health, checks }, args) => {
@@ -101,7 +103,9 @@ async function lookOver(clusters: Clusters, target: Target): Promise<readonly Cl
 }
 
 const seenOf = ({ on: _, ...place }: ClusterScope, overview: Overview | null): ClusterStatus => ({
-  ...{ ...place, overview, isLoading: false },
+  ...place,
+  overview,
+  isLoading: false,
 });
 
 function placesOf(clusters: Clusters, target: Target): readonly ClusterScope[] | Refusal {
@@ -256,7 +260,10 @@ function known(one: ClusterStatus, overview: Overview): readonly Part[] {
       text: [...(only === undefined ? [code(`${row.object.namespace}/${row.object.name}`), " "] : []), row.says],
     });
   if (bad.length > maxExplained)
-    parts.push({ kind: "small", text: [`and ${bad.length - maxExplained} more unhealthy ones. To see why, name one.`] });
+    parts.push({
+      kind: "small",
+      text: [`and ${bad.length - maxExplained} more unhealthy ones. To see why, name one.`],
+    });
   for (const note of (one.notes ?? []).slice(0, maxExplained)) parts.push({ kind: "small", text: [note] });
   parts.push(...troubledPods(overview, only === undefined));
   if (overview.troubled.length > listedPods)

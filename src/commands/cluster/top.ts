@@ -5,7 +5,7 @@ import type { Usage } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, onOff, wordOf } from "../../core/verbs/params.ts";
-import { clusterFor, checkNamespace, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
+import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { mebibytes } from "../../kubernetes/quantity.ts";
 
 const what = { usage: "pods|nodes", summary: "what to show" };

@@ -9,7 +9,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
 import { flag, flagOf, readDuration, withExample, word } from "../../core/verbs/params.ts";
-import { clustersOf, checkLogAccess } from "./logs/log-server.ts";
+import { checkLogAccess, clustersOf } from "./logs/log-server.ts";
 import { tracesMessage } from "./logs/trace-answer.ts";
 import { traceServerFor } from "./logs/trace-server.ts";
 

@@ -1,6 +1,6 @@
 // `uncordon`: marks a node schedulable again, as kubectl does.
 
-import { draft, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
 import { at } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";

@@ -7,7 +7,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, word, wordOf } from "../../core/verbs/params.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
-import { clusterFor, checkNamespace, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
+import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { type Held, type Holder, holdersOf } from "../../kubernetes/who-can.ts";
 import { readRbac } from "./rights/read-rbac.ts";
 
@@ -69,7 +69,8 @@ export const whoCan = defineRead({
       parts.push({ kind: "table", columns: ["WHO", "WHERE", "BINDING"], rows: holders.toSorted(byPlace).map(rowOf) });
     if (unread.length > 0)
       parts.push({
-        ...{ kind: "text", icon: "warn" },
+        kind: "text",
+        icon: "warn",
         text: [`This list is incomplete: you have no permission to list ${unread.join(", ")}.`],
       });
     else if (unknownRoles.length > 0)

@@ -3,8 +3,8 @@
 import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, type Json, listAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
-import { isWanted } from "./pod-groups.ts";
 import { type Named, nameOf } from "./named.ts";
+import { isWanted } from "./pod-groups.ts";
 import { momentAt } from "./times.ts";
 import { backendsOf, labelKeys, selects, soughtLabel, templateLabels, type World } from "./world.ts";
 

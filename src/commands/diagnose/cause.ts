@@ -33,6 +33,6 @@ export interface Cause {
   /** `means`, `shownBy` and `mend` are for the docs page of causes, a sentence or two each. */
   readonly means: string;
   readonly shownBy: string;
-  readonly mend: string;
+  readonly fix: string;
   readonly find: (world: World) => readonly Omit<Finding, "cause">[];
 }

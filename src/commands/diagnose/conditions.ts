@@ -39,8 +39,10 @@ export function conditionIn(object: Json | undefined, type: string): Condition |
   if (found === undefined) return null;
   const status = textAt(found, "status");
   return {
-    ...{ isTrue: status === "True", isFalse: status === "False" },
-    ...{ reason: textAt(found, "reason"), message: textAt(found, "message").trim() },
+    isTrue: status === "True",
+    isFalse: status === "False",
+    reason: textAt(found, "reason"),
+    message: textAt(found, "message").trim(),
     since: momentAt(found, "lastTransitionTime"),
   };
 }

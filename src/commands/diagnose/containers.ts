@@ -41,7 +41,9 @@ function some(pod: KubeObject, specs: string, statuses: string): readonly Contai
     const name = textAt(spec, "name");
     const status = listAt(pod, "status", statuses).find((one) => textAt(one, "name") === name);
     return {
-      ...{ name, spec, isInit: specs === "initContainers" },
+      name,
+      spec,
+      isInit: specs === "initContainers",
       isReady: at(status, "ready") === true,
       restarts: numberAt(status, 0, "restartCount"),
       waits: textAt(status, "state", "waiting", "reason"),
@@ -58,7 +60,9 @@ function endingOf(status: Json | undefined): Ending | null {
   const reason = textAt(ended, "reason");
   if (exitCode === 0 && reason !== "OOMKilled") return null;
   return {
-    ...{ reason, exitCode, message: textAt(ended, "message").trim() },
+    reason,
+    exitCode,
+    message: textAt(ended, "message").trim(),
     startedAt: momentAt(ended, "startedAt"),
     finishedAt: momentAt(ended, "finishedAt"),
   };

@@ -1,6 +1,6 @@
 // Computes a diagnosis, the ranked causes and when they began, as a pure function of the facts.
 
-import { rolloutState, formatRolloutState } from "../../kubernetes/argo-rollout.ts";
+import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { workloadState } from "../../kubernetes/health.ts";
 import { causes as known } from "./causes/index.ts";
 import { isArgoRollout } from "./custom.ts";
@@ -50,7 +50,8 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
     .filter((one) => isRelevant(one) || one.explains.length > 0);
   const roots = about.filter(({ isRisk }) => !isRisk);
   const [first, second] = roots;
-  const isSure = first !== undefined && first.weight >= minProvenWeight && (second === undefined || !isRival(first, second));
+  const isSure =
+    first !== undefined && first.weight >= minProvenWeight && (second === undefined || !isRival(first, second));
   return {
     at: facts.at,
     target: facts.target,

@@ -6,7 +6,8 @@ import { withoutColours } from "../../core/text/without-colours.ts";
 import { brief } from "./brief.ts";
 
 /** Where programs put the reason: the last such line before the stack trace. */
-const reasonKeywords = /panic|fatal|error|exception|not set|missing|refused|denied|no such|cannot|can't|failed|invalid/i;
+const reasonKeywords =
+  /panic|fatal|error|exception|not set|missing|refused|denied|no such|cannot|can't|failed|invalid/i;
 const trace = /^\s+at |^\s*\.\.\. \d+ more|^goroutine \d+|^\t|^\s*File "|^Traceback|^main\.|^\s*\^/;
 /** Timestamps and levels before the reason itself. */
 const preface =

@@ -25,7 +25,10 @@ interface Symptom {
   readonly since: number | null;
 }
 
-export function groupPodsBySymptom<S extends Symptom>(world: World, sign: (pod: KubeObject) => S | null): readonly Group<S>[] {
+export function groupPodsBySymptom<S extends Symptom>(
+  world: World,
+  sign: (pod: KubeObject) => S | null,
+): readonly Group<S>[] {
   const groups = new Map<string, { workload: KubeObject; pods: KubeObject[]; signs: S[] }>();
   for (const pod of podsThatCount(world)) {
     const shown = sign(pod);
@@ -46,7 +49,11 @@ export function groupPodsBySymptom<S extends Symptom>(world: World, sign: (pod: 
 }
 
 /** Returns the fields that every finding about a group of pods shares. */
-export const onWorkload = ({ workload, pods, since }: Group<Symptom>): Pick<Finding, "object" | "since" | "harmed"> => ({
+export const onWorkload = ({
+  workload,
+  pods,
+  since,
+}: Group<Symptom>): Pick<Finding, "object" | "since" | "harmed"> => ({
   object: nameOf(workload),
   since,
   harmed: pods.map(nameOf),
@@ -92,6 +99,7 @@ export function problemSince(world: World, pod: KubeObject, reasons: readonly st
 }
 
 export const namedIn = (object: KubeObject, kind: string, name: string): Named => ({
-  ...{ kind, name },
+  kind,
+  name,
   namespace: textAt(object, "metadata", "namespace"),
 });

@@ -1,9 +1,9 @@
 // Detects that a pod's image pull secrets do not exist.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { namedIn } from "./pod-groups.ts";
 import type { Evidence } from "./finding.ts";
 import { type Named, nameOf } from "./named.ts";
+import { namedIn } from "./pod-groups.ts";
 import type { World } from "./world.ts";
 
 /** The kubelet's event, which also people who may not read Secrets can see. */

@@ -26,7 +26,9 @@ const slackMs = 2 * 60_000;
  */
 export function ranked(world: World, found: readonly (readonly [Cause, Finding])[]): readonly Ranked[] {
   const spread: readonly Spread[] = found.map(([cause, finding]) => ({
-    ...{ cause, finding, weight: weightOf(finding) },
+    cause,
+    finding,
+    weight: weightOf(finding),
     reach: reachOf(world, finding),
   }));
   const harming = Map.groupBy(

@@ -2,9 +2,9 @@
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import { type Group, isWanted } from "./pod-groups.ts";
 import type { Evidence, Next } from "./finding.ts";
 import { nameOf } from "./named.ts";
+import { type Group, isWanted } from "./pod-groups.ts";
 import { momentAt } from "./times.ts";
 import type { World } from "./world.ts";
 
@@ -53,7 +53,8 @@ export function releaseOf(world: World, set: KubeObject, since: number | null): 
     world.all("Pod").filter((pod) => world.controller(pod) === one && isWanted(pod) && isReady(pod)),
   );
   return {
-    ...{ revision, before },
+    revision,
+    before,
     evidence: [
       { says: `It began with release ${revision}${imagesText(previous, set)}.`, weight: 15 },
       ...(runs.length === 0
@@ -89,7 +90,9 @@ export const rollbackSteps = (release: Release | null, workload: KubeObject): re
     ? []
     : [
         {
-          ...{ kind: "run", verb: "rollback", on: nameOf(workload) },
+          kind: "run",
+          verb: "rollback",
+          on: nameOf(workload),
           label: `Roll back to ${release.before}`,
           flags: `--to ${release.before}`,
         },

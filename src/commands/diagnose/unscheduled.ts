@@ -1,10 +1,16 @@
 // Determines the obstacle that keeps an unschedulable pod off the nodes.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { isWanted } from "./pod-groups.ts";
 import { conditionOf } from "./conditions.ts";
-import { selectsNode, isCordoned, untolerated } from "./node-rules.ts";
-import { type Exclusion, closestExclusion, type Obstacle, obstacleOf, parseSchedulerMessage } from "./scheduler-message.ts";
+import { isCordoned, selectsNode, untolerated } from "./node-rules.ts";
+import { isWanted } from "./pod-groups.ts";
+import {
+  closestExclusion,
+  type Exclusion,
+  type Obstacle,
+  obstacleOf,
+  parseSchedulerMessage,
+} from "./scheduler-message.ts";
 import { momentAt } from "./times.ts";
 import type { World } from "./world.ts";
 

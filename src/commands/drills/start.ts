@@ -6,7 +6,15 @@ import { exactName, fullName } from "../../core/kube/kube.ts";
 import { drillVerb } from "../../core/records/drill.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { durationText, formatDurationArg, flagOf, readDuration, withKeyword, target, wordOf } from "../../core/verbs/params.ts";
+import {
+  durationText,
+  flagOf,
+  formatDurationArg,
+  readDuration,
+  target,
+  withKeyword,
+  wordOf,
+} from "../../core/verbs/params.ts";
 import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
 import { scalable } from "../cluster/workloads/workloads.ts";
@@ -45,22 +53,29 @@ export const startDrill = defineChange({
   params: {
     fault: wordOf({ usage: "FAULT", summary: faultNames }, readFault),
     target: target({ kinds: scalable, scope: "object", mayBeginWithCluster: true, summary: "the workload" }),
-    for: withKeyword("for", flagOf({ usage: "DURATION", summary: "when the fault is undone at the latest" }, readDuration)),
+    for: withKeyword(
+      "for",
+      flagOf({ usage: "DURATION", summary: "when the fault is undone at the latest" }, readDuration),
+    ),
   },
   needs: ["clusters", "drills"],
-  observe: async ({ clusters, drills }, args, asking) => {
+  observe: async ({ clusters, drills }, args, commandContext) => {
     // A drill is public, and must get none of an incident's powers.
-    if (asking.incident?.isDrill === false)
+    if (commandContext.incident?.isDrill === false)
       return refuse(
         "bad-argument",
         "A drill can't start in the channel of a real incident.",
         "Type it in another channel.",
       );
-    const workload = await scale.observe({ clusters }, { target: args.target, replicas: args.fault.replicas }, asking);
+    const workload = await scale.observe(
+      { clusters },
+      { target: args.target, replicas: args.fault.replicas },
+      commandContext,
+    );
     if (isRefusal(workload)) return workload;
-    return (await drills.whyNot(args.target, asking.requestId)) ?? { workload, config: drills.config() };
+    return (await drills.checkAllowed(args.target, commandContext.requestId)) ?? { workload, config: drills.config() };
   },
-  decide: ({ workload, config }, { fault, target: object, for: typedMs }, asking) => {
+  decide: ({ workload, config }, { fault, target: object, for: typedMs }, commandContext) => {
     const { replicas } = fault;
     const name = fullName(object);
     const afterMs = typedMs ?? Math.min(config.defaultForMs, config.maxForMs);
@@ -76,7 +91,7 @@ export const startDrill = defineChange({
       return refuse("unsupported-strategy", `${formatRunBy(workload.live)} A drill can't scale a Rollout.`, another);
     if (before <= replicas)
       return refuse("already-so", `${name} is scaled to ${before}, so ${fault.name} would remove no pod.`, another);
-    const scaled = scale.decide(workload, { target: object, replicas }, asking);
+    const scaled = scale.decide(workload, { target: object, replicas }, commandContext);
     if (isRefusal(scaled)) return scaled;
     if (scaled.risks.some(({ kind }) => kind === "data-loss"))
       return refuse(

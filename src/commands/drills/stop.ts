@@ -9,9 +9,9 @@ export const stopDrill = defineOwn({
   examples: ["drill stop", "drill stop inc-12"],
   params: { incident: incidentParam },
   needs: ["drills"],
-  run: async ({ drills }, { incident }, asking) =>
+  run: async ({ drills }, { incident }, commandContext) =>
     confirmed(
-      await drills.stop(incident, asking),
+      await drills.stop(incident, commandContext),
       ({ id }) => `The drill ${id} has ended. The bot undoes what is left of its fault and reports in its channel.`,
     ),
 });

@@ -25,8 +25,8 @@ export const breakglass = defineOwn({
     token: field("what binds the form to what it shows"),
   },
   needs: ["breakGlass"],
-  form: async ({ breakGlass }, args, asking) => {
-    const offer = await breakGlass.offer(args.request, asking.person);
+  form: async ({ breakGlass }, args, commandContext) => {
+    const offer = await breakGlass.offer(args.request, commandContext.person);
     if (isRefusal(offer)) return offer;
     const reason = reasonIn(args.because) ?? "";
     const because = reason === "" || reason.length > maxCarriedReasonLength ? "" : ` because ${reason}`;
@@ -50,7 +50,7 @@ export const breakglass = defineOwn({
       ],
     };
   },
-  run: async ({ breakGlass }, args, asking) => {
+  run: async ({ breakGlass }, args, commandContext) => {
     const { id, target, token } = args;
     if (id === undefined || target === undefined || token === undefined)
       return refuse(
@@ -59,7 +59,13 @@ export const breakglass = defineOwn({
         `Open its form again: \`/ops breakglass ${args.request}\``,
       );
     const reason = (args.why ?? reasonIn(args.because) ?? "").trim();
-    const used = await breakGlass.use({ id: args.request, by: asking.person, typed: { id, target }, token, reason });
+    const used = await breakGlass.use({
+      id: args.request,
+      by: commandContext.person,
+      typed: { id, target },
+      token,
+      reason,
+    });
     if (isRefusal(used)) return used;
     const { request: opened, untold } = used;
     const skipped = opened.brokenGlass?.skipped ?? "its approvals";

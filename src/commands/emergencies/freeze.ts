@@ -6,13 +6,13 @@ import { digestOf } from "../../core/json/digest.ts";
 import type { Json } from "../../core/json/json.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { CalendarWindow } from "../../core/ports/freezes.ts";
-import { type FreezeScope, type StoredFreeze, formatFreezeScope } from "../../core/records/freezes.ts";
+import { type FreezeScope, formatFreezeScope, type StoredFreeze } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flag, flagOf, listFlagOf, rest } from "../../core/verbs/params.ts";
+import { checkFreezeWindow, readList, settleFreeze } from "./restrictions/freeze-args.ts";
 import { readScope } from "./restrictions/freeze-scope.ts";
-import { readList, settleFreeze, checkFreezeWindow } from "./restrictions/freeze-args.ts";
 
 interface Facts {
   readonly scope: FreezeScope;
@@ -49,25 +49,25 @@ export const freeze = defineChange({
   },
   needs: ["freezes", "clusters", "catalogue"],
   settle: settleFreeze,
-  observe: async ({ freezes, clusters, catalogue }, args, asking): Promise<Facts | Refusal> => {
+  observe: async ({ freezes, clusters, catalogue }, args, commandContext): Promise<Facts | Refusal> => {
     const set = await freezes.set();
     if (isRefusal(set)) return set;
     const places = args.scope.split(" ").filter((one) => one !== "");
     const scope = await readScope(clusters, catalogue, { places, kinds: args.kinds ?? [], verbs: args.verbs ?? [] });
     if (isRefusal(scope)) return scope;
-    const days = args.calendar === undefined ? null : freezes.calendar(args.calendar, asking.requestedAt);
+    const days = args.calendar === undefined ? null : freezes.calendar(args.calendar, commandContext.requestedAt);
     return isRefusal(days) ? days : { scope, set, days };
   },
-  decide: ({ scope, set, days }, args, asking) => {
-    const from = Math.max(asking.requestedAt, days?.from ?? 0);
+  decide: ({ scope, set, days }, args, commandContext) => {
+    const from = Math.max(commandContext.requestedAt, days?.from ?? 0);
     const until = days?.until ?? Date.parse(args.until ?? "");
-    const wrong = days === null ? null : checkFreezeWindow(days, asking.requestedAt);
+    const wrong = days === null ? null : checkFreezeWindow(days, commandContext.requestedAt);
     if (wrong !== null) return wrong;
     if (Number.isNaN(until))
       return refuse("bad-argument", "The freeze has no end.", "Add how long, for example: for 2h");
-    const name = args.name ?? generateFreezeName(scope, asking.requestedAt);
+    const name = args.name ?? generateFreezeName(scope, commandContext.requestedAt);
     const known = set.find((one) => one.name === name);
-    if (known !== undefined && known.until > asking.requestedAt)
+    if (known !== undefined && known.until > commandContext.requestedAt)
       return refuse(
         "already-so",
         `There is already a freeze “${name}”: ${formatFreezeScope(known.scope)}, set by ${known.by.name}.`,

@@ -5,7 +5,7 @@ import { draft } from "../../changes/drafts/change.ts";
 import { haltTexts } from "../../core/records/halt.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { readHalts, onlyAgents } from "./restrictions/halted.ts";
+import { onlyAgents, readHalts } from "./restrictions/halted.ts";
 
 const ofAll = {
   setting: "halted",
@@ -32,7 +32,7 @@ export const halt = defineChange({
   params: { only: onlyAgents("stop only agents and what they proposed") },
   needs: ["requests"],
   observe: readHalts,
-  decide: (now, { only }, asking) => {
+  decide: (now, { only }, commandContext) => {
     const halted = only === undefined ? now.halted : now.agents;
     const { setting, what, undo, risk } = only === undefined ? ofAll : ofAgents;
     if (halted !== null) {
@@ -44,7 +44,14 @@ export const halt = defineChange({
     }
     return draft({
       title: `Halt ${what}`,
-      changes: [{ kind: "setting", setting, before: null, after: { by: asking.person.name, at: asking.requestedAt } }],
+      changes: [
+        {
+          kind: "setting",
+          setting,
+          before: null,
+          after: { by: commandContext.person.name, at: commandContext.requestedAt },
+        },
+      ],
       goals: [{ kind: "setting", setting, value: true }],
       undo: { kind: "command", invocation: { verb: "unhalt", args: only === undefined ? {} : { only } }, says: undo },
       risks: [{ kind: "stops-execution", level: "medium", says: risk, object: "" }],

@@ -4,7 +4,7 @@ import { draft } from "../../changes/drafts/change.ts";
 import { type Halt, type HaltSetting, haltTexts } from "../../core/records/halt.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { readHalts, onlyAgents } from "./restrictions/halted.ts";
+import { onlyAgents, readHalts } from "./restrictions/halted.ts";
 
 const ofAll = {
   setting: "halted",

@@ -7,14 +7,14 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { durationText, flagOf, withKeyword } from "../../core/verbs/params.ts";
 import { isSyncing } from "../../kubernetes/gitops/app.ts";
 import {
+  appAccessRules,
   appParam,
   appPatch,
-  formatApp,
   asApply,
   deploysNote,
   endNote,
   fieldPatch,
-  appAccessRules,
+  formatApp,
   readApp,
   readLength,
   suspendFor,

@@ -10,13 +10,13 @@ import { appTitle, isArgo, isSuspended } from "../../kubernetes/gitops/app.ts";
 import { fluxSync } from "../../kubernetes/judges/gitops.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import {
+  appAccessRules,
   appParam,
   appPatch,
-  formatApp,
   asApply,
   boundToSource,
   deploysNote,
-  appAccessRules,
+  formatApp,
   readApp,
   readLength,
 } from "./apps/app-change.ts";
@@ -55,11 +55,11 @@ export const sync = defineChange({
     const windows = isArgo(app.object) ? await readWindows(cluster, app, when) : null;
     return { app: { ...app, past: await pastChanges.of(fullName(app.ref)) }, windows };
   },
-  decide: ({ app, windows }, args, asking) => {
+  decide: ({ app, windows }, args, commandContext) => {
     if (windows !== null)
       return (
-        checkSyncedSince(app, args.to, asking) ??
-        withBadRevision(argoDraft({ ...app, windows }, args, asking), app, args.to)
+        checkSyncedSince(app, args.to, commandContext) ??
+        withBadRevision(argoDraft({ ...app, windows }, args, commandContext), app, args.to)
       );
     const name = fullName(app.ref);
     if (args.to !== undefined || args.for !== undefined)
@@ -68,13 +68,13 @@ export const sync = defineChange({
         `${appTitle(app.object)} always follows its source, so it takes no revision or duration.`,
         `Revert the commit there, then type \`/ops sync ${name}\``,
       );
-    if (isSuspended(app.object) && asking.isAhead !== true)
+    if (isSuspended(app.object) && commandContext.isAhead !== true)
       return refuse(
         "paused",
         `${appTitle(app.object)} is suspended, so it would not sync.`,
         `Type \`/ops unsuspend ${name}\``,
       );
-    const token = new Date(asking.requestedAt).toISOString();
+    const token = new Date(commandContext.requestedAt).toISOString();
     const change = appPatch(app, { metadata: { annotations: { "reconcile.fluxcd.io/requestedAt": token } } });
     return draft({
       title: `Sync ${formatApp(app)}`,

@@ -7,14 +7,14 @@ import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { appTitle, isSuspended, suspension } from "../../kubernetes/gitops/app.ts";
 import {
+  appAccessRules,
   appParam,
   appPatch,
-  formatApp,
   asApply,
   boundToSource,
   deploysNote,
   fieldPatch,
-  appAccessRules,
+  formatApp,
   readApp,
 } from "./apps/app-change.ts";
 

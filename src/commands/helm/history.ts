@@ -36,8 +36,11 @@ export const helmHistory = defineRead({
   },
   answer: ({ title, history, summaries, problems }, _args, { requestedAt }) => {
     const rows = history.map(({ revision, status, createdAt }, index) => [
-      ...[`${revision}${problems[index] ? " (bad)" : ""}`, status, age(requestedAt - createdAt)],
-      ...[summaries[index]?.chart ?? "", summaries[index]?.description ?? ""],
+      `${revision}${problems[index] ? " (bad)" : ""}`,
+      status,
+      age(requestedAt - createdAt),
+      summaries[index]?.chart ?? "",
+      summaries[index]?.description ?? "",
     ]);
     const parts: Part[] = [
       { kind: "heading", icon: "info", text: `History of ${title}` },

@@ -6,7 +6,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { onOff } from "../../core/verbs/params.ts";
 import { age } from "../../kubernetes/age.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
-import { readNeeds, summariesOf, checkSecretAccess } from "./releases/reading.ts";
+import { checkSecretAccess, readNeeds, summariesOf } from "./releases/reading.ts";
 import { placeParams } from "./releases/release.ts";
 
 /** The name of a chart is only inside the packed release. */
@@ -47,8 +47,12 @@ export const helmList = defineRead({
   answer: ({ where, heads, summaries }, _args, { requestedAt }) => {
     const title = `${heads.length === 0 ? "No " : ""}Helm releases ${where}`;
     const rows = heads.map(({ namespace, name, revision, status, createdAt }, index) => [
-      ...[namespace, name, String(revision), status],
-      ...[age(requestedAt - createdAt), summaries[index]?.chart ?? ""],
+      namespace,
+      name,
+      String(revision),
+      status,
+      age(requestedAt - createdAt),
+      summaries[index]?.chart ?? "",
     ]);
     const parts: Part[] = [{ kind: "heading", icon: "info", text: title }];
     if (rows.length > 0)

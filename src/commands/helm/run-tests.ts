@@ -3,7 +3,7 @@
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { findChangeable, helmAccess, planRelease, checkDeployed } from "./releases/plan.ts";
+import { checkDeployed, findChangeable, helmAccess, planRelease } from "./releases/plan.ts";
 import { releaseParams } from "./releases/release.ts";
 
 export const helmTest = defineChange({

@@ -6,7 +6,7 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import { message, type Part, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { rolloutState, formatRolloutState } from "../../kubernetes/argo-rollout.ts";
+import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../kubernetes/live/workload-ref.ts";
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
 import { refOf } from "./releases/objects.ts";

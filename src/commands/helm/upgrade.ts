@@ -4,7 +4,7 @@ import type { Draft, Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { listFlagOf } from "../../core/verbs/params.ts";
-import { findChangeable, helmAccess, planRelease, checkDeployed } from "./releases/plan.ts";
+import { checkDeployed, findChangeable, helmAccess, planRelease } from "./releases/plan.ts";
 import { type ReleaseArgs, releaseParams } from "./releases/release.ts";
 import { type Assignment, mergeAssignments, readSet, readSetString, setExample } from "./releases/set-values.ts";
 

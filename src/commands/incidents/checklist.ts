@@ -14,9 +14,9 @@ export const chooseChecklist = defineOwn({
     incident: incidentParam,
   },
   needs: ["incidents"],
-  run: async ({ incidents }, { incident, name }, asking) =>
+  run: async ({ incidents }, { incident, name }, commandContext) =>
     confirmed(
-      await incidents.act(incident, { kind: "checklist", name }, asking),
+      await incidents.act(incident, { kind: "checklist", name }, commandContext),
       ({ checklist }) => `The checklist at the top of the channel is now ${checklist?.name}.`,
     ),
 });
@@ -30,9 +30,9 @@ export const tickItem = defineOwn({
   examples: ["incident tick 5"],
   params: { item: wordOf(number, wholeNumber({ ...number, min: 1, max: 99 })), incident: incidentParam },
   needs: ["incidents"],
-  run: async ({ incidents }, { incident, item }, asking) =>
+  run: async ({ incidents }, { incident, item }, commandContext) =>
     confirmed(
-      await incidents.act(incident, { kind: "tick", item }, asking),
+      await incidents.act(incident, { kind: "tick", item }, commandContext),
       ({ checklist }) => `Ticked: ${checklist?.items[item - 1]?.title}`,
     ),
 });

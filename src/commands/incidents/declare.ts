@@ -10,8 +10,13 @@ import { defineOwn } from "../../core/verbs/action.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import type { ArgsOf } from "../../core/verbs/params.ts";
 import { flag, flagOf, onOff } from "../../core/verbs/params.ts";
+import {
+  commandButton,
+  headline,
+  incidentChannelSpan,
+  joinButton,
+} from "../../features/incidents/model/message-parts.ts";
 import { maxIncidentTitleLength } from "../../features/incidents/model/open.ts";
-import { commandButton, headline, joinButton, incidentChannelSpan } from "../../features/incidents/model/message-parts.ts";
 import { prose, proseField, readSeverity, textField } from "./params.ts";
 
 const params = {
@@ -50,7 +55,7 @@ export const declare = defineOwn({
       fields: [textField("what", "What is wrong?", initial)],
     };
   },
-  run: async ({ incidents, catalogue }, args, asking) => {
+  run: async ({ incidents, catalogue }, args, commandContext) => {
     const title = args.title || args.what;
     const again = `incident "${title.replaceAll(/["`]/g, "'")}"${flagsOf({ ...args, new: true })}`;
     if (
@@ -67,7 +72,7 @@ export const declare = defineOwn({
       );
     const done = await incidents.declare(
       { title, on: args.on, severity: args.severity, isPrivate: args.private, isNew: args.new },
-      asking,
+      commandContext,
     );
     if (isRefusal(done)) return done;
     const { incident, isNew } = done;
@@ -77,7 +82,13 @@ export const declare = defineOwn({
       ]);
     return notice(
       "info",
-      [`${incident.id} is already open: `, bold(headline(incident)), " in ", incidentChannelSpan(incident), ". Is it the same?"],
+      [
+        `${incident.id} is already open: `,
+        bold(headline(incident)),
+        " in ",
+        incidentChannelSpan(incident),
+        ". Is it the same?",
+      ],
       [{ ...joinButton(incident), style: "primary" }, commandButton("No, declare a new one", escapedText(again))],
     );
   },

@@ -34,31 +34,44 @@ function readId(text: string): FollowUpId | Refusal {
 const id = wordOf({ usage: "ID", summary: "such as inc-12.3; in the incident's channel, 3" }, readId);
 const who = { usage: "@PERSON", summary: "default: you" };
 
-async function ownerOf({ people }: Needed, userId: string | undefined, asking: CommandContext): Promise<PersonRef | Refusal> {
-  const found = userId === undefined ? asking.person : await people.person(userId);
+async function ownerOf(
+  { people }: Needed,
+  userId: string | undefined,
+  commandContext: CommandContext,
+): Promise<PersonRef | Refusal> {
+  const found = userId === undefined ? commandContext.person : await people.person(userId);
   return isRefusal(found) ? found : refOf(found);
 }
 
-function answer({ incidents }: Needed, placed: IncidentFollowUp | Refusal, asking: CommandContext): Message | Refusal {
+function answer(
+  { incidents }: Needed,
+  placed: IncidentFollowUp | Refusal,
+  commandContext: CommandContext,
+): Message | Refusal {
   if (isRefusal(placed)) return placed;
   const { doneAt, ticket, filing } = placed.followUp;
-  if (placed.incident.isPrivate && asking.channelId !== placed.incident.room.channelId)
+  if (placed.incident.isPrivate && commandContext.channelId !== placed.incident.room.channelId)
     return notice("ok", [`${followUpId(placed)} is ${doneAt === null ? "saved" : "done"}.`]);
   return notice("ok", [
-    ...followUpLine(placed, { now: asking.requestedAt, config: incidents.config() }),
+    ...followUpLine(placed, { now: commandContext.requestedAt, config: incidents.config() }),
     ...(doneAt !== null && ticket !== null ? [" · Please close the ticket too."] : []),
     ...(doneAt === null && ticket === null && filing?.trouble === null ? [" · Its ticket follows."] : []),
   ]);
 }
 
-async function change(ports: Needed, which: FollowUpId, act: FollowUpAct, asking: CommandContext): Promise<Message | Refusal> {
-  if ((which.incident ?? asking.incident) === undefined)
+async function change(
+  ports: Needed,
+  which: FollowUpId,
+  act: FollowUpAct,
+  commandContext: CommandContext,
+): Promise<Message | Refusal> {
+  if ((which.incident ?? commandContext.incident) === undefined)
     return refuse(
       "no-such-incident",
       "This channel belongs to no incident.",
       `Write the whole id, like inc-12.${which.number}. To see yours: \`/ops followups\``,
     );
-  return answer(ports, await ports.followUps.act(which, act, asking), asking);
+  return answer(ports, await ports.followUps.act(which, act, commandContext), commandContext);
 }
 
 const add = defineOwn({
@@ -74,14 +87,14 @@ const add = defineOwn({
     what: proseField("what is to be done", maxTextLength),
   },
   needs,
-  form: async (ports, args, asking) => {
-    if (args.text !== "" && asking.isPressed !== true) return null;
-    const incident = await ports.incidents.find(args.incident, asking);
+  form: async (ports, args, commandContext) => {
+    if (args.text !== "" && commandContext.isPressed !== true) return null;
+    const incident = await ports.incidents.find(args.incident, commandContext);
     if (isRefusal(incident)) return incident;
-    const owner = await ownerOf(ports, args.owner, asking);
+    const owner = await ownerOf(ports, args.owner, commandContext);
     if (isRefusal(owner)) return owner;
     const config = ports.incidents.config();
-    const dueAt = readDue(args.due ?? "2w", { now: asking.requestedAt, config });
+    const dueAt = readDue(args.due ?? "2w", { now: commandContext.requestedAt, config });
     if (isRefusal(dueAt)) return dueAt;
     const ticket =
       config.tracker === undefined
@@ -94,7 +107,7 @@ const add = defineOwn({
       fields: [textField("what", "What is to be done?", args.text)],
     };
   },
-  run: async (ports, args, asking) => {
+  run: async (ports, args, commandContext) => {
     const text = args.what || args.text;
     if (text === "")
       return refuse("missing-argument", "The follow-up has no text.", "Example: `/ops followup test the restore`");
@@ -109,10 +122,14 @@ const add = defineOwn({
         `There is no command “followup ${text}”.`,
         "There are followup done, assign, postpone and ticket. To list them: `/ops followups`",
       );
-    const owner = await ownerOf(ports, args.owner, asking);
+    const owner = await ownerOf(ports, args.owner, commandContext);
     return isRefusal(owner)
       ? owner
-      : answer(ports, await ports.followUps.add(args.incident, { text, owner, due: args.due }, asking), asking);
+      : answer(
+          ports,
+          await ports.followUps.add(args.incident, { text, owner, due: args.due }, commandContext),
+          commandContext,
+        );
   },
 });
 
@@ -124,7 +141,7 @@ const plain = (kind: "done" | "ticket", summary: string) =>
     examples: [`followup ${kind} inc-12.3`],
     params: { id },
     needs,
-    run: (ports, args, asking) => change(ports, args.id, { kind }, asking),
+    run: (ports, args, commandContext) => change(ports, args.id, { kind }, commandContext),
   });
 
 const assign = defineOwn({
@@ -134,9 +151,9 @@ const assign = defineOwn({
   examples: ["followup assign inc-12.3 to @U024BE7LH"],
   params: { id, to: withKeyword("to", optionalWordOf(who, readMention)) },
   needs,
-  run: async (ports, args, asking) => {
-    const owner = await ownerOf(ports, args.to, asking);
-    return isRefusal(owner) ? owner : change(ports, args.id, { kind: "assign", owner }, asking);
+  run: async (ports, args, commandContext) => {
+    const owner = await ownerOf(ports, args.to, commandContext);
+    return isRefusal(owner) ? owner : change(ports, args.id, { kind: "assign", owner }, commandContext);
   },
 });
 
@@ -145,9 +162,13 @@ const postpone = defineOwn({
   stops: false,
   summary: "Move a follow-up's due date",
   examples: ["followup postpone inc-12.3", "followup postpone inc-12.3 to friday"],
-  params: { id, to: withKeyword("to", optionalWord({ usage: "DATE", summary: "a day, or how much later; default: 1w" })) },
+  params: {
+    id,
+    to: withKeyword("to", optionalWord({ usage: "DATE", summary: "a day, or how much later; default: 1w" })),
+  },
   needs,
-  run: (ports, args, asking) => change(ports, args.id, { kind: "postpone", due: args.to ?? "1w" }, asking),
+  run: (ports, args, commandContext) =>
+    change(ports, args.id, { kind: "postpone", due: args.to ?? "1w" }, commandContext),
 });
 
 export const followUpVerbs = [

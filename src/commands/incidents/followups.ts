@@ -32,9 +32,9 @@ export const listFollowUps = defineRead({
     ),
   },
   needs: ["followUps", "incidents"],
-  observe: async ({ followUps, incidents }, args, asking) => {
-    const which = args.which ?? asking.incident?.id ?? "mine";
-    const list = await followUps.list(which, asking);
+  observe: async ({ followUps, incidents }, args, commandContext) => {
+    const which = args.which ?? commandContext.incident?.id ?? "mine";
+    const list = await followUps.list(which, commandContext);
     return isRefusal(list) ? list : { ...list, which, config: incidents.config() };
   },
   answer: ({ shown, hidden, isCut, which, config }, _, { requestedAt: now, person }) => {

@@ -6,7 +6,12 @@ import { type Incident, isOngoing, serviceText } from "../../core/records/incide
 import { defineRead } from "../../core/verbs/action.ts";
 import { durationText, flagOf, optionalWord, readDuration, withExample } from "../../core/verbs/params.ts";
 import { figuresOf, figuresPicture, isCounted, timesOf } from "../../features/incidents/model/figures.ts";
-import { headline, incidentIcon, lengthText, incidentChannelSpan } from "../../features/incidents/model/message-parts.ts";
+import {
+  headline,
+  incidentChannelSpan,
+  incidentIcon,
+  lengthText,
+} from "../../features/incidents/model/message-parts.ts";
 
 const defaultSinceMs = 180 * 86_400_000;
 const maxCounted = 5_000;

@@ -16,10 +16,10 @@ export const note = defineOwn({
   examples: ["note the cache was flushed at 13:55", "note inc-12 support has 40 tickets"],
   params: { text: prose("what you saw, did or decided"), incident: incidentParam },
   needs: ["incidents"],
-  run: async ({ incidents }, { incident, text }, asking) =>
+  run: async ({ incidents }, { incident, text }, commandContext) =>
     text === ""
       ? refuse("missing-argument", "The note has no text.", "Example: `/ops note the cache was flushed at 13:55`")
-      : confirmed(await incidents.note(incident, { text }, asking), added),
+      : confirmed(await incidents.note(incident, { text }, commandContext), added),
 });
 
 const readTs = (text: string): string | Refusal =>
@@ -41,6 +41,6 @@ export const markMessage = defineOwn({
     incident: incidentParam,
   },
   needs: ["incidents"],
-  run: async ({ incidents }, { incident, ts }, asking) =>
-    confirmed(await incidents.note(incident, { ts }, asking), added),
+  run: async ({ incidents }, { incident, ts }, commandContext) =>
+    confirmed(await incidents.note(incident, { ts }, commandContext), added),
 });

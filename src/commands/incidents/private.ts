@@ -11,15 +11,15 @@ export const makePrivate = defineOwn({
   examples: ["incident private", "incident private inc-12"],
   params: { incident: incidentParam },
   needs: ["incidents"],
-  run: async ({ incidents }, { incident }, asking) =>
-    asking.isPressed === true
+  run: async ({ incidents }, { incident }, commandContext) =>
+    commandContext.isPressed === true
       ? refuse(
           "forged-vote",
           "A button can't make an incident private.",
           "Type `/ops incident private` in its channel.",
         )
       : confirmed(
-          await incidents.makePrivate(incident, asking),
+          await incidents.makePrivate(incident, commandContext),
           ({ id, room }) => `${id} is private. The bot creates #${room.name} and invites its people.`,
         ),
 });

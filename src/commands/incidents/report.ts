@@ -18,7 +18,8 @@ export const showReport = defineRead({
   examples: ["incident report", "incident report inc-12 --version 1"],
   params: { incident: incidentParam, version: flagOf(versionParam, wholeNumber(versionParam)) },
   needs: ["incidentReports"],
-  observe: ({ incidentReports }, { incident, version }, asking) => incidentReports.get(incident, version, asking),
+  observe: ({ incidentReports }, { incident, version }, commandContext) =>
+    incidentReports.get(incident, version, commandContext),
   answer: (shown) => reportMessage(shown),
 });
 
@@ -30,7 +31,7 @@ export const reportVersions = defineRead({
   examples: ["incident report versions inc-12"],
   params: { incident: incidentParam },
   needs: ["incidentReports"],
-  observe: ({ incidentReports }, { incident }, asking) => incidentReports.versions(incident, asking),
+  observe: ({ incidentReports }, { incident }, commandContext) => incidentReports.versions(incident, commandContext),
   answer: (versions) => {
     const id = versions[0]?.incident;
     const title = `Versions of the report of ${id}`;
@@ -60,8 +61,8 @@ export const saveReport = defineOwn({
   params: { report: { ...document("the edited Markdown file"), usage: "REPORT" }, incident: incidentParam },
   documentForm: form,
   needs: ["incidentReports"],
-  run: async ({ incidentReports }, { incident, report }, asking) => {
-    const saved = await incidentReports.save(incident, report, asking);
+  run: async ({ incidentReports }, { incident, report }, commandContext) => {
+    const saved = await incidentReports.save(incident, report, commandContext);
     if (isRefusal(saved)) return saved;
     return notice("ok", [
       `Saved as version ${saved.report.version} of the report of ${saved.incident.id}. ${saved.warning}`.trim(),
@@ -76,8 +77,8 @@ export const redraftReport = defineOwn({
   examples: ["incident report draft inc-12"],
   params: { incident: incidentParam },
   needs: ["incidentReports"],
-  run: async ({ incidentReports }, { incident }, asking) => {
-    const drafted = await incidentReports.draft(incident, asking);
+  run: async ({ incidentReports }, { incident }, commandContext) => {
+    const drafted = await incidentReports.draft(incident, commandContext);
     return isRefusal(drafted) ? drafted : reportMessage(drafted);
   },
 });

@@ -44,10 +44,10 @@ export const giveRole = defineOwn({
     incident: incidentParam,
   },
   needs: ["incidents", "people"],
-  run: async ({ incidents, people }, { incident, role, to: userId }, asking) => {
-    const to = userId === undefined ? asking.person : await people.person(userId);
+  run: async ({ incidents, people }, { incident, role, to: userId }, commandContext) => {
+    const to = userId === undefined ? commandContext.person : await people.person(userId);
     if (isRefusal(to)) return to;
-    const changed = await incidents.act(incident, { kind: "role", role, to: refOf(to) }, asking);
+    const changed = await incidents.act(incident, { kind: "role", role, to: refOf(to) }, commandContext);
     return announced(
       changed,
       ({ id }) => `${userId === undefined ? "You have" : `${to.name} has`} the role ${role} in ${id}.`,
@@ -62,8 +62,8 @@ export const joinIncident = defineOwn({
   examples: ["incident join inc-12"],
   params: { incident: incidentParam },
   needs: ["incidents"],
-  run: async ({ incidents }, { incident }, asking) => {
-    const joined = await incidents.act(incident, { kind: "join" }, asking);
+  run: async ({ incidents }, { incident }, commandContext) => {
+    const joined = await incidents.act(incident, { kind: "join" }, commandContext);
     return isRefusal(joined) ? joined : notice("ok", ["The bot invites you to ", incidentChannelSpan(joined), "."]);
   },
 });

@@ -16,11 +16,11 @@ export const setService = defineOwn({
     incident: incidentParam,
   },
   needs: ["incidents"],
-  run: async ({ incidents }, args, asking) => {
-    const service = await incidents.serviceOf(args.service, asking);
+  run: async ({ incidents }, args, commandContext) => {
+    const service = await incidents.serviceOf(args.service, commandContext);
     if (isRefusal(service)) return service;
     return announced(
-      await incidents.act(args.incident, { kind: "service", service }, asking),
+      await incidents.act(args.incident, { kind: "service", service }, commandContext),
       ({ id }) => `${id} is about ${serviceText(service)}.`,
     );
   },

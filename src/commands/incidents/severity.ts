@@ -18,9 +18,9 @@ export const setSeverity = defineOwn({
     incident: incidentParam,
   },
   needs: ["incidents"],
-  form: async ({ incidents }, args, asking) => {
-    if (args.severity !== undefined && asking.isPressed !== true) return null;
-    const incident = await incidents.find(args.incident, asking);
+  form: async ({ incidents }, args, commandContext) => {
+    if (args.severity !== undefined && commandContext.isPressed !== true) return null;
+    const incident = await incidents.find(args.incident, commandContext);
     if (isRefusal(incident)) return incident;
     return {
       title: "Change severity",
@@ -36,10 +36,10 @@ export const setSeverity = defineOwn({
       ],
     };
   },
-  run: async ({ incidents }, { incident, severity }, asking) => {
+  run: async ({ incidents }, { incident, severity }, commandContext) => {
     if (severity === undefined) throw new Error("the form asks for a missing severity");
     return announced(
-      await incidents.act(incident, { kind: "severity", severity }, asking),
+      await incidents.act(incident, { kind: "severity", severity }, commandContext),
       ({ id }) => `${id} is ${severity}.`,
     );
   },

@@ -2,8 +2,8 @@
 
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { summaryMessage } from "../../features/incidents/model/summary.ts";
 import { incidentChannelSpan } from "../../features/incidents/model/message-parts.ts";
+import { summaryMessage } from "../../features/incidents/model/summary.ts";
 import { incidentParam } from "./params.ts";
 
 export const showIncident = defineRead({
@@ -14,8 +14,8 @@ export const showIncident = defineRead({
   examples: ["incident show", "incident show inc-12"],
   params: { incident: incidentParam },
   needs: ["incidents"],
-  observe: async ({ incidents }, args, asking) => {
-    const incident = await incidents.find(args.incident, asking);
+  observe: async ({ incidents }, args, commandContext) => {
+    const incident = await incidents.find(args.incident, commandContext);
     return isRefusal(incident) ? incident : { incident, config: incidents.config() };
   },
   answer: ({ incident, config }, _, { channelId }) => {

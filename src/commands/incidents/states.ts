@@ -13,8 +13,8 @@ const stateVerb = (kind: "mitigate" | "resolve" | "reopen", summary: string, exa
     examples: [`incident ${kind} ${example}`, `incident ${kind} inc-12`],
     params: { text: prose("for the timeline"), incident: incidentParam },
     needs: ["incidents"],
-    run: async ({ incidents }, { incident, text }, asking) =>
-      announced(await incidents.act(incident, { kind, text }, asking), ({ id, state }) => `${id} is ${state}.`),
+    run: async ({ incidents }, { incident, text }, commandContext) =>
+      announced(await incidents.act(incident, { kind, text }, commandContext), ({ id, state }) => `${id} is ${state}.`),
   });
 
 export const mitigate = stateVerb("mitigate", "Say that the harm has stopped", "rolled back to 41");
@@ -31,6 +31,6 @@ export const mergeIncident = defineOwn({
     incident: incidentParam,
   },
   needs: ["incidents"],
-  run: async ({ incidents }, { incident, into }, asking) =>
-    announced(await incidents.merge(incident, into, asking), ({ id }) => `Merged. Go on in ${id}.`),
+  run: async ({ incidents }, { incident, into }, commandContext) =>
+    announced(await incidents.merge(incident, into, commandContext), ({ id }) => `Merged. Go on in ${id}.`),
 });

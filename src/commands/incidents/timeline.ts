@@ -21,8 +21,8 @@ export const showTimeline = defineRead({
   examples: ["incident timeline", "incident timeline inc-12"],
   params: { incident: incidentParam },
   needs: ["incidents"],
-  observe: async ({ incidents }, args, asking) => {
-    const incident = await incidents.find(args.incident, asking);
+  observe: async ({ incidents }, args, commandContext) => {
+    const incident = await incidents.find(args.incident, commandContext);
     return isRefusal(incident) ? incident : { incident, entries: await incidents.timeline(incident, maxEntries) };
   },
   answer: ({ incident, entries }, _, { person: { zone } }) => {

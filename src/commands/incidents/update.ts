@@ -3,8 +3,8 @@
 import { notice } from "../../core/messages/notice.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { updateDraft } from "../../features/incidents/model/summary.ts";
 import { headline } from "../../features/incidents/model/message-parts.ts";
+import { updateDraft } from "../../features/incidents/model/summary.ts";
 import { incidentParam, prose, proseField, textField } from "./params.ts";
 
 export const updateIncident = defineOwn({
@@ -14,9 +14,9 @@ export const updateIncident = defineOwn({
   examples: ["incident update", "incident update payments work again, we are watching"],
   params: { text: prose("default: a form with a draft"), incident: incidentParam, news: proseField("the update") },
   needs: ["incidents"],
-  form: async ({ incidents }, args, asking) => {
-    if (args.text !== "" && asking.isPressed !== true) return null;
-    const incident = await incidents.find(args.incident, asking);
+  form: async ({ incidents }, args, commandContext) => {
+    if (args.text !== "" && commandContext.isPressed !== true) return null;
+    const incident = await incidents.find(args.incident, commandContext);
     if (isRefusal(incident)) return incident;
     const config = incidents.config();
     const to = incident.isPrivate
@@ -30,8 +30,8 @@ export const updateIncident = defineOwn({
       fields: [textField("news", "Update", args.text || updateDraft(incident, config))],
     };
   },
-  run: async ({ incidents }, { incident, text, news }, asking) => {
-    const channelId = await incidents.sendUpdate(incident, news || text, asking);
+  run: async ({ incidents }, { incident, text, news }, commandContext) => {
+    const channelId = await incidents.sendUpdate(incident, news || text, commandContext);
     return isRefusal(channelId)
       ? channelId
       : notice("ok", ["Your update goes to ", { kind: "channel", channelId }, "."]);

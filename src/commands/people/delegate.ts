@@ -25,10 +25,10 @@ export const delegate = defineOwn({
     }),
   },
   needs: ["delegations"],
-  run: async ({ delegations }, { to, terms }, asking) => {
+  run: async ({ delegations }, { to, terms }, commandContext) => {
     const read = readTerms(terms, to === "me" ? to : `@${to}`);
     if (isRefusal(read)) return read;
-    const from = asking.person;
+    const from = commandContext.person;
     const toUserId = to === "me" ? from.account.userId : to;
     const groups = read.groups.length === 0 ? from.groups : read.groups;
     const lent = await delegations.lend({ from, toUserId, groups, forMs: read.forMs, reason: read.reason });

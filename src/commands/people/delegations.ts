@@ -14,7 +14,7 @@ export const delegations = defineRead({
   params: {},
   needs: ["delegations"],
   observe: ({ delegations: port }) => port.inForce(),
-  answer: (inForce, _args, asking) => {
+  answer: (inForce, _args, commandContext) => {
     const says = inForce.length === 1 ? "1 delegation" : `${inForce.length} delegations`;
     if (inForce.length === 0)
       return message("There are no delegations.", [
@@ -27,7 +27,7 @@ export const delegations = defineRead({
           ],
         },
       ]);
-    const me = asking.person.account.userId;
+    const me = commandContext.person.account.userId;
     const isMine = ({ from, to }: Delegation): boolean => from.userId === me || to.userId === me;
     const sorted = [...inForce.filter(isMine), ...inForce.filter((one) => !isMine(one))];
     return message(says, [

@@ -12,8 +12,8 @@ export const login = defineOwn({
   examples: ["login"],
   params: {},
   needs: ["identity"],
-  run: async ({ identity }, _args, asking) => {
-    const { person } = asking;
+  run: async ({ identity }, _args, commandContext) => {
+    const { person } = commandContext;
     const offer = await identity.begin(person);
     if (isRefusal(offer)) return offer;
     const provider = identity.provider ?? "the company's sign-in";

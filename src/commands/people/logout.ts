@@ -11,8 +11,8 @@ export const logout = defineOwn({
   examples: ["logout"],
   params: {},
   needs: ["identity"],
-  run: async ({ identity }, _args, asking) => {
-    const ended = await identity.logOut(asking.person);
+  run: async ({ identity }, _args, commandContext) => {
+    const ended = await identity.logOut(commandContext.person);
     if (isRefusal(ended)) return ended;
     return message("You are signed out.", [
       {

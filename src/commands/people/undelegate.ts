@@ -13,8 +13,8 @@ export const undelegate = defineOwn({
   examples: ["undelegate d-4k7m2qx"],
   params: { delegation: wordOf({ usage: "DELEGATION", summary: "its id, such as d-4k7m2qx" }, readId) },
   needs: ["delegations"],
-  run: async ({ delegations }, args, asking) => {
-    const ended = await delegations.takeBack(args.delegation, asking.person);
+  run: async ({ delegations }, args, commandContext) => {
+    const ended = await delegations.takeBack(args.delegation, commandContext.person);
     if (isRefusal(ended)) return ended;
     const says = `${ended.to.name} can no longer approve for ${ended.from.name} in ${ended.groups.join(", ")}.`;
     return message(says, [

@@ -25,9 +25,9 @@ export const unlink = defineOwn({
     reason: optionalRest({ usage: "REASON", summary: "why" }),
   },
   needs: ["identity"],
-  run: async ({ identity }, args, asking) => {
+  run: async ({ identity }, args, commandContext) => {
     const reason = (args.reason ?? "").replace(/^because(\s+|$)/i, "").trim();
-    const ended = await identity.unlink(args.account, asking.person, reason === "" ? null : reason);
+    const ended = await identity.unlink(args.account, commandContext.person, reason === "" ? null : reason);
     if (isRefusal(ended)) return ended;
     return message("They are signed out.", [
       {

@@ -25,9 +25,9 @@ export const whoami = defineRead({
   examples: ["whoami"],
   params: {},
   needs: ["identity"],
-  observe: async ({ identity }, _args, asking): Promise<Facts> => ({
+  observe: async ({ identity }, _args, commandContext): Promise<Facts> => ({
     provider: identity.provider,
-    ...identity.standing(asking.person),
+    ...identity.standing(commandContext.person),
   }),
   answer: (facts, _args, { person }) => {
     const parts: Part[] = [

@@ -7,7 +7,7 @@ import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { type DatasetConsumers, consumerLabel, readConsumers } from "../../features/quality/model/consumers.ts";
+import { consumerLabel, type DatasetConsumers, readConsumers } from "../../features/quality/model/consumers.ts";
 import {
   datasetTarget,
   isQuarantined,
@@ -43,7 +43,7 @@ export const quarantine = defineChange({
     const dataset = await readDataset(clusters, target);
     return isRefusal(dataset) ? dataset : readConsumers(clusters, dataset);
   },
-  decide: (consumed, _args, asking) => decide(consumed, asking),
+  decide: (consumed, _args, commandContext) => decide(consumed, commandContext),
 });
 
 /** Somebody else suspended it, so ending the quarantine must not resume it. */
@@ -53,7 +53,9 @@ const namesOf = (some: readonly Live[]): string => some.map(({ ref }) => shortNa
 function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandContext): Draft | Refusal {
   const { dataset, consumers } = consumed;
   const [name, isNew] = [shortName(dataset.ref), !isQuarantined(dataset)];
-  const loose = consumers.filter((one) => !isSuspendedByOthers(one) && !(isSuspended(one) && holdersOf(one).includes(name)));
+  const loose = consumers.filter(
+    (one) => !isSuspendedByOthers(one) && !(isSuspended(one) && holdersOf(one).includes(name)),
+  );
   const release = `/ops unquarantine ${typedName(dataset.ref)}`;
   if (!isNew && loose.length === 0)
     return refuse("already-so", `${name} is already in quarantine.`, `To release it: \`${release}\``);
@@ -66,7 +68,8 @@ function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandC
       ? [{ live: dataset, annotations: { ...mark, [holdsAnnotation]: holds } }]
       : []),
     ...loose.map((live) => ({
-      ...{ live, suspend: true },
+      live,
+      suspend: true,
       annotations: { [heldByAnnotation]: listText([...holdersOf(live), name]) },
     })),
   ];

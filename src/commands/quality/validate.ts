@@ -20,16 +20,16 @@ export const validate = defineChange({
   examples: ["validate orders", "validate reporting/orders because the load ran again"],
   params: { target: datasetTarget },
   needs: ["clusters", "datasets"],
-  async observe({ clusters, datasets }, { target }, asking) {
+  async observe({ clusters, datasets }, { target }, commandContext) {
     const origin = await readOrigin(clusters, target, "Job");
     if (isRefusal(origin)) return origin;
     const format = formatOf(origin);
     if (isRefusal(format)) return format;
-    const job = creationFrom(origin, { metadata: {}, spec: {} }, asking).object.name;
-    return checkNotHeld(origin, asking) ?? (await datasets.checkReadable(origin.ref, job)) ?? origin;
+    const job = creationFrom(origin, { metadata: {}, spec: {} }, commandContext).object.name;
+    return checkNotHeld(origin, commandContext) ?? (await datasets.checkReadable(origin.ref, job)) ?? origin;
   },
-  decide(origin, _args, asking) {
-    const draft = jobDraft(origin, asking);
+  decide(origin, _args, commandContext) {
+    const draft = jobDraft(origin, commandContext);
     const jobs = objectChanges(draft.changes).map(({ object }) => object);
     return {
       ...draft,

@@ -16,7 +16,7 @@ import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { costOf } from "./workers/cost.ts";
-import { loadFor, queriesText, runsOn, type LoadOrReason } from "./workers/engine.ts";
+import { type LoadOrReason, loadFor, queriesText, runsOn } from "./workers/engine.ts";
 
 export const resize = defineChange({
   name: "resize",
@@ -30,8 +30,8 @@ export const resize = defineChange({
   examples: ["resize query-cluster to 6 because the queue is long", "resize data/etl to 4"],
   params: { target: scale.params.target, replicas: withKeyword("to", scale.params.replicas) },
   needs: ["clusters", "systems", "policy", "prices"],
-  async observe({ clusters, systems, policy, prices }, args, asking) {
-    const workload = await scale.observe({ clusters }, args, asking);
+  async observe({ clusters, systems, policy, prices }, args, commandContext) {
+    const workload = await scale.observe({ clusters }, args, commandContext);
     if (isRefusal(workload)) return workload;
     // A Rollout's pod template may be in a Deployment.
     const rollout = isRollout(args.target) ? await readRollout(clusters, args.target) : null;
@@ -39,11 +39,15 @@ export const resize = defineChange({
     const template = (rollout?.workload ?? workload.live).object;
     const server = enginesIn(systems).find((one) => runsOn(one, args.target));
     // Today's load says nothing of a later night.
-    const load = server === undefined || asking.isAhead === true ? null : await loadFor(policy, server, asking.person);
+    const load =
+      server === undefined || commandContext.isAhead === true
+        ? null
+        : await loadFor(policy, server, commandContext.person);
     return { workload, template, isEngine: server !== undefined, load, prices: prices(args.target.cluster) };
   },
-  decide({ workload, template, isEngine, load, prices }, args, asking) {
-    const scaled = redirectToRollout(workload.live, "resize", `to ${args.replicas}`) ?? scale.decide(workload, args, asking);
+  decide({ workload, template, isEngine, load, prices }, args, commandContext) {
+    const scaled =
+      redirectToRollout(workload.live, "resize", `to ${args.replicas}`) ?? scale.decide(workload, args, commandContext);
     if (isRefusal(scaled)) return scaled;
     const { ref } = workload.live;
     const [from, to] = [numberAt(workload.scale, 0, "spec", "replicas"), args.replicas];
@@ -57,7 +61,7 @@ export const resize = defineChange({
         says: `Resize back to ${from}${isEngine && from < to ? ", which can end running queries" : ""}`,
       },
       risks: [...scaled.risks, ...(isEngine && to < from ? [endsQueries(load, to, fullName(ref))] : [])],
-      highlights: [...costLines(cost, asking), ...loadLine(load)],
+      highlights: [...costLines(cost, commandContext), ...loadLine(load)],
       alsoDecidedAs: { verb: scale.name, args: { target: exactName(ref), replicas: String(to) } },
     };
   },

@@ -102,11 +102,7 @@ function renderHistory(rows: readonly AuditRow[]): Message {
       text: some.flatMap(({ at, text }, index) => [index === 0 ? "" : "\n", time(at), " · ", ...text]),
     });
   }
-  return message(
-    `History of ${rows[0]?.request ?? "a request"}`,
-    parts,
-    rows.length > maxRows * 2 ? fileOf(rows) : [],
-  );
+  return message(`History of ${rows[0]?.request ?? "a request"}`, parts, rows.length > maxRows * 2 ? fileOf(rows) : []);
 }
 
 function fileOf(rows: readonly AuditRow[]): Message["attachments"] {

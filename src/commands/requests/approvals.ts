@@ -25,8 +25,8 @@ export const approvals = defineRead({
   examples: ["approvals", "approvals --mine"],
   params: { mine: onOff("only your own requests") },
   needs: ["requests"],
-  observe: async ({ requests }, args, asking): Promise<readonly Waiting[]> => {
-    const me = asking.person.account.userId;
+  observe: async ({ requests }, args, commandContext): Promise<readonly Waiting[]> => {
+    const me = commandContext.person.account.userId;
     const open = await requests.list({
       states: openStates,
       limit: maxRequests,

@@ -19,8 +19,8 @@ export const cancel = defineOwn({
     reason: optionalRest({ usage: "REASON", summary: "why" }),
   },
   needs: ["requests"],
-  run: async ({ requests }, args, asking) => {
-    const cancelled = await requests.cancel(args.request, asking.person, reasonIn(args.reason));
+  run: async ({ requests }, args, commandContext) => {
+    const cancelled = await requests.cancel(args.request, commandContext.person, reasonIn(args.reason));
     if (isRefusal(cancelled)) return cancelled;
     return message(`${cancelled.id} is ${cancelled.state}.`, [
       {
@@ -29,7 +29,7 @@ export const cancel = defineOwn({
         text: [
           code(cancelled.id),
           ` is ${cancelled.state} by `,
-          person(asking.person.account.userId),
+          person(commandContext.person.account.userId),
           `: ${cancelled.plan.title}`,
         ],
       },

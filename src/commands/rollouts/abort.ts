@@ -1,18 +1,18 @@
 // `abort`: sends all traffic of an Argo Rollout back to its stable revision.
 
 import {
-  goalOf,
+  checkAsApproved,
   equivalentVerb,
+  goalOf,
   patchRolloutStatus,
   seeState,
-  checkAsApproved,
 } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import { rolloutState, formatRolloutState } from "../../kubernetes/argo-rollout.ts";
+import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { oneRollout } from "../../kubernetes/live/rollouts.ts";
 
@@ -29,7 +29,7 @@ export const abort = defineChange({
   params: { target: target(oneRollout) },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readLive(clusters, args.target),
-  decide: (live, _args, asking) => {
+  decide: (live, _args, commandContext) => {
     const state = rolloutState(live.object);
     const args = { target: typedName(live.ref) };
     const what = `Revision ${state.revision} of ${args.target}`;
@@ -41,14 +41,17 @@ export const abort = defineChange({
         `To go back: \`/ops undo ${args.target}\``,
       );
     return (
-      checkAsApproved(live, asking) ??
+      checkAsApproved(live, commandContext) ??
       draft({
         title: `Abort revision ${state.revision} of ${formatObjectInProse(live.ref)}`,
         // Not bound to the step: a bad revision that moves on must still be stopped.
         changes: [statusPatchOf(live, { abort: true }, ["currentPodHash", "stableRS"])],
         goals: [goalOf(live, { after: "abort", hash: state.hash })],
         undo: { kind: "command", invocation: { verb: "retry", args }, says: "Retry from the first step" },
-        notes: [formatRolloutState(state), "All traffic goes back to the stable revision. The pod template stays as it is."],
+        notes: [
+          formatRolloutState(state),
+          "All traffic goes back to the stable revision. The pod template stays as it is.",
+        ],
         alsoDecidedAs: equivalentVerb("rollback", live),
       })
     );

@@ -1,14 +1,14 @@
 // `promote`: moves an Argo Rollout past its current step, or past all steps.
 
 import {
-  goalOf,
-  refuseMovedOn,
-  equivalentVerb,
-  patchRolloutStatus,
-  seeState,
   checkAsApproved,
   checkNotPaused,
   checkStatusIsCurrent,
+  equivalentVerb,
+  goalOf,
+  patchRolloutStatus,
+  refuseMovedOn,
+  seeState,
 } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
 import { at, type JsonObject, textAt } from "../../core/json/json.ts";
@@ -18,10 +18,10 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { flagOf, onOff, target, wholeNumber } from "../../core/verbs/params.ts";
 import {
   analysisLines,
-  type RolloutState,
-  rolloutState,
   formatRolloutState,
   formatRolloutStep,
+  type RolloutState,
+  rolloutState,
 } from "../../kubernetes/argo-rollout.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
@@ -52,18 +52,23 @@ export const promote = defineChange({
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readRollout(clusters, args.target),
-  decide: (live, { full, ...only }, asking) => {
+  decide: (live, { full, ...only }, commandContext) => {
     const state = rolloutState(live.object);
     const { hash, step, steps, revision } = state;
     if ((only.revision ?? revision) !== revision || (only.step ?? step + 1) !== step + 1) return refuseMovedOn(live);
-    const refusal = checkAsApproved(live, asking) ?? checkStatusIsCurrent(live) ?? checkInProgress(live, state) ?? checkNotPaused(live);
+    const refusal =
+      checkAsApproved(live, commandContext) ??
+      checkStatusIsCurrent(live) ??
+      checkInProgress(live, state) ??
+      checkNotPaused(live);
     if (refusal !== null) return refusal;
     const args = { target: typedName(live.ref) };
     const patch = full ? { promoteFull: true } : stepPatch(live.object, state);
     if (patch === null) return refuse("already-so", `${args.target} is not waiting to be promoted.`, seeState(live));
     const next = full ? [] : steps.slice(step + 1);
     const stop = next.findIndex((one) => at(one, "pause") !== undefined && at(one, "pause", "duration") === undefined);
-    const then = stop < 0 ? [...next.map(formatRolloutStep), "all traffic"] : next.slice(0, stop + 1).map(formatRolloutStep);
+    const then =
+      stop < 0 ? [...next.map(formatRolloutStep), "all traffic"] : next.slice(0, stop + 1).map(formatRolloutStep);
     const images = imagesOf(at((live.workload ?? live).object, "spec", "template"))
       .map(shortImage)
       .join(", ");

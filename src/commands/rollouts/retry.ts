@@ -1,13 +1,13 @@
 // `retry`: restarts an aborted Argo Rollout at its first step.
 
 import {
-  goalOf,
-  equivalentVerb,
-  patchRolloutStatus,
-  seeState,
   checkAsApproved,
   checkNotPaused,
   checkStatusIsCurrent,
+  equivalentVerb,
+  goalOf,
+  patchRolloutStatus,
+  seeState,
 } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
@@ -30,12 +30,12 @@ export const retry = defineChange({
   params: { target: target(oneRollout) },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readRollout(clusters, args.target),
-  decide: (live, _args, asking) => {
+  decide: (live, _args, commandContext) => {
     const { isAborted, revision, hash, message } = rolloutState(live.object);
     const args = { target: typedName(live.ref) };
     if (!isAborted) return refuse("already-so", `${args.target} is not aborted.`, seeState(live));
     return (
-      checkAsApproved(live, asking) ??
+      checkAsApproved(live, commandContext) ??
       checkStatusIsCurrent(live) ??
       checkNotPaused(live) ??
       draft({

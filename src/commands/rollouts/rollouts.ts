@@ -27,9 +27,7 @@ export const rollouts = defineRead({
     const namespace = target.kind === "namespace" ? target.namespace : null;
     const read = async (name: string): Promise<Found> => {
       const cluster = clusterOf(clusters, name);
-      const list = isRefusal(cluster)
-        ? cluster
-        : await listerOf(cluster, namespace, { maxPages: 10, keep: shownPart });
+      const list = isRefusal(cluster) ? cluster : await listerOf(cluster, namespace, { maxPages: 10, keep: shownPart });
       return isRefusal(list) ? { items: [], gaps: [`${list.message} ${list.hint}`] } : list(rolloutResource);
     };
     const found = await Promise.all((only === null ? clusters.all().map(({ name }) => name) : [only]).map(read));

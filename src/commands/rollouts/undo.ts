@@ -2,16 +2,16 @@
 // Source: pkg/kubectl-argo-rollouts/cmd/undo/undo.go.
 
 import {
-  goalOf,
-  equivalentVerb,
-  patchRollouts,
-  seeState,
   checkAsApproved,
   checkNotPaused,
   checkStatusIsCurrent,
+  equivalentVerb,
+  goalOf,
+  patchRollouts,
+  seeState,
 } from "../../changes/drafts/argo-rollout.ts";
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
-import { draft, jsonPatch, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, jsonPatch, patchOf } from "../../changes/drafts/change.ts";
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
@@ -53,7 +53,7 @@ export const undo = defineChange({
     const revisions = await listMarkedRevisions(ports, live);
     return isRefusal(revisions) ? revisions : { live, revisions };
   },
-  decide: ({ live, revisions }, { to }, asking) => {
+  decide: ({ live, revisions }, { to }, commandContext) => {
     const name = typedName(live.ref);
     const holder = live.workload ?? live;
     if (holder !== live && holder.ref.kind.kind !== "Deployment")
@@ -62,7 +62,7 @@ export const undo = defineChange({
         `${name} takes its template from ${typedName(holder.ref)}, which is not a Deployment.`,
         "Change it there: `/ops apply`",
       );
-    const refusal = checkAsApproved(live, asking, holder) ?? checkStatusIsCurrent(live) ?? checkNotPaused(live);
+    const refusal = checkAsApproved(live, commandContext, holder) ?? checkStatusIsCurrent(live) ?? checkNotPaused(live);
     if (refusal !== null) return refusal;
     const wanted = undoTarget(revisions, to);
     if (isRefusal(wanted))

@@ -15,9 +15,9 @@ export const confirmStep = defineOwn({
   summary: "Let a run go on that waits for a person",
   examples: ["confirm r-4k7m2qx"],
   params: { run: wordOf(runIdParam, readRunId), step: flagOf(stepParam, wholeNumber(stepParam)) },
-  needs: ["procedures"],
-  run: async ({ procedures }, args, asking) => {
-    const run = await procedures.confirm(args.run, asking.person, args.step ?? null);
+  needs: ["runbookService"],
+  run: async ({ runbookService }, args, commandContext) => {
+    const run = await runbookService.confirm(args.run, commandContext.person, args.step ?? null);
     if (isRefusal(run)) return run;
     const says =
       typeof run.turn.confirmedBy === "string"

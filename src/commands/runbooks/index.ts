@@ -11,5 +11,15 @@ import { unschedule } from "./unschedule.ts";
 
 export const runbookVerbs = {
   title: "Runbooks and schedules",
-  verbs: [listRunbooks, runRunbook, listRuns, confirmStep, stopRunVerb, listSchedules, schedule, reschedule, unschedule],
+  verbs: [
+    listRunbooks,
+    runRunbook,
+    listRuns,
+    confirmStep,
+    stopRunVerb,
+    listSchedules,
+    schedule,
+    reschedule,
+    unschedule,
+  ],
 } as const;

@@ -5,7 +5,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
 import { optionalRest, wordOf } from "../../core/verbs/params.ts";
-import { noSuchSchedule, scheduleParam, checkNoScopeFlags } from "../../features/runbooks/model/args.ts";
+import { checkNoScopeFlags, noSuchSchedule, scheduleParam } from "../../features/runbooks/model/args.ts";
 import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { repeatFlags } from "./schedules/flags.ts";
 import { dryRunSchedule, scheduleDraft, whenParam } from "./schedules/repeat.ts";
@@ -19,18 +19,18 @@ export const reschedule = defineChange({
   summary: "Move or renew a schedule",
   examples: ["reschedule r-4k7m2qx daily at 03:00", "reschedule r-4k7m2qx --ends 90d"],
   params: { schedule: wordOf(scheduleParam, readRequestId), when: optionalRest(whenParam), ...repeatFlags },
-  needs: ["procedures"],
+  needs: ["runbookService"],
   settle: (typed, said) => checkNoScopeFlags(said) ?? typed,
-  observe: async ({ procedures }, args, asking): Promise<RunbookDryRun | Refusal> => {
-    const before = await procedures.schedules.get(args.schedule);
+  observe: async ({ runbookService }, args, commandContext): Promise<RunbookDryRun | Refusal> => {
+    const before = await runbookService.schedules.get(args.schedule);
     if (before === null || before.nextAt === null) return noSuchSchedule(args.schedule);
     return dryRunSchedule(
-      procedures,
+      runbookService,
       { ...args, before, command: before.command, when: timesOf(args.when, before.timing.words) },
-      asking,
+      commandContext,
     );
   },
-  decide: (rehearsed, _args, asking) => scheduleDraft(rehearsed, asking),
+  decide: (dryRunResult, _args, commandContext) => scheduleDraft(dryRunResult, commandContext),
 });
 
 /** Keeps the old `until` part unless a new one is given. Without it, “scale to zero” would be permanent. */

@@ -8,7 +8,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Parameter } from "../../core/runbooks/runbook.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { optionalRest, word } from "../../core/verbs/params.ts";
-import { chosenRunbook, pairsIn, runbookNamed, checkNoScopeFlags } from "../../features/runbooks/model/args.ts";
+import { checkNoScopeFlags, chosenRunbook, pairsIn, runbookNamed } from "../../features/runbooks/model/args.ts";
 import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { formatParameter } from "./runbooks.ts";
 
@@ -27,11 +27,11 @@ export const runRunbook = defineChange({
     runbook: word({ usage: "NAME", summary: "the runbook" }),
     values: optionalRest({ usage: "KEY=VALUE…", summary: "its parameters; a form asks for those that are missing" }),
   },
-  needs: ["procedures"],
+  needs: ["runbookService"],
   settle: (typed, said) => checkNoScopeFlags(said) ?? typed,
-  observe: async ({ procedures }, args, asking): Promise<RunbookDryRun | Refusal> => {
-    const chosen = chosenRunbook(procedures.runbooks(), args);
-    return isRefusal(chosen) ? chosen : procedures.rehearse(chosen.runbook, chosen.values, asking);
+  observe: async ({ runbookService }, args, commandContext): Promise<RunbookDryRun | Refusal> => {
+    const chosen = chosenRunbook(runbookService.runbooks(), args);
+    return isRefusal(chosen) ? chosen : runbookService.dryRunSteps(chosen.runbook, chosen.values, commandContext);
   },
   decide: ({ change, risks }) =>
     draft({
@@ -49,8 +49,8 @@ export const runRunbook = defineChange({
       // Values have many spellings and defaults: rules see them in the steps, as they are used.
       decidedAs: { verb: "run runbook", args: { runbook: change.runbook?.name ?? "" } },
     }),
-  form: async ({ procedures }, args, { reason }) => {
-    const runbook = runbookNamed(procedures.runbooks(), args.runbook);
+  form: async ({ runbookService }, args, { reason }) => {
+    const runbook = runbookNamed(runbookService.runbooks(), args.runbook);
     if (isRefusal(runbook)) return runbook;
     const given = pairsIn(args.values ?? "", runbook);
     if (isRefusal(given)) return given;
@@ -72,7 +72,10 @@ function fieldOf(parameter: Parameter, given: string | undefined): FormField {
   const { name, title = name, type } = parameter;
   const choices = (parameter.enum ?? (type === "boolean" ? [true, false] : [])).map(String);
   return {
-    ...{ name: `${name}=`, label: title, hint: formatParameter(parameter), choices },
+    name: `${name}=`,
+    label: title,
+    hint: formatParameter(parameter),
+    choices,
     kind: choices.length > 0 ? "choice" : "text",
     optional: parameter.default !== undefined,
     initial: given ?? String(parameter.default ?? ""),

@@ -16,8 +16,8 @@ export const listRunbooks = defineRead({
   summary: "List the runbooks, or show one with its parameters",
   examples: ["runbooks", "runbooks nightly-pipeline"],
   params: { name: optionalWord({ usage: "NAME", summary: "one runbook" }) },
-  needs: ["procedures"],
-  observe: async ({ procedures }) => procedures.runbooks(),
+  needs: ["runbookService"],
+  observe: async ({ runbookService }) => runbookService.runbooks(),
   answer: (all, { name }) => {
     if (name !== undefined) {
       const one = runbookNamed(all, name);

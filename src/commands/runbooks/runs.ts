@@ -21,14 +21,14 @@ export const listRuns = defineRead({
   summary: "List recent runs, or show one with its output",
   examples: ["runs", "runs r-4k7m2qx"],
   params: { run: optionalWordOf({ ...runIdParam, summary: "a run or a schedule" }, readRunId) },
-  needs: ["procedures"],
-  observe: async ({ procedures }, { run: id }, asking): Promise<Facts | Refusal> => {
-    if (id === undefined) return { all: await procedures.runs.list({ limit }) };
-    const run = await procedures.runs.get(id);
-    if (run !== null) return { run, results: await procedures.results(id, asking.person) };
+  needs: ["runbookService"],
+  observe: async ({ runbookService }, { run: id }, commandContext): Promise<Facts | Refusal> => {
+    if (id === undefined) return { all: await runbookService.runs.list({ limit }) };
+    const run = await runbookService.runs.get(id);
+    if (run !== null) return { run, results: await runbookService.results(id, commandContext.person) };
     const request = parseRequestId(id);
-    if (request === null || (await procedures.schedules.get(request)) === null) return noSuchRun(id);
-    return { all: await procedures.runs.list({ request, limit }) };
+    if (request === null || (await runbookService.schedules.get(request)) === null) return noSuchRun(id);
+    return { all: await runbookService.runs.list({ request, limit }) };
   },
   answer: (facts) => {
     if ("all" in facts) {

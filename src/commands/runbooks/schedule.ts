@@ -22,7 +22,7 @@ export const schedule = defineChange({
     when: rest(whenParam),
     ...repeatFlags,
   },
-  needs: ["procedures"],
+  needs: ["runbookService"],
   settle: (typed, { cluster, namespace }) => {
     if (typed.command === undefined) return typed;
     const place = [
@@ -31,11 +31,12 @@ export const schedule = defineChange({
     ];
     return { ...typed, command: [typed.command, ...place].join(" ") };
   },
-  observe: async ({ procedures }, args, asking) => {
-    const rehearsed = await dryRunSchedule(procedures, args, asking);
-    if (!isRefusal(rehearsed) || rehearsed.code !== "bad-argument" || args.command.includes(" ")) return rehearsed;
-    const hint = rehearsed.hint.replace(`schedule "${args.command}" WHEN`, 'schedule "COMMAND" WHEN');
-    return { ...rehearsed, hint: `Put a command of several words in quotes. ${hint}` };
+  observe: async ({ runbookService }, args, commandContext) => {
+    const dryRunResult = await dryRunSchedule(runbookService, args, commandContext);
+    if (!isRefusal(dryRunResult) || dryRunResult.code !== "bad-argument" || args.command.includes(" "))
+      return dryRunResult;
+    const hint = dryRunResult.hint.replace(`schedule "${args.command}" WHEN`, 'schedule "COMMAND" WHEN');
+    return { ...dryRunResult, hint: `Put a command of several words in quotes. ${hint}` };
   },
-  decide: (rehearsed, _args, asking) => scheduleDraft(rehearsed, asking),
+  decide: (dryRunResult, _args, commandContext) => scheduleDraft(dryRunResult, commandContext),
 });

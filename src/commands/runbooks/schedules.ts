@@ -22,20 +22,20 @@ export const listSchedules = defineRead({
   summary: "List the schedules with their next times",
   examples: ["schedules", "schedules r-4k7m2qx"],
   params: { schedule: optionalWordOf(scheduleParam, readRequestId) },
-  needs: ["procedures"],
-  observe: async ({ procedures }, { schedule: id }, { requestedAt }) => {
-    const one = id === undefined ? null : await procedures.schedules.get(id);
+  needs: ["runbookService"],
+  observe: async ({ runbookService }, { schedule: id }, { requestedAt }) => {
+    const one = id === undefined ? null : await runbookService.schedules.get(id);
     if (id !== undefined && (one === null || one.nextAt === null)) return noSuchSchedule(id);
     const all = await mapConcurrently(
-      one === null ? await procedures.schedules.active(shown) : [one],
+      one === null ? await runbookService.schedules.active(shown) : [one],
       4,
       async (found) => ({
         ...found,
-        times: nextFiveTimes(found, procedures.calendars(), requestedAt),
-        last: await procedures.runs.get(`${found.id}-${found.count}`),
+        times: nextFiveTimes(found, runbookService.calendars(), requestedAt),
+        last: await runbookService.runs.get(`${found.id}-${found.count}`),
       }),
     );
-    return { all, count: one === null ? await procedures.schedules.countActive() : 1 };
+    return { all, count: one === null ? await runbookService.schedules.countActive() : 1 };
   },
   answer: ({ all, count }) => {
     if (all.length === 0)

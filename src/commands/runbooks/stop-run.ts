@@ -13,9 +13,9 @@ export const stopRunVerb = defineOwn({
   summary: "Stop a run and undo its steps",
   examples: ["stop run r-4k7m2qx"],
   params: { run: wordOf(runIdParam, readRunId) },
-  needs: ["procedures"],
-  run: async ({ procedures }, args, asking) => {
-    const run = await procedures.stop(args.run, asking.person);
+  needs: ["runbookService"],
+  run: async ({ runbookService }, args, commandContext) => {
+    const run = await runbookService.stop(args.run, commandContext.person);
     if (isRefusal(run)) return run;
     const says = needsTakeover(run)
       ? `Run ${run.id} no longer waits for somebody to take over. Its end names what was not undone.`

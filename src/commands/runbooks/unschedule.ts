@@ -15,11 +15,11 @@ export const unschedule = defineOwn({
   summary: "End a schedule",
   examples: ["unschedule r-4k7m2qx"],
   params: { schedule: wordOf(scheduleParam, readRequestId) },
-  needs: ["procedures"],
-  run: async ({ procedures }, args, asking) => {
-    const ended = await procedures.unschedule(args.schedule, asking.person);
+  needs: ["runbookService"],
+  run: async ({ runbookService }, args, commandContext) => {
+    const ended = await runbookService.unschedule(args.schedule, commandContext.person);
     if (isRefusal(ended)) return ended;
-    const last = await procedures.runs.get(`${ended.id}-${ended.count}`);
+    const last = await runbookService.runs.get(`${ended.id}-${ended.count}`);
     const goesOn =
       last !== null && isActive(last) ? ` Its last run goes on. To stop it: \`/ops stop run ${last.id}\`` : "";
     const says = `Schedule ${ended.id} has ended.`;

@@ -7,7 +7,14 @@ import type { Problem } from "../../core/verbs/check.ts";
 import { scope } from "../../core/verbs/params.ts";
 import { certificateKind, isTrue } from "../../kubernetes/cert-manager.ts";
 import { shortName, titleOf } from "../checks/findings/fixes.ts";
-import { endOf, formatExpiry, type ClusterCertificate, hostsOf, problemOf, readCertificates } from "./values/cluster-certificates.ts";
+import {
+  type ClusterCertificate,
+  endOf,
+  formatExpiry,
+  hostsOf,
+  problemOf,
+  readCertificates,
+} from "./values/cluster-certificates.ts";
 import { gapParts, headline, survey } from "./values/survey.ts";
 
 const maxRows = 40;
@@ -58,10 +65,10 @@ function rowOf(held: ClusterCertificate, problem: Problem | null, now: number): 
   const about: Piece = { kind: "small", text: [[ref.cluster, named, renewal].filter(Boolean).join(" · ")] };
   if (problem === null)
     return [{ kind: "text", icon: "ok", text: [`${titleOf(ref)} ${formatExpiry(endOf(held) ?? now, now)}`] }, about];
-  const { says, isFailing, mend } = problem;
+  const { says, isFailing, fix } = problem;
   return [
     { kind: "text", icon: isFailing ? "stop" : "warn", text: [says] },
     about,
-    { kind: "buttons", buttons: [{ action: "run-command", label: mend.label, value: mend.command }] },
+    { kind: "buttons", buttons: [{ action: "run-command", label: fix.label, value: fix.command }] },
   ];
 }

@@ -1,15 +1,15 @@
 // `refresh`: makes External Secrets read the store now, by setting its documented `force-sync` annotation.
 
-import { boundTo, draft, mergePatch, patchOf, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { boundTo, draft, formatObjectInProse, mergePatch, patchOf } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import {
+  checkRefreshable,
   deletionWarnings,
   externalSecretKind,
   secretNameOf,
-  checkRefreshable,
 } from "../../kubernetes/external-secrets.ts";
 import { refreshed, syncOf } from "../../kubernetes/judges/refreshed.ts";
 import { readLive } from "../../kubernetes/live/live.ts";

@@ -24,11 +24,11 @@ export const rotate = defineChange({
   summary: "Refresh a Secret and restart what uses it",
   examples: ["rotate secret/database", "rotate portal/secret/database because the password has leaked"],
   params: { target: target({ kinds: ["secrets"], scope: "object", summary: "the Secret" }) },
-  needs: ["clusters", "procedures"],
+  needs: ["clusters", "runbookService"],
   async observe(
-    { clusters, procedures },
+    { clusters, runbookService },
     { target: secret },
-    asking,
+    commandContext,
   ): Promise<(RunbookDryRun & { readonly notes: readonly string[] }) | Refusal> {
     const cluster = clusterOf(clusters, secret.cluster);
     const list = isRefusal(cluster) ? cluster : await listerOf(cluster, secret.namespace);
@@ -46,7 +46,11 @@ export const rotate = defineChange({
       [...lists, rollouts].flatMap(({ items }) => items),
     );
     if (isRefusal(rotation)) return rotation;
-    const seen = await procedures.dryRunCommands(`Rotate the Secret ${formatObjectInProse(secret)}`, rotation.steps, asking);
+    const seen = await runbookService.dryRunCommands(
+      `Rotate the Secret ${formatObjectInProse(secret)}`,
+      rotation.steps,
+      commandContext,
+    );
     // Somebody who may not list Rollouts can still rotate the rest. The verification finds their pods.
     const unread = rollouts.gaps.map((why) => `No Argo Rollout is restarted. Not read: ${why}`);
     return isRefusal(seen) ? seen : { ...seen, notes: [...unread, ...rotation.notes] };

@@ -7,8 +7,8 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, scope } from "../../core/verbs/params.ts";
 import { age } from "../../kubernetes/age.ts";
 import { gone } from "../../kubernetes/live/live.ts";
-import { renderSecret, readUsers, type SecretUser, checkRotated } from "./values/one-secret.ts";
-import { isFailing, readSecretInfos, type SecretInfo, formatSyncState } from "./values/stored.ts";
+import { checkRotated, readUsers, renderSecret, type SecretUser } from "./values/one-secret.ts";
+import { formatSyncState, isFailing, readSecretInfos, type SecretInfo } from "./values/stored.ts";
 import { gapParts, headline, type Survey, survey } from "./values/survey.ts";
 
 interface Facts extends Survey<SecretInfo> {

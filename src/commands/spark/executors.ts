@@ -12,8 +12,8 @@ import { appLabel, executorsOf, formatExit, runSpecOf } from "../../kubernetes/s
 import { sizeOf } from "../../kubernetes/spark/size.ts";
 import { containersOf } from "../diagnose/containers.ts";
 import { executorExit } from "../diagnose/spark/exits.ts";
-import { readRun, sparkTarget } from "./applications/read.ts";
 import { executorStates, small } from "./applications/format.ts";
+import { readRun, sparkTarget } from "./applications/read.ts";
 
 export const sparkExecutors = defineRead({
   name: "spark executors",

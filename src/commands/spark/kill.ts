@@ -56,15 +56,16 @@ export const sparkKill = defineChange({
 
 function deletionOf({ ref, object }: Live): ObjectChange {
   return {
-    ...{ kind: "object", object: ref, operation: "delete", before: normalizeObject(object) },
+    kind: "object",
+    object: ref,
+    operation: "delete",
+    before: normalizeObject(object),
     call: {
-      ...{
-        method: "DELETE",
-        path: pathOf(ref),
-        query: {},
-        contentType: "application/json",
-        guard: "delete-preconditions",
-      },
+      method: "DELETE",
+      path: pathOf(ref),
+      query: {},
+      contentType: "application/json",
+      guard: "delete-preconditions",
       // So the application is gone only when its driver is.
       body: { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: "Foreground" },
     },

@@ -27,7 +27,7 @@ export const sparkLogs = defineRead({
   ],
   params: { target: sparkTarget, executor: flagOf(executor, wholeNumber(executor)), since, grep, tail, container },
   needs: logs.needs,
-  async observe(ports, args, asking) {
+  async observe(ports, args, commandContext) {
     const run = await readRun(ports.clusters, args.target);
     if (isRefusal(run)) return run;
     const name = podOf(run, args.executor);
@@ -37,9 +37,10 @@ export const sparkLogs = defineRead({
     if (isRefusal(kind)) return kind;
     const target = { ...run.ref, kind, name, uid: "" };
     const denied =
-      (await checkLogsNotDenied(ports, target, asking.person)) ?? (await checkLogsNotDenied(ports, args.target, asking.person));
+      (await checkLogsNotDenied(ports, target, commandContext.person)) ??
+      (await checkLogsNotDenied(ports, args.target, commandContext.person));
     if (denied !== null) return denied;
-    const read = await logs.observe(ports, { ...args, target, previous: false }, asking);
+    const read = await logs.observe(ports, { ...args, target, previous: false }, commandContext);
     if (!isRefusal(read) || read.code !== "no-such-target") return read;
     return refuse(
       "no-logs",
@@ -47,7 +48,7 @@ export const sparkLogs = defineRead({
       `To see how the run ended: \`/ops diagnose ${typedName(run.ref)}\``,
     );
   },
-  answer: (facts, args, asking) => logs.answer(facts, { ...args, previous: false }, asking),
+  answer: (facts, args, commandContext) => logs.answer(facts, { ...args, previous: false }, commandContext),
 });
 
 function podOf({ object, ref }: Live, id: number | undefined): string | Refusal {
@@ -72,7 +73,7 @@ async function checkLogsNotDenied(
     args: { target: exactName(object) },
     gains: null,
   } as const;
-  const question = await policy.suppose(simulated, person);
+  const question = await policy.simulate(simulated, person);
   const decision = isRefusal(question) ? question : await policy.decide(question);
   if (isRefusal(decision)) return decision;
   if (decision.kind !== "deny" || decision.code === "no-rule") return null;

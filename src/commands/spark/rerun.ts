@@ -1,6 +1,6 @@
 // `spark rerun`: runs a Spark application again, optionally resized, or starts a run of a schedule now.
 
-import { boundTo, draft, mergePatchWhile, rolloutWithinMs, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { boundTo, draft, formatObjectInProse, mergePatchWhile, rolloutWithinMs } from "../../changes/drafts/change.ts";
 import type { Prices } from "../../core/config/prices.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { apiVersionOf, labelsOf, typedName } from "../../core/kube/kube.ts";
@@ -44,7 +44,7 @@ export const sparkRerun = defineChange({
     const origin = await readOrigin(clusters, target, "SparkApplication");
     return isRefusal(origin) ? origin : { origin, prices: prices(target.cluster) };
   },
-  decide({ origin, prices }, args, asking) {
+  decide({ origin, prices }, args, commandContext) {
     const before = runSpecOf(origin.object);
     const patch = resizePatch(before, args);
     const after = merged(before, patch);
@@ -55,7 +55,9 @@ export const sparkRerun = defineChange({
         `${typedName(origin.ref)} can't run. ${misread.join(" ")}`,
         "Set it by a flag (`/ops help spark rerun`), or correct the manifest: `/ops apply`",
       );
-    const run = isSchedule(origin.object) ? fromSchedule(origin, after, asking) : inPlace(origin, patch, asking);
+    const run = isSchedule(origin.object)
+      ? fromSchedule(origin, after, commandContext)
+      : inPlace(origin, patch, commandContext);
     if (isRefusal(run)) return run;
     const { ref, from, ...parts } = run;
     // The operator never lets such an application complete.
@@ -87,7 +89,9 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
   const spec = { ...merged(patch, mark), ...(isSuspended(object) ? { suspend: false } : {}) };
   const schedule = scheduleOf(object);
   return {
-    ...{ ref, from, risks: ownersOf(live) },
+    ref,
+    from,
+    risks: ownersOf(live),
     title: `${isOver ? "Re-run" : "Stop and re-run"} Spark application ${formatObjectInProse(ref)}`,
     changes: [boundTo(mergePatchWhile(live, { spec }, ["submissionID"]), "spec")],
     notes: [
@@ -98,15 +102,18 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
   };
 }
 
-function fromSchedule(origin: Origin, { suspend: _suspend, ...spec }: JsonObject, asking: CommandContext): Run {
+function fromSchedule(origin: Origin, { suspend: _suspend, ...spec }: JsonObject, commandContext: CommandContext): Run {
   const { ref, object } = origin;
   const owner = { apiVersion: apiVersionOf(ref.kind), kind: ref.kind.kind, name: ref.name, uid: ref.uid };
   // Without the operator's label of scheduled runs: it sorts those by name, and would take this one for the newest for ever.
   const labels = labelsOf(object);
   const metadata = { ...(Object.keys(labels).length === 0 ? {} : { labels }), ownerReferences: [owner] };
-  const change = creationFrom(origin, { metadata, spec }, asking);
+  const change = creationFrom(origin, { metadata, spec }, commandContext);
   return {
-    ...{ ref: change.object, from: "", changes: [change], alsoDecidedAs: asApply(ref) },
+    ref: change.object,
+    from: "",
+    changes: [change],
+    alsoDecidedAs: asApply(ref),
     title: `Run Spark schedule ${formatObjectInProse(ref)} once, as ${change.object.name}`,
     notes: ["The schedule stays as it is. Its concurrency policy does not hold for a run that is started by hand."],
   };

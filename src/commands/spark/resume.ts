@@ -1,6 +1,6 @@
 // `spark resume`: starts a new run of a suspended Spark application, or lets a schedule start runs again.
 
-import { boundTo, draft, mergePatchWhile, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { boundTo, draft, formatObjectInProse, mergePatchWhile } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";

@@ -12,12 +12,12 @@ import { sparkAmount } from "../../kubernetes/spark/memory.ts";
 import { type PodSize, type RunSize, sizeOf } from "../../kubernetes/spark/size.ts";
 import { collect } from "../diagnose/gather/collect.ts";
 import { withoutDeniedLogs } from "../diagnose/gather/without-logs.ts";
-import { runsOf } from "../diagnose/spark/runs.ts";
 import { findSparkProblem } from "../diagnose/spark/find-problem.ts";
+import { runsOf } from "../diagnose/spark/runs.ts";
 import { worldOf } from "../diagnose/world.ts";
 import { hourlyCost } from "./applications/cost.ts";
-import { sparkTarget } from "./applications/read.ts";
 import { button, line, small } from "./applications/format.ts";
+import { sparkTarget } from "./applications/read.ts";
 
 export const sparkSize = defineRead({
   name: "spark size",

@@ -22,8 +22,8 @@ import { brief } from "../diagnose/brief.ts";
 import { reasonIn } from "../diagnose/log-reason.ts";
 import { momentAt } from "../diagnose/times.ts";
 import { costOf, hourlyCost } from "./applications/cost.ts";
-import { readRuns, sparkTarget, type WithRuns } from "./applications/read.ts";
 import { button, executorStates, iconOf, isFailing, line, ranMs, shownState, small } from "./applications/format.ts";
+import { readRuns, sparkTarget, type WithRuns } from "./applications/read.ts";
 
 interface Facts extends WithRuns {
   readonly now: number;

@@ -1,6 +1,6 @@
 // `spark suspend`: deletes a Spark application's pods until it is resumed, or stops a schedule from starting runs.
 
-import { draft, mergePatchWhile, formatObjectInProse } from "../../changes/drafts/change.ts";
+import { draft, formatObjectInProse, mergePatchWhile } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";

@@ -12,7 +12,7 @@ import { podsWith, slicesOf } from "../../kubernetes/live/backends.ts";
 import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
 import { selectorText } from "../../kubernetes/selector.ts";
 import { isReady } from "../diagnose/release.ts";
-import { routingChange, checkNotControlled } from "./routing/routing-change.ts";
+import { checkNotControlled, routingChange } from "./routing/routing-change.ts";
 
 function readLabel(text: string): { readonly key: string; readonly value: string } | Refusal {
   const [, key, value] = /^([\w./-]{1,317})=([\w.-]{1,63})$/.exec(text) ?? [];

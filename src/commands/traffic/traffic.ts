@@ -11,7 +11,7 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { backendsIn, percentOf, routeKinds, rulesIn, checkRouteAccepted } from "../../kubernetes/routes.ts";
+import { backendsIn, checkRouteAccepted, percentOf, routeKinds, rulesIn } from "../../kubernetes/routes.ts";
 import { mutualTls, rootNamespace } from "./routing/mutual-tls.ts";
 
 const maxRows = 50;

@@ -18,7 +18,7 @@ export const closeWindow = defineChange({
   params: { name: word({ usage: "NAME", summary: "the window's name, such as up-4a7c21" }) },
   needs: ["freezes"],
   observe: ({ freezes }) => freezes.set(),
-  decide: (set, { name }, asking) => {
+  decide: (set, { name }, commandContext) => {
     const found = set.find((one) => one.name === name);
     if (found?.window === undefined)
       return refuse(
@@ -26,7 +26,7 @@ export const closeWindow = defineChange({
         `There is no upgrade window “${name}”. Maybe it has ended.`,
         "List windows and freezes: `/ops freezes`",
       );
-    const ended = unfreeze.decide({ found, known: [], configured: false }, { name }, asking);
+    const ended = unfreeze.decide({ found, known: [], configured: false }, { name }, commandContext);
     if (isRefusal(ended)) return ended;
     return {
       ...ended,

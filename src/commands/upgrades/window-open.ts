@@ -27,16 +27,19 @@ export const openWindow = defineChange({
   examples: [example, "window open production for 4h --from 22:00 because of the Kubernetes upgrade"],
   params: {
     scope: word({ usage: "PLACE", summary: "an environment or a cluster, or one with /NAMESPACE" }),
-    for: withKeyword("for", flagOf({ usage: "DURATION", summary: "how long, from 5m to 3d; 2h if left out" }, readDuration)),
+    for: withKeyword(
+      "for",
+      flagOf({ usage: "DURATION", summary: "how long, from 5m to 3d; 2h if left out" }, readDuration),
+    ),
     from: flag({ usage: "TIME", summary: "when it begins, in your time zone; now if left out" }),
     announce: flag({ usage: "CHANNEL", summary: "where it is announced; beside its card if left out" }),
   },
   needs: ["freezes", "clusters", "catalogue", "people", "clock"],
   settle,
-  observe: async ({ freezes, clusters, catalogue, people, clock }, args, asking) => {
-    if (asking.incident?.isPrivate === true)
+  observe: async ({ freezes, clusters, catalogue, people, clock }, args, commandContext) => {
+    if (commandContext.incident?.isPrivate === true)
       return badArgument("A window is public, so it can't be requested in a private incident.");
-    const from = args.from === undefined ? asking.requestedAt : Date.parse(args.from);
+    const from = args.from === undefined ? commandContext.requestedAt : Date.parse(args.from);
     const lengthMs = args.for ?? 7_200_000;
     if (lengthMs < 300_000 || lengthMs > 3 * dayMs) return badArgument("A window lasts from 5m to 3d.");
     const until = from + lengthMs;
@@ -56,7 +59,7 @@ export const openWindow = defineChange({
     const channelId = await channelOf(people, args.announce);
     return isRefusal(channelId) ? channelId : { scope, set, from, until, channelId };
   },
-  decide: ({ scope: { environments, clusters, namespaces }, set, from, until, channelId }, args, asking) => {
+  decide: ({ scope: { environments, clusters, namespaces }, set, from, until, channelId }, args, commandContext) => {
     if (environments.length + clusters.length + namespaces.length === 0 || args.scope.includes("*"))
       return badArgument(`A window needs a named place, not “${args.scope}”.`);
     const other = set.find((one) => one.window !== undefined && one.from < until && from < one.until);
@@ -68,7 +71,7 @@ export const openWindow = defineChange({
       );
     const place = { environments, clusters, namespaces };
     const where = formatWindowScope(place);
-    const name = `up-${digestOf({ place, at: asking.requestedAt }).slice(-6)}`;
+    const name = `up-${digestOf({ place, at: commandContext.requestedAt }).slice(-6)}`;
     const scope = { environments: [], clusters: [], namespaces: [], kinds: [], verbs: [] };
     const after = { name, scope, from, until, window: { scope: place, channelId } };
     return {

@@ -6,7 +6,7 @@ import type { Problem } from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { type RightsRule, streamsIn } from "../../core/kube/rights.ts";
 import { credentials, minGrantMs, minTokenMs, type RoleConfig } from "../../core/records/access.ts";
-import { exactlyOne, keysIn, unlessText, prefixProblemPaths } from "../checks.ts";
+import { exactlyOne, keysIn, prefixProblemPaths, unlessText } from "../checks.ts";
 import { suggestion, unknownNameProblem, unlessKnown } from "../suggestion.ts";
 
 const rolesKeys = { scim: "groups", github: "teams", dataos: "useCases" } as const;
@@ -25,7 +25,10 @@ export function accessProblems({ access, identity, policy, file }: Config): read
     }),
     ...access.targets.flatMap((target) => {
       const index = written.findIndex((one) => textAt(one, "name") === target.name);
-      return prefixProblemPaths(["targets", index, target.kind, rolesKeys[target.kind]], targetProblems(target, access.roles));
+      return prefixProblemPaths(
+        ["targets", index, target.kind, rolesKeys[target.kind]],
+        targetProblems(target, access.roles),
+      );
     }),
     ...access.admins.flatMap((name) => unlessKnown(["admins"], "group", name, groups)),
   ];
@@ -50,9 +53,11 @@ function roleProblems(role: RoleConfig, written: Json, targets: readonly AccessT
   const on = textAt(written, "on");
   if (on === "" || on === "kubernetes") return clusterRoleProblems(role, written);
   const target = targets.find(({ name }) => name === on);
-  if (target === undefined) return [unknownNameProblem(["on"], "system", on, ["kubernetes", ...targets.map(({ name }) => name)])];
+  if (target === undefined)
+    return [unknownNameProblem(["on"], "system", on, ["kubernetes", ...targets.map(({ name }) => name)])];
   const clusterKeys = keysIn(written, ofClusters).map((key) => ({
-    ...{ path: [key], came: key },
+    path: [key],
+    came: key,
     says: `“${key}” is only for roles of clusters; this role is on ${on}.`,
   }));
   if (membershipOf(target, role.name) !== null) return clusterKeys;

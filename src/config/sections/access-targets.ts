@@ -1,8 +1,8 @@
 // Defines `access.targets`: systems besides Kubernetes in which people get temporary memberships.
 
 import type { AccessTargetConfig } from "../../core/config/access-targets.ts";
-import { stableClaim as claim } from "../../core/config/stable-claim.ts";
 import * as s from "../../core/config/settings.ts";
+import { stableClaim as claim } from "../../core/config/stable-claim.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import { exactlyOne, uniqueNames, unlessText } from "../checks.ts";
 import { allowPrivateNetwork, tokenEnv } from "../kinds.ts";
@@ -70,7 +70,9 @@ const target = s.object(
       check: unlessText((written) => written !== "kubernetes", "means the clusters. Choose another name."),
     }),
     title: s.text("The name that people see. Default: `name`."),
-    ...{ scim, github, dataos },
+    scim,
+    github,
+    dataos,
     allowPrivateNetwork,
     caFile: s.file("A file of certificates (PEM) to trust for this system, in place of the usual ones."),
   },

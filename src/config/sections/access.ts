@@ -77,7 +77,10 @@ function roleConfig(read: Role, { maxForMs, known }: RoleContext): RoleConfig {
   const { name: called, title, scope, allowStreams, credential, rules } = read;
   const target = known.find((one) => one.name === read.on);
   return {
-    ...{ name: called, title, scope, allowStreams },
+    name: called,
+    title,
+    scope,
+    allowStreams,
     bound: target === undefined ? boundRole(read) : membershipIn(target, called),
     rules: rules?.map((one): RightsRule => ({ ...one, nonResourceURLs: [] })) ?? null,
     credentials: target === undefined ? credential : ["membership"],

@@ -19,7 +19,8 @@ export const oauth = s.optional("How the provider writes access tokens: see docs
     examples: ["https://ops.example.com/mcp/"],
   }),
   subjectClaim: s.text("The claim of an access token that equals `sub` of the person's ID token.", {
-    ...{ maxLength: 200, default: "sub" },
+    maxLength: 200,
+    default: "sub",
   }),
   introspect: s.flag("Ask the provider about each token (RFC 7662). Tokens that are not JWTs need it.", {
     default: false,
@@ -29,7 +30,8 @@ export const oauth = s.optional("How the provider writes access tokens: see docs
   }),
   loginClientId: s.text("The public client that `countersign login` uses. Default: people give `--client-id`."),
   loginPort: s.whole("The port of that client's redirect URI, where the provider wants a fixed one. Default: any.", {
-    ...{ minimum: 1024, maximum: 65_535 },
+    minimum: 1024,
+    maximum: 65_535,
   }),
 });
 

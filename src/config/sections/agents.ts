@@ -14,7 +14,9 @@ const limits = s.optional("How much agents may ask.", {
   callsPerMinute: s.whole("Calls of all agents of one person, at each replica.", { ...amount, default: 120 }),
   callsPerMinuteOfAgent: s.whole("Calls of one agent of one person, at each replica.", { ...amount, default: 60 }),
   openProposals: s.whole("Proposals of one person's agents that wait for votes.", {
-    ...{ minimum: 1, maximum: 100, default: 5 },
+    minimum: 1,
+    maximum: 100,
+    default: 5,
   }),
   proposalsPerHour: s.whole("New cards from one person's agents.", { minimum: 1, maximum: 200, default: 20 }),
 });

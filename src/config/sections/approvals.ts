@@ -13,7 +13,9 @@ const counts = { minimum: 1, maximum: 20 };
 /** Nested needs. The schema refers to the definition below. */
 const needs = s.kind<readonly Need[]>(
   {
-    ...{ type: "array", items: { $ref: "#/$defs/need" }, minItems: 1 },
+    type: "array",
+    items: { $ref: "#/$defs/need" },
+    minItems: 1,
     check: (written) => (written as readonly Json[]).flatMap((one, index) => problemsIn(need, one, [index])),
   },
   (written) => (written as readonly Json[]).map((one) => s.readSetting(need, one)),
@@ -144,7 +146,8 @@ export function requirementOf(read: s.ValueOf<typeof approvals>, context: Approv
     need: needOf(read),
     ...(context.onePersonMeets === "several-rules" && { onePersonMeets: context.onePersonMeets }),
     said: Object.keys(own) as readonly (keyof typeof own)[],
-    ...{ ...context.defaults, ...own },
+    ...context.defaults,
+    ...own,
     vetoGroups: veto,
     reasonToAsk: reasonToAsk ?? { kind: "optional" },
     reasonToApprove: reasonToApprove ?? { kind: "optional" },

@@ -50,7 +50,10 @@ export type BreakGlassSection = s.ValueOf<typeof breakGlass>;
 export function breakGlassOf(read: BreakGlassSection, context: ConditionContext): BreakGlass {
   const { when, notifyChannels: tell, maxUnreviewed: openUses, review: reviewed, ...rest } = read;
   return {
-    ...{ maxForMs: null, ...rest, tell, openUses },
+    maxForMs: null,
+    ...rest,
+    tell,
+    openUses,
     match: matchOf(when, context),
     review: { escalateTo: null, ...reviewed },
   };

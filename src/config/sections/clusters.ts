@@ -3,7 +3,7 @@ import type { ClusterConfig, ImpersonationConfig } from "../../core/config/confi
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject } from "../../core/json/json.ts";
 import { approvedPrefix } from "../../core/kube/role.ts";
-import { keysIn, uniqueNames, unless, unlessText, prefixProblemPaths } from "../checks.ts";
+import { keysIn, prefixProblemPaths, uniqueNames, unless, unlessText } from "../checks.ts";
 import { clusterName, name } from "../kinds.ts";
 
 /** Nobody may have a name that is reserved for the cluster itself or for approvals. */
@@ -17,7 +17,12 @@ const isExtraKey = unlessText(
 );
 
 const claim = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9_:./-]{1,200}$", examples: ["email"] });
-const prefix = s.kind<string>({ type: "string", pattern: "^[!-~]{0,100}$", examples: ["oidc:"], check: isUnreservedName });
+const prefix = s.kind<string>({
+  type: "string",
+  pattern: "^[!-~]{0,100}$",
+  examples: ["oidc:"],
+  check: isUnreservedName,
+});
 
 const impersonation = s.object(
   "The name of each person in this cluster. The bot makes every call as the person who asks, by impersonation. Required where people sign in.",
@@ -35,7 +40,8 @@ const impersonation = s.object(
     uid: claim("The claim with the uid. Default: none is sent."),
     extra: s.map("Extra keys, each with the claim that holds its value.", claim("A claim."), {
       default: {},
-      check: (written) => Object.keys(written as JsonObject).flatMap((key) => prefixProblemPaths([key], isExtraKey(key))),
+      check: (written) =>
+        Object.keys(written as JsonObject).flatMap((key) => prefixProblemPaths([key], isExtraKey(key))),
     }),
     unlinked: s.object(
       "The user for people who have not signed in but whom the policy allows something. Default: they are refused.",
@@ -112,7 +118,8 @@ export function clusterConfig(read: s.ValueOf<typeof cluster>, isOnly: boolean):
 
 function impersonationConfig({ uid, ...read }: s.ValueOf<typeof impersonation>): ImpersonationConfig {
   return {
-    ...{ unlinked: null, uidClaim: uid ?? null },
+    unlinked: null,
+    uidClaim: uid ?? null,
     ...read,
     groups: read.groups === undefined ? null : { only: null, ...read.groups },
   };

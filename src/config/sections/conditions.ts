@@ -17,8 +17,11 @@ const actions = s.namesOf<Question["verbKind"]>();
 
 const agent = s.kind<boolean | readonly string[]>(
   {
-    ...{ type: ["boolean", "array", "string"], items: { type: "string", minLength: 1, maxLength: 500 } },
-    ...{ minItems: 1, minLength: 1, maxItems: 1_000 },
+    type: ["boolean", "array", "string"],
+    items: { type: "string", minLength: 1, maxLength: 500 },
+    minItems: 1,
+    minLength: 1,
+    maxItems: 1_000,
   },
   (written) => (typeof written === "string" ? [written] : (written as boolean | readonly string[])),
 );

@@ -43,7 +43,11 @@ export const groups = s.list("Groups of people, from this file, from Slack or fr
 export function groupConfigs(read: readonly Group[]): readonly GroupConfig[] {
   const earlier = read.flatMap(({ name: called, was, onCall }) =>
     was.map((before) => ({
-      ...{ name: before, members: [], slackUserGroup: null, groups: [called], isFormer: true as const },
+      name: before,
+      members: [],
+      slackUserGroup: null,
+      groups: [called],
+      isFormer: true as const,
       ...(onCall === undefined ? {} : { onCall }),
     })),
   );

@@ -5,7 +5,7 @@ import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { severities } from "../../core/records/incident.ts";
-import { uniqueNames, prefixProblemPaths } from "../checks.ts";
+import { prefixProblemPaths, uniqueNames } from "../checks.ts";
 import { channel, clock, isRealZone, name, weekdayList, zone } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";
 import { drills } from "./drills.ts";

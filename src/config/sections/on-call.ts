@@ -8,7 +8,9 @@ import { allowPrivateNetwork, clock, day, isRealZone, moment, name, tokenEnv } f
 
 /** A person, in the form that rules use in `subjects`. */
 const somebody = s.kind<string>({
-  ...{ type: "string", pattern: "^([UW][A-Z0-9]{2,}|https://[^# ]{1,500}#.{1,500})$", examples: ["U024BE7LH"] },
+  type: "string",
+  pattern: "^([UW][A-Z0-9]{2,}|https://[^# ]{1,500}#.{1,500})$",
+  examples: ["U024BE7LH"],
 });
 
 const remoteScheduleSettings = {
@@ -123,7 +125,8 @@ function remoteScheduleConfig<Remote extends s.ValueOf<typeof calendar> | s.Valu
 
 function rotationConfig({ timeZone, overrides, ...rest }: s.ValueOf<typeof rotation>): RotationConfig {
   return {
-    ...{ ...rest, zone: timeZone },
+    ...rest,
+    zone: timeZone,
     overrides: overrides.map(({ person: userId, ...span }) => ({ userId, ...span })),
   };
 }

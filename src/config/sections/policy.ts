@@ -61,7 +61,10 @@ const freeze = s.object(
 );
 
 const dayOrDays = s.kind<string | Calendar["days"][number]>({
-  ...{ ...daySchema, type: ["string", "object"], additionalProperties: false, required: ["from", "until"] },
+  ...daySchema,
+  type: ["string", "object"],
+  additionalProperties: false,
+  required: ["from", "until"],
   properties: { from: day("The first day."), until: day("The last day.") },
   check: (written) => (typeof written === "string" ? isRealDay(written) : []),
 });
@@ -126,7 +129,8 @@ export function policyOf(read: s.ValueOf<typeof policy>, setting: PolicyContext)
   const canonical = {
     rules: read.rules.map((one) => ruleOf(one, context)),
     freezes: read.freezes.map((one) => freezeOf(one, context)),
-    ...{ defaults, groups },
+    defaults,
+    groups,
     ...(calendars.length > 0 && { calendars }),
     ...(breakGlass && { breakGlass: breakGlassOf(breakGlass, context) }),
   };
@@ -162,19 +166,27 @@ function ruleOf(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
   // A rule that allows without naming an assurance asks for the configured one.
   const isOpen = effect.kind === "deny" || context.assurance === "none";
   return {
-    ...{ name: called, effect, replaces },
+    name: called,
+    effect,
+    replaces,
     match: isOpen ? match : { assurance: context.assurance, ...match },
     ...(limits && { limits }),
   };
 }
 
-function effectOf({ deny, approvals: asked, allow }: s.ValueOf<typeof rule>, context: ApprovalsContext): Rule["effect"] {
+function effectOf(
+  { deny, approvals: asked, allow }: s.ValueOf<typeof rule>,
+  context: ApprovalsContext,
+): Rule["effect"] {
   if (deny !== undefined) return { kind: "deny", reason: deny };
   if (asked !== undefined) return { kind: "approvals", requirement: requirementOf(asked, context) };
   return allow === true ? { kind: "allow" } : { kind: "deny", reason: "The rule says nothing." };
 }
 
-function freezeOf({ name: called, when, reason, ...window }: s.ValueOf<typeof freeze>, context: ConditionContext): Freeze {
+function freezeOf(
+  { name: called, when, reason, ...window }: s.ValueOf<typeof freeze>,
+  context: ConditionContext,
+): Freeze {
   return { name: called, match: matchOf(when, context), window: windowOf(window, context), reason };
 }
 

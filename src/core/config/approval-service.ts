@@ -18,10 +18,13 @@ const caller = s.object(
     )("Its name on cards, in rules, and in `aud` of its statements."),
     tokenEnv: s.variable("The environment variable with its own bearer token, of 16 characters or more."),
     clusters: s.names("Clusters that its actions are about. Their freezes hold for it. By default every freeze does.", {
-      ...{ default: [], examples: ["production"] },
+      default: [],
+      examples: ["production"],
     }),
     requestsPerMinute: s.whole("How often it may ask, at each replica. It may poll ten times as often.", {
-      ...{ default: 30, minimum: 1, maximum: 600 },
+      default: 30,
+      minimum: 1,
+      maximum: 600,
     }),
     maxOpen: s.whole("How many of its requests may be open at once.", { default: 20, minimum: 1, maximum: 1_000 }),
     validFor: s.duration("How long an approval is valid once it is signed, from 1m to 24h.", { default: "10m" }),
@@ -44,7 +47,8 @@ export const serviceSection: s.Section<ServiceSettings> = {
       "The bot's address for callers. It is `iss` of every statement.",
     ),
     callers: s.list("Who may ask.", caller, {
-      ...{ minItems: 1, maxItems: 100 },
+      minItems: 1,
+      maxItems: 100,
       check: (written) => [...twice(written, "name"), ...twice(written, "tokenEnv")],
     }),
   }),

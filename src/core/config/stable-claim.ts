@@ -5,7 +5,9 @@ import * as s from "./settings.ts";
 const reassignableClaims = ["email", "preferred_username", "nickname", "name", "phone_number"];
 
 export const stableClaim = s.kind<string>({
-  ...{ type: "string", minLength: 1, maxLength: 200 },
+  type: "string",
+  minLength: 1,
+  maxLength: 200,
   check: (written) => {
     const came = String(written);
     const says = `“${came}” can pass to another person. Name a claim with a permanent id, such as sub.`;

@@ -3,8 +3,8 @@
 import { isRefusal, type Refusal } from "../refusal.ts";
 import type { Timing } from "../time/timing.ts";
 import { weekdays } from "../time/weekdays.ts";
-import { clockText, minuteMs, wallsOf } from "./wall-clock.ts";
 import { invalidTiming } from "./invalid-timing.ts";
+import { clockText, minuteMs, wallsOf } from "./wall-clock.ts";
 
 type Starts = Pick<Timing, "cron" | "words">;
 
@@ -79,7 +79,10 @@ function readDays(text: string): readonly number[] | Refusal {
     .split(/ ?[-–] ?| to /)
     .map((end) => dayNames.findIndex((name) => end.length >= 3 && name.startsWith(end)));
   if (ends.includes(-1) || ends.length > 2)
-    return invalidTiming(`“${text}” is not a day of the week.`, "Write daily, weekdays, weekends, “mon,wed” or “mon-fri”.");
+    return invalidTiming(
+      `“${text}” is not a day of the week.`,
+      "Write daily, weekdays, weekends, “mon,wed” or “mon-fri”.",
+    );
   const [first = 0, last = first] = ends;
   return Array.from({ length: ((last - first + 7) % 7) + 1 }, (_, index) => (first + index) % 7);
 }

@@ -4,16 +4,17 @@ import { isRefusal, type Refusal } from "../refusal.ts";
 import { nearest } from "../text/nearest.ts";
 import type { Timing } from "../time/timing.ts";
 import { isZone, shownAt } from "../time/zone.ts";
+import { invalidTiming } from "./invalid-timing.ts";
 import { readClock, readStarts } from "./read-starts.ts";
 import { clockText, dayMs, minuteAfter, minuteMs, wallsOf } from "./wall-clock.ts";
-import { invalidTiming } from "./invalid-timing.ts";
 
 const minIntervalMinutes = 5;
 const maxTextLength = 400;
 
 /** `here.zone` is for a text that names none. */
 export function readTiming(text: string, here: { readonly zone: string; readonly now: number }): Timing | Refusal {
-  if (text.length > maxTextLength) return invalidTiming(`The times have ${text.length} characters.`, `Use at most ${maxTextLength}.`);
+  if (text.length > maxTextLength)
+    return invalidTiming(`The times have ${text.length} characters.`, `Use at most ${maxTextLength}.`);
   const parts = partsOf(text);
   const starts = readStarts(parts.starts);
   if (isRefusal(starts)) return starts;
@@ -56,7 +57,8 @@ function oneZone(named: readonly string[], otherwise: string): string | Refusal 
   const read = named.map(readZone);
   const refusal = read.find(isRefusal);
   if (refusal !== undefined) return refusal;
-  if (new Set(read).size > 1) return invalidTiming(`The times name several zones: ${named.join(" and ")}.`, "Keep one.");
+  if (new Set(read).size > 1)
+    return invalidTiming(`The times name several zones: ${named.join(" and ")}.`, "Keep one.");
   return read[0] ?? canonicalZone(otherwise);
 }
 
@@ -82,7 +84,10 @@ const nearestZone = (zone: string): string | undefined => nearest(zone, Intl.sup
 
 function canonicalZone(zone: string): string | Refusal {
   if (!isZone(zone))
-    return invalidTiming(`Unknown time zone “${zone}”.`, `Write it like ${nearestZone(zone) ?? "Europe/Berlin"} or UTC.`);
+    return invalidTiming(
+      `Unknown time zone “${zone}”.`,
+      `Write it like ${nearestZone(zone) ?? "Europe/Berlin"} or UTC.`,
+    );
   const known = new Intl.DateTimeFormat("en-US", { timeZone: zone }).resolvedOptions().timeZone;
   // Node answers Europe/Kyiv with the city's former name.
   return zone.includes("/") && known.toLowerCase() !== zone.toLowerCase() ? zone : known;

@@ -2,9 +2,24 @@
 // The suffix is not enough: extensions such as the Gateway API also end in `.k8s.io`.
 
 const names = [
-  ...["admissionregistration", "apiextensions", "apiregistration", "authentication", "authorization", "certificates"],
-  ...["coordination", "discovery", "events", "flowcontrol.apiserver", "internal.apiserver", "networking", "node"],
-  ...["rbac.authorization", "resource", "scheduling", "storage", "storagemigration"],
+  "admissionregistration",
+  "apiextensions",
+  "apiregistration",
+  "authentication",
+  "authorization",
+  "certificates",
+  "coordination",
+  "discovery",
+  "events",
+  "flowcontrol.apiserver",
+  "internal.apiserver",
+  "networking",
+  "node",
+  "rbac.authorization",
+  "resource",
+  "scheduling",
+  "storage",
+  "storagemigration",
 ];
 const groups: ReadonlySet<string> = new Set(names.map((name) => `${name}.k8s.io`));
 

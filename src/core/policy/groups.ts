@@ -37,7 +37,12 @@ export function groupCyclesOf(groups: Groups): readonly (readonly GroupName[])[]
   return cycles;
 }
 
-function findPath(groups: Groups, path: readonly GroupName[], goal: GroupName, seen: Set<GroupName>): GroupName[] | null {
+function findPath(
+  groups: Groups,
+  path: readonly GroupName[],
+  goal: GroupName,
+  seen: Set<GroupName>,
+): GroupName[] | null {
   const here = path.at(-1);
   for (const inner of groups.find((group) => group.name === here)?.groups ?? []) {
     if (inner === goal) return [...path, inner];

@@ -10,7 +10,7 @@ import type { TraitsByVerb } from "../verbs/verb-traits.ts";
 import type { Match, ReasonRule } from "./match.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 
-export { asDiff, policyRequesterOf, type Implied, type Place, type Question, type StepQuestion } from "./question.ts";
+export { asDiff, type Implied, type Place, policyRequesterOf, type Question, type StepQuestion } from "./question.ts";
 export type { PolicyRequester } from "./requester.ts";
 export type { Calendar, WeeklyWindow };
 

@@ -350,7 +350,7 @@ export interface Progress {
   /** A broken pod that is replaced only once it is deleted. */
   readonly broken?: ObjectRef;
   /** If nothing else is seen for this long, the result is "not confirmed", with this message. */
-  readonly patience?: { readonly ms: number; readonly says: string };
+  readonly waitLimit?: { readonly ms: number; readonly says: string };
 }
 
 export type GoalOutcome =

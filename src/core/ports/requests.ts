@@ -55,7 +55,7 @@ export interface PolicyView {
    * Builds the question that the policy would get if this person typed the command. Refuses if it can't be known who
    * gains access.
    */
-  suppose(command: SimulatedCommand, person: Person, asking?: CommandContext): Promise<Question | Refusal>;
+  simulate(command: SimulatedCommand, person: Person, commandContext?: CommandContext): Promise<Question | Refusal>;
   /**
    * Decides the question, including the freezes that people have set. Refuses a change with `freezes-unknown` if those
    * can't be read.

@@ -16,9 +16,9 @@ import type { AccountLink, SignIn } from "../records/sign-in.ts";
 import type { TemporaryChangeReads, TemporaryChangeWrites } from "../records/temporary-change.ts";
 import type { IssuedToken } from "./clusters.ts";
 import type { IncidentReads, IncidentWrites } from "./incidents.ts";
-import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
 import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } from "./pruning.ts";
-import type { JobRetry, Claim, Job, JobReads } from "./stored-jobs.ts";
+import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
+import type { Claim, Job, JobReads, JobRetry } from "./stored-jobs.ts";
 
 /**
  * Transactions run one after another and are durable when `transact` resolves (synchronous=FULL): a kill at any moment

@@ -88,8 +88,14 @@ export interface Systems {
 
 /** Where none is configured. */
 export const noSystems: Systems = {
-  ...{ instances: () => [], logs: () => [], traces: () => [], gauges: () => [] },
-  ...{ signals: () => [], pages: () => [], marks: () => [], tracker: () => null },
+  instances: () => [],
+  logs: () => [],
+  traces: () => [],
+  gauges: () => [],
+  signals: () => [],
+  pages: () => [],
+  marks: () => [],
+  tracker: () => null,
 };
 
 export interface EngineServer extends Pick<SystemInstance, "name"> {

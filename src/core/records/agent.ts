@@ -16,7 +16,17 @@ export const agentsRule = "built-in:agents";
 
 /** The verbs that agents read with. Each is a tool of the same name. */
 export const agentReads = [
-  ...["status", "get", "describe", "logs", "events", "history", "changes", "diff", "metrics", "alerts", "diagnose"],
+  "status",
+  "get",
+  "describe",
+  "logs",
+  "events",
+  "history",
+  "changes",
+  "diff",
+  "metrics",
+  "alerts",
+  "diagnose",
 ] as const;
 
 export interface AgentsConfig {

@@ -12,11 +12,18 @@ export interface MembershipTransition {
   readonly after: boolean;
 }
 
-export function membershipChange({ target, role, member }: HeldMembership, { before, after }: MembershipTransition): EffectChange {
+export function membershipChange(
+  { target, role, member }: HeldMembership,
+  { before, after }: MembershipTransition,
+): EffectChange {
   const { id, name } = member;
   return {
-    ...{ kind: "effect", system: target, effect: membershipEffect, on: role },
-    ...{ input: { member: { id, name }, isMember: after }, before },
+    kind: "effect",
+    system: target,
+    effect: membershipEffect,
+    on: role,
+    input: { member: { id, name }, isMember: after },
+    before,
   };
 }
 

@@ -16,7 +16,11 @@ export type YamlMistakeDetector = (text: string, above: readonly string[]) => Ya
 const otherSpace = /^\s*[^\S\t\n\r ]|:[^\S\t\n\r ]|[^\S\t\n\r ]:/;
 
 /** Checks the line itself, then the next, then the one before. `more` adds detectors for particular files. */
-export function causeNear(lines: readonly string[], line: number, more: readonly YamlMistakeDetector[] = []): Cause | null {
+export function causeNear(
+  lines: readonly string[],
+  line: number,
+  more: readonly YamlMistakeDetector[] = [],
+): Cause | null {
   for (const detect of [tabs, otherSpaces, ...more, indentation, colons, reserved])
     for (const near of [line, line + 1, line - 1]) {
       const found = detect(lines[near] ?? "", lines.slice(0, Math.max(near, 0)));

@@ -112,7 +112,11 @@ export interface OwnAction<P extends Params, N extends PortName> extends ActionB
    * Returns the form that must be submitted before `run`; the submission supplies the `field` parameters. Changes
    * nothing. Absent or null: the verb runs as typed.
    */
-  readonly form?: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Promise<OwnForm | Refusal | null>;
+  readonly form?: (
+    ports: Pick<Ports, N>,
+    args: ArgsOf<P>,
+    context: CommandContext,
+  ) => Promise<OwnForm | Refusal | null>;
 }
 
 export interface VerbAliases {

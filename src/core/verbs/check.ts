@@ -46,7 +46,7 @@ export interface Problem {
   /** The kind of problem, without figures. A known finding counts as new when this changes. */
   readonly how?: string;
   /** The command that fixes it, or the most useful read if no change does. */
-  readonly mend: SuggestedFix;
+  readonly fix: SuggestedFix;
   /** If no verb fixes it: what to do by hand, and the command for that if there is one. */
   readonly byHand?: ManualFix;
 }

@@ -188,7 +188,8 @@ function resolved<T>(spec: TargetSpec & { readonly summary: string }, isOptional
     usage: "TARGET",
     summary: spec.summary,
     target: {
-      ...{ kinds: spec.kinds, scope: spec.scope },
+      kinds: spec.kinds,
+      scope: spec.scope,
       ...(spec.isTypedOnly === undefined ? {} : { isTypedOnly: spec.isTypedOnly }),
       ...(spec.otherwise === undefined ? {} : { otherwise: spec.otherwise }),
       ...(spec.endsText === undefined ? {} : { endsText: spec.endsText }),

@@ -2,7 +2,7 @@
 
 import { withVotesOf } from "../../approvals/policy/steps.ts";
 import type { Decision } from "../../core/policy/policy.ts";
-import { withTypedAs, type Plan } from "../../core/records/plan.ts";
+import { type Plan, withTypedAs } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
 import { approvalStepVerb } from "../../core/records/run.ts";

@@ -1,6 +1,6 @@
 // Looks up the current eligibility of a request's voters, and of everybody who could approve it.
 
-import { type Eligibility as LifeStanding, eligibilityOf } from "../../approvals/lifecycle/events.ts";
+import { eligibilityOf, type Eligibility as RequestStatus } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
 import { isOwn } from "../../approvals/quorum/own-request.ts";
@@ -10,12 +10,12 @@ import type { GroupName, HumanId } from "../../core/ids.ts";
 import { isHuman, type Person, type PersonRef, refOf } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { People } from "../../core/ports/people.ts";
-import type { InvolvedPeople, ApprovalStatus } from "../../core/ports/requests.ts";
-import { type Request, activeVotes } from "../../core/records/request.ts";
+import type { ApprovalStatus, InvolvedPeople } from "../../core/ports/requests.ts";
+import { activeVotes, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 export interface VoterLookup {
-  readonly standings: ReadonlyMap<HumanId, LifeStanding>;
+  readonly standings: ReadonlyMap<HumanId, RequestStatus>;
   /** Everybody who was looked up, found or not. */
   readonly userIds: ReadonlySet<string>;
   /** Set if somebody's identity could not be looked up. Whatever depends on them must wait. */
@@ -26,7 +26,7 @@ export interface VoterLookup {
 export async function lookUpVoters(people: People, request: Request, alsoUserId?: string): Promise<VoterLookup> {
   const userIds = new Set(votersOf(request));
   if (alsoUserId !== undefined) userIds.add(alsoUserId);
-  const standings = new Map<HumanId, LifeStanding>();
+  const standings = new Map<HumanId, RequestStatus>();
   let unknown: Refusal | null = null;
   for (const userId of userIds) {
     const person = await people.person(userId);

@@ -1,11 +1,11 @@
 // Lists the verbs that each freeze blocks at a target, by simulating the policy question of every changing verb.
 import { frozenBy, withFreezes } from "../../approvals/freezes/manual-freezes.ts";
 import type { Question } from "../../core/policy/policy.ts";
-import type { FreezeTimes, FreezeQuery } from "../../core/ports/freezes.ts";
+import type { FreezeQuery, FreezeTimes } from "../../core/ports/freezes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { freezesKnown, freezesOrRefusal } from "../emergencies/read-freezes.ts";
-import { placesSeen, type LiveSimulationDeps, simulateAtPlaces } from "../plan/simulate-live.ts";
+import { type LiveSimulationDeps, placesSeen, simulateAtPlaces } from "../plan/simulate-live.ts";
 
 type View = LiveSimulationDeps & Pick<Deps, "policy" | "freezesNow" | "log">;
 

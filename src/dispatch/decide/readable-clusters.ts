@@ -5,7 +5,7 @@ import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { placeOf } from "../../changes/object-places.ts";
 import { type Kind, resourceName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf, type Implied, type Place, type Policy } from "../../core/policy/policy.ts";
+import { type Implied, type Place, type Policy, policyRequesterOf } from "../../core/policy/policy.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { RecentChange } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

@@ -21,8 +21,15 @@ export function readableSystems(
       inSystem(server.system, { cluster: info?.name ?? "", environment: info?.environment ?? "" }),
     );
     const question = questionOf({
-      ...{ verb: name, verbKind: kind, args: {}, who: policyRequesterOf(person), beneficiary: null },
-      ...{ dryRun: false, now: deps.clock.now(), places, risks: [] },
+      verb: name,
+      verbKind: kind,
+      args: {},
+      who: policyRequesterOf(person),
+      beneficiary: null,
+      dryRun: false,
+      now: deps.clock.now(),
+      places,
+      risks: [],
     });
     return decidePolicy(deps.policy(), question).kind !== "deny";
   };

@@ -1,6 +1,6 @@
 // Clears the cached identities of everybody involved in a request, right before an irreversible step.
 import { groupsOf } from "../../approvals/quorum/quorum.ts";
-import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
+import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { votersOf } from "./eligibility.ts";
 

@@ -20,7 +20,12 @@ type RecipientDeps = Pick<Deps, "people" | "channelId" | "channels" | "log" | "c
 /** Somebody is waiting in an emergency. A name that Slack does not resolve in this time is listed as not notified. */
 const namesWithinMs = 5_000;
 
-export async function breakGlassRecipients(deps: RecipientDeps, rule: BreakGlass, request: Request, by: Person): Promise<BreakGlassRecipients> {
+export async function breakGlassRecipients(
+  deps: RecipientDeps,
+  rule: BreakGlass,
+  request: Request,
+  by: Person,
+): Promise<BreakGlassRecipients> {
   const channels = await Promise.all(rule.tell.map(async (name) => ({ name, id: await channelOf(deps, name) })));
   const skipped = await skippedBy(deps.people, request, by);
   const untold = [...channels.flatMap(({ name, id }) => (id === null ? [name] : [])), ...skipped.unknown];

@@ -2,17 +2,27 @@
 // The use, its notifications and its review are stored together or not at all.
 
 import { checkUnreviewedUses } from "../../approvals/lifecycle/break-glass-review.ts";
-import { requestAgainHint, formatRequestEnd } from "../../approvals/lifecycle/messages.ts";
-import { checkBreakGlassReason, checkBreakGlass, breakGlassNotSetUp, checkBreakGlassDuration as tooLong } from "../../approvals/policy/break-glass.ts";
+import { formatRequestEnd, requestAgainHint } from "../../approvals/lifecycle/messages.ts";
+import {
+  breakGlassNotSetUp,
+  checkBreakGlass,
+  checkBreakGlassReason,
+  checkBreakGlassDuration as tooLong,
+} from "../../approvals/policy/break-glass.ts";
 import { changeView } from "../../changes/view.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import { isHuman, type Person } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
-import type { BreakGlassPort, BreakGlassOffer, BreakGlassAttempt, BreakGlassResult } from "../../core/ports/break-glass.ts";
+import type {
+  BreakGlassAttempt,
+  BreakGlassOffer,
+  BreakGlassPort,
+  BreakGlassResult,
+} from "../../core/ports/break-glass.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
 import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
-import { isOver, type Request, activeBreakGlassUse } from "../../core/records/request.ts";
+import { activeBreakGlassUse, isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import { decideAgain } from "../decide/decide-again.ts";
@@ -23,7 +33,7 @@ import { offerMessage } from "../render/break-glass.ts";
 import { transition } from "../request/transition.ts";
 import { isVoteToken, voteToken } from "../vote/vote-token.ts";
 import { breakGlassRecipients } from "./break-glass-recipients.ts";
-import { giveReview, openReview, notifyBreakGlassUsed } from "./reviews.ts";
+import { giveReview, notifyBreakGlassUsed, openReview } from "./reviews.ts";
 
 export function breakGlassPort(deps: Deps): BreakGlassPort {
   return {

@@ -10,10 +10,10 @@ import type { Job, Store } from "../../core/ports/store.ts";
 import { readStoredFreezes } from "../../core/records/freezes.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
+import { plainEvent } from "../audit-events.ts";
 import { freezesAtTarget } from "../decide/freezes-at-target.ts";
 import type { Deps } from "../deps.ts";
 import { entryOf, withEntry } from "../execute/setting-entry.ts";
-import { plainEvent } from "../audit-events.ts";
 import { freezesKnown, freezesOrRefusal } from "./read-freezes.ts";
 
 /** Reads the store on each call, so every process sees a new freeze with its next question. */

@@ -1,5 +1,5 @@
 // Reads the freezes that people have set, and refuses when they can't be read.
-import { hasTimeConditions, freezeScheduleOf } from "../../approvals/freezes/freeze-schedule.ts";
+import { freezeScheduleOf, hasTimeConditions } from "../../approvals/freezes/freeze-schedule.ts";
 import { upcomingWindows, zoneOf } from "../../approvals/freezes/freeze-times.ts";
 import { asFreeze } from "../../approvals/freezes/manual-freezes.ts";
 import type { Match } from "../../core/policy/match.ts";
@@ -7,10 +7,10 @@ import type { Freeze } from "../../core/policy/policy.ts";
 import type { FreezeTimes } from "../../core/ports/freezes.ts";
 import {
   type FreezesSnapshot,
-  freezesMaxAgeMs,
-  formatFrozenScope,
-  type StoredFreeze,
   formatFreezeScope,
+  formatFrozenScope,
+  freezesMaxAgeMs,
+  type StoredFreeze,
 } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";

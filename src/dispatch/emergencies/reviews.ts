@@ -6,11 +6,11 @@ import type { PersonRef } from "../../core/person.ts";
 import type { GivenVerdict } from "../../core/ports/break-glass.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
-import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
+import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
-import type { Deps } from "../deps.ts";
 import { plainEvent } from "../audit-events.ts";
+import type { Deps } from "../deps.ts";
 import { alarmMessage, dueMessage, reviewedMessage } from "../render/break-glass.ts";
 import { cardKey } from "../request/messages.ts";
 import type { BreakGlassRecipients } from "./break-glass-recipients.ts";
@@ -20,10 +20,20 @@ export async function openReview(tx: Tx, request: Request, rule: BreakGlass): Pr
   const glass = activeBreakGlassUse(request);
   if (glass === null) throw new Error(`${request.id} was not opened by break-glass`);
   const review: Review = {
-    ...{ id: `${request.id}:${glass.at}`, revision: 1, request: request.id, title: request.plan.title },
-    ...{ by: glass.by, reason: glass.reason, at: glass.at, dueAt: glass.at + rule.review.withinMs, rule: rule.review },
+    id: `${request.id}:${glass.at}`,
+    revision: 1,
+    request: request.id,
+    title: request.plan.title,
+    by: glass.by,
+    reason: glass.reason,
+    at: glass.at,
+    dueAt: glass.at + rule.review.withinMs,
+    rule: rule.review,
     concerned: concernedBy(request).map(({ human }) => human),
-    ...{ verdicts: [], state: "open", remindedAt: null, overdueAt: null },
+    verdicts: [],
+    state: "open",
+    remindedAt: null,
+    overdueAt: null,
   };
   await tx.reviews.insert(review);
   const halfway = Math.floor((review.at + review.dueAt) / 2);

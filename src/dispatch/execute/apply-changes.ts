@@ -8,7 +8,7 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
-import type { ExecutionContext, ApplyOutcome, CutShort, ChangeStep } from "../handling.ts";
+import type { ApplyOutcome, ChangeStep, CutShort, ExecutionContext } from "../handling.ts";
 import { beforeChange, executeInFeature } from "../hooks.ts";
 import { formatRequestAgainHint } from "../parse/command-text.ts";
 import { transition } from "../request/transition.ts";
@@ -16,12 +16,12 @@ import { applyEffectChange } from "./apply-effect.ts";
 import { applyReleaseChange } from "./apply-release.ts";
 import { leaseMs, type MaySend, planAgain, writeDeadlineMs } from "./context.ts";
 import { finishChange } from "./finish-change.ts";
-import type { MustLeave } from "./shutdown.ts";
-import { resolveUnknownOutcome } from "./unknown-outcome.ts";
 import { checkMayWrite } from "./may-write.ts";
 import { throttleRetriesFor } from "./retry-throttled.ts";
 import { setSetting } from "./set-setting.ts";
+import type { MustLeave } from "./shutdown.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
+import { resolveUnknownOutcome } from "./unknown-outcome.ts";
 import { formatChangedPaths, sameChange, type WriteResult, writeChange } from "./write-change.ts";
 
 /** How often a write is tried when it conflicts. */
@@ -72,7 +72,8 @@ function applyChange(
   }
 }
 
-const formatStopped = (request: Request, refusal: Refusal): string => `${formatWrittenCount(request)} Stopped: ${refusal.message}`;
+const formatStopped = (request: Request, refusal: Refusal): string =>
+  `${formatWrittenCount(request)} Stopped: ${refusal.message}`;
 
 /** Says how many changes were written, so that a person who froze or halted midway knows what they stopped. */
 function formatWrittenCount(request: Request): string {
@@ -198,7 +199,10 @@ async function settle(
   if (result.kind === "refused")
     return refused(acting, request, one, `${result.refusal.message} ${result.refusal.hint}`);
   if (result.kind === "gone") {
-    const step = await recordChangeStep(acting, request, one, { state: "found-done", says: "The pod has gone by itself." });
+    const step = await recordChangeStep(acting, request, one, {
+      state: "found-done",
+      says: "The pod has gone by itself.",
+    });
     return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
   }
   const { resourceVersion, auditId } = result;
@@ -214,7 +218,12 @@ async function settle(
   return isRefusal(step) ? lostOrHalted(step) : { kind: "stopped", outcome: "failed", says };
 }
 
-async function refused(acting: ExecutionContext, request: Request, one: ChangeStep<PreviewedChange>, says: string): Promise<Stepped> {
+async function refused(
+  acting: ExecutionContext,
+  request: Request,
+  one: ChangeStep<PreviewedChange>,
+  says: string,
+): Promise<Stepped> {
   const step = await recordChangeStep(acting, request, one, { state: "refused", says });
   if (isRefusal(step)) return lostOrHalted(step);
   const others = request.plan.changes.length > 1 ? ` ${formatWrittenCount(step)}` : "";

@@ -8,11 +8,11 @@ import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
-import type { CutShort, ExecutionDeps, ChangeStep } from "../handling.ts";
+import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
 import { transition } from "../request/transition.ts";
-import { effectOf } from "./effects.ts";
 import type { MaySend } from "./context.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
+import { effectOf } from "./effects.ts";
 import { checkMayWrite } from "./may-write.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
 
@@ -91,7 +91,10 @@ async function send(
   const { deps } = executing;
   const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs });
   if (isRefusal(alive)) return { kind: "lost", says: alive.message };
-  const intended = await recordChangeStep(executing, request, one, { state: "intended", says: effectView(change).sends });
+  const intended = await recordChangeStep(executing, request, one, {
+    state: "intended",
+    says: effectView(change).sends,
+  });
   if (isRefusal(intended) && intended.code !== "already-so") return lostOrHalted(intended);
   const held = isRefusal(intended) ? alive : intended;
   const forbids = await checkMayWrite(deps, held, { throughFreezes: goesThroughFreezes(deps, held) });
@@ -107,7 +110,10 @@ async function written(executing: ExecutionDeps, request: Request, one: EffectSt
 }
 
 async function foundDone(executing: ExecutionDeps, request: Request, one: EffectStep): Promise<Stepped> {
-  const step = await recordChangeStep(executing, request, one, { state: "found-done", says: "Already done when checked." });
+  const step = await recordChangeStep(executing, request, one, {
+    state: "found-done",
+    says: "Already done when checked.",
+  });
   return isRefusal(step) ? lostOrHalted(step) : { kind: "stepped", request: step };
 }
 

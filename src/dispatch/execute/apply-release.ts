@@ -2,11 +2,11 @@
 
 import type { Helm } from "../../core/ports/helm.ts";
 import { formatRequester } from "../../core/records/agent.ts";
-import { isPending, type ReleaseChange, formatReleaseArgs, revisionAfter } from "../../core/records/helm.ts";
+import { formatReleaseArgs, isPending, type ReleaseChange, revisionAfter } from "../../core/records/helm.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
-import type { ExecutionContext, CutShort, ChangeStep } from "../handling.ts";
+import type { ChangeStep, CutShort, ExecutionContext } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import type { MaySend } from "./context.ts";
 import { leaseMs } from "./context.ts";
@@ -20,7 +20,11 @@ type Found = { readonly kind: "done" | "absent" | "failed" | "unknown"; readonly
 /** Longer than a call of Helm may take, so that none is under way when another replica takes over. */
 const runLeaseMs = 3 * leaseMs;
 
-export async function applyReleaseChange(acting: ExecutionContext, request: Request, one: ReleaseStep): Promise<Stepped> {
+export async function applyReleaseChange(
+  acting: ExecutionContext,
+  request: Request,
+  one: ReleaseStep,
+): Promise<Stepped> {
   const { change, known } = one;
   const end = (found: Found) => ended(acting, request, { ...one, found });
   const helm = await acting.clusters.get(change.cluster)?.helm(acting.deps.manifests);
@@ -95,7 +99,11 @@ export async function inspectRelease(helm: Helm, change: ReleaseChange, requestI
     : { kind: "unknown", says: "The tests did not finish." };
 }
 
-async function ended(acting: ExecutionContext, request: Request, one: ReleaseStep & { readonly found: Found }): Promise<Stepped> {
+async function ended(
+  acting: ExecutionContext,
+  request: Request,
+  one: ReleaseStep & { readonly found: Found },
+): Promise<Stepped> {
   const { kind, says } = one.found;
   const done = one.known === undefined ? "written" : "found-done";
   const state = ({ done, absent: "refused", failed: "changed", unknown: "unknown" } as const)[kind];

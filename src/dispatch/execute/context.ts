@@ -7,7 +7,7 @@ import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { requesterOf, checkSamePerson } from "../decide/requester.ts";
+import { checkSamePerson, requesterOf } from "../decide/requester.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { verbOf } from "../hooks.ts";
 import { invokeAgain } from "../parse/invoke.ts";
@@ -66,7 +66,7 @@ export async function planAgain(acting: ExecutionContext, request: Request): Pro
   return preparePlan(deps, acting.portsFor(requester, action), {
     action,
     args: invoked.args,
-    asking: {
+    commandContext: {
       ...commandContextOfRequest(request, requester),
       approved: request.plan.changes,
       approvedLengthMs: request.plan.access?.lengthMs,

@@ -4,23 +4,23 @@ import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { newNonce, type RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { withTypedAs, changedObjects, changesOnlySettings, markedAsInDrill } from "../../core/records/plan.ts";
-import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
+import { changedObjects, changesOnlySettings, markedAsInDrill, withTypedAs } from "../../core/records/plan.ts";
+import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
+import { requestEvent } from "../audit-events.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { denied } from "../decide/denied.ts";
 import { incidentGuard } from "../decide/incident-guard.ts";
 import { refreshIdentities } from "../decide/refresh-identities.ts";
 import { checkSamePolicy } from "../decide/same-policy.ts";
 import type { Deps } from "../deps.ts";
-import { recheckBreakGlass, goesThroughFreezes } from "../emergencies/break-glass.ts";
-import type { ExecutionContext, ApplyOutcome, ExecutionDeps } from "../handling.ts";
+import { goesThroughFreezes, recheckBreakGlass } from "../emergencies/break-glass.ts";
+import type { ApplyOutcome, ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
 import { planChanges, planDrift } from "../plan/drift.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
-import { requestEvent } from "../audit-events.ts";
 import { haltNow } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { syncOf } from "../syncs/started.ts";
@@ -28,9 +28,9 @@ import { storeTemporaryChange } from "../temporary/record.ts";
 import { endIfAlreadyDone } from "./already-done.ts";
 import { applyChanges } from "./apply-changes.ts";
 import { actAs, type JobOutcome, leaseMs, planAgain } from "./context.ts";
-import type { MustLeave } from "./shutdown.ts";
 import { checkMayWrite } from "./may-write.ts";
-import { handOver, supersedeWatchers, startVerification } from "./verify.ts";
+import type { MustLeave } from "./shutdown.ts";
+import { handOver, startVerification, supersedeWatchers } from "./verify.ts";
 
 /** How long a request that can't start now waits before it is tried again. */
 const retryDelayMs = 3_000;
@@ -171,7 +171,13 @@ async function replanAndClaim(acting: ExecutionContext, request: Request): Promi
 }
 
 const transientCodes: ReadonlySet<string> = new Set([
-  ...["cluster-unreachable", "identity-unknown", "groups-too-old", "frozen", "freezes-unknown", "halted", "busy"],
+  "cluster-unreachable",
+  "identity-unknown",
+  "groups-too-old",
+  "frozen",
+  "freezes-unknown",
+  "halted",
+  "busy",
   "gate-closed",
 ]);
 
@@ -186,7 +192,8 @@ async function giveUp(deps: Deps, request: Request, refusal: Refusal): Promise<J
     return { kind: "done" };
   }
   // The clock went back between two readings. Nothing may start before its time.
-  if (refusal.code === "too-early") return { kind: "later", at: request.plan.notBefore ?? deps.clock.now() + retryDelayMs };
+  if (refusal.code === "too-early")
+    return { kind: "later", at: request.plan.notBefore ?? deps.clock.now() + retryDelayMs };
   if (refusal.code === "execution-started" || refusal.code === "request-over") return { kind: "done" };
   await deps.store.transact((tx) =>
     appendAudit(

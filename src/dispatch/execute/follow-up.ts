@@ -14,8 +14,8 @@ import type { CommandDeps } from "../handling.ts";
 import { invokeAgain } from "../parse/invoke.ts";
 import { preparePlan } from "../plan/prepare.ts";
 import { questionAbout } from "../plan/question.ts";
-import { privateIncidentOf } from "../privacy/of-request.ts";
 import { reasonOutside } from "../privacy/messages.ts";
+import { privateIncidentOf } from "../privacy/of-request.ts";
 import { createRequest } from "../request/create.ts";
 import { cardKey } from "../request/messages.ts";
 
@@ -74,7 +74,7 @@ async function requestNextStage(handling: CommandDeps, first: Request): Promise<
   const ports = handling.portsFor(person, action);
   const invoked = await invokeAgain(ports.clusters, action, followUp);
   if (isRefusal(invoked)) return invoked;
-  const asking = {
+  const commandContext = {
     person,
     requestedAt: deps.clock.now(),
     channelId: first.askedIn.channelId,
@@ -82,11 +82,11 @@ async function requestNextStage(handling: CommandDeps, first: Request): Promise<
     reason: reasonOutside(await privateIncidentOf(deps.store, first), first.reason),
   };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const plan = await preparePlan(deps, ports, { action, args: invoked.args, asking, digestKey });
+  const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
   const about = await questionAbout(deps, invoked, plan, {
     person,
-    now: asking.requestedAt,
+    now: commandContext.requestedAt,
     dryRun: false,
     reason: first.reason,
   });
@@ -101,7 +101,7 @@ async function requestNextStage(handling: CommandDeps, first: Request): Promise<
     plan,
     question,
     decision,
-    asking,
+    commandContext,
     reason,
     authors,
     askedIn,

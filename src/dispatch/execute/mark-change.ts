@@ -6,7 +6,7 @@ import type { ExecutedChange } from "../../core/ports/change-marks.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { MarkServer } from "../../core/ports/systems.ts";
 import { formatRequester } from "../../core/records/agent.ts";
-import { type Request, activeBreakGlassUse, activeVotes } from "../../core/records/request.ts";
+import { activeBreakGlassUse, activeVotes, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
@@ -72,8 +72,13 @@ function ranOf(
   return {
     clusters: new Set(places.map(({ cluster }) => cluster).filter((one) => one !== "")),
     change: {
-      ...{ request: id, verb: plan.verb, title: plan.title, startedAt: execution?.startedAt ?? endedAt, endedAt },
-      ...{ by: formatActors(request), places: named.filter((one) => one !== "") },
+      request: id,
+      verb: plan.verb,
+      title: plan.title,
+      startedAt: execution?.startedAt ?? endedAt,
+      endedAt,
+      by: formatActors(request),
+      places: named.filter((one) => one !== ""),
     },
   };
 }

@@ -6,12 +6,12 @@ import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { changesOnlySettings, runbookChangeIn } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { policyWithFreezes, type FreezeOptions } from "../decide/decide-now.ts";
+import { type FreezeOptions, policyWithFreezes } from "../decide/decide-now.ts";
 import { requesterOf } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
 import { verbOf } from "../hooks.ts";
 import { questionAbout } from "../plan/question.ts";
-import { haltKindOf, haltFor } from "../request/on-hold.ts";
+import { haltFor, haltKindOf } from "../request/on-hold.ts";
 import { checkTimeNotOver } from "../temporary/record.ts";
 
 /** Returns the refusal if changes are locked, halted or frozen, or the request's time is over. Otherwise null. */

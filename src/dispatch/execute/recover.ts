@@ -7,14 +7,14 @@ import { quorumOf } from "../../approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { changesOnlySettings, objectChanges } from "../../core/records/plan.ts";
-import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
+import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { denied } from "../decide/denied.ts";
-import { refreshIdentities } from "../decide/refresh-identities.ts";
 import { lookUpVoters } from "../decide/eligibility.ts";
+import { refreshIdentities } from "../decide/refresh-identities.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
-import { recheckBreakGlass, goesThroughFreezes } from "../emergencies/break-glass.ts";
+import { goesThroughFreezes, recheckBreakGlass } from "../emergencies/break-glass.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
@@ -22,10 +22,10 @@ import { formatRequestAgainHint } from "../parse/command-text.ts";
 import { haltFor } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { applyChanges } from "./apply-changes.ts";
-import { finishExecution } from "./execute.ts";
 import { actAs, type JobOutcome, leaseMs } from "./context.ts";
-import type { MustLeave } from "./shutdown.ts";
+import { finishExecution } from "./execute.ts";
 import { checkMayWrite } from "./may-write.ts";
+import type { MustLeave } from "./shutdown.ts";
 import { startVerification } from "./verify.ts";
 
 const haltedAgainMs = 3_000;
@@ -63,7 +63,11 @@ export async function recover(executing: ExecutionDeps, id: RequestId, mustLeave
     return { kind: "done" };
   }
   refreshIdentities(deps, taken);
-  const carried = await applyChanges(acting, taken, { holder, mustLeave, maySend: (now) => checkStillAllowed(deps, now) });
+  const carried = await applyChanges(acting, taken, {
+    holder,
+    mustLeave,
+    maySend: (now) => checkStillAllowed(deps, now),
+  });
   await finishExecution(acting, taken, { holder, carried });
   return { kind: "done" };
 }
@@ -104,7 +108,11 @@ async function checkStillAllowed(deps: Deps, request: Request): Promise<Refusal 
   const forbids = (await checkMayWrite(deps, request, through)) ?? (await checkStart(deps, request));
   if (forbids !== null) return forbids;
   if (request.startBy !== null && deps.clock.now() >= request.startBy) {
-    return refuse("expired", "The approval expired while the bot was down.", formatRequestAgainHint(deps.verbs, request));
+    return refuse(
+      "expired",
+      "The approval expired while the bot was down.",
+      formatRequestAgainHint(deps.verbs, request),
+    );
   }
   const decision = await decideAgain(deps, request, request.plan, through);
   if (isRefusal(decision)) return decision;

@@ -4,7 +4,7 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { evictionWithinMs } from "../../kubernetes/drain.ts";
-import type { ExecutionContext, ChangeStep } from "../handling.ts";
+import type { ChangeStep, ExecutionContext } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import type { MaySend } from "./context.ts";
 import { leaseMs } from "./context.ts";

@@ -9,10 +9,10 @@ import type { PlannedSetting, SettingChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
+import { plainEvent, requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { freezeJob } from "../emergencies/freezes.ts";
-import type { CutShort, ExecutionDeps, ChangeStep } from "../handling.ts";
-import { plainEvent, requestEvent } from "../audit-events.ts";
+import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import { entryOf, withEntry } from "./setting-entry.ts";
 import { lostOrHalted } from "./step.ts";
@@ -20,7 +20,11 @@ import { lostOrHalted } from "./step.ts";
 type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShort;
 
 /** The setting and its record are one transaction: there is nothing in between. */
-export async function setSetting(executing: ExecutionDeps, request: Request, one: ChangeStep<SettingChange>): Promise<Stepped> {
+export async function setSetting(
+  executing: ExecutionDeps,
+  request: Request,
+  one: ChangeStep<SettingChange>,
+): Promise<Stepped> {
   const { deps } = executing;
   const { index, change, holder } = one;
   const step: StepRecord = {

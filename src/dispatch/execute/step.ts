@@ -3,7 +3,7 @@ import { changeView } from "../../changes/view.ts";
 import type { PlannedChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
-import type { CutShort, ExecutionDeps, ChangeStep } from "../handling.ts";
+import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 
 export async function recordChangeStep(

@@ -7,12 +7,19 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../deps.ts";
-import type { ExecutionContext, ApplyOutcome, CutShort, ChangeStep } from "../handling.ts";
+import type { ApplyOutcome, ChangeStep, CutShort, ExecutionContext } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";
 import { finishChange } from "./finish-change.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
-import { formatChangedPaths, mayBeOverwritten, patchesStatus, readFresh, showsDone, pathsChangedSince } from "./write-change.ts";
+import {
+  formatChangedPaths,
+  mayBeOverwritten,
+  patchesStatus,
+  pathsChangedSince,
+  readFresh,
+  showsDone,
+} from "./write-change.ts";
 
 export type ResolvedOutcome =
   | { readonly kind: "stepped"; readonly request: Request }
@@ -27,7 +34,11 @@ const fenceAttempts = 3;
 const readAttempts = 5;
 const readAgainMs = 2_000;
 
-export async function resolveUnknownOutcome(acting: ExecutionContext, request: Request, one: ChangeStep<PreviewedChange>): Promise<ResolvedOutcome> {
+export async function resolveUnknownOutcome(
+  acting: ExecutionContext,
+  request: Request,
+  one: ChangeStep<PreviewedChange>,
+): Promise<ResolvedOutcome> {
   const { change } = one;
   const cluster = acting.clusters.get(change.object.cluster);
   if (cluster === null) return unknown(change, request, "its cluster is no longer configured");
@@ -115,7 +126,10 @@ async function foundDone(
     const changed = await recordChangeStep(acting, request, one, { state: "changed", says });
     return isRefusal(changed) ? lostOrHalted(changed) : { kind: "stopped", outcome: "failed", says };
   }
-  const step = await recordChangeStep(acting, request, one, { state: "found-done", says: "Already done when checked." });
+  const step = await recordChangeStep(acting, request, one, {
+    state: "found-done",
+    says: "Already done when checked.",
+  });
   if (isRefusal(step)) return lostOrHalted(step);
   await finishChange(acting, request, one);
   return { kind: "stepped", request: step };

@@ -3,7 +3,7 @@ import { fullName } from "../../core/kube/kube.ts";
 import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
 import { type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { readFresh, pathsChangedSince } from "./write-change.ts";
+import { pathsChangedSince, readFresh } from "./write-change.ts";
 
 type Present = Extract<Goal, { kind: "present" }>;
 

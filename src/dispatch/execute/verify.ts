@@ -18,15 +18,15 @@ import { otherHalt } from "../request/on-hold.ts";
 import { refreshCard } from "../request/refresh-card.ts";
 import { transition } from "../request/transition.ts";
 import { endDuplicatesLater } from "./already-done.ts";
-import { watchForBrokenPod } from "./broken-pod.ts";
 import { watchEffect } from "./apply-effect.ts";
-import { watchDrain } from "./watch-drain.ts";
-import { watchEndpoints } from "./watch-endpoints.ts";
-import { watchStatus } from "./watch-status.ts";
-import { watchTemplate, isTemplateGoal } from "./watch-template.ts";
+import { watchForBrokenPod } from "./broken-pod.ts";
 import { scheduleMark } from "./mark-change.ts";
 import { entryOf } from "./setting-entry.ts";
 import { verifyFields } from "./verify-fields.ts";
+import { watchDrain } from "./watch-drain.ts";
+import { watchEndpoints } from "./watch-endpoints.ts";
+import { watchStatus } from "./watch-status.ts";
+import { isTemplateGoal, watchTemplate } from "./watch-template.ts";
 
 /** The abort reason at shutdown: another replica must verify the result. */
 const leaving = "leaving";
@@ -176,7 +176,11 @@ interface GoalWatch {
   readonly progress: (step: Progress) => void;
 }
 
-async function watchGoal(acting: ExecutionContext, goal: Goal, { request, signal, progress }: GoalWatch): Promise<GoalOutcome> {
+async function watchGoal(
+  acting: ExecutionContext,
+  goal: Goal,
+  { request, signal, progress }: GoalWatch,
+): Promise<GoalOutcome> {
   const { deps, clusters } = acting;
   if (goal.kind === "setting") {
     const outcome = settingGoal(goal, await deps.store.settings.get(goal.setting));
@@ -308,7 +312,11 @@ export function progressReporter(
 }
 
 /** Ends the watching of these requests for a later one. */
-export async function supersedeWatchers(executing: ExecutionDeps, by: Request, ids: readonly RequestId[]): Promise<void> {
+export async function supersedeWatchers(
+  executing: ExecutionDeps,
+  by: Request,
+  ids: readonly RequestId[],
+): Promise<void> {
   for (const id of ids) {
     const ended = await transition(executing.deps, id, { kind: "supersede", verb: by.invocation.verb, request: by.id });
     if (!isRefusal(ended)) stopWatching(executing.watchers, id);

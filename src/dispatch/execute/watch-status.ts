@@ -17,12 +17,12 @@ export async function watchStatus(
 ): Promise<GoalOutcome> {
   const gaveUp = new AbortController();
   let timer = new AbortController();
-  const report = ({ patience, ...step }: Progress): void => {
+  const report = ({ waitLimit, ...step }: Progress): void => {
     timer.abort();
     timer = new AbortController();
     const { signal: movedOn } = timer;
-    if (patience !== undefined)
-      void clock.wait(patience.ms, movedOn).then(() => movedOn.aborted || gaveUp.abort(patience.says));
+    if (waitLimit !== undefined)
+      void clock.wait(waitLimit.ms, movedOn).then(() => movedOn.aborted || gaveUp.abort(waitLimit.says));
     progress(step);
   };
   try {

@@ -122,11 +122,18 @@ export function pathsChangedSince(
 
 function fromApproved(change: PreviewedChange, object: KubeObject) {
   const given = [change.call.body, change.before];
-  return fieldDifferences(withoutAllocated(change.after, given), withoutAllocated(normalizeForChange(change, object), given));
+  return fieldDifferences(
+    withoutAllocated(change.after, given),
+    withoutAllocated(normalizeForChange(change, object), given),
+  );
 }
 
 /** Where the answer to the call differs from what was approved. */
-function unapprovedPaths(change: PreviewedChange, stored: KubeObject | null, unstable: readonly string[]): readonly string[] {
+function unapprovedPaths(
+  change: PreviewedChange,
+  stored: KubeObject | null,
+  unstable: readonly string[],
+): readonly string[] {
   if (change.operation === "delete" || stored === null || change.after === null) return [];
   return fromApproved(change, stored)
     .map((one) => one.path)

@@ -5,8 +5,20 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 
 const verbs: readonly string[] = [
-  ...["get", "details", "runtime", "log", "schedules", "apply", "delete"],
-  ...["run", "pause", "resume", "stop", "scale", "schedule", "scaling"],
+  "get",
+  "details",
+  "runtime",
+  "log",
+  "schedules",
+  "apply",
+  "delete",
+  "run",
+  "pause",
+  "resume",
+  "stop",
+  "scale",
+  "schedule",
+  "scaling",
 ];
 
 const sameAs: ReadonlyMap<string, string> = new Map([
@@ -39,8 +51,20 @@ export function verbOf(
 }
 
 const letters: Readonly<Record<string, string>> = {
-  ...{ t: "type", w: "workspace", n: "name", a: "all", o: "owner", d: "details", i: "identifier", v: "version" },
-  ...{ c: "container", f: "manifestfile", r: "refresh", y: "yaml", R: "recursive", h: "help" },
+  t: "type",
+  w: "workspace",
+  n: "name",
+  a: "all",
+  o: "owner",
+  d: "details",
+  i: "identifier",
+  v: "version",
+  c: "container",
+  f: "manifestfile",
+  r: "refresh",
+  y: "yaml",
+  R: "recursive",
+  h: "help",
 };
 
 const lettersOf: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -80,6 +104,14 @@ export const unsupportedFlags: ReadonlyMap<string, string> = new Map([
 
 /** Flags without a value. */
 export const switches: ReadonlySet<string> = new Set([
-  ...["all", "details", "tags", "yaml", "help", "remove", "dry-run", "share", "disable-interpolation"],
+  "all",
+  "details",
+  "tags",
+  "yaml",
+  "help",
+  "remove",
+  "dry-run",
+  "share",
+  "disable-interpolation",
   ...[...unsupportedFlags.keys()].filter((name) => !["manifestfile", "namespace", "refreshrate"].includes(name)),
 ]);

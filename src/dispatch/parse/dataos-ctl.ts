@@ -1,7 +1,7 @@
 // Translates a `dataos-ctl` command line into the bot's command.
 // Its short flags differ from kubectl's: -n is a name, -w a workspace.
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { flagOf, unsupportedFlags, switches, verbOf } from "./dataos-ctl-syntax.ts";
+import { flagOf, switches, unsupportedFlags, verbOf } from "./dataos-ctl-syntax.ts";
 
 interface Line {
   readonly words: readonly string[];

@@ -14,7 +14,8 @@ export const isPlaceholder = (text: string): boolean => /\b[A-Z]{2,}\b|^N$/.test
 export function withInvalidAsPlaceholders(parsed: Parsed): Parsed {
   const named = Object.entries(parsed.typed).map(([key, text]) => {
     const param = parsed.action.params[key];
-    const isWrong = param !== undefined && param.place !== "target" && !isPlaceholder(text) && isRefusal(param.read(text));
+    const isWrong =
+      param !== undefined && param.place !== "target" && !isPlaceholder(text) && isRefusal(param.read(text));
     return [key, isWrong ? placeholderOf(key, param) : text];
   });
   return { ...parsed, typed: Object.fromEntries(named) };

@@ -9,7 +9,11 @@ import type { Parsed } from "./parsed.ts";
 import type { DefaultScope } from "./target-query.ts";
 
 const reasonField = {
-  ...{ name: "reason", label: "Reason", hint: "Approvers read it", optional: true, choices: [] },
+  name: "reason",
+  label: "Reason",
+  hint: "Approvers read it",
+  optional: true,
+  choices: [],
   kind: "text",
 } as const;
 
@@ -72,12 +76,18 @@ export function conflictForm(
       : `Others changed ${conflicts.length} fields that the manifest sets.`;
   const field = { optional: false, choices: [], initial: "" } as const;
   return {
-    ...{ verb: action.name, title: "Changed by others", intro, text: commandText(action, typed, { dryRun, share }) },
+    verb: action.name,
+    title: "Changed by others",
+    intro,
+    text: commandText(action, typed, { dryRun, share }),
     body: message(intro, [{ kind: "text", icon: "warn", text: [bold(intro)] }, ...conflictParts(conflicts)]),
     fields: [
       { ...field, name: "manifest", label: "Manifest", hint: "", kind: "same-manifest" },
       {
-        ...{ ...field, name: "conflicts", label: "These fields", kind: "choice" },
+        ...field,
+        name: "conflicts",
+        label: "These fields",
+        kind: "choice",
         hint: "Leave them as they are now, or take them over: approvers see that",
         choices: ["leave them as they are", "take them over"],
       },

@@ -54,7 +54,7 @@ const verbHabits: ReadonlyMap<string, string> = new Map([
 const alone: ReadonlySet<string> = new Set(["apply", "top pods", "approvals", ownAccess]);
 
 /** Of verbs that are only near to what was meant. */
-const whyNear: ReadonlyMap<string, string> = new Map([
+const nearReason: ReadonlyMap<string, string> = new Map([
   [ownAccess, "To use kubectl yourself, request temporary access."],
 ]);
 
@@ -94,7 +94,7 @@ export function habitOf(words: readonly string[]): Habit | null {
   const inside = [filled.replace(/\{1?\}/, () => rest || "TARGET"), ...place].join(" ");
   const command = isInside ? inside : `${verb} ${rest}`.trim();
   const isWhole = !/\b[A-Z]{4,}\b| N$/.test(filled) && (!isInside || rest !== "");
-  return { typed, command, isWhole, why: whyNear.get(verb) ?? "" };
+  return { typed, command, isWhole, why: nearReason.get(verb) ?? "" };
 }
 
 /** `undo` and `abort` are for Rollouts, but people also type them about a Deployment or a request. */

@@ -14,7 +14,7 @@ import type { Parsed } from "./parsed.ts";
 import { resolveTarget } from "./resolve.ts";
 import { readTarget } from "./target.ts";
 import type { DefaultScope } from "./target-query.ts";
-import { exampleText, type Incomplete, needsTarget, formatMissingArgument, withWholeCommand } from "./whole-command.ts";
+import { exampleText, formatMissingArgument, type Incomplete, needsTarget, withWholeCommand } from "./whole-command.ts";
 
 export interface Invoked {
   readonly action: AnyAction;

@@ -6,7 +6,13 @@ import { commandsIn, orCommands } from "../../core/verbs/command-text.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
 import { commandText } from "./command-text.ts";
 import { withFlagFixed } from "./fix-flag.ts";
-import { isPlaceholder, maxSuggestionLength, withValueFixed, withValues, withInvalidAsPlaceholders } from "./fix-value.ts";
+import {
+  isPlaceholder,
+  maxSuggestionLength,
+  withInvalidAsPlaceholders,
+  withValueFixed,
+  withValues,
+} from "./fix-value.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
 import { hasValidArgs } from "./positional-args.ts";

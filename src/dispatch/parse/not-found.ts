@@ -25,7 +25,11 @@ export function noSuchCluster(name: string, all: readonly ClusterInfo[]): Refusa
   );
 }
 
-export function noSuchNamespace(wanted: TargetQuery, name: string, known: ReadonlyMap<string, readonly string[]>): Refusal {
+export function noSuchNamespace(
+  wanted: TargetQuery,
+  name: string,
+  known: ReadonlyMap<string, readonly string[]>,
+): Refusal {
   const clusters = [...known.keys()];
   const scopes = clusters.flatMap((cluster) =>
     nearest(name, known.get(cluster) ?? [], 3).map((namespace) => `${cluster}:${namespace}/`),

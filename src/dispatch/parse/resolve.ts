@@ -193,7 +193,11 @@ async function search(
   };
 }
 
-async function findIn(cluster: Cluster, wanted: TargetQuery, parts: TargetParts): Promise<readonly ObjectRef[] | Refusal> {
+async function findIn(
+  cluster: Cluster,
+  wanted: TargetQuery,
+  parts: TargetParts,
+): Promise<readonly ObjectRef[] | Refusal> {
   let kinds = wanted.spec.kinds;
   if (parts.kind !== null) {
     const kind = await cluster.kindOf(parts.kind);

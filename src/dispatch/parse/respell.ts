@@ -28,7 +28,11 @@ export function spelledOut({ verbs, systems }: Omit<Known, "manifests">, text: s
 }
 
 /** Refuses such a spelling in the configuration, where adding a system must not change what a command means. */
-export function checkUnambiguous(text: string, verbs: Verbs, isConfigured: (system: string) => boolean): Refusal | null {
+export function checkUnambiguous(
+  text: string,
+  verbs: Verbs,
+  isConfigured: (system: string) => boolean,
+): Refusal | null {
   const own = byWords(offeredOf(verbs, isConfigured), text)?.trim();
   if (own === undefined) return null;
   const ofCluster = isRefusal(parse(text, verbs)) ? "" : ` For a kind in Kubernetes, write “kubectl ${bare(text)}”.`;

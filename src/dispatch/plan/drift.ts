@@ -1,7 +1,7 @@
 // Describes for the voters what changed between two plans of one request.
 import { boundDifferences } from "../../changes/bound-fields.ts";
-import { changeView } from "../../changes/view.ts";
 import { briefValue } from "../../changes/format.ts";
+import { changeView } from "../../changes/view.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { ruleJson } from "../../core/kube/rights.ts";
 import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";

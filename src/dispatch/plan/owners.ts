@@ -27,10 +27,10 @@ const atOnce = 8;
 export async function askOwners(
   clusters: Clusters,
   { changes, risks }: Pick<Plan, "changes" | "risks">,
-  asking: CommandContext,
+  commandContext: CommandContext,
 ): Promise<readonly string[] | Refusal> {
   // An earlier step of the run may suspend the owner.
-  if (asking.isAhead === true) return [];
+  if (commandContext.isAhead === true) return [];
   const objects = objectChanges(changes);
   const claimed = objects.filter(
     ({ before, object, call }) =>
@@ -44,7 +44,7 @@ export async function askOwners(
   const ofHelm = releaseIn(changes)?.objects.filter(({ before }) => before !== null) ?? [];
   const answers = (
     await mapConcurrently([...claimed, ...ofHelm], atOnce, (change) =>
-      ownersOf(clusters, { ...change, isManifest: ofHelm.includes(change) }, asking.requestedAt),
+      ownersOf(clusters, { ...change, isManifest: ofHelm.includes(change) }, commandContext.requestedAt),
     )
   ).flat();
   return (

@@ -2,7 +2,7 @@
 
 import type { Identities } from "../../changes/change-view.ts";
 import { effectGoalContent } from "../../changes/effect.ts";
-import { identityOf, hmacTextValues } from "../../changes/object-content.ts";
+import { hmacTextValues, identityOf } from "../../changes/object-content.ts";
 import { changeView } from "../../changes/view.ts";
 import { type Digest, digestOf } from "../../core/json/digest.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
@@ -38,7 +38,8 @@ export function planDigest(plan: Meaning, key: string, identities: Identities): 
     changes: plan.changes.map((change) => changeView(change).content({ key, identities })),
     goals: plan.goals.map((goal) => goalContent(goal, plan.changes, identities)),
     risks: [...new Set(plan.risks.filter(isMeaning).map(riskContent))].sort(),
-    followUp: plan.followUp === null ? null : { verb: plan.followUp.verb, args: hmacTextValues(plan.followUp.args, key) },
+    followUp:
+      plan.followUp === null ? null : { verb: plan.followUp.verb, args: hmacTextValues(plan.followUp.args, key) },
     ...(plan.end === undefined ? {} : { end: plan.end }),
     ...(plan.notBefore === undefined ? {} : { notBefore: plan.notBefore }),
     ...(plan.access === undefined ? {} : { access: accessContent(plan.access) }),

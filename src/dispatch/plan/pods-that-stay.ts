@@ -21,7 +21,8 @@ export async function podsOf(
 ): Promise<Pick<PreviewedChange, "pods">> {
   if (operation !== "update" || object.kind.group !== "apps" || !rolled.has(object.kind.kind)) return {};
   const template = withoutHash(mapAt(after, "spec", "template"));
-  if (Object.keys(template).length === 0 || isSameNormalized(mapAt(before ?? {}, "spec", "template"), template)) return {};
+  if (Object.keys(template).length === 0 || isSameNormalized(mapAt(before ?? {}, "spec", "template"), template))
+    return {};
   const revisions = await listRevisions(clusters, { object: after, ref: object });
   if (isRefusal(revisions)) return {};
   const known = revisions.findLast((one) => isSameNormalized(one.template, template));
@@ -31,7 +32,10 @@ export async function podsOf(
 }
 
 /** Without the disruption budgets of workloads that lose no ready pod. */
-export function withoutSparedBudgets(risks: readonly RiskFact[], changes: readonly PlannedChange[]): readonly RiskFact[] {
+export function withoutSparedBudgets(
+  risks: readonly RiskFact[],
+  changes: readonly PlannedChange[],
+): readonly RiskFact[] {
   const spared = new Set(withPods(changes).flatMap(({ name, pods }) => (pods.replaced === 0 ? [name] : [])));
   return risks.filter(({ kind, object }) => kind !== "pdb-blocks" || !spared.has(object));
 }

@@ -29,7 +29,7 @@ import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
-import { podsOf, stayingNotes, withoutSparedBudgets, withoutPodCounts } from "./pods-that-stay.ts";
+import { podsOf, stayingNotes, withoutPodCounts, withoutSparedBudgets } from "./pods-that-stay.ts";
 import { throughRollouts } from "./through-rollouts.ts";
 import { checkMayCreateToken } from "./token-right.ts";
 import { typedObjectsOf } from "./typed-objects.ts";
@@ -39,7 +39,7 @@ export interface PlanInput {
   readonly action: AnyAction;
   /** As the action's own params read them, targets resolved. */
   readonly args: unknown;
-  readonly asking: CommandContext;
+  readonly commandContext: CommandContext;
   /** The request's key. Secret values enter the digest as HMACs under it. */
   readonly digestKey: string;
 }
@@ -56,21 +56,21 @@ export function preparePlan(deps: Planning, ports: Ports, input: PlanInput): Pro
 }
 
 async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
-  const { action, args, asking } = input;
+  const { action, args, commandContext } = input;
   if (action.observe === undefined || action.decide === undefined) throw new Error(`${action.name} makes no plan`);
-  const facts = await action.observe(pickPorts(ports, action.needs), args, asking);
+  const facts = await action.observe(pickPorts(ports, action.needs), args, commandContext);
   if (isRefusal(facts)) return facts;
-  const decided = action.decide(facts, args, asking);
+  const decided = action.decide(facts, args, commandContext);
   if (isRefusal(decided)) return decided;
   const changes = await previewAll(
     deps,
     ports.clusters,
-    decided.changes.map((one) => asApproved(one, asking.approved)),
+    decided.changes.map((one) => asApproved(one, commandContext.approved)),
   );
   if (isRefusal(changes)) return changes;
   const draft = await throughRollouts(ports.clusters, decided, changes);
   if (isRefusal(draft)) return draft;
-  const ownerNotes = await askOwners(ports.clusters, { changes, risks: draft.risks }, asking);
+  const ownerNotes = await askOwners(ports.clusters, { changes, risks: draft.risks }, commandContext);
   if (isRefusal(ownerNotes)) return ownerNotes;
   const noToken = await checkMayCreateToken(ports.clusters, draft);
   if (noToken !== null) return noToken;
@@ -157,7 +157,9 @@ async function preview(
   if (isRefusal(second)) return second;
   if (change.operation === "delete" || first === null || second === null) return { ...change, after: null };
   const allowed = clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [];
-  const unstable = fieldDifferences(normalizeForChange(change, first), normalizeForChange(change, second)).map((one) => one.path);
+  const unstable = fieldDifferences(normalizeForChange(change, first), normalizeForChange(change, second)).map(
+    (one) => one.path,
+  );
   const surprising = unstable.filter((path) => !allowed.includes(path));
   if (surprising.length > 0) return unstableRefusal(change, surprising);
   return { ...change, after: steady(change, first, second, unstable), ...(await podsOf(clusters, change, first)) };

@@ -5,7 +5,13 @@ import type { ChangePlaceContext } from "../../changes/change-view.ts";
 import { impliedByPlan, withTypedPlaces } from "../../changes/implied-verbs.ts";
 import { changeView } from "../../changes/view.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import { type PolicyRequester, policyRequesterOf, type Place, type Question, type StepQuestion } from "../../core/policy/policy.ts";
+import {
+  type Place,
+  type PolicyRequester,
+  policyRequesterOf,
+  type Question,
+  type StepQuestion,
+} from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";
@@ -49,8 +55,8 @@ export async function questionAbout(
   asked: QuestionContext,
 ): Promise<Question | Refusal> {
   const gains = plan.access?.beneficiary;
-  const isAsker = gains === undefined || isHuman(asked.person, gains.human);
-  const beneficiary = isAsker ? null : await known(people, gains.userId);
+  const isRequester = gains === undefined || isHuman(asked.person, gains.human);
+  const beneficiary = isRequester ? null : await known(people, gains.userId);
   if (isRefusal(beneficiary)) return beneficiary;
   const procedure = runbookChangeIn(plan);
   const where = whereOf({ clusters, effects });
@@ -60,8 +66,8 @@ export async function questionAbout(
   const command = { verb: decided.invocation.verb, args: base(decided, asked).args };
   const typed = plan.typedAs?.verb ?? command.verb;
   const also = alsoAsked(invoked, plan, about).map((one) => ({ ...one, typed, args: { ...one.args, ...named } }));
-  const ofProcedure = procedure === undefined ? [] : stepQuestions(procedure);
-  const steps = [...also, ...(plan.typedAs === undefined ? [] : [plan.typedAs]), ...ofProcedure];
+  const ofRunbook = procedure === undefined ? [] : stepQuestions(procedure);
+  const steps = [...also, ...(plan.typedAs === undefined ? [] : [plan.typedAs]), ...ofRunbook];
   const ofPlan = impliedByPlan(plan, { ...command, intent: invoked.action.intent }, where.environmentOf);
   const implied = [
     ...ofPlan.map((one) => ({ ...one, args: { ...one.args, ...named } })),

@@ -22,8 +22,16 @@ export function simulateGrant(
   const credential = isRefusal(asked) ? "binding" : asked;
   const isLonger = verb === "extend";
   const access: PlannedAccess = {
-    ...{ kind: isLonger ? "extension" : "grant", grant: unnamed, role: role.name, beneficiary: somebody, credential },
-    ...{ where: "", lengthMs: 0, rules: role.rules ?? [], gains: [], probe: null },
+    kind: isLonger ? "extension" : "grant",
+    grant: unnamed,
+    role: role.name,
+    beneficiary: somebody,
+    credential,
+    where: "",
+    lengthMs: 0,
+    rules: role.rules ?? [],
+    gains: [],
+    probe: null,
   };
   const changes: readonly PlannedChange[] =
     role.bound.kind === "membership"
@@ -35,8 +43,16 @@ export function simulateGrant(
         ]
       : places.flatMap((scope) =>
           grantChanges({
-            ...{ id: unnamed, cluster: asClusterName(scope.cluster), kinds, role, credential, accountNamespace },
-            ...{ namespace: scope.namespace, subject: { user: "", groups: [] }, lengthMs: 0, reason: null },
+            id: unnamed,
+            cluster: asClusterName(scope.cluster),
+            kinds,
+            role,
+            credential,
+            accountNamespace,
+            namespace: scope.namespace,
+            subject: { user: "", groups: [] },
+            lengthMs: 0,
+            reason: null,
           }).map((change): PreviewedChange => {
             const after = isJsonObject(change.call.body) ? change.call.body : {};
             return isLonger ? { ...change, operation: "update", before: after, after } : { ...change, after };
@@ -51,8 +67,14 @@ const somebody = { human: asHumanId(""), userId: "", name: "somebody" };
 const member = { id: "", name: "somebody" };
 
 const anyRole: RoleConfig = {
-  ...{ name: "", title: "", bound: { kind: "ClusterRole", name: "" }, rules: null, scope: "namespace" },
-  ...{ credentials: ["binding"], maxForMs: 0, allowStreams: false },
+  name: "",
+  title: "",
+  bound: { kind: "ClusterRole", name: "" },
+  rules: null,
+  scope: "namespace",
+  credentials: ["binding"],
+  maxForMs: 0,
+  allowStreams: false,
 };
 
 const kinds: GrantKinds = {
@@ -65,7 +87,14 @@ const kinds: GrantKinds = {
 function kindOf(group: string, kind: string, namespaced: boolean): Kind {
   const singular = kind.toLowerCase();
   return {
-    ...{ group, version: "v1", kind, singular, resource: `${singular}s`, namespaced },
-    ...{ shortNames: [], verbs: [], subresources: [] },
+    group,
+    version: "v1",
+    kind,
+    singular,
+    resource: `${singular}s`,
+    namespaced,
+    shortNames: [],
+    verbs: [],
+    subresources: [],
   };
 }

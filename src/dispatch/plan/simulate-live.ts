@@ -3,7 +3,7 @@
 import { boundRules } from "../../changes/grants/catalogue-role.ts";
 import { placesOfChange } from "../../changes/object-places.ts";
 import type { Person } from "../../core/person.ts";
-import { type PolicyRequester, policyRequesterOf, type Place, type Question } from "../../core/policy/policy.ts";
+import { type Place, type PolicyRequester, policyRequesterOf, type Question } from "../../core/policy/policy.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { SimulatedCommand } from "../../core/ports/requests.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
@@ -16,7 +16,11 @@ import { simulateQuestion } from "./simulate.ts";
 
 export type LiveSimulationDeps = Pick<Deps, "clusters" | "people" | "verbs" | "inForce" | "clock">;
 
-export async function simulateLive(deps: LiveSimulationDeps, command: SimulatedCommand, person: Person): Promise<Question | Refusal> {
+export async function simulateLive(
+  deps: LiveSimulationDeps,
+  command: SimulatedCommand,
+  person: Person,
+): Promise<Question | Refusal> {
   const places = await placesSeen(deps.clusters.as({ kind: "person", person, role: null }), command.target);
   return simulateAtPlaces(deps, command, { person, places });
 }
@@ -40,14 +44,23 @@ export async function simulateAtPlaces(
   return simulateQuestion(
     { verbs: deps.verbs, access, environmentOf },
     {
-      ...{ verb, args, beneficiary, risks: [], dryRun: false, who: policyRequesterOf(person), now: deps.clock.now() },
+      verb,
+      args,
+      beneficiary,
+      risks: [],
+      dryRun: false,
+      who: policyRequesterOf(person),
+      now: deps.clock.now(),
       places: places(deps.verbs.get(waiting ?? verb)?.intent === "delete" ? "delete" : "update"),
       ...(waiting === undefined ? {} : { waiting }),
     },
   );
 }
 
-async function whoGains({ people }: LiveSimulationDeps, userId: string | null): Promise<PolicyRequester | null | Refusal> {
+async function whoGains(
+  { people }: LiveSimulationDeps,
+  userId: string | null,
+): Promise<PolicyRequester | null | Refusal> {
   if (userId === null) return null;
   const person = await people.person(userId);
   return isRefusal(person) ? person : policyRequesterOf(person);

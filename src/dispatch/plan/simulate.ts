@@ -7,7 +7,10 @@ import { aboutPlan, alsoAsked, inSystem } from "./question.ts";
 import { simulateChange } from "./simulate-change.ts";
 import { simulateGrant } from "./simulate-grant.ts";
 
-type SimulatedVerb = Pick<AnyAction, "name" | "kind" | "params" | "system" | "asks" | "intent" | "alsoDecidedAs" | "access">;
+type SimulatedVerb = Pick<
+  AnyAction,
+  "name" | "kind" | "params" | "system" | "asks" | "intent" | "alsoDecidedAs" | "access"
+>;
 
 export interface SimulationDeps {
   readonly verbs: ReadonlyMap<string, SimulatedVerb>;
@@ -19,19 +22,23 @@ export interface SimulationDeps {
  * `asked` holds scopes and objects as people name them. This builds the question that the bot would ask for that verb,
  * be it a read, a grant, a change or a verb without a target.
  */
-export function simulateQuestion(supposing: SimulationDeps, asked: Omit<QuestionInput, "verbKind">): Question {
+export function simulateQuestion(simulating: SimulationDeps, asked: Omit<QuestionInput, "verbKind">): Question {
   const { waiting, ...others } = asked;
-  const action = supposing.verbs.get(asked.verb);
+  const action = simulating.verbs.get(asked.verb);
   if (action === undefined) throw new Error(`${asked.verb} is no verb`);
   if (asked.verb !== "breakglass")
-    return simulateVerb(supposing, action, { typed: asked.verb, ...others, verbKind: action.kind });
+    return simulateVerb(simulating, action, { typed: asked.verb, ...others, verbKind: action.kind });
   // Break-glass has no place of its own. It is decided on the plan of the waiting request.
   if (waiting === undefined) return questionOf({ ...others, verbKind: action.kind });
-  const plan = simulateQuestion(supposing, { ...others, verb: waiting });
+  const plan = simulateQuestion(simulating, { ...others, verb: waiting });
   return { ...plan, verb: asked.verb, verbKind: action.kind, waiting: plan.verb };
 }
 
-function simulateVerb({ access, environmentOf }: SimulationDeps, action: SimulatedVerb, asked: QuestionInput): Question {
+function simulateVerb(
+  { access, environmentOf }: SimulationDeps,
+  action: SimulatedVerb,
+  asked: QuestionInput,
+): Question {
   const { verb, places } = asked;
   if (verb === "grant" || verb === "extend") {
     const plan = simulateGrant(access, asked);

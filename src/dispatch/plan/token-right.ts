@@ -12,8 +12,12 @@ export async function checkMayCreateToken(
   const account = draft.access?.credential === "token" ? objectOf(draft.changes, "ServiceAccount") : undefined;
   if (account === undefined) return null;
   const call: Call = {
-    ...{ method: "POST", path: `${pathOf(account)}/token`, query: {}, contentType: "application/json" },
-    ...{ body: null, guard: "create" },
+    method: "POST",
+    path: `${pathOf(account)}/token`,
+    query: {},
+    contentType: "application/json",
+    body: null,
+    guard: "create",
   };
   return (await clusters.get(account.cluster)?.mayWrite(call)) ?? null;
 }

@@ -9,9 +9,9 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
 import type { Parsed } from "../parse/parsed.ts";
+import { belongsTo } from "./messages.ts";
 import { returnsRequests } from "./read-ports.ts";
 import { Visibility } from "./visibility.ts";
-import { belongsTo } from "./messages.ts";
 
 /** The id of a schedule's run is that of its request with a number. */
 function requestsIn(deps: Pick<Deps, "features">, { action, typed }: Parsed): readonly string[] {
@@ -25,11 +25,11 @@ function requestsIn(deps: Pick<Deps, "features">, { action, typed }: Parsed): re
 }
 
 /** A sentence about the private request that the command names and must not show; else null. */
-export async function hiddenIn(deps: Deps, parsed: Parsed, asking: CommandContext): Promise<string | null> {
+export async function hiddenIn(deps: Deps, parsed: Parsed, commandContext: CommandContext): Promise<string | null> {
   const ids = requestsIn(deps, parsed);
   if (ids.length === 0) return null;
   // A change gets a card, which is public unless it is requested in the incident's channel.
-  const reader = parsed.action.kind === "change" ? { ...asking, isShared: true } : asking;
+  const reader = parsed.action.kind === "change" ? { ...commandContext, isShared: true } : commandContext;
   const [first] = await new Visibility(deps, reader).hidden(ids);
   return first === undefined ? null : belongsTo(...first);
 }

@@ -10,8 +10,8 @@ import { channelOf } from "../../core/records/incident.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { cardKey, requestOfCard } from "../request/messages.ts";
-import { directKey, isParty } from "./of-request.ts";
 import { belongsTo, idOnly } from "./messages.ts";
+import { directKey, isParty } from "./of-request.ts";
 
 /** So many requests are remembered as belonging to no incident. That never changes, so their messages cost no read. */
 const maxPublicCached = 10_000;
@@ -53,7 +53,9 @@ function routed(one: OutboxMessage, incident: Incident, request: Request | null)
   if (channelId === incidentChannel || (request !== null && isParty(request, channelId))) return [one];
   if (!incident.formerChannels.includes(channelId)) return [{ ...one, message: reduced(one, incident) }];
   // Under its old key a living message would be updated where it stands.
-  return incidentChannel === null ? [] : [{ ...one, key: `moved:${incidentChannel}:${one.key}`, to: { channelId: incidentChannel, thread: null } }];
+  return incidentChannel === null
+    ? []
+    : [{ ...one, key: `moved:${incidentChannel}:${one.key}`, to: { channelId: incidentChannel, thread: null } }];
 }
 
 function reduced({ key, lane, message, request }: OutboxMessage, { id }: Incident): Message {

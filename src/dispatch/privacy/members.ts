@@ -28,9 +28,9 @@ export async function isMember(
 export async function mayKnow(
   deps: Pick<Deps, "rooms">,
   incident: Incident,
-  asking: Pick<CommandContext, "person" | "channelId" | "isShared">,
+  commandContext: Pick<CommandContext, "person" | "channelId" | "isShared">,
 ): Promise<boolean> {
   if (!incident.isPrivate) return true;
-  if (asking.isShared === true && asking.channelId !== incident.room.channelId) return false;
-  return isMember(deps, incident, asking.person.account.userId);
+  if (commandContext.isShared === true && commandContext.channelId !== incident.room.channelId) return false;
+  return isMember(deps, incident, commandContext.person.account.userId);
 }

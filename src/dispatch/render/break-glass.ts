@@ -1,11 +1,11 @@
 // Renders the break-glass form, its alarm and the messages about its review.
 
 import { formatReviewers } from "../../approvals/lifecycle/break-glass-review.ts";
-import { planParts, requestFields, voteParts } from "../../changes/render/request.ts";
 import { formatNotNotified } from "../../changes/render/not-notified.ts";
+import { planParts, requestFields, voteParts } from "../../changes/render/request.ts";
 import { bold, code, type Message, message, type Part, person, time } from "../../core/messages/message.ts";
 import type { Review } from "../../core/records/break-glass.ts";
-import { type Request, activeBreakGlassUse } from "../../core/records/request.ts";
+import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 
 /** Everything that a person must read before typing the confirmation, from the stored request. */
 export function offerMessage(request: Request, missing: string): Message {

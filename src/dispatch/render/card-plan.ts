@@ -1,9 +1,9 @@
 // Renders a plan's changes and risks for its card, short enough for a phone. The form and `request` show it all.
 
+import { moreInDiff, operationLabelOf, valueText } from "../../changes/format.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts, undoText } from "../../changes/render/request.ts";
 import { changeView } from "../../changes/view.ts";
-import { moreInDiff, operationLabelOf, valueText } from "../../changes/format.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Part } from "../../core/messages/message.ts";
 import { canaryTerms } from "../../core/records/canary.ts";
@@ -56,7 +56,9 @@ function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): re
   const isOne = objects.length === 1 && only?.operation === "update";
   const lines = objects.flatMap((change) => {
     const differences = differencesOf(change);
-    return isOne ? differences : [`${operationLabelOf(change)} ${fullName(change.object)}`, ...differences.map(indented)];
+    return isOne
+      ? differences
+      : [`${operationLabelOf(change)} ${fullName(change.object)}`, ...differences.map(indented)];
   });
   if (lines.length === 0) return [];
   const hidden = lines.length - linesShown;

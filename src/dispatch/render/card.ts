@@ -2,15 +2,15 @@
 
 import { formatApprovalDemands } from "../../approvals/quorum/may-vote.ts";
 import {
-  requesterText,
   deadlineText,
   diffAttachment,
   lookingParts,
   noticeOf,
   plannedStartText,
+  requesterText,
   riskParts,
-  sentenceText,
   sentence,
+  sentenceText,
   stateIcons,
   stateOf,
   stepParts,
@@ -33,7 +33,7 @@ import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import { runbookChangeIn } from "../../core/records/plan.ts";
-import { isOver, type Request, activeVotes } from "../../core/records/request.ts";
+import { activeVotes, isOver, type Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { stopButton } from "./canary-button.ts";

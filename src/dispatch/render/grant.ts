@@ -16,7 +16,11 @@ export function grantNews(grant: Grant, news: GrantNews, leftMs = 0): Message {
   const until: readonly Span[] = grant.endsAt === null ? [] : [" until ", time(grant.endsAt)];
   switch (news) {
     case "active":
-      return holderMessage(`You have ${what}`, [code(grant.id), ` You have ${what}`, ...until, `. ${howText(grant)}`], grant);
+      return holderMessage(
+        `You have ${what}`,
+        [code(grant.id), ` You have ${what}`, ...until, `. ${howText(grant)}`],
+        grant,
+      );
     case "extended":
       return holderMessage(
         `You have ${what} for longer`,

@@ -1,10 +1,10 @@
 // Builds a card's status line: which approvals are missing, who of the approvers is on call, and who else can.
 
-import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import type { OnCallByGroup } from "../../approvals/lifecycle/approvers-to-notify.ts";
+import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { inAnotherWay, waitingFor } from "../../approvals/quorum/eligible.ts";
-import { groupsOf } from "../../approvals/quorum/quorum.ts";
 import { formatWhoCanApprove } from "../../approvals/quorum/format-approvers.ts";
+import { groupsOf } from "../../approvals/quorum/quorum.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import type { Request } from "../../core/records/request.ts";

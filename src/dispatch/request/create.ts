@@ -11,22 +11,22 @@ import type { Proposing } from "../../core/records/agent.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { markedAsInDrill } from "../../core/records/plan.ts";
-import type { Request, ParentRun } from "../../core/records/request.ts";
+import type { ParentRun, Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { endsWithOf } from "../decide/incident-guard.ts";
 import { votersFor } from "../decide/eligibility.ts";
+import { endsWithOf } from "../decide/incident-guard.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
 import { isFirst } from "../once.ts";
 import type { Invoked } from "../parse/invoke.ts";
-import { inChannelOf, privateIncidentOf } from "../privacy/of-request.ts";
 import { idOnly } from "../privacy/messages.ts";
-import { findRepeatedRequest, waitingBy } from "./repeated-command.ts";
-import { notAsStep, checkDeploymentNotRequested } from "./deployments.ts";
+import { inChannelOf, privateIncidentOf } from "../privacy/of-request.ts";
+import { checkDeploymentNotRequested, notAsStep } from "./deployments.ts";
 import { duplicatedBy, isStricter } from "./duplicates.ts";
 import { asProposed, proposedBefore } from "./proposals.ts";
 import { refreshCard } from "./refresh-card.ts";
+import { findRepeatedRequest, waitingBy } from "./repeated-command.ts";
 import { writeEffects } from "./transition.ts";
 
 export interface NewRequest {
@@ -34,7 +34,7 @@ export interface NewRequest {
   readonly plan: Plan;
   readonly question: Question;
   readonly decision: Exclude<Decision, { kind: "deny" }>;
-  readonly asking: CommandContext;
+  readonly commandContext: CommandContext;
   readonly reason: string | null;
   readonly authors: readonly PersonRef[];
   readonly askedIn: Thread;
@@ -66,24 +66,27 @@ export interface DeliverySeen {
 }
 
 /** Durable when it resolves: the record, its audit event, its card and its jobs, or none of them. */
-export async function createRequest(deps: Deps, asked: NewRequest): Promise<Request | Refusal | AlreadyRequested | DeliverySeen> {
+export async function createRequest(
+  deps: Deps,
+  asked: NewRequest,
+): Promise<Request | Refusal | AlreadyRequested | DeliverySeen> {
   const requirement = asked.decision.kind === "approvals" ? asked.decision.requirement : null;
   const people = requirement === null ? [] : await votersFor(deps.people, requirement);
   if (isRefusal(people)) return people;
   const { step } = asked;
   if (step !== undefined && asked.plan.triggeredBy !== undefined) return notAsStep();
   // A request without approvals keeps its card where it was typed. Others go to the approvals channel.
-  const staysHere = asked.asking.incident?.isPrivate === true || (requirement === null && step === undefined);
+  const staysHere = asked.commandContext.incident?.isPrivate === true || (requirement === null && step === undefined);
   const channelId = staysHere ? asked.askedIn.channelId : deps.channels.approvals;
-  const incident = asked.incident ?? asked.asking.incident?.id;
+  const incident = asked.incident ?? asked.commandContext.incident?.id;
   const opened = openRequest({
-    id: asked.asking.requestId ?? newRequestId(deps.random),
+    id: asked.commandContext.requestId ?? newRequestId(deps.random),
     nonce: newNonce(deps.random),
     digestKey: asked.digestKey,
-    now: asked.asking.requestedAt,
+    now: asked.commandContext.requestedAt,
     invocation: asked.invoked.invocation,
-    plan: asked.asking.incident?.isDrill === true ? markedAsInDrill(asked.plan) : asked.plan,
-    requester: asked.asking.person,
+    plan: asked.commandContext.incident?.isDrill === true ? markedAsInDrill(asked.plan) : asked.plan,
+    requester: asked.commandContext.person,
     authors: asked.authors,
     reason: asked.reason,
     policyDigest: asked.decision.policy,
@@ -114,9 +117,10 @@ export async function createRequest(deps: Deps, asked: NewRequest): Promise<Requ
       return { kind: "asked-before", first: own };
     const first = asked.isTyped === true ? await duplicatedBy(tx, opened.request, decided) : null;
     if (first !== null) return { kind: "asked-before", first };
-    const taken = (await checkDeploymentNotRequested(tx.requests, opened.request)) ?? (await asked.admits?.(tx)) ?? null;
+    const taken =
+      (await checkDeploymentNotRequested(tx.requests, opened.request)) ?? (await asked.admits?.(tx)) ?? null;
     if (taken !== null) return taken;
-    const { reason: reasonInPlan } = asked.asking;
+    const { reason: reasonInPlan } = asked.commandContext;
     const request =
       hiding === null
         ? asProposed(opened.request, asked.proposal)
@@ -140,7 +144,12 @@ export async function createRequest(deps: Deps, asked: NewRequest): Promise<Requ
 }
 
 /** The request that this one repeats, or null. */
-function firstOf(deps: Deps, tx: Tx, next: Request, { step, proposal }: NewRequest): Promise<Request | Refusal | null> | null {
+function firstOf(
+  deps: Deps,
+  tx: Tx,
+  next: Request,
+  { step, proposal }: NewRequest,
+): Promise<Request | Refusal | null> | null {
   if (proposal !== undefined) return proposedBefore(deps, tx, next, proposal);
   return step === undefined ? findRepeatedRequest(tx.requests, next) : null;
 }

@@ -3,14 +3,14 @@
 import { newDelegationId } from "../../core/ids.ts";
 import { bold, code, type Message, message, type Part, time } from "../../core/messages/message.ts";
 import { isHuman, type Person, refOf } from "../../core/person.ts";
-import type { Delegations, DelegationRequest } from "../../core/ports/delegations.ts";
+import type { DelegationRequest, Delegations } from "../../core/ports/delegations.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { type Delegation, isInForce } from "../../core/records/delegation.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import { appendAudit } from "../append-audit.ts";
-import type { Deps } from "../deps.ts";
 import { plainEvent } from "../audit-events.ts";
+import type { Deps } from "../deps.ts";
 
 export function delegationsPort(deps: Deps): Delegations {
   const { clock, store, channels } = deps;

@@ -2,7 +2,7 @@
 
 import { waitingFor } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
-import type { SentDigest, Job, Tx } from "../../core/ports/store.ts";
+import type { Job, SentDigest, Tx } from "../../core/ports/store.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { candidatesOf } from "../decide/eligibility.ts";

@@ -54,7 +54,8 @@ function wouldHoldUp(first: Request, next: Request, { policy, question }: Decide
   if (first.requester.agent !== undefined && next.requester.agent === undefined) return true;
   if (first.state === "approved") return first.onHold === true && first.requester.userId !== next.requester.userId;
   if (first.expiresAt <= next.createdAt) return true;
-  const isUrgent = policy.breakGlass !== undefined && checkBreakGlassPlan(policy.breakGlass, next.plan, question) === null;
+  const isUrgent =
+    policy.breakGlass !== undefined && checkBreakGlassPlan(policy.breakGlass, next.plan, question) === null;
   if (isUrgent && typedVerb(first) !== typedVerb(next)) return true;
   return isStricter(first, next);
 }

@@ -11,9 +11,9 @@ import type { Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { missingApprovalsOf } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
+import { idOnly } from "../privacy/messages.ts";
 import { directKey } from "../privacy/of-request.ts";
 import { Visibility } from "../privacy/visibility.ts";
-import { idOnly } from "../privacy/messages.ts";
 import { requestLine } from "../render/digest.ts";
 import { cardStatus, onCallByGroup } from "./card-status.ts";
 import { cardKey } from "./messages.ts";
@@ -44,8 +44,8 @@ export async function renderHome(deps: Deps, person: Person): Promise<Message> {
     person,
     pending.filter(({ id }) => !unseen.has(id)),
   );
-  const hidden = whyHidden(deps, person, "approvals");
-  const mayRead = (verb: string): boolean => whyHidden(deps, person, verb) === null;
+  const hidden = hiddenReason(deps, person, "approvals");
+  const mayRead = (verb: string): boolean => hiddenReason(deps, person, verb) === null;
   const ofFeatures = await Promise.all(deps.features.map((feature) => feature.home?.(deps, mayRead) ?? []));
   const parts: Part[] = [
     ...ofFeatures.flat(),
@@ -78,14 +78,14 @@ export async function renderHome(deps: Deps, person: Person): Promise<Message> {
 const temporaryEmpty = "No freeze, no halt, no delegation.";
 
 async function generalParts(deps: Deps, person: Person): Promise<readonly Part[]> {
-  const hidden = whyHidden(deps, person, "temp");
+  const hidden = hiddenReason(deps, person, "temp");
   return hidden === null ? haltAndFreezeParts(deps) : [{ kind: "small", text: [hidden] }];
 }
 
 /**
  * Everybody has a Home, so general sections need a rule that allows the same read. Returns why one is hidden, or null.
  */
-function whyHidden(deps: Deps, person: Person, verb: string): string | null {
+function hiddenReason(deps: Deps, person: Person, verb: string): string | null {
   const about = { args: {}, places: [], risks: [], dryRun: false, now: deps.clock.now() };
   const decision = decidePolicy(deps.policy(), { ...about, verb, verbKind: "read", who: policyRequesterOf(person) });
   return decision.kind === "deny" ? `Not shown: ${decision.reason}` : null;

@@ -6,9 +6,9 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { Origin, Reply } from "../../core/ports/surface.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
+import { requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { checkFirstDelivery } from "../once.ts";
-import { requestEvent } from "../audit-events.ts";
 import { transition } from "./transition.ts";
 
 interface Pressed {

@@ -61,7 +61,11 @@ export interface CardState {
   readonly missing?: string | undefined;
 }
 
-export function cardOf(deps: CardDeps, stored: Request, { halted, progress = null, missing }: CardState): OutboxMessage {
+export function cardOf(
+  deps: CardDeps,
+  stored: Request,
+  { halted, progress = null, missing }: CardState,
+): OutboxMessage {
   const request = asHalted(stored, formatHalt(halted));
   const isWaiting = request.state === "pending" || request.state === "planned";
   const needed = missing ?? (isWaiting ? request.says : undefined);
@@ -83,8 +87,12 @@ export function undoCommand(deps: Pick<Deps, "verbs">, request: Request): string
 
 function card(request: Request, says: OutboxMessage["message"]): OutboxMessage {
   return {
-    ...{ key: cardKey(request), living: true, ...atTop(request), message: says },
-    ...{ request: request.id, lane: "card" },
+    key: cardKey(request),
+    living: true,
+    ...atTop(request),
+    message: says,
+    request: request.id,
+    lane: "card",
   };
 }
 

@@ -1,14 +1,14 @@
 // The job that notifies a request's approvers at each escalation level, looking up who can approve at that time.
 
-import type { EscalationLevel } from "../../approvals/lifecycle/events.ts";
+import { approversToNotify, type OnCallByGroup } from "../../approvals/lifecycle/approvers-to-notify.ts";
 import { parseEscalationJob } from "../../approvals/lifecycle/escalation.ts";
-import { type OnCallByGroup, approversToNotify } from "../../approvals/lifecycle/approvers-to-notify.ts";
+import type { EscalationLevel } from "../../approvals/lifecycle/events.ts";
 import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
 import { isOwn } from "../../approvals/quorum/own-request.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job } from "../../core/ports/store.ts";
-import { type Request, activeVotes } from "../../core/records/request.ts";
+import { activeVotes, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isDeactivated } from "../deactivated.ts";
 import { candidatesOf } from "../decide/eligibility.ts";

@@ -1,5 +1,5 @@
 // Notifies the channels, people and groups that a request's policy names, once, after its card is posted.
-import { requesterText, noticeOf, stateOf } from "../../changes/render/request.ts";
+import { noticeOf, requesterText, stateOf } from "../../changes/render/request.ts";
 import { code, type Message, message, time } from "../../core/messages/message.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import { isOver, type Request } from "../../core/records/request.ts";

@@ -5,14 +5,15 @@ import type { SentMessage } from "../../core/records/outbox.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { cardKey, requestOfCard } from "./messages.ts";
-import { refreshCard } from "./refresh-card.ts";
 import { scheduleNotifications } from "./notify-others.ts";
+import { refreshCard } from "./refresh-card.ts";
 import { transition } from "./transition.ts";
 
 export async function recordPostedCard(deps: Deps, sent: SentMessage): Promise<void> {
   const id = requestOfCard(sent.key);
   const request = id === null ? null : await deps.store.requests.get(id);
-  if (request !== null && !isOver(request) && sent.key === cardKey(request)) await recordCardPosition(deps, request, sent);
+  if (request !== null && !isOver(request) && sent.key === cardKey(request))
+    await recordCardPosition(deps, request, sent);
 }
 
 /** Records the card's position, the first time or after somebody deleted it and it was posted again. */

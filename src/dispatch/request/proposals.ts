@@ -11,8 +11,8 @@ import {
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { isErased, isSameProposal, isStillMeant, underWayStates, waitingStates } from "./repeated-command.ts";
 import { cardOf } from "./messages.ts";
+import { isErased, isSameProposal, isStillMeant, underWayStates, waitingStates } from "./repeated-command.ts";
 
 const hourMs = 3_600_000;
 /** Each is stored with the request. An agent that needs more is in a loop. */
@@ -71,7 +71,11 @@ export async function proposedBefore(
 /** A model words its reason anew each time, so reasons are not compared. A person's no stands for an hour: nobody is asked twice. */
 async function repeated(requests: RequestReads, next: Request, limits: Limits): Promise<Request | null> {
   const object = proposalsOf(next.requester.userId);
-  const open = await requests.list({ object, states: [...waitingStates, ...underWayStates], limit: limits.openProposals + 20 });
+  const open = await requests.list({
+    object,
+    states: [...waitingStates, ...underWayStates],
+    limit: limits.openProposals + 20,
+  });
   const ended = await requests.list({ object, states: ["denied", "cancelled"], limit: limits.proposalsPerHour });
   const isLike = (one: Request) =>
     one.requester.agent?.client === next.requester.agent?.client && isSameProposal(one, next);

@@ -44,7 +44,11 @@ export async function isStillMeant(requests: Reads, first: Request, next: Reques
 
 /** What the same delivery asked for before, while it waits for votes: an edited message means another change by now. */
 export async function waitingBy(requests: Reads, next: Request): Promise<RequestId | null> {
-  const own = await requests.list({ states: waitingStates, requesterUserId: next.requester.userId, limit: maxSearched });
+  const own = await requests.list({
+    states: waitingStates,
+    requesterUserId: next.requester.userId,
+    limit: maxSearched,
+  });
   return own.find(({ deliveryKey }) => deliveryKey === next.deliveryKey)?.id ?? null;
 }
 

@@ -87,7 +87,11 @@ export async function freezeThings(deps: TemporaryView): Promise<readonly Tempor
   return all
     .filter(({ inForce, by }) => inForce || by !== null)
     .map(({ name, reason, scope, begins, ends }) => ({
-      ...{ id: name, what: `Freeze of ${scope}: ${reason}`, userId: null, from: begins, until: ends },
+      id: name,
+      what: `Freeze of ${scope}: ${reason}`,
+      userId: null,
+      from: begins,
+      until: ends,
     }));
 }
 

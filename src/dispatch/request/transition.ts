@@ -9,14 +9,14 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
 import { appendAudit } from "../append-audit.ts";
-import { type VoterLookup, lookUpVoters, votersOf } from "../decide/eligibility.ts";
+import { lookUpVoters, type VoterLookup, votersOf } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { stopSyncLater } from "../syncs/started.ts";
 import { syncTemporaryChange } from "../temporary/record.ts";
 import { messagesOf, replacedCardOf } from "./messages.ts";
-import { haltKindOf, haltFor } from "./on-hold.ts";
+import { haltFor, haltKindOf } from "./on-hold.ts";
 import { refreshCard } from "./refresh-card.ts";
 
 export interface TransitionOptions {
@@ -123,7 +123,10 @@ export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects
     if (effect.kind === "free-locks") await tx.locks.free(request.id);
     if (effect.kind === "schedule")
       await tx.jobs.put({
-        ...{ id: effect.id, kind: effect.job, request: request.id, dueAt: effect.dueAt },
+        id: effect.id,
+        kind: effect.job,
+        request: request.id,
+        dueAt: effect.dueAt,
         ...(effect.job === "execute" ? { targets: lockKeys(request.plan) } : {}),
       });
     for (const outgoing of messagesOf(deps, request, { effect, halted })) await tx.outbox.put(outgoing);

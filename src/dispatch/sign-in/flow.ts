@@ -2,10 +2,18 @@
 // Every refused step is an audit event.
 import type { SlackAccount } from "../../core/person.ts";
 import type { Authentication, IdentityProvider, SignInDemands } from "../../core/ports/identity-provider.ts";
-import { type SignInProgress, requestOfPurpose, type SignIn, type SignInPurpose } from "../../core/records/sign-in.ts";
+import { requestOfPurpose, type SignIn, type SignInProgress, type SignInPurpose } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import {
+  alreadyOpenedRefusal,
+  beginSignIn,
+  checkAccount,
+  checkSignInOpen,
+  isSameSecret,
+  outOfOrderRefusal,
+  step,
+} from "../../identity/session.ts";
 import { formatNewLinkHint } from "../../identity/sign-in-hints.ts";
-import { beginSignIn, checkAccount, isSameSecret, outOfOrderRefusal, step, alreadyOpenedRefusal, checkSignInOpen } from "../../identity/session.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { SignInDeps } from "./deps.ts";
@@ -232,5 +240,9 @@ function otherIssuer({ purpose }: SignIn, proven: Authentication, from: Identity
 
 function otherForm({ purpose }: SignIn): Refusal {
   const what = "This form was not sent from the sign-in page in this browser.";
-  return refuse("sign-in-refused", what, `Go back to the sign-in page and press its button. ${formatNewLinkHint(purpose)}`);
+  return refuse(
+    "sign-in-refused",
+    what,
+    `Go back to the sign-in page and press its button. ${formatNewLinkHint(purpose)}`,
+  );
 }

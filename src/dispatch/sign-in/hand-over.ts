@@ -1,6 +1,6 @@
 // The sign-in that shows a token grant's kubeconfig once, on a web page, to its holder. It never goes to Slack.
 
-import { noSuchGrant, checkHandOver } from "../../changes/grants/hand-over.ts";
+import { checkHandOver, noSuchGrant } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import type { SignInOffer } from "../../core/ports/identity.ts";

@@ -40,8 +40,12 @@ export function identityPort(deps: LinkDeps, options: IdentityOptions): Identity
       signIns === null ? off() : beginHandOver(deps, signIns.flow, { person, grant }),
     standing(person) {
       const facts = {
-        ...{ groups: deps.groups(), userId: person.account.userId, direct: options.direct(person) },
-        ...{ link: person.link ?? null, now: deps.clock.now(), groupMaxAgeMs },
+        groups: deps.groups(),
+        userId: person.account.userId,
+        direct: options.direct(person),
+        link: person.link ?? null,
+        now: deps.clock.now(),
+        groupMaxAgeMs,
       };
       return { groups: describeMembership(facts, title), tooOld: formatExpiredGroups(facts, title) };
     },

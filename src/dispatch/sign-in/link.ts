@@ -76,7 +76,10 @@ async function decide(deps: SignInDeps, { account }: SignIn, proven: Authenticat
   const { book, clock, random } = deps;
   const ofSubject = book.ofSubject(proven);
   return decideLink({
-    ...{ id: newNonce(random), account, proven, ofSubject },
+    id: newNonce(random),
+    account,
+    proven,
+    ofSubject,
     ofAccount: book.ofAccount(account),
     outdated: book.outdated(account),
     otherAccount: ofSubject === null ? "gone" : await stateOf(deps, ofSubject),
@@ -108,8 +111,12 @@ async function store(deps: SignInDeps, tx: Tx, of: Stored): Promise<void> {
   const isWritten = kind === "refresh" ? tx.links.replace(made, made.revision - 1) : tx.links.insert(made);
   if (!(await isWritten)) throw new Overtaken();
   const details: JsonObject = {
-    ...{ userId: made.account.userId, issuer: made.link.issuer, subject: made.link.subject },
-    ...{ groups: made.link.groups, signIn: next.id, ended: ends.map(({ account }) => account.userId) },
+    userId: made.account.userId,
+    issuer: made.link.issuer,
+    subject: made.link.subject,
+    groups: made.link.groups,
+    signIn: next.id,
+    ended: ends.map(({ account }) => account.userId),
   };
   await appendAudit(tx, plainEvent(codes[kind], { actor: person, details }), deps.channels.audit);
   if (kind === "refresh") return;

@@ -4,8 +4,8 @@ import { requestOfPurpose, type SignIn } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { step } from "../../identity/session.ts";
 import { appendAudit } from "../append-audit.ts";
-import { personRate } from "../rate.ts";
 import { plainEvent } from "../audit-events.ts";
+import { personRate } from "../rate.ts";
 import type { SignInDeps } from "./deps.ts";
 
 /** The step of the flow at which it was refused. */
@@ -26,7 +26,9 @@ export function refusals(deps: SignInDeps): Refused {
     if (limited !== null) log.warn("a refused sign-in was not recorded: too many in a minute", { leg });
     if (limited !== null && failed === null) return said;
     const details = {
-      ...{ leg, refusal: said.code, says: said.message },
+      leg,
+      refusal: said.code,
+      says: said.message,
       ...(signIn === null ? {} : { userId: signIn.account.userId, signIn: signIn.id, purpose: signIn.purpose.kind }),
     };
     // Who is in front of the browser is not known: whose sign-in it was stands in the details.

@@ -22,8 +22,14 @@ export async function useUp(deps: SignInDeps, { signIn, next, proven }: Finishin
   const person = await people.person(signIn.account.userId);
   if (isRefusal(person)) return person;
   const details: JsonObject = {
-    ...{ userId: signIn.account.userId, issuer: proven.issuer, subject: proven.subject, signIn: signIn.id },
-    ...{ purpose: signIn.purpose.kind, authenticatedAt: proven.authenticatedAt, acr: proven.acr, amr: [...proven.amr] },
+    userId: signIn.account.userId,
+    issuer: proven.issuer,
+    subject: proven.subject,
+    signIn: signIn.id,
+    purpose: signIn.purpose.kind,
+    authenticatedAt: proven.authenticatedAt,
+    acr: proven.acr,
+    amr: [...proven.amr],
   };
   const request = requestOfPurpose(signIn.purpose);
   const event = { ...plainEvent("identity.proven", { actor: person, details }), request };

@@ -9,8 +9,8 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { appendAudit } from "../append-audit.ts";
-import type { Deps } from "../deps.ts";
 import { requestEvent } from "../audit-events.ts";
+import type { Deps } from "../deps.ts";
 import type { StartedSync } from "./started.ts";
 
 export interface Stopping extends StartedSync {

@@ -10,7 +10,7 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { nextStopStep } from "../../kubernetes/gitops/operation.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { requesterOf, checkSamePerson } from "../decide/requester.ts";
+import { checkSamePerson, requesterOf } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
 import { clustersAs, writeDeadlineMs } from "../execute/context.ts";
 import { fence } from "../execute/unknown-outcome.ts";

@@ -8,9 +8,9 @@ import { postTo } from "../../core/records/outbox.ts";
 import type { TemporaryChange, TemporaryChangeOutcome } from "../../core/records/temporary-change.ts";
 import { splitText } from "../../kubernetes/routes.ts";
 import { appendAudit } from "../append-audit.ts";
-import type { Deps } from "../deps.ts";
-import { onTimedChange } from "../hooks.ts";
 import { plainEvent } from "../audit-events.ts";
+import type { Deps } from "../deps.ts";
+import { onTemporaryChange } from "../hooks.ts";
 
 const remindEveryMs = 15 * 60_000;
 
@@ -45,7 +45,7 @@ export function recordOutcome(deps: Deps, timed: TemporaryChange, kind: Temporar
     const ended = { ...now, outcome: { kind, at: deps.clock.now(), says } };
     await tx.timed.put(ended);
     await appendAudit(tx, eventOf(kind === "kept" ? "canary.passed" : "undo.ended", now, says), deps.channels.audit);
-    await onTimedChange(deps, tx, ended);
+    await onTemporaryChange(deps, tx, ended);
     if (now.canary !== undefined && now.trouble === null) return;
     await notify(deps, tx, now, notice("undo", [`${now.title} (${now.id}). ${says}`]));
   });
@@ -63,7 +63,7 @@ export function recordUndoProblem(deps: Deps, timed: TemporaryChange, why: strin
     if (now.trouble !== null && at < now.trouble.at + remindEveryMs) return;
     const troubled = { ...now, trouble: { at, says: why } };
     await tx.timed.put(troubled);
-    await onTimedChange(deps, tx, troubled);
+    await onTemporaryChange(deps, tx, troubled);
     await appendAudit(tx, { ...eventOf("undo.delayed", now, why), outcome: "failed" }, deps.channels.audit);
     const byHand = `To do it by hand, set ${fieldText(now)} to ${beforeText(now)}.`;
     await notify(

@@ -12,7 +12,7 @@ import { isOver, type Request, type StepRecord } from "../../core/records/reques
 import type { TemporaryChange, TemporaryChangeReads } from "../../core/records/temporary-change.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { onTimedChange } from "../hooks.ts";
+import { onTemporaryChange } from "../hooks.ts";
 
 /** A job that is put while it runs is lost. That costs one poll, since it repeats until the record is gone. */
 export const temporaryChangeJob = (id: RequestId, dueAt: number): Job => ({
@@ -62,8 +62,18 @@ export async function storeTemporaryChange(
   if (taken !== null) return taken;
   const now = deps.clock.now();
   await tx.timed.put({
-    ...{ ...end, id, title, object, call, channelId: askedIn.channelId, endsAt: now + end.afterMs },
-    ...{ write: "none", ending: null, isUndoing: false, trouble: null, outcome: null },
+    ...end,
+    id,
+    title,
+    object,
+    call,
+    channelId: askedIn.channelId,
+    endsAt: now + end.afterMs,
+    write: "none",
+    ending: null,
+    isUndoing: false,
+    trouble: null,
+    outcome: null,
     as: { person, role: roleOf(plan.verb) },
     ...(drill === undefined ? {} : { drill }),
   });
@@ -72,8 +82,13 @@ export async function storeTemporaryChange(
 }
 
 const writes: Readonly<Record<StepRecord["state"], TemporaryChange["write"]>> = {
-  ...{ "not-started": "none", refused: "none", intended: "unsure", unknown: "unsure" },
-  ...{ written: "made", changed: "made", "found-done": "made" },
+  "not-started": "none",
+  refused: "none",
+  intended: "unsure",
+  unknown: "unsure",
+  written: "made",
+  changed: "made",
+  "found-done": "made",
 };
 
 /** In the transaction of each step of a request. */
@@ -96,11 +111,14 @@ export async function endEarly(deps: Deps, tx: Tx, timed: TemporaryChange, why: 
   if (timed.canary !== undefined && timed.outcome !== null) return;
   const ended = { ...timed, ending: timed.ending ?? { at: clock.now(), why } };
   await tx.timed.put(ended);
-  await onTimedChange(deps, tx, ended);
+  await onTemporaryChange(deps, tx, ended);
   await tx.jobs.put(temporaryChangeJob(timed.id, clock.now()));
 }
 
-export async function checkTimeNotOver({ store, clock }: Deps, { id, plan, execution }: Request): Promise<Refusal | null> {
+export async function checkTimeNotOver(
+  { store, clock }: Deps,
+  { id, plan, execution }: Request,
+): Promise<Refusal | null> {
   if (plan.end === undefined || execution === null) return null;
   const timed = await store.timed.get(id);
   if (timed?.ending === null && clock.now() < timed.endsAt) return null;
@@ -111,7 +129,10 @@ export async function temporaryChangeThings({ store }: Deps): Promise<readonly T
   return (await store.timed.all())
     .filter(({ outcome }) => outcome === null)
     .map(({ id, title, trouble, ending, endsAt, as }) => ({
-      ...{ id, userId: as.person.account.userId, from: null, until: ending?.at ?? endsAt },
+      id,
+      userId: as.person.account.userId,
+      from: null,
+      until: ending?.at ?? endsAt,
       what: trouble === null ? title : `${title} (NOT undone yet: ${trouble.says})`,
     }));
 }

@@ -19,7 +19,10 @@ export interface LiveTarget {
   readonly live: KubeObject | null;
 }
 
-export async function readTemporaryTarget({ clusters }: Deps, { as, object }: TemporaryChange): Promise<LiveTarget | Refusal> {
+export async function readTemporaryTarget(
+  { clusters }: Deps,
+  { as, object }: TemporaryChange,
+): Promise<LiveTarget | Refusal> {
   const cluster = clusterOf(clusters.as({ kind: "person", ...as }), object.cluster);
   if (isRefusal(cluster)) return cluster;
   const live = await cluster.readToWrite(object);
@@ -58,7 +61,10 @@ export async function undoTemporaryChange(deps: Deps, timed: TemporaryChange): P
 const maxRounds = 5;
 
 /** Each write is guarded by the version that was just read, and the next round reads it back. */
-async function putBack(deps: Deps, stored: TemporaryChange): Promise<TemporaryChangeOutcome | Pick<Refusal, "message">> {
+async function putBack(
+  deps: Deps,
+  stored: TemporaryChange,
+): Promise<TemporaryChangeOutcome | Pick<Refusal, "message">> {
   let timed = stored;
   for (let round = 1; round <= maxRounds; round += 1) {
     const seen = await readTemporaryTarget(deps, timed);

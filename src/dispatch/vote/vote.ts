@@ -2,7 +2,7 @@
 
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { examplesOf } from "../../approvals/policy/reason.ts";
-import { formatApprovalDemands, checkVote } from "../../approvals/quorum/may-vote.ts";
+import { checkVote, formatApprovalDemands } from "../../approvals/quorum/may-vote.ts";
 import { stepUpFor } from "../../approvals/quorum/step-up.ts";
 import {
   diffAttachment,
@@ -21,11 +21,11 @@ import type { Request, StepUpProof } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { appendAudit } from "../append-audit.ts";
+import { plainEvent, requestEvent } from "../audit-events.ts";
 import { lookUpVoters } from "../decide/eligibility.ts";
 import type { Deps, PendingStepUp } from "../deps.ts";
 import { checkFirstDelivery } from "../once.ts";
 import { directKey } from "../privacy/of-request.ts";
-import { plainEvent, requestEvent } from "../audit-events.ts";
 import { incidentParts } from "../render/card-incident.ts";
 import { cardKey } from "../request/messages.ts";
 import { recheckIncidentPowers } from "../request/powers.ts";
@@ -85,7 +85,10 @@ interface Wanted {
   readonly card: CardOrigin;
 }
 
-async function checkMayOpenVote(deps: Deps, { voter, request, choice, version, card }: Wanted): Promise<Refusal | null> {
+async function checkMayOpenVote(
+  deps: Deps,
+  { voter, request, choice, version, card }: Wanted,
+): Promise<Refusal | null> {
   if (request.state === "planned" || (await isStillPosted(deps, request, { voter, card })))
     return refuse("request-not-posted", `The card of ${request.id} is still being posted.`, "Vote there in a moment.");
   if (request.state !== "pending" && request.state !== "approved") {

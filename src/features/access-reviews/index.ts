@@ -7,8 +7,8 @@ import { beginAccessReview } from "./stored.ts";
 export const accessReviewsFeature: Feature = {
   name: "access-reviews",
   ports({ deps }) {
-    const campaigns = accessReviewsPort(deps);
-    return () => ({ campaigns });
+    const accessReviews = accessReviewsPort(deps);
+    return () => ({ accessReviews });
   },
   jobs: { campaign: advanceAccessReview },
   async onSetting(deps, tx, request, { setting, after }) {

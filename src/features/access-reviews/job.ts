@@ -5,17 +5,17 @@ import type { Job } from "../../core/ports/stored-jobs.ts";
 import {
   type AccessReview,
   type AccessReviewItem,
+  formatUnansweredRule,
   maxAccessReviewItems,
   needsAnswer,
-  formatUnansweredRule,
 } from "../../core/records/access-review.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
 import { requesterOf } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { plainEvent } from "../../dispatch/audit-events.ts";
 import { checkNotOwnAccess } from "../access/model/may-review.ts";
 import { gatherAccess } from "./model/gather.ts";
 import { accessReviewMessage, formatAccessReviewSummary } from "./render.ts";
@@ -26,7 +26,10 @@ import { accessReviewIdOf, decideItem, endAccessReview, storeAccessReview, store
 const graceMs = 86_400_000;
 const retryMs = 60_000;
 
-export async function advanceAccessReview(handling: CommandDeps, job: Job): Promise<undefined | { readonly againAt: number }> {
+export async function advanceAccessReview(
+  handling: CommandDeps,
+  job: Job,
+): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
   const [, id = "", answeredAt] = job.id.split(":");
   const campaign = await storedAccessReview(deps.store);
@@ -46,7 +49,11 @@ export async function advanceAccessReview(handling: CommandDeps, job: Job): Prom
 }
 
 /** Does nothing if the review has moved on since it was read. */
-async function step(deps: Deps, seen: AccessReview, work: (tx: Tx, current: AccessReview) => Promise<void>): Promise<void> {
+async function step(
+  deps: Deps,
+  seen: AccessReview,
+  work: (tx: Tx, current: AccessReview) => Promise<void>,
+): Promise<void> {
   await deps.store.transact(async (tx) => {
     const current = await storedAccessReview(tx);
     if (current?.id === seen.id && current.state === seen.state && current.remindedAt === seen.remindedAt)

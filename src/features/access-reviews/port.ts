@@ -70,7 +70,8 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
         const isSaved =
           campaign.unanswered === "revoke" &&
           campaign.items.some(
-            (one) => one.state === "unanswered" && checkNotOwnAccess(one, by, deps.clusterNamesOf)?.code === "own-request",
+            (one) =>
+              one.state === "unanswered" && checkNotOwnAccess(one, by, deps.clusterNamesOf)?.code === "own-request",
           );
         if (isSaved)
           return refuse(

@@ -5,7 +5,12 @@ import type { RequestId } from "../../core/ids.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
-import { type AccessReview, type AccessReviewItem, isRevoking, type ReviewedAccess } from "../../core/records/access-review.ts";
+import {
+  type AccessReview,
+  type AccessReviewItem,
+  isRevoking,
+  type ReviewedAccess,
+} from "../../core/records/access-review.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -32,7 +37,12 @@ interface Revoking {
 
 const pending: Result = { state: "revocation not confirmed" };
 const pollIntervalMs = 30_000;
-const transientCodes: readonly Refusal["code"][] = ["busy", "cluster-unreachable", "identity-unknown", "freezes-unknown"];
+const transientCodes: readonly Refusal["code"][] = [
+  "busy",
+  "cluster-unreachable",
+  "identity-unknown",
+  "freezes-unknown",
+];
 
 export async function advanceRevocation(
   handling: CommandDeps,

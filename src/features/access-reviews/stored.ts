@@ -15,8 +15,8 @@ import { postTo } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import { redactJson } from "../../core/secrets/secrets.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
-import type { Deps } from "../../dispatch/deps.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
+import type { Deps } from "../../dispatch/deps.ts";
 import type { AccessReviewAnswer } from "./model/port.ts";
 import { accessReviewMessage, formatAccessReviewSummary } from "./render.ts";
 
@@ -62,7 +62,11 @@ export async function endAccessReview(deps: Deps, tx: Tx, campaign: AccessReview
   const over: AccessReview = { ...campaign, state: "over" };
   for (const item of over.items) await recordItem(tx, item);
   const says = `${formatAccessReviewSummary(over)}${actor === null ? "" : ` ${actor.name} stopped it.`}`;
-  await appendAudit(tx, plainEvent("campaign.ended", { actor, details: { campaign: over.id, says } }), deps.channels.audit);
+  await appendAudit(
+    tx,
+    plainEvent("campaign.ended", { actor, details: { campaign: over.id, says } }),
+    deps.channels.audit,
+  );
   await show(tx, over);
   await tx.outbox.put(postTo(over.by.userId, `campaign:${over.id}:end`, accessReviewMessage(over, says)));
   await put(tx, { ...over, items: [] });
@@ -79,7 +83,10 @@ export const accessReviewIdOf = (item: string): string => item.split("-", 2).joi
 
 function detailsOf({ id, what, state, answer, request, says }: AccessReviewItem): JsonObject {
   return redactJson({
-    ...{ campaign: accessReviewIdOf(id), item: id, what, state },
+    campaign: accessReviewIdOf(id),
+    item: id,
+    what,
+    state,
     ...(answer && { choice: answer.choice, reviewer: answer.by?.userId ?? null, reason: answer.reason }),
     ...(request && { revocation: request }),
     ...(says && { says }),
@@ -101,7 +108,11 @@ export async function decideItem(
   const at = deps.clock.now();
   const state = said.choice === "keep" ? "kept" : "revocation not confirmed";
   const item: AccessReviewItem = { id, what, access, state, answer: { ...said, by: said.by && refOf(said.by), at } };
-  await appendAudit(tx, plainEvent("campaign.decided", { actor: said.by, details: detailsOf(item) }), deps.channels.audit);
+  await appendAudit(
+    tx,
+    plainEvent("campaign.decided", { actor: said.by, details: detailsOf(item) }),
+    deps.channels.audit,
+  );
   if (isRevoking(item))
     await tx.jobs.put({ id: `campaign:${id}:${at}`, kind: "campaign", request: noRequest, dueAt: at });
   return item;

@@ -70,13 +70,13 @@ export async function deleteUnanswered(
 ): Promise<Refusal | null> {
   const { deps } = handling;
   const [now, reason, { channelId }] = [deps.clock.now(), reasonOf(item), campaign];
-  const asking = { person, requestedAt: now, channelId, requestId: newRequestId(deps.random), reason };
+  const commandContext = { person, requestedAt: now, channelId, requestId: newRequestId(deps.random), reason };
   const command = { verb: "delete", typed: { target: exactName(binding) }, cluster: null, namespace: null };
-  const found = await invokeStep(handling, command, asking);
+  const found = await invokeStep(handling, command, commandContext);
   if (isRefusal(found)) return found;
   const { invoked } = found;
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const plan = await planStep(deps, found, { asking, digestKey });
+  const plan = await planStep(deps, found, { commandContext, digestKey });
   if (isRefusal(plan)) return plan;
   const { runsAs: _, ...requester } = person;
   const cluster = clusterOf(handling.portsFor(requester, invoked.action).clusters, binding.cluster);
@@ -94,7 +94,14 @@ export async function deleteUnanswered(
   const deliveryKey = `campaign:${item.id}:unanswered`;
   const account = deps.inForce().schedules?.account ?? "";
   const asked = await createRequest(deps, {
-    ...{ invoked, plan, question, decision, asking, reason, digestKey, deliveryKey },
+    invoked,
+    plan,
+    question,
+    decision,
+    commandContext,
+    reason,
+    digestKey,
+    deliveryKey,
     authors: [],
     askedIn: { channelId, ts: null },
     step: {

@@ -6,11 +6,11 @@ import type { Job } from "../../core/ports/store.ts";
 import { expiresAfterAnnotation, type Grant, type HeldMembership } from "../../core/records/access.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { endRetryDelayMs, endJob, nextWarning, warningDue } from "./model/grant-jobs.ts";
+import { endJob, endRetryDelayMs, nextWarning, warningDue } from "./model/grant-jobs.ts";
+import { notifyGrantHolder } from "./notify.ts";
 import { isOutlived } from "./overlap.ts";
 import { isOfGrant, removeGrant } from "./remove.ts";
 import { changeGrant } from "./store-grant.ts";
-import { notifyGrantHolder } from "./notify.ts";
 
 type Again = undefined | { readonly againAt: number };
 

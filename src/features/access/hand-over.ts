@@ -1,6 +1,6 @@
 // Gives the holder of a token grant its kubeconfig, once, and erases the encrypted token from the store.
 
-import { type HandedOver, noSuchGrant, checkHandOver } from "../../changes/grants/hand-over.ts";
+import { checkHandOver, type HandedOver, noSuchGrant } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import type { IssuedToken } from "../../core/ports/clusters.ts";

@@ -5,11 +5,11 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
 import { endGrant, restoreGrantJobs, watchGrant } from "./expiry-jobs.ts";
-import { watchAccess } from "./watch-access.ts";
-import { activateGrant, syncGrantWithRequest, readActivation } from "./sync-with-request.ts";
 import { makeTokenFirst } from "./make-token.ts";
 import { membershipEffect } from "./membership.ts";
 import { grantsPort } from "./port.ts";
+import { activateGrant, readActivation, syncGrantWithRequest } from "./sync-with-request.ts";
+import { watchAccess } from "./watch-access.ts";
 
 const idOf = ({ id }: { readonly id: string }): string => id;
 

@@ -11,14 +11,14 @@ import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
+import { requestEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../dispatch/emergencies/break-glass.ts";
 import { leaseMs } from "../../dispatch/execute/context.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 import type { NextChange } from "../../dispatch/feature.ts";
-import type { ExecutionContext, CutShort } from "../../dispatch/handling.ts";
+import type { CutShort, ExecutionContext } from "../../dispatch/handling.ts";
 import { objectOf } from "../../dispatch/plan/token-right.ts";
-import { requestEvent } from "../../dispatch/audit-events.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 
 /** A stored token is reused if its expiry is this close to the wanted one, as after a short interruption. */
@@ -72,7 +72,11 @@ interface Wanted {
   readonly token: TokenSpec;
 }
 
-async function wantedFor({ clusters }: ExecutionContext, { changes }: Plan, lastsMs: number): Promise<Wanted | Refusal> {
+async function wantedFor(
+  { clusters }: ExecutionContext,
+  { changes }: Plan,
+  lastsMs: number,
+): Promise<Wanted | Refusal> {
   const account = objectOf(changes, "ServiceAccount");
   const secret = objectOf(changes, "Secret");
   const cluster = account === undefined ? null : clusters.get(account.cluster);
@@ -123,7 +127,8 @@ function noted(request: Request, { account }: Wanted, { code, says }: Noted): Au
     actor: null,
     outcome: code === "write.failed" ? "failed" : "ok",
     details: {
-      ...{ index: request.plan.changes.length, object: `${fullName(account)}/token` },
+      index: request.plan.changes.length,
+      object: `${fullName(account)}/token`,
       ...call,
       ...(says === undefined ? {} : { says }),
     },

@@ -1,8 +1,8 @@
 // Implements the `Grants` port, through which verbs list, end and shorten temporary access.
 
-import { canFill } from "../../approvals/quorum/quorum.ts";
 import { isVetoer } from "../../approvals/quorum/counting-votes.ts";
-import { noSuchGrant, grantOverRefusal } from "../../changes/grants/hand-over.ts";
+import { canFill } from "../../approvals/quorum/quorum.ts";
+import { grantOverRefusal, noSuchGrant } from "../../changes/grants/hand-over.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import type { Grant, TemporaryThing } from "../../core/records/access.ts";
@@ -33,7 +33,12 @@ export function grantsPort(executing: ExecutionDeps): Grants {
   };
 }
 
-async function endNow(deps: Deps, id: RequestId, by: Person, { how, reason }: EndGrantOptions): Promise<Grant | Refusal> {
+async function endNow(
+  deps: Deps,
+  id: RequestId,
+  by: Person,
+  { how, reason }: EndGrantOptions,
+): Promise<Grant | Refusal> {
   const locked = deps.checkAuditWritable();
   if (locked !== null) return locked;
   const grant = await deps.store.grants.get(id);
@@ -91,7 +96,12 @@ async function temporary(deps: Deps): Promise<readonly TemporaryThing[]> {
     .map(({ id, plan, requester }): TemporaryThing => {
       return { id, what: plan.title, userId: requester.userId, from: plan.notBefore ?? null, until: null };
     });
-  const all = [...grants.map((grant) => thingOf(grant)), ...planned, ...(await temporaryChangeThings(deps)), ...others.flat()];
+  const all = [
+    ...grants.map((grant) => thingOf(grant)),
+    ...planned,
+    ...(await temporaryChangeThings(deps)),
+    ...others.flat(),
+  ];
   return all.sort((a, b) => (a.until ?? a.from ?? 0) - (b.until ?? b.from ?? 0));
 }
 

@@ -25,11 +25,17 @@ export async function removeGrant(deps: Deps, grant: Grant): Promise<Removal> {
     const left = await removeOne(deps, grant, { object, index });
     if (left !== null) return { kind: "not-yet", says: left };
   }
-  return grant.membership === undefined ? verifyAccessGone(deps, grant) : removeMembership(deps, grant, grant.membership);
+  return grant.membership === undefined
+    ? verifyAccessGone(deps, grant)
+    : removeMembership(deps, grant, grant.membership);
 }
 
 /** Removes the membership from the outside system: reads it, records and sends the removal, then verifies. */
-async function removeMembership(deps: Deps, grant: Grant, { target: name, role, member }: HeldMembership): Promise<Removal> {
+async function removeMembership(
+  deps: Deps,
+  grant: Grant,
+  { target: name, role, member }: HeldMembership,
+): Promise<Removal> {
   const target = deps.accessTargets.get(name);
   if (target === null) return { kind: "not-yet", says: noSuchSystem(name).message };
   const before = await target.observe(member, role);

@@ -1,14 +1,14 @@
 // Lets an approver shorten a requested grant. The request is replanned, and everybody votes on the new plan.
 
 import { eligibilityOf } from "../../approvals/lifecycle/events.ts";
-import { requestAgainHint, requestDetailsHint, formatRequestEnd } from "../../approvals/lifecycle/messages.ts";
+import { formatRequestEnd, requestAgainHint, requestDetailsHint } from "../../approvals/lifecycle/messages.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { checkVote } from "../../approvals/quorum/may-vote.ts";
 import { newNonce, type RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import type { Invocation } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
-import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { durationText, formatDurationArg } from "../../core/verbs/params.ts";
 import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
 import { actAs, commandContextOfRequest } from "../../dispatch/execute/context.ts";
@@ -45,10 +45,10 @@ export async function shortenGrant(executing: ExecutionDeps, shorter: ShortenInp
   if (isRefusal(requester)) return requester;
   const invoked = await invokeAgain(acting.clusters, action, invocation);
   if (isRefusal(invoked)) return invoked;
-  const asking = commandContextOfRequest(request, requester);
+  const commandContext = commandContextOfRequest(request, requester);
   const { digestKey } = request;
   const ports = executing.portsFor(requester, action);
-  const plan = await preparePlan(deps, ports, { action, args: invoked.args, asking, digestKey });
+  const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
   const asked = { person: requester, now: deps.clock.now(), dryRun: false };
   const question = await withIncidents(deps, await questionAbout(deps, invoked, plan, asked), requestedIn(request));
@@ -71,9 +71,17 @@ export async function shortenGrant(executing: ExecutionDeps, shorter: ShortenInp
 function checkShorten(request: Request, { by, lengthMs }: ShortenInput, now: number): Refusal | null {
   const { access } = request.plan;
   if (access === undefined || access.kind !== "grant")
-    return refuse("wrong-kind", `${request.id} gives no access, so it can't be shortened.`, requestDetailsHint(request));
+    return refuse(
+      "wrong-kind",
+      `${request.id} gives no access, so it can't be shortened.`,
+      requestDetailsHint(request),
+    );
   if (isOver(request))
-    return refuse("request-over", `${request.id} has already ended: ${formatRequestEnd(request)}.`, requestDetailsHint(request));
+    return refuse(
+      "request-over",
+      `${request.id} has already ended: ${formatRequestEnd(request)}.`,
+      requestDetailsHint(request),
+    );
   if (request.state !== "pending" && request.state !== "planned")
     return refuse(
       "execution-started",

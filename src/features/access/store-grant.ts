@@ -7,8 +7,8 @@ import type { Grant } from "../../core/records/access.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
-import type { Deps } from "../../dispatch/deps.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
+import type { Deps } from "../../dispatch/deps.ts";
 import { type GrantEffect, type GrantEvent, type GrantTransition, stepGrant } from "./model/grant-lifecycle.ts";
 import { notifyGrantHolder } from "./notify.ts";
 

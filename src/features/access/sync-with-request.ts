@@ -55,24 +55,27 @@ function plannedGrant(request: Request, revision: number): Grant {
   if (access === undefined) throw new Error(`${request.id} grants nothing`);
   const { role, where, credential, beneficiary, probe, lengthMs } = access;
   return {
-    ...{
-      id: request.id,
-      revision: revision + 1,
-      state: "planned",
-      role,
-      where,
-      credential,
-      beneficiary,
-      probe,
-      lengthMs,
-    },
+    id: request.id,
+    revision: revision + 1,
+    state: "planned",
+    role,
+    where,
+    credential,
+    beneficiary,
+    probe,
+    lengthMs,
     requester: request.requester,
     reason: request.reason,
     objects: objectChanges(changes).map(({ object }) => object),
     ...membershipOf(changes),
     plannedAt: request.createdAt,
     notBefore: notBefore ?? null,
-    ...{ activeAt: null, endsAt: null, ending: null, endedAt: null, handedOverAt: null, tokenOf: null },
+    activeAt: null,
+    endsAt: null,
+    ending: null,
+    endedAt: null,
+    handedOverAt: null,
+    tokenOf: null,
     card: request.card,
     says: "approved",
   };
@@ -125,7 +128,12 @@ async function madeToken(deps: Deps, { id }: Request): Promise<GrantToken | Refu
 const newGrant = "Request the access again. How: `/ops help grant`";
 
 /** Runs in the transaction that marks the request done, so the grant is active exactly if its request is done. */
-export async function activateGrant(deps: Deps, tx: Tx, request: Request, activation: Activation): Promise<Refusal | null> {
+export async function activateGrant(
+  deps: Deps,
+  tx: Tx,
+  request: Request,
+  activation: Activation,
+): Promise<Refusal | null> {
   const { access } = request.plan;
   if (access === undefined) return null;
   const { objects, activeAt, token } = activation;

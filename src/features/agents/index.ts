@@ -2,9 +2,9 @@
 import { randomBytes } from "node:crypto";
 import { mcpPath } from "../../core/config/agent-oauth.ts";
 import type { Feature } from "../../dispatch/feature.ts";
-import { makeAgentService } from "./service.ts";
 import { bodyLimit } from "./mcp/body.ts";
 import { mcpEndpoint } from "./mcp/endpoint.ts";
+import { makeAgentService } from "./service.ts";
 
 export const agentsFeature: Feature = {
   name: "agents",

@@ -9,7 +9,7 @@ import type { PlanView, Wait } from "../../core/ports/agents.ts";
 import { isOnlyAnswered } from "../../core/ports/effects.ts";
 import type { Agent } from "../../core/records/agent.ts";
 import { runbookChangeIn } from "../../core/records/plan.ts";
-import { awaitsFollowUp, isOver, type Request, activeVotes } from "../../core/records/request.ts";
+import { activeVotes, awaitsFollowUp, isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
 import { missingApprovalsOf } from "../../dispatch/decide/eligibility.ts";
@@ -20,7 +20,12 @@ import { transition } from "../../dispatch/request/transition.ts";
 const maxWaitMs = 30_000;
 
 /** The store is asked again, since another replica may run the request. */
-export async function getAgentPlan(handling: CommandDeps, person: Person, id: string, wait?: Wait): Promise<PlanView | Refusal> {
+export async function getAgentPlan(
+  handling: CommandDeps,
+  person: Person,
+  id: string,
+  wait?: Wait,
+): Promise<PlanView | Refusal> {
   const { clock } = handling.deps;
   const until = clock.now() + Math.min(wait?.ms ?? 0, maxWaitMs);
   for (let pause = 100; ; pause = Math.min(pause * 2, 1_000)) {
@@ -88,7 +93,15 @@ async function viewOf({ deps }: CommandDeps, { request, agent }: Own): Promise<P
   // An approved plan says itself what holds it.
   const halted = missing === "" ? null : await haltNow(deps, request.requester);
   return {
-    ...{ id, version, state, agent, createdAt, expiresAt, endedAt, digest: plan.digest, title: plan.title },
+    id,
+    version,
+    state,
+    agent,
+    createdAt,
+    expiresAt,
+    endedAt,
+    digest: plan.digest,
+    title: plan.title,
     isOver: hasEnded(request),
     ...(request.alreadyDone && { isAlreadyDone: true }),
     reach: reachOf(request),
@@ -97,7 +110,8 @@ async function viewOf({ deps }: CommandDeps, { request, agent }: Own): Promise<P
     diff: diffAttachment(plan, id)[0]?.text ?? "",
     notes: [...(plan.highlights ?? []), ...plan.notes],
     risks: plan.risks.map(({ kind, level, says, isKnown }) => ({
-      ...{ kind, level },
+      kind,
+      level,
       says: isKnown === true ? `Not new: ${says}` : says,
     })),
     needs: missing,

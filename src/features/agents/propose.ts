@@ -9,8 +9,8 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import type { PersonRate } from "../../dispatch/rate.ts";
-import { isErased } from "../../dispatch/request/repeated-command.ts";
 import { proposedWith } from "../../dispatch/request/proposals.ts";
+import { isErased } from "../../dispatch/request/repeated-command.ts";
 import { runAgentCommand } from "./run-command.ts";
 
 /** Each attempt may cost dry runs and a line in the audit channel. */

@@ -3,9 +3,9 @@
 import {
   type AgentScope,
   agentScopes,
-  requestedScope,
   type LoginMetadata,
   mcpPath,
+  requestedScope,
   resourceMetadataPath,
 } from "../../core/config/agent-oauth.ts";
 import type { WebRequest, WebResponse } from "../../core/http/route.ts";
@@ -29,8 +29,11 @@ export function metadataOf({ resource, issuer, agents: { oauth } }: ProtectedRes
     scopes: { read: requestedScope(oauth, "read"), propose: requestedScope(oauth, "propose") },
   };
   const metadata = {
-    ...{ resource, resource_name: "Countersign", authorization_servers: [issuer] },
-    ...{ scopes_supported: Object.values(login.scopes), bearer_methods_supported: ["header"] },
+    resource,
+    resource_name: "Countersign",
+    authorization_servers: [issuer],
+    scopes_supported: Object.values(login.scopes),
+    bearer_methods_supported: ["header"],
     countersign_login: login,
   };
   return json(200, metadata, { "access-control-allow-origin": "*" });

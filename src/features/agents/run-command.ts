@@ -27,7 +27,11 @@ const maxCommandLength = 40_000;
 
 export type Answer = Extract<Reply, { kind: "message" }>;
 
-export async function runAgentCommand(handling: CommandDeps, person: Person, said: AgentCommand): Promise<Answer | Refusal> {
+export async function runAgentCommand(
+  handling: CommandDeps,
+  person: Person,
+  said: AgentCommand,
+): Promise<Answer | Refusal> {
   const { deps } = handling;
   if (said.command.length > maxCommandLength)
     return refuse(
@@ -56,7 +60,11 @@ export async function runAgentCommand(handling: CommandDeps, person: Person, sai
   return input.document === null ? withFix(reply.refusal) : reply.refusal;
 }
 
-function inputOf({ deps }: CommandDeps, { account }: Person, { command, manifest, proposal }: AgentCommand): CommandInput {
+function inputOf(
+  { deps }: CommandDeps,
+  { account }: Person,
+  { command, manifest, proposal }: AgentCommand,
+): CommandInput {
   const deliveryKey = `agent:${Buffer.from(deps.random(16)).toString("base64url")}`;
   return {
     origin: { account, channelId: deps.channels.approvals, threadTs: null, surface: "agent", deliveryKey },

@@ -2,11 +2,11 @@
 import { digestOfText } from "../../core/json/digest.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
-import { isOver, type Request, activeVotes } from "../../core/records/request.ts";
+import { activeVotes, isOver, type Request } from "../../core/records/request.ts";
 import { statementIn } from "../../core/records/statement.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
-import type { Deps } from "../../dispatch/deps.ts";
 import { requestEvent } from "../../dispatch/audit-events.ts";
+import type { Deps } from "../../dispatch/deps.ts";
 import { claimsOf, type Decided, outcomeOf } from "./model/claims.ts";
 
 /** Its callback is tried for so long. */
@@ -23,8 +23,12 @@ export async function issueStatement(
   const { decision, aud: caller, digest } = claims;
   const statement = { decision, jws: await statements.sign(claims), expiresAt: claims.exp * 1_000 };
   const details = {
-    ...{ caller, decision, actionDigest: digest, statement: digestOfText(statement.jws) },
-    ...{ voters: decided.votes.map(({ voter }) => voter.userId), expiresAt: statement.expiresAt },
+    caller,
+    decision,
+    actionDigest: digest,
+    statement: digestOfText(statement.jws),
+    voters: decided.votes.map(({ voter }) => voter.userId),
+    expiresAt: statement.expiresAt,
   };
   await appendAudit(tx, requestEvent("statement.issued", request, { actor: null, details }), channels.audit);
   if (!(await tx.requests.replace({ ...request, statement, revision: request.revision + 1 }, request.revision)))
@@ -38,8 +42,12 @@ export async function issueIfUnapproved(deps: Deps, tx: Tx, request: Request): P
   const change = statementIn(request.plan);
   if (change === undefined || !isOver(request) || request.statement !== undefined) return;
   await issueStatement(deps, tx, {
-    ...{ request, change, decision: outcomeOf(request.state), policy: request.policyDigest },
+    request,
+    change,
+    decision: outcomeOf(request.state),
+    policy: request.policyDigest,
     votes: activeVotes(request).filter(({ choice }) => choice === "deny"),
-    ...{ now: deps.clock.now(), validForMs: refusalValidForMs },
+    now: deps.clock.now(),
+    validForMs: refusalValidForMs,
   });
 }

@@ -9,6 +9,7 @@ import type { Request } from "../../core/records/request.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import type { Denial } from "../../dispatch/decide/denied.ts";
 import type { Deps } from "../../dispatch/deps.ts";
@@ -16,8 +17,7 @@ import type { CommandDeps } from "../../dispatch/handling.ts";
 import { invokeAgain } from "../../dispatch/parse/invoke.ts";
 import { preparePlan } from "../../dispatch/plan/prepare.ts";
 import { questionAbout } from "../../dispatch/plan/question.ts";
-import { plainEvent } from "../../dispatch/audit-events.ts";
-import { type NewRequest, createRequest } from "../../dispatch/request/create.ts";
+import { createRequest, type NewRequest } from "../../dispatch/request/create.ts";
 import type { ApprovalBody } from "./model/request-body.ts";
 import { statement } from "./model/verb.ts";
 import { personNamed } from "./who.ts";
@@ -48,9 +48,9 @@ export async function propose(
   const invoked = await invokeAgain(deps.clusters, statement, { verb: statementVerb, args: argsOf(call) });
   if (isRefusal(invoked)) return { refusal: invoked, person };
   const [requestId, now, channelId] = [newRequestId(deps.random), deps.clock.now(), deps.channels.approvals];
-  const asking = { person, requestedAt: now, channelId, requestId, reason };
+  const commandContext = { person, requestedAt: now, channelId, requestId, reason };
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const plan = await preparePlan(deps, portsFor(person, statement), { ...invoked, asking, digestKey });
+  const plan = await preparePlan(deps, portsFor(person, statement), { ...invoked, commandContext, digestKey });
   if (isRefusal(plan)) return { refusal: plan, person };
   const question = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason });
   if (isRefusal(question)) return { refusal: question, person };
@@ -58,9 +58,18 @@ export async function propose(
   if (isRefusal(decision)) return { refusal: decision, person };
   if (decision.kind === "deny") return { refusal: deniedTo(call, decision), person, question };
   const made = await createRequest(deps, {
-    ...{ invoked, plan, question, decision, asking, reason, authors, digestKey, admits },
+    invoked,
+    plan,
+    question,
+    decision,
+    commandContext,
+    reason,
+    authors,
+    digestKey,
+    admits,
     // `admits` detects a repetition. A delivery mark would stay even when it refuses.
-    ...{ askedIn: { channelId, ts: null }, deliveryKey: `${statementVerb}:${requestId}` },
+    askedIn: { channelId, ts: null },
+    deliveryKey: `${statementVerb}:${requestId}`,
   });
   if (!("kind" in made)) return made;
   return { refusal: isRefusal(made) ? made : refuse("busy", "It is being asked already.", "Send it again."), person };
@@ -69,8 +78,15 @@ export async function propose(
 function argsOf({ caller, asked, key }: Call): Readonly<Record<string, string>> {
   const { action, risk, title, digest, parameters, body, callback } = asked;
   return {
-    ...{ caller: caller.name, action, risk, title, parameters: canonicalJson(parameters), digest },
-    ...{ key, body: digestOf(body), ...(callback === null ? {} : { callback }) },
+    caller: caller.name,
+    action,
+    risk,
+    title,
+    parameters: canonicalJson(parameters),
+    digest,
+    key,
+    body: digestOf(body),
+    ...(callback === null ? {} : { callback }),
   };
 }
 
@@ -113,7 +129,9 @@ export async function recordRefusal(
     actor: person ?? null,
     outcome: "refused",
     details: {
-      ...{ command: `${statementVerb} ${about}`, refusal: refusal.code, says: refusal.message },
+      command: `${statementVerb} ${about}`,
+      refusal: refusal.code,
+      says: refusal.message,
       ...(question === undefined ? {} : { question: recordedQuestion(question) }),
     },
   });

@@ -8,8 +8,8 @@ import { openStates, type Request } from "../../core/records/request.ts";
 import { callerKey } from "../../core/records/statement.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { readApprovalBody, checkIdempotencyKey } from "./model/request-body.ts";
 import { credentialsIn, withCredentials } from "./model/credentials.ts";
+import { checkIdempotencyKey, readApprovalBody } from "./model/request-body.ts";
 import { wrong } from "./model/strict-json.ts";
 import { keyName } from "./model/verb.ts";
 import { type Call, propose, recordRefusal } from "./propose.ts";
@@ -27,7 +27,11 @@ export interface Taken {
 }
 
 /** Durable when it resolves. */
-export async function takeApprovalCall(handling: CommandDeps, statements: Statements, sent: Sent): Promise<Taken | Refusal> {
+export async function takeApprovalCall(
+  handling: CommandDeps,
+  statements: Statements,
+  sent: Sent,
+): Promise<Taken | Refusal> {
   const { deps } = handling;
   const { caller, key = newNonce(deps.random) } = sent;
   const asked = checkIdempotencyKey(key) ?? readApprovalBody(sent.body);

@@ -1,9 +1,9 @@
 // The feature for canaries: it shifts a route's traffic step by step while the error rate stays low.
 import type { Feature } from "../../dispatch/feature.ts";
 import { advanceCanary } from "./advance.ts";
-import { watchCanary, isCanaryAwaited } from "./watch.ts";
 import { canariesPort } from "./port.ts";
 import { showCanary } from "./show.ts";
+import { isCanaryAwaited, watchCanary } from "./watch.ts";
 
 export const canaryFeature: Feature = {
   name: "canary",

@@ -10,7 +10,7 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { decideAgain } from "../../dispatch/decide/decide-again.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
-import { requesterOf, checkSamePerson } from "../../dispatch/decide/requester.ts";
+import { checkSamePerson, requesterOf } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../dispatch/emergencies/break-glass.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
@@ -52,6 +52,7 @@ export async function measureCanary(
   if (numberAt(live, 0, "status", "readyReplicas") === 0) return { broken: `${name} has no ready pod.` };
   const server = deps.systems.gauges().find((one) => one.key === key);
   if (server === undefined) return { broken: `${key} is no longer configured.` };
-  const served = checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? (await server.gauge.served(ref, range));
+  const served =
+    checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? (await server.gauge.served(ref, range));
   return isRefusal(served) ? served.message : (served ?? `${server.title} has no data on requests to ${name}.`);
 }

@@ -4,11 +4,11 @@ import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import { refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
-import type { Deps } from "../../dispatch/deps.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
-import { endEarly, checkNoTemporaryChange } from "../../dispatch/temporary/record.ts";
-import { checkMayReadMetrics } from "../runbooks/metric.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { checkNoTemporaryChange, endEarly } from "../../dispatch/temporary/record.ts";
 import { checkRequesterOrApprover } from "../runbooks/control.ts";
+import { checkMayReadMetrics } from "../runbooks/metric.ts";
 import type { Canaries } from "./model/port.ts";
 
 export function canariesPort(deps: Deps, person: Person): Canaries {
@@ -27,7 +27,8 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
           "The bot's admin can add one to the configuration.",
         );
       const mixed = checkOneCluster(server.title, viewOf(server.clusterScope, cluster));
-      if (other === undefined) return checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? mixed ?? server.key;
+      if (other === undefined)
+        return checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? mixed ?? server.key;
       return refuse(
         "bad-argument",
         `Both ${server.title} and ${other.title} have metrics of ${cluster}.`,

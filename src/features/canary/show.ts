@@ -45,7 +45,10 @@ function canaryMessage(timed: TemporaryChange, canary: PlannedCanary): Message {
 export const formatCanaryEnd = ({ ending, outcome, trouble }: TemporaryChange): string =>
   [ending?.why, outcome?.says ?? trouble?.says].filter(Boolean).join(" ");
 
-function stateOf({ course, ending, outcome, trouble }: TemporaryChange, { steps }: PlannedCanary): readonly [Icon, string] {
+function stateOf(
+  { course, ending, outcome, trouble }: TemporaryChange,
+  { steps }: PlannedCanary,
+): readonly [Icon, string] {
   const step = course?.step ?? 0;
   if (outcome?.kind === "kept") return ["ok", "Passed"];
   if (outcome?.kind === "undone") return ["undo", course?.next ? "Went back" : `Went back at ${steps[step]}%`];
@@ -80,10 +83,15 @@ function plotOf({ as }: TemporaryChange, canary: PlannedCanary, readings: readon
   const title = `Error rate of ${canary.workload.name}`;
   const margin = canary.everyMs / 10;
   return {
-    ...{ name: "canary.png", title, text: "The plot can't be drawn. The canary's message has its figures." },
+    name: "canary.png",
+    title,
+    text: "The plot can't be drawn. The canary's message has its figures.",
     picture: {
-      ...{ title, unit: "share", zone: as.person.zone },
-      ...{ fromMs: (readings[0]?.at ?? 0) - margin, untilMs: (readings.at(-1)?.at ?? 0) + margin },
+      title,
+      unit: "share",
+      zone: as.person.zone,
+      fromMs: (readings[0]?.at ?? 0) - margin,
+      untilMs: (readings.at(-1)?.at ?? 0) + margin,
       series: [{ name: canary.workload.name, points: readings.map(({ at, errors }) => [at, errors]) }],
       moments: readings
         .filter(({ percent }, index) => percent !== readings[index - 1]?.percent)

@@ -1,7 +1,7 @@
 // Decides whether a canary step has passed. A step without enough data never passes.
 
 import type { Served } from "../../core/ports/gauge.ts";
-import { type CanaryProgress, type PlannedCanary, missingDataTimeoutMs } from "../../core/records/canary.ts";
+import { type CanaryProgress, missingDataTimeoutMs, type PlannedCanary } from "../../core/records/canary.ts";
 
 export interface Verdict {
   readonly kind: "wait" | "pass" | "fail";

@@ -10,7 +10,8 @@ const pollIntervalMs = 1_000;
 export async function watchCanary({ store, clock }: Deps, { id }: Request, signal: AbortSignal): Promise<GoalOutcome> {
   while (!signal.aborted) {
     const timed = await store.timed.get(id);
-    if (timed?.outcome) return { kind: timed.outcome.kind === "kept" ? "reached" : "failed", says: formatCanaryEnd(timed) };
+    if (timed?.outcome)
+      return { kind: timed.outcome.kind === "kept" ? "reached" : "failed", says: formatCanaryEnd(timed) };
     await clock.wait(pollIntervalMs, signal);
   }
   return { kind: "aborted", says: "The weights are not back yet. The bot keeps trying: `/ops temporary`" };

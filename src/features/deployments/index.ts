@@ -3,7 +3,7 @@
 import { gatesIn } from "../../core/ports/systems.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { githubRoute } from "./github-webhook.ts";
-import { syncDeployments, pollDeployments, takeDelivery } from "./job.ts";
+import { pollDeployments, syncDeployments, takeDelivery } from "./job.ts";
 
 export const deploymentsFeature: Feature = {
   name: "deployments",

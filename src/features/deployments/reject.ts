@@ -3,9 +3,9 @@ import { message } from "../../core/messages/message.ts";
 import { deploymentName, type Gate, type WaitingDeployment } from "../../core/ports/pipelines.ts";
 import type { Request } from "../../core/records/request.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
+import { plainEvent, requestEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { isFirst } from "../../dispatch/once.ts";
-import { plainEvent, requestEvent } from "../../dispatch/audit-events.ts";
 import { offerKey } from "./propose.ts";
 
 interface Rejection {
@@ -37,7 +37,11 @@ export async function reject(deps: Deps, gate: Gate, { deployment, request, why 
   await store.transact(async (tx) => {
     if (!(await isFirst(tx, `${key}:${sent.kind}`, clock))) return;
     if (sent.kind !== "done") {
-      await appendAudit(tx, event("refused", sent.kind === "refused" ? sent.refusal.message : sent.says), channels.audit);
+      await appendAudit(
+        tx,
+        event("refused", sent.kind === "refused" ? sent.refusal.message : sent.says),
+        channels.audit,
+      );
       return;
     }
     const says = `The deployment of ${name} is rejected in GitHub. ${why}`;

@@ -2,7 +2,7 @@
 
 import type { IncidentReads, KnownAlert } from "../../core/ports/incidents.ts";
 import { fingerprintOf, type SentAlert, startOf } from "../../core/records/alert.ts";
-import { hasEnded, type AlertListing } from "./record/alert-sources.ts";
+import { type AlertListing, hasEnded } from "./record/alert-sources.ts";
 
 /** A second Alertmanager sends its copy after the peer timeout of 15 s, and retries for a while. */
 const lateCopyMs = 2 * 60_000;

@@ -57,8 +57,7 @@ export async function readDelivery(
   const delivery = json.value;
   if (!Array.isArray(at(delivery, "alerts"))) return "the body has no list “alerts”";
   const all = listAt(delivery, "alerts");
-  if (all.length > maxAlerts)
-    return `the body has ${all.length} alerts, and the limit is ${maxAlerts}: set max_alerts`;
+  if (all.length > maxAlerts) return `the body has ${all.length} alerts, and the limit is ${maxAlerts}: set max_alerts`;
   const read = await mapInSlices(all, (one) => readAlert(one, senders));
   const wrong = read.findIndex((one) => typeof one === "string");
   const group = {

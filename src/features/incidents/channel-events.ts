@@ -10,13 +10,13 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { handle } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
+import { changeIfSameChannel } from "./channel.ts";
+import { refusalNotice } from "./model/message-parts.ts";
 import { withPeople } from "./model/step.ts";
 import { catchUp } from "./model/summary.ts";
-import { refusalNotice } from "./model/message-parts.ts";
 import { syncEditedMessage } from "./notes.ts";
 import { incidentIn } from "./record/find.ts";
 import { changeIncident } from "./record/store-step.ts";
-import { changeIfSameChannel } from "./channel.ts";
 
 /** A person who joins sooner than this has missed nothing and gets no summary. */
 const lateMs = 60_000;

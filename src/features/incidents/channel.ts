@@ -119,7 +119,8 @@ export const pinSummary: TaskHandler = async ({ deps }, incident) => {
   const { room } = incident;
   if (room.channelId === null || room.isArchived) return undefined;
   const sent = await deps.store.outbox.sent(summaryKey(incident));
-  if (sent !== null) return reportChannelProblem(deps, incident, "pin the summary", await deps.rooms.pin(room.channelId, sent.ts));
+  if (sent !== null)
+    return reportChannelProblem(deps, incident, "pin the summary", await deps.rooms.pin(room.channelId, sent.ts));
   const now = deps.clock.now();
   return { againAt: now + Math.round(Math.min(60_000, Math.max(300, (now - room.wantedAt) / 20))) };
 };

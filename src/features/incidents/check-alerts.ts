@@ -8,7 +8,7 @@ import { alertSources } from "../../dispatch/decide/alert-firing.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { AlertChanges, BegunAlert } from "./alert-changes.ts";
-import { hasEnded, type AlertListing, listAlerts } from "./record/alert-sources.ts";
+import { type AlertListing, hasEnded, listAlerts } from "./record/alert-sources.ts";
 import { alertCheckJobs, isAbout, setTruncatedGroups, storeAlertChanges, withAlertTx } from "./take-alerts.ts";
 
 const checkEveryMs = 30_000;

@@ -8,9 +8,9 @@ import { isOngoing } from "../../core/records/incident.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { inNewChannel } from "./model/open.ts";
-import { headline, joinButton } from "./model/message-parts.ts";
 import { changeIfSameChannel } from "./channel.ts";
+import { headline, joinButton } from "./model/message-parts.ts";
+import { inNewChannel } from "./model/open.ts";
 
 /** An open incident gets a new channel at once, and one that has ended gets it when it is reopened. Throws `TryLater`. */
 export async function leaveClosedChannel(deps: Deps, incident: Incident): Promise<void> {

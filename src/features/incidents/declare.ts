@@ -30,24 +30,24 @@ export async function announcementChannel(deps: Deps, otherwise: string): Promis
 export async function declareIncident(
   deps: Deps,
   declaration: Declaration,
-  asking: CommandContext,
+  commandContext: CommandContext,
 ): ReturnType<Incidents["declare"]> {
   const { title, on, severity, isNew } = declaration;
-  const { person: actor, incident: here } = asking;
+  const { person: actor, incident: here } = commandContext;
   // What is said in a private incident stays private.
   const isPrivate = declaration.isPrivate || here?.isPrivate === true;
   if (!isNew && here !== undefined && isOngoing(here) && !here.isDrill) return { incident: here, isNew: false };
-  const channel = await deps.people.channel(asking.channelId);
+  const channel = await deps.people.channel(commandContext.channelId);
   // Nobody else reads a direct message, and the channel of an incident is archived one day.
   const isSeen = !isRefusal(channel) && !channel.isDirect && channel.isOurs !== true;
   const [service, announcedIn] = await Promise.all([
-    on === undefined ? serviceInTitle(deps, title, asking) : namedService(deps, on, asking),
-    isPrivate ? null : announcementChannel(deps, isSeen ? asking.channelId : deps.channels.approvals),
+    on === undefined ? serviceInTitle(deps, title, commandContext) : namedService(deps, on, commandContext),
+    isPrivate ? null : announcementChannel(deps, isSeen ? commandContext.channelId : deps.channels.approvals),
   ]);
   if (isRefusal(service)) return service;
   // Whoever holds the bot's token can write a button, so a pressed severity gives no powers.
   const severityBy: SeveritySource =
-    asking.isPressed === true ? { kind: "proposed" } : { kind: "person", person: refOf(actor) };
+    commandContext.isPressed === true ? { kind: "proposed" } : { kind: "person", person: refOf(actor) };
   const declared = {
     title,
     service,

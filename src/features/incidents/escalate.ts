@@ -7,8 +7,8 @@ import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { escalationDue, schedulesFor } from "./model/due.ts";
+import { headline, incidentChannelSpan, incidentIcon, leadButton, lengthText } from "./model/message-parts.ts";
 import { withPeople } from "./model/step.ts";
-import { headline, incidentIcon, leadButton, lengthText, incidentChannelSpan } from "./model/message-parts.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
@@ -42,7 +42,11 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
     const text = [...(isLate ? [`Nobody leads after ${lengthText(at - now.openedAt)}.`] : []), ...says].join(" ");
     if (text === "") return { incident: next };
     const buttons = now.roles.lead === undefined ? [leadButton(now)] : [];
-    const call = notice(incidentIcon(now), [bold(headline(now)), " · ", incidentChannelSpan(now), ` · ${text}`], buttons);
+    const call = notice(
+      incidentIcon(now),
+      [bold(headline(now)), " · ", incidentChannelSpan(now), ` · ${text}`],
+      buttons,
+    );
     const everybody = now.isPrivate || now.announcedIn === null ? [] : [now.announcedIn];
     for (const to of userIds.length > 0 ? userIds : everybody)
       await tx.outbox.put(

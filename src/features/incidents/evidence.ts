@@ -19,14 +19,14 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { isFirst } from "../../dispatch/once.ts";
 import { pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
+import { reportChannelProblem } from "./channel.ts";
 import type { RatedAlert } from "./model/alerts.ts";
 import { alertMessage, linksOf, plottedOf, queryToPlot, withWorst, worstOf } from "./model/alerts.ts";
+import { commandButton, refusalNotice } from "./model/message-parts.ts";
 import type { IncidentStep } from "./model/step.ts";
 import { evidenceKey } from "./model/tasks.ts";
-import { commandButton, refusalNotice } from "./model/message-parts.ts";
 import { readerOf, readForIncident } from "./read-for.ts";
 import { changeIncident } from "./record/store-step.ts";
-import { reportChannelProblem } from "./channel.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
 export const postDiagnosis: TaskHandler = async (handling, incident) => {
@@ -124,7 +124,11 @@ export const postAlert: TaskHandler = async (handling, incident) => {
   return reportChannelProblem(deps, incident, "add bookmarks", await deps.rooms.bookmark(room.channelId, links));
 };
 
-async function worstAbout(deps: Deps, systems: Systems, { cluster, namespace, name }: Service): Promise<RatedAlert | null> {
+async function worstAbout(
+  deps: Deps,
+  systems: Systems,
+  { cluster, namespace, name }: Service,
+): Promise<RatedAlert | null> {
   if (name === null) return null;
   const config = deps.inForce().incidents;
   const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };

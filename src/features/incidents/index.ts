@@ -3,12 +3,12 @@
 import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { alertRoute } from "./alert-webhook.ts";
+import { handleChannelEvent } from "./channel-events.ts";
 import { checkAlerts, startAlertChecks } from "./check-alerts.ts";
 import { leaveClosedChannel } from "./closed-channel.ts";
 import { advanceDrill, endDrillFaultIfNeeded } from "./drills/lifecycle.ts";
 import { drillsPort } from "./drills/port.ts";
 import { followUpsPort } from "./follow-ups/port.ts";
-import { handleChannelEvent } from "./channel-events.ts";
 import { incidentJob } from "./jobs.ts";
 import { incidentsPort } from "./port.ts";
 import { readableIncidents } from "./readable.ts";
@@ -61,9 +61,9 @@ export const incidentsFeature: Feature = {
     },
     afterPoll: async (deps, timed) => !(await advanceDrill(deps, timed)),
   },
-  async afterRead(deps, { asking, parsed }, given) {
-    const answer = asFinding(given, asking);
-    if (!isRefusal(answer)) noteQuery(deps, asking, parsed, answer);
+  async afterRead(deps, { commandContext, parsed }, given) {
+    const answer = asFinding(given, commandContext);
+    if (!isRefusal(answer)) noteQuery(deps, commandContext, parsed, answer);
     return answer;
   },
   onChatEvent: handleChannelEvent,

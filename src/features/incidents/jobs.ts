@@ -4,17 +4,24 @@ import { TryLater } from "../../core/ports/incident-channels.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { archivePublicChannel } from "./archive-public.ts";
+import {
+  archiveIncidentChannel,
+  createIncidentChannel,
+  invitePeople,
+  pinSummary,
+  reportChannelProblem,
+  setTopic,
+} from "./channel.ts";
 import { decideRelaxedAgain, endBound } from "./end-bound.ts";
 import { escalate } from "./escalate.ts";
 import { postAlert, postDiagnosis } from "./evidence.ts";
 import { remindOwner } from "./follow-ups/remind.ts";
 import { syncTicket } from "./follow-ups/ticket.ts";
-import { withReadLimit } from "./read-limit.ts";
 import type { IncidentTask } from "./model/tasks.ts";
+import { withReadLimit } from "./read-limit.ts";
 import type { BoundTask } from "./record/bound.ts";
 import { fillCanvas } from "./reports/canvas.ts";
 import { postReport } from "./reports/post.ts";
-import { archiveIncidentChannel, createIncidentChannel, invitePeople, pinSummary, setTopic, reportChannelProblem } from "./channel.ts";
 import type { TaskHandler } from "./task-handler.ts";
 import { remindOfUpdate } from "./updates.ts";
 import { vacateRoles } from "./vacate-roles.ts";

@@ -1,7 +1,7 @@
 // Makes an open incident private. It is hidden at once, and its requests move once the new channel exists.
 
-import { digestJob } from "../../approvals/lifecycle/jobs.ts";
 import { nextStageJob } from "../../approvals/lifecycle/escalation.ts";
+import { digestJob } from "../../approvals/lifecycle/jobs.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
@@ -15,8 +15,8 @@ import { activeRunStates } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { inChannelOf } from "../../dispatch/privacy/of-request.ts";
 import { idOnly, oldMessagesStay } from "../../dispatch/privacy/messages.ts";
+import { inChannelOf } from "../../dispatch/privacy/of-request.ts";
 import { storeWithCard } from "../../dispatch/request/direct-cards.ts";
 import { cardKey } from "../../dispatch/request/messages.ts";
 import { writeEffects } from "../../dispatch/request/transition.ts";

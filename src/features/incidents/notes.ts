@@ -18,22 +18,26 @@ import { changeIncident, recordHappening } from "./record/store-step.ts";
 const keyOf = ({ channelId, ts }: Pick<ChatMessage, "channelId" | "ts">): string => `message:${channelId}:${ts}`;
 
 /** Returns the text after the verb, from `!note the cache is cold` or from a mention. */
-const noteTextOf = (text: string): string => oneLine(text.replace(/^\s*(?:!|<?@\S+)?\s*(?<=[!\s])note\s+/i, ""), maxNoteLength);
+const noteTextOf = (text: string): string =>
+  oneLine(text.replace(/^\s*(?:!|<?@\S+)?\s*(?<=[!\s])note\s+/i, ""), maxNoteLength);
 
 export async function addNote(
   deps: Deps,
   { id }: Incident,
   what: { readonly text: string } | { readonly ts: string },
-  asking: Pick<CommandContext, "person" | "channelId" | "message">,
+  commandContext: Pick<CommandContext, "person" | "channelId" | "message">,
 ): Promise<Incident | Refusal> {
-  const happening = "ts" in what ? await marked(deps, what.ts, asking) : noteOf(what.text, asking.message);
+  const happening =
+    "ts" in what ? await marked(deps, what.ts, commandContext) : noteOf(what.text, commandContext.message);
   if (isRefusal(happening)) return happening;
-  return changeIncident(deps, { id, actor: asking.person }, async (incident, tx) => {
+  return changeIncident(deps, { id, actor: commandContext.person }, async (incident, tx) => {
     const known = happening.key === undefined ? [] : await tx.incidents.entries(happening.key);
     if (known.some((entry) => entry.incident === id)) return null;
     // Nobody else has seen what was typed as a slash command.
     const says =
-      happening.message === undefined ? [notice("info", [`Note by ${asking.person.name}: ${happening.text}`])] : [];
+      happening.message === undefined
+        ? [notice("info", [`Note by ${commandContext.person.name}: ${happening.text}`])]
+        : [];
     return { incident, happened: [happening], says };
   });
 }

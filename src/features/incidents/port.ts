@@ -20,27 +20,34 @@ import { sendUpdate } from "./updates.ts";
 
 export function incidentsPort(deps: Deps): Incidents {
   /** Does the work on the incident that the person may change from here. */
-  const on = async <T>(id: string | undefined, asking: CommandContext, work: (incident: Incident) => Promise<T>) => {
-    const found = await findToChange(deps, id, asking);
+  const on = async <T>(
+    id: string | undefined,
+    commandContext: CommandContext,
+    work: (incident: Incident) => Promise<T>,
+  ) => {
+    const found = await findToChange(deps, id, commandContext);
     return isRefusal(found) ? found : work(found);
   };
   return {
     config: () => deps.inForce().incidents,
-    find: (id, asking) => findIncident(deps, id, asking),
-    declare: (declaration, asking) => declareIncident(deps, declaration, asking),
-    serviceOf: (target, asking) => namedService(deps, target, asking),
-    async act(id, act, asking) {
-      const found = await (act.kind === "join" ? findIncident : findToChange)(deps, id, asking);
+    find: (id, commandContext) => findIncident(deps, id, commandContext),
+    declare: (declaration, commandContext) => declareIncident(deps, declaration, commandContext),
+    serviceOf: (target, commandContext) => namedService(deps, target, commandContext),
+    async act(id, act, commandContext) {
+      const found = await (act.kind === "join" ? findIncident : findToChange)(deps, id, commandContext);
       if (isRefusal(found)) return found;
       if (act.kind === "reopen") await leaveClosedChannel(deps, found).catch(ignoreOutage);
-      return changeIncident(deps, { id: found.id, actor: asking.person }, (incident) =>
-        actOn(incident, act, occasionOf(deps, asking.person)),
+      return changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident) =>
+        actOn(incident, act, occasionOf(deps, commandContext.person)),
       );
     },
-    makePrivate: (id, asking) => on(id, asking, (incident) => makePrivate(deps, incident, asking.person)),
-    merge: (id, into, asking) => merge(deps, { id, into }, asking),
-    note: (id, what, asking) => on(id, asking, (incident) => addNote(deps, incident, what, asking)),
-    sendUpdate: (id, text, asking) => on(id, asking, (incident) => sendUpdate(deps, incident, text, asking.person)),
+    makePrivate: (id, commandContext) =>
+      on(id, commandContext, (incident) => makePrivate(deps, incident, commandContext.person)),
+    merge: (id, into, commandContext) => merge(deps, { id, into }, commandContext),
+    note: (id, what, commandContext) =>
+      on(id, commandContext, (incident) => addNote(deps, incident, what, commandContext)),
+    sendUpdate: (id, text, commandContext) =>
+      on(id, commandContext, (incident) => sendUpdate(deps, incident, text, commandContext.person)),
     timeline: ({ id, merged }, limit) => deps.store.incidents.timeline([id, ...merged], { limit }),
   };
 }
@@ -53,15 +60,15 @@ function ignoreOutage(error: unknown): void {
 async function merge(
   deps: Deps,
   typed: { readonly id: string | undefined; readonly into: string },
-  asking: CommandContext,
+  commandContext: CommandContext,
 ): Promise<Incident | Refusal> {
   const [one, other] = await Promise.all([
-    findIncident(deps, typed.id, asking),
-    findIncident(deps, typed.into, asking),
+    findIncident(deps, typed.id, commandContext),
+    findIncident(deps, typed.into, commandContext),
   ]);
   if (isRefusal(one)) return one;
   if (isRefusal(other)) return other;
-  const actor = asking.person;
+  const actor = commandContext.person;
   return changeIncident(deps, { id: other.id, actor }, async (into, tx) => {
     const from = (await tx.incidents.get(one.id)) ?? one;
     const steps = mergeSteps(from, into, occasionOf(deps, actor));

@@ -13,10 +13,10 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { settleArguments } from "../../dispatch/handle.ts";
+import { readAs } from "../../dispatch/handle-read.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { invoke } from "../../dispatch/parse/invoke.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
-import { readAs } from "../../dispatch/handle-read.ts";
 
 export async function readerOf(deps: Deps, { readAs: userId }: Incident): Promise<Person | Refusal> {
   if (!userId.startsWith(accountPrefix)) return deps.people.person(userId);
@@ -31,7 +31,11 @@ export async function readerOf(deps: Deps, { readAs: userId }: Incident): Promis
 }
 
 /** A fault becomes a refusal: people wait for this answer, and its job would fail again without a word. */
-export async function readForIncident(handling: CommandDeps, incident: Incident, command: string): Promise<Message | Refusal> {
+export async function readForIncident(
+  handling: CommandDeps,
+  incident: Incident,
+  command: string,
+): Promise<Message | Refusal> {
   try {
     return await read(handling, incident, command);
   } catch (error) {
@@ -53,15 +57,15 @@ async function read(handling: CommandDeps, incident: Incident, command: string):
   const never = checkEverAllowed(deps, parsed.action, person);
   if (never !== null) return never;
   const ports = handling.portsFor(person, parsed.action);
-  const asking: CommandContext = {
+  const commandContext: CommandContext = {
     person,
     requestedAt: deps.clock.now(),
     channelId: channelOf(incident) ?? "",
     isShared: true,
   };
-  const settled = settleArguments(parsed, asking);
+  const settled = settleArguments(parsed, commandContext);
   const context = { objects: [], cluster: incident.service?.cluster ?? null, namespace: null };
   const invoked = isRefusal(settled) ? settled : await invoke(ports.clusters, settled, context);
   if (isRefusal(invoked)) return invoked;
-  return readAs(handling, { person, ports, invoked, asking });
+  return readAs(handling, { person, ports, invoked, commandContext });
 }

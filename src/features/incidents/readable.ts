@@ -36,8 +36,8 @@ export function readableIncidents(
   return {
     incidents: {
       ...incidents,
-      async find(id, asking) {
-        const incident = await incidents.find(id, asking);
+      async find(id, commandContext) {
+        const incident = await incidents.find(id, commandContext);
         if (isRefusal(incident) || !isDenied(incident)) return incident;
         return { ...incident, impact: null, cause: incident.cause === null ? null : leftOut };
       },
@@ -49,9 +49,10 @@ export function readableIncidents(
     },
     incidentReports: {
       ...incidentReports,
-      get: async (id, version, asking) =>
-        checkReport(await incidents.find(id, asking)) ?? incidentReports.get(id, version, asking),
-      draft: async (id, asking) => checkReport(await incidents.find(id, asking)) ?? incidentReports.draft(id, asking),
+      get: async (id, version, commandContext) =>
+        checkReport(await incidents.find(id, commandContext)) ?? incidentReports.get(id, version, commandContext),
+      draft: async (id, commandContext) =>
+        checkReport(await incidents.find(id, commandContext)) ?? incidentReports.draft(id, commandContext),
     },
   };
 }

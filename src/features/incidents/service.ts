@@ -6,8 +6,8 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { isBuiltInKind } from "../../dispatch/parse/kind-names.ts";
 import { channelDefaults } from "../../dispatch/parse/default-scope.ts";
+import { isBuiltInKind } from "../../dispatch/parse/kind-names.ts";
 import { resolveTarget } from "../../dispatch/parse/resolve.ts";
 import { readTarget } from "../../dispatch/parse/target.ts";
 import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
@@ -23,12 +23,16 @@ export function defaultCluster({ clusters }: Pick<Deps, "clusters">): string | n
 }
 
 /** The first word that names a workload, else a namespace or cluster, else the channel's own place. */
-export async function serviceInTitle(deps: Deps, title: string, asking: CommandContext): Promise<Service | null> {
+export async function serviceInTitle(
+  deps: Deps,
+  title: string,
+  commandContext: CommandContext,
+): Promise<Service | null> {
   const words = namesIn(title).slice(0, maxTitleWords);
-  const usual = await defaultScope(deps, asking);
+  const usual = await defaultScope(deps, commandContext);
   const named = words.find((word) => deps.clusters.get(word) !== null);
   const place = named === undefined || named === usual.cluster ? usual : { cluster: named, namespace: null };
-  const answers = await Promise.all(words.map((word) => lookUp(deps, word, { asking, place })));
+  const answers = await Promise.all(words.map((word) => lookUp(deps, word, { commandContext, place })));
   const found = answers.flatMap((one) => (one === null || isRefusal(one) ? [] : [one]));
   const { cluster, namespace } = place;
   return (
@@ -39,15 +43,19 @@ export async function serviceInTitle(deps: Deps, title: string, asking: CommandC
 }
 
 /** A whole name counts as it is: not every service is a workload, and a workload may be gone. */
-export async function namedService(deps: Deps, text: string, asking: CommandContext): Promise<Service | Refusal> {
-  const place = await defaultScope(deps, asking);
-  const found = await lookUp(deps, text, { asking, place });
+export async function namedService(
+  deps: Deps,
+  text: string,
+  commandContext: CommandContext,
+): Promise<Service | Refusal> {
+  const place = await defaultScope(deps, commandContext);
+  const found = await lookUp(deps, text, { commandContext, place });
   if (found !== null && !isRefusal(found)) return found;
   const parts = readTarget(text, isBuiltInKind);
   if (isRefusal(parts)) return parts;
   const isUnknown = found === null || found.code === "cluster-unreachable";
   const cluster = parts.cluster ?? place.cluster;
-  if (cluster !== null && (isUnknown || parts.namespace !== null || asking.isPressed === true))
+  if (cluster !== null && (isUnknown || parts.namespace !== null || commandContext.isPressed === true))
     return { cluster, namespace: parts.namespace ?? place.namespace, name: parts.name };
   return refuse(
     found?.code ?? "cluster-unreachable",
@@ -68,14 +76,19 @@ async function defaultScope(deps: Deps, { channelId }: CommandContext): Promise<
 async function lookUp(
   deps: Deps,
   text: string,
-  { asking: { person }, place }: { readonly asking: CommandContext; readonly place: Where },
+  { commandContext: { person }, place }: { readonly commandContext: CommandContext; readonly place: Where },
 ): Promise<Service | Refusal | null> {
   if (checkEverAllowed(deps, { name: "status", kind: "read" }, person) !== null) return null;
   const over = new AbortController();
   const target = await Promise.race([
     resolveTarget(deps.clusters.as({ kind: "person", person, role: null }), {
-      ...{ verb: "incident", text, cluster: null, namespace: null, spec: { kinds: [], scope: "object-or-scope" } },
-      ...{ context: { objects: [], ...place }, commandWith: (other) => `incident service ${other}` },
+      verb: "incident",
+      text,
+      cluster: null,
+      namespace: null,
+      spec: { kinds: [], scope: "object-or-scope" },
+      context: { objects: [], ...place },
+      commandWith: (other) => `incident service ${other}`,
     }),
     deps.clock.wait(timeoutMs, over.signal).then(() => null),
   ]).finally(() => over.abort());

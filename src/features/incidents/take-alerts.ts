@@ -15,13 +15,13 @@ import { isOngoing, maxOngoingIncidents } from "../../core/records/incident.ts";
 import { alertSources } from "../../dispatch/decide/alert-firing.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { type AlertChanges, type BegunAlert, needsCheck, alertChangesOf } from "./alert-changes.ts";
+import { type AlertChanges, alertChangesOf, type BegunAlert, needsCheck } from "./alert-changes.ts";
 import { announcementChannel, occasionOf } from "./declare.ts";
 import type { RatedAlert } from "./model/alerts.ts";
 import { alertNames, subjectOf, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "./model/alerts.ts";
-import { isAboutTheSame, openIncident } from "./model/open.ts";
-import type { NewTimelineEntry, IncidentStep } from "./model/step.ts";
 import { commandButton } from "./model/message-parts.ts";
+import { isAboutTheSame, openIncident } from "./model/open.ts";
+import type { IncidentStep, NewTimelineEntry } from "./model/step.ts";
 import { listAlerts } from "./record/alert-sources.ts";
 import { storeIncidentStep } from "./record/store-step.ts";
 

@@ -11,7 +11,14 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { reminderDue } from "./model/due.ts";
 import { refuseEndedIncident } from "./model/lifecycle.ts";
-import { commandButton, headline, incidentIcon, lengthText, incidentChannelSpan, updateButton } from "./model/message-parts.ts";
+import {
+  commandButton,
+  headline,
+  incidentChannelSpan,
+  incidentIcon,
+  lengthText,
+  updateButton,
+} from "./model/message-parts.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 

@@ -9,11 +9,11 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { jobStatus } from "../../kubernetes/job-status.ts";
 import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { historyOf, storeValidations, mergeValidations } from "./history.ts";
+import { historyOf, mergeValidations, storeValidations } from "./history.ts";
 import { formatOf, shortName } from "./model/dataset.ts";
 import type { Dataset, Datasets, Validations } from "./model/port.ts";
 import { createdAt, readJob } from "./model/read-job.ts";
-import { type LogRules, logRulesOf, checkMayReadLogs } from "./rights.ts";
+import { checkMayReadLogs, type LogRules, logRulesOf } from "./rights.ts";
 
 export type Reader = Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "store" | "log">;
 
@@ -61,7 +61,7 @@ async function validationsOf(deps: Reader, dataset: Dataset, reading: Reading): 
   const fresh: Validation[] = [];
   let missed: Refusal | null = null;
   for (const job of unread) {
-    const read = await readJob({ cluster, format, whyNot: rules }, job);
+    const read = await readJob({ cluster, format, checkAllowed: rules }, job);
     if (!isRefusal(read)) fresh.push(read);
     // An older one only leaves a gap in the trend.
     else if (![...fresh, ...stored].some(({ at }) => at > createdAt(job.object))) missed ??= read;

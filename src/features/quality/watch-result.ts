@@ -7,7 +7,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { ExecutionContext } from "../../dispatch/handling.ts";
 import { datasetNamed } from "./gate.ts";
 import { readDataset, shortName } from "./model/dataset.ts";
-import { hasPassed, formatValidationResult } from "./model/gate.ts";
+import { formatValidationResult, hasPassed } from "./model/gate.ts";
 import { datasetsPort } from "./port.ts";
 
 interface ValidationWatch {
@@ -22,7 +22,10 @@ interface ValidationWatch {
 const retryDelayMs = 2_000;
 const maxTries = 30;
 
-export async function watchValidationResult(acting: ExecutionContext, following: ValidationWatch): Promise<GoalOutcome> {
+export async function watchValidationResult(
+  acting: ExecutionContext,
+  following: ValidationWatch,
+): Promise<GoalOutcome> {
   const { job, dataset, ended, signal } = following;
   if (ended.kind === "aborted") return ended;
   for (let tries = 1; ; tries++) {

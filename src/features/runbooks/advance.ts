@@ -11,13 +11,13 @@ import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { rememberIn } from "../checks/remember.ts";
 import { approvalOf } from "./approval-of.ts";
+import { checkStepGate, runConfirmStep, runMetricStep, runReadStep, runWaitStep } from "./passive-steps.ts";
 import { runApprovalStep, runChangeStep, runUndoStep } from "./request-step.ts";
 import { afterResult, movedTo } from "./state-machine.ts";
-import { watchStepRequest } from "./watch-step.ts";
-import { runConfirmStep, checkStepGate, runMetricStep, runReadStep, runWaitStep } from "./passive-steps.ts";
-import { inThreadOf, mainJob, recordOfRun, runOfJob, sharesTarget, storeRun } from "./store-run.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
 import { isCalledOff, stepFailed, valuesAt } from "./step-context.ts";
+import { inThreadOf, mainJob, recordOfRun, runOfJob, sharesTarget, storeRun } from "./store-run.ts";
+import { watchStepRequest } from "./watch-step.ts";
 
 /** The run's own job comes at least this often, whatever else wakes the run. */
 const pollIntervalMs = 30_000;

@@ -15,7 +15,7 @@ import type { ApprovedStep, Command, Step } from "../../core/records/planned-run
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
-import { fill, builtInRunValues } from "../../core/runbooks/fill.ts";
+import { builtInRunValues, fill } from "../../core/runbooks/fill.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { asAccount } from "../../dispatch/decide/requester.ts";
 import { verbOf } from "../../dispatch/hooks.ts";
@@ -32,7 +32,7 @@ import { withUnknownSize } from "./unknown-size.ts";
 interface DryRunContext {
   readonly planner: Planner;
   /** As the account. */
-  readonly asking: CommandContext;
+  readonly commandContext: CommandContext;
   readonly requester: Person;
   /** Of the steps before, in their order. */
   readonly earlier: Seen[];
@@ -55,14 +55,14 @@ type Outline = Pick<
 export async function dryRunSteps(
   planner: Planner,
   { steps, account }: { readonly steps: readonly Step[]; readonly account: string },
-  asking: CommandContext,
+  commandContext: CommandContext,
 ): Promise<{ readonly steps: readonly ApprovedStep[]; readonly risks: readonly RiskFact[] } | Refusal> {
-  const person = asAccount(planner.deps, asking.person, account);
+  const person = asAccount(planner.deps, commandContext.person, account);
   if (isRefusal(person)) return person;
   const context: DryRunContext = {
     planner,
-    requester: asking.person,
-    asking: contextAhead({ ...asking, person }),
+    requester: commandContext.person,
+    commandContext: contextAhead({ ...commandContext, person }),
     earlier: [],
     touched: new Map(),
   };
@@ -77,20 +77,20 @@ export async function dryRunSteps(
 }
 
 /** Drops the approved changes: people approve the runbook, not a step's plan. */
-export function contextAhead({ approved: _, ...asking }: CommandContext): CommandContext {
-  return { ...asking, isAhead: true };
+export function contextAhead({ approved: _, ...commandContext }: CommandContext): CommandContext {
+  return { ...commandContext, isAhead: true };
 }
 
 async function dryRunStep(context: DryRunContext, step: Step): Promise<Seen | Refusal> {
   const { work } = step;
   const { deps } = context.planner;
   // A gate may be closed today. One that no waiting opens, such as a misspelt one, is refused before people approve.
-  const closed = step.gate === undefined ? null : await checkGateOpen(deps, context.asking.person, step.gate);
+  const closed = step.gate === undefined ? null : await checkGateOpen(deps, context.commandContext.person, step.gate);
   if (closed !== null && closed.code !== "gate-closed") return closed;
   if (work.kind === "command") return dryRunCommand(context, step, work.command);
   if (work.kind === "undo-of") return dryRunUndo(context, step, context.earlier[work.position]);
   if (work.kind !== "metric") return unchanging(step, "", null);
-  const read = await readMetric(deps, work, context.asking.person);
+  const read = await readMetric(deps, work, context.commandContext.person);
   return isRefusal(read) ? read : unchanging(step, read.says, null);
 }
 
@@ -99,16 +99,18 @@ function unchanging(step: Step, today: string, asks: StepQuestion | null): Seen 
 }
 
 async function dryRunCommand(context: DryRunContext, declared: Step, command: Command): Promise<Seen | Refusal> {
-  const { planner, asking } = context;
-  const filled = fill(command, builtInRunValues(asking.requestId ?? "run", asking.requestedAt));
+  const { planner, commandContext } = context;
+  const filled = fill(command, builtInRunValues(commandContext.requestId ?? "run", commandContext.requestedAt));
   // Nothing is approved yet, so the account may only resolve targets that the requester sees too.
-  const seen = await invokeStep(planner, filled, { ...asking, person: context.requester });
-  const found = isRefusal(seen) ? seen : await invokeStep(planner, withExactTargets(filled, seen.invoked), asking);
+  const seen = await invokeStep(planner, filled, { ...commandContext, person: context.requester });
+  const found = isRefusal(seen)
+    ? seen
+    : await invokeStep(planner, withExactTargets(filled, seen.invoked), commandContext);
   if (isRefusal(found)) return found;
   const { invoked } = found;
   const step: Step = { ...declared, work: { kind: "command", command: withExactTargets(command, invoked) } };
   if (invoked.action.kind === "read") return dryRunRead(context, step, found);
-  const planned = await planStep(planner.deps, found, { asking, digestKey: "rehearsal" });
+  const planned = await planStep(planner.deps, found, { commandContext, digestKey: "rehearsal" });
   const plan = isRefusal(planned)
     ? ((await inNewNamespace(context, found)) ?? planned)
     : withUnknownSize(planned, context.touched);
@@ -125,26 +127,26 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
 }
 
 async function dryRunRead(
-  { asking }: DryRunContext,
+  { commandContext }: DryRunContext,
   step: Step,
   { invoked, ports }: StepInvoked,
 ): Promise<Seen | Refusal> {
   const looked = (await invoked.action.looksAt?.(ports, invoked.args)) ?? null;
   if (isRefusal(looked)) return looked;
-  const asked = { person: asking.person, now: asking.requestedAt, dryRun: false };
+  const asked = { person: commandContext.person, now: commandContext.requestedAt, dryRun: false };
   const { verb, verbKind, args, places } = questionOfRead(ports.clusters, invoked, asked, looked);
   return unchanging(step, "", { step: stepTitle(step), verb, verbKind, args, places, risks: [] });
 }
 
 /** No server dry-runs an object for a namespace that an earlier step creates: the template stands for the result. */
 async function inNewNamespace(
-  { touched, asking }: DryRunContext,
+  { touched, commandContext }: DryRunContext,
   { invoked, ports }: StepInvoked,
 ): Promise<Outline | null> {
   const { action, args } = invoked;
   if (action.name !== createStep.name) return null;
-  const facts = await action.observe?.(ports, args, asking);
-  const made = isRefusal(facts) ? undefined : action.decide?.(facts, args, asking);
+  const facts = await action.observe?.(ports, args, commandContext);
+  const made = isRefusal(facts) ? undefined : action.decide?.(facts, args, commandContext);
   if (made === undefined || isRefusal(made)) return null;
   const changes = objectChanges(made.changes).map((change) => ({ ...change, after: mapAt(change.call.body) }));
   const isNew = changes.every(({ object }) => touched.has(`${object.cluster}:namespace/${object.namespace}`));
@@ -194,7 +196,9 @@ async function dryRunUndo(context: DryRunContext, step: Step, done: Seen | undef
       "A runbook can name a command for it under “undo”.",
     );
   const changes = withObjects(plan.changes, ({ pods: _, shown: __, ...change }) => ({
-    ...{ ...change, before: change.after, after: change.before },
+    ...change,
+    before: change.after,
+    after: change.before,
     operation: change.operation === "create" ? "delete" : "update",
   }));
   const { says, invocation } = plan.undo;
@@ -203,13 +207,15 @@ async function dryRunUndo(context: DryRunContext, step: Step, done: Seen | undef
 }
 
 /** What only the undo's own verb knows, such as an autoscaler that takes over again. Most undos have no plan today. */
-async function risksToday({ planner, asking }: DryRunContext, undo: Invocation): Promise<readonly RiskFact[]> {
+async function risksToday({ planner, commandContext }: DryRunContext, undo: Invocation): Promise<readonly RiskFact[]> {
   const found = await invokeStep(
     planner,
     { verb: undo.verb, typed: undo.args, cluster: null, namespace: null },
-    asking,
+    commandContext,
   );
-  const plan = isRefusal(found) ? found : await planStep(planner.deps, found, { asking, digestKey: "rehearsal" });
+  const plan = isRefusal(found)
+    ? found
+    : await planStep(planner.deps, found, { commandContext, digestKey: "rehearsal" });
   return isRefusal(plan) ? [] : plan.risks;
 }
 

@@ -2,7 +2,7 @@
 
 import { fullName } from "../../core/kube/kube.ts";
 import { enginesIn } from "../../core/ports/systems.ts";
-import type { Command, RunbookChange, Repeat, Step } from "../../core/records/planned-runbook.ts";
+import type { Command, Repeat, RunbookChange, Step } from "../../core/records/planned-runbook.ts";
 import { runRunbookVerb } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
@@ -11,25 +11,25 @@ import type { Runbook } from "../../core/runbooks/runbook.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
-import { parse } from "../../dispatch/parse/parse.ts";
 import { channelDefaults } from "../../dispatch/parse/default-scope.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
 import { spelledOut } from "../../dispatch/parse/respell.ts";
 import { stepCommand } from "../../dispatch/parse/step-command.ts";
-import { chosenRunbook, checkNoScopeFlags } from "./model/args.ts";
+import { contextAhead, dryRunSteps } from "./dry-run-steps.ts";
+import { checkNoScopeFlags, chosenRunbook } from "./model/args.ts";
 import type { RunbookDryRun, TypedStep } from "./model/port.ts";
 import type { Planner } from "./plan-step.ts";
 import { invokeStep, planStep, withExactTargets } from "./plan-step.ts";
-import { contextAhead, dryRunSteps } from "./dry-run-steps.ts";
 import { stepsOf } from "./steps-of.ts";
 
 export async function dryRunRunbook(
   planner: Planner,
   { runbook, values }: Pick<RunbookChange, "values"> & { readonly runbook: Runbook },
-  asking: CommandContext,
+  commandContext: CommandContext,
 ): Promise<RunbookDryRun | Refusal> {
   const { name, version, digest, account, objectives } = runbook;
   const steps = stepsOf({ runbook, values, verbs: planner.deps.verbs });
-  const seen = isRefusal(steps) ? steps : await dryRunSteps(planner, { steps, account }, asking);
+  const seen = isRefusal(steps) ? steps : await dryRunSteps(planner, { steps, account }, commandContext);
   if (isRefusal(seen)) return seen;
   const named = { title: fill(runbook.title, values), runbook: { name, version, digest } };
   return {
@@ -38,7 +38,11 @@ export async function dryRunRunbook(
   };
 }
 
-export async function dryRunSchedule(planner: Planner, repeat: Repeat, asking: CommandContext): Promise<RunbookDryRun | Refusal> {
+export async function dryRunSchedule(
+  planner: Planner,
+  repeat: Repeat,
+  commandContext: CommandContext,
+): Promise<RunbookDryRun | Refusal> {
   const { deps } = planner;
   // Of other workloads than a query engine's, `resize` means `scale`: older policies may know only that verb.
   const workers = enginesIn(deps.systems).map(({ engine }) => engine.workers.name);
@@ -50,7 +54,7 @@ export async function dryRunSchedule(planner: Planner, repeat: Repeat, asking: C
   );
   const parsed = parse(text, deps.verbs);
   if (isRefusal(parsed) || parsed.action.name !== runRunbookVerb || parsed.dryRun)
-    return dryRunScheduledCommand(planner, { ...repeat, command: text }, asking);
+    return dryRunScheduledCommand(planner, { ...repeat, command: text }, commandContext);
   if (repeat.timing.backAtMinute !== null)
     return refuse(
       "bad-argument",
@@ -58,7 +62,7 @@ export async function dryRunSchedule(planner: Planner, repeat: Repeat, asking: C
       "Leave out “until”, and schedule a second runbook for the way back.",
     );
   const chosen = checkNoScopeFlags(parsed) ?? chosenRunbook(deps.inForce().runbooks, parsed.typed);
-  const seen = isRefusal(chosen) ? chosen : await dryRunRunbook(planner, chosen, asking);
+  const seen = isRefusal(chosen) ? chosen : await dryRunRunbook(planner, chosen, commandContext);
   return isRefusal(seen) ? seen : { ...seen, change: { ...seen.change, repeat } };
 }
 
@@ -66,7 +70,7 @@ export async function dryRunSchedule(planner: Planner, repeat: Repeat, asking: C
 export async function dryRunCommands(
   planner: Planner,
   { title, steps: typed }: { readonly title: string; readonly steps: readonly TypedStep[] },
-  asking: CommandContext,
+  commandContext: CommandContext,
 ): Promise<RunbookDryRun | Refusal> {
   const account = planner.deps.inForce().schedules?.account;
   if (account === undefined)
@@ -77,7 +81,7 @@ export async function dryRunCommands(
     );
   const steps: Step[] = [];
   for (const { command, cluster, ...step } of typed) {
-    const own = await asThePerson(planner, `${command} --cluster ${cluster}`, asking);
+    const own = await asThePerson(planner, `${command} --cluster ${cluster}`, commandContext);
     if (isRefusal(own)) return own;
     steps.push({
       ...step,
@@ -87,7 +91,7 @@ export async function dryRunCommands(
       says: command,
     });
   }
-  const seen = await dryRunSteps(planner, { steps, account }, asking);
+  const seen = await dryRunSteps(planner, { steps, account }, commandContext);
   if (isRefusal(seen)) return seen;
   const plain = { runbook: null, values: {}, objectives: {}, repeat: null };
   return { change: { kind: "procedure", title, account, steps: seen.steps, ...plain }, risks: seen.risks };
@@ -96,7 +100,11 @@ export async function dryRunCommands(
 /** As long as the verbs themselves follow a Job. */
 const timeoutMs = 6 * 3_600_000;
 
-async function dryRunScheduledCommand(planner: Planner, repeat: Repeat, asking: CommandContext): Promise<RunbookDryRun | Refusal> {
+async function dryRunScheduledCommand(
+  planner: Planner,
+  repeat: Repeat,
+  commandContext: CommandContext,
+): Promise<RunbookDryRun | Refusal> {
   const account = planner.deps.inForce().schedules?.account;
   if (account === undefined)
     return refuse(
@@ -104,7 +112,7 @@ async function dryRunScheduledCommand(planner: Planner, repeat: Repeat, asking: 
       "Schedules have no account to run as.",
       "The bot's admin must name one under schedules.account.",
     );
-  const own = await asThePerson(planner, repeat.command, asking);
+  const own = await asThePerson(planner, repeat.command, commandContext);
   if (isRefusal(own)) return own;
   const { command, text } = own;
   const usual = { role: "step", timeoutMs, onFailure: "stop", risks: [] } as const;
@@ -114,7 +122,7 @@ async function dryRunScheduledCommand(planner: Planner, repeat: Repeat, asking: 
   ];
   const first: Step = { ...usual, name: command.verb, work: { kind: "command", command }, says: text };
   const steps = [first, ...(repeat.timing.backAtMinute === null ? [] : back)];
-  const seen = await dryRunSteps(planner, { steps, account }, asking);
+  const seen = await dryRunSteps(planner, { steps, account }, commandContext);
   if (isRefusal(seen)) return seen;
   const plain = { kind: "procedure", runbook: null, values: {}, objectives: {} } as const;
   return {
@@ -127,26 +135,27 @@ async function dryRunScheduledCommand(planner: Planner, repeat: Repeat, asking: 
 async function asThePerson(
   planner: Planner,
   text: string,
-  asking: CommandContext,
+  commandContext: CommandContext,
 ): Promise<{ command: Command; text: string } | Refusal> {
   const { deps } = planner;
   const parsed = stepCommand(text, deps.verbs, "schedules");
   if (isRefusal(parsed)) return parsed;
   const { action, typed } = parsed;
-  const channel = checkEverAllowed(deps, action, asking.person) ?? (await deps.people.channel(asking.channelId));
+  const channel =
+    checkEverAllowed(deps, action, commandContext.person) ?? (await deps.people.channel(commandContext.channelId));
   if (isRefusal(channel)) return channel;
-  const here = channelDefaults(deps, asking.channelId, channel.name);
+  const here = channelDefaults(deps, commandContext.channelId, channel.name);
   const said = {
     verb: action.name,
     typed,
     cluster: parsed.cluster ?? here.cluster,
     namespace: parsed.namespace ?? here.namespace,
   };
-  const found = await invokeStep(planner, said, asking);
+  const found = await invokeStep(planner, said, commandContext);
   if (isRefusal(found)) return found;
   const tried = await (action.kind === "read"
-    ? action.observe?.(found.ports, found.invoked.args, asking)
-    : planStep(deps, found, { asking: contextAhead(asking), digestKey: "rehearsal" }));
+    ? action.observe?.(found.ports, found.invoked.args, commandContext)
+    : planStep(deps, found, { commandContext: contextAhead(commandContext), digestKey: "rehearsal" }));
   if (isRefusal(tried)) return tried;
   const command = withExactTargets(said, found.invoked);
   const named = Object.entries(found.invoked.targets).flatMap(([key, one]) =>

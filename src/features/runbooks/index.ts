@@ -4,12 +4,12 @@ import { runbookChangeIn } from "../../core/records/plan.ts";
 import { isOver } from "../../core/records/request.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { advanceRun } from "./advance.ts";
+import { stopRun } from "./control.ts";
 import { checkRequestGate } from "./gate.ts";
 import { stepVerbs } from "./model/step-verbs.ts";
 import { runbooksPort } from "./port.ts";
 import { scheduleDue } from "./schedule-due.ts";
-import { watchRunbook, startRunbook } from "./start.ts";
-import { stopRun } from "./control.ts";
+import { startRunbook, watchRunbook } from "./start.ts";
 import { wakeJob } from "./store-run.ts";
 import { scheduleThings } from "./store-schedule.ts";
 
@@ -19,20 +19,20 @@ const requestOf = ({ request }: { readonly request: string }): string => request
 export const runbooksFeature: Feature = {
   name: "runbooks",
   ports(handling) {
-    const procedures = runbooksPort(handling);
-    return () => ({ procedures });
+    const runbookService = runbooksPort(handling);
+    return () => ({ runbookService });
   },
   privatePorts: {
-    procedures(procedures, { one, some }) {
-      const { runs, schedules } = procedures;
+    runbookService(runbookService, { one, some }) {
+      const { runs, schedules } = runbookService;
       return {
-        ...procedures,
+        ...runbookService,
         runs: {
           get: async (id) => one(await runs.get(id), requestOf),
           list: async (filter) => some(await runs.list(filter), requestOf),
         },
         results: async (id, person) =>
-          (await one(await runs.get(id), requestOf)) === null ? [] : procedures.results(id, person),
+          (await one(await runs.get(id), requestOf)) === null ? [] : runbookService.results(id, person),
         schedules: {
           ...schedules,
           get: async (id) => one(await schedules.get(id), idOf),

@@ -51,7 +51,12 @@ export function checkMayReadMetrics(
     inSystem(server.system, { cluster, environment: whereOf(deps).environmentOf(cluster) }),
   );
   const about = { args: { query }, places, risks: [], dryRun: false, now: deps.clock.now() };
-  const decision = decidePolicy(deps.policy(), { verb: "metrics", verbKind: "read", who: policyRequesterOf(person), ...about });
+  const decision = decidePolicy(deps.policy(), {
+    verb: "metrics",
+    verbKind: "read",
+    who: policyRequesterOf(person),
+    ...about,
+  });
   if (decision.kind === "deny") return denied(decision, { verb: "metrics" });
   return null;
 }

@@ -62,7 +62,8 @@ function policyLets(deps: Deps, person: Person, { cluster, namespace }: Omit<Out
   const places = placesOf(deps.clusters, { kind: "namespace", cluster, namespace });
   const about = { args: {}, places, risks: [], dryRun: false, now: deps.clock.now() };
   return (
-    decidePolicy(deps.policy(), { verb: "logs", verbKind: "read", who: policyRequesterOf(person), ...about }).kind === "allow"
+    decidePolicy(deps.policy(), { verb: "logs", verbKind: "read", who: policyRequesterOf(person), ...about }).kind ===
+    "allow"
   );
 }
 

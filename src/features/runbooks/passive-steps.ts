@@ -5,12 +5,12 @@ import { isRefusal } from "../../core/refusal.ts";
 import { fill } from "../../core/runbooks/fill.ts";
 import type { Pause } from "../../core/runbooks/runbook.ts";
 import { durationText } from "../../core/verbs/params.ts";
-import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
 import { readAs } from "../../dispatch/handle-read.ts";
-import { deadlineOf } from "./state-machine.ts";
+import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
 import { checkGateOpen } from "./gate.ts";
 import { readMetric } from "./metric.ts";
 import { invokeStep } from "./plan-step.ts";
+import { deadlineOf } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
 import { afterRefusal, personOfStep, stepDone, stepFailed, valuesAt } from "./step-context.ts";
 
@@ -61,11 +61,11 @@ export async function runReadStep(at: StepContext, command: Command): Promise<St
   if (isRefusal(person)) return afterRefusal(at, person);
   const stepOf = at.procedure.repeat === null ? "runbook" : "schedule";
   const channelId = (await privateIncidentOf(handling.deps.store, at.approved))?.room.channelId ?? run.channelId;
-  const asking = { person, requestedAt: now, channelId, stepOf, isShared: true } as const;
+  const commandContext = { person, requestedAt: now, channelId, stepOf, isShared: true } as const;
   // A channel may have been shared with another company since.
   const channel = await handling.deps.people.channel(channelId);
-  const found = isRefusal(channel) ? channel : await invokeStep(handling, command, asking);
-  const answer = isRefusal(found) ? found : await readAs(handling, { ...found, person, asking });
+  const found = isRefusal(channel) ? channel : await invokeStep(handling, command, commandContext);
+  const answer = isRefusal(found) ? found : await readAs(handling, { ...found, person, commandContext });
   if (isRefusal(answer)) return afterRefusal(at, answer);
   // Results are for whoever may list runs; the answer is for this channel.
   return { kind: "end", result: { outcome: "done", says: "Its answer is in the thread." }, answer };

@@ -31,16 +31,16 @@ export interface StepInvoked {
 export async function invokeStep(
   { deps, portsFor }: Planner,
   command: Command,
-  asking: CommandContext,
+  commandContext: CommandContext,
 ): Promise<StepInvoked | Refusal> {
   const { verb, cluster, namespace } = command;
   const action = verbOf(deps, verb);
   if (action === undefined)
     return refuse("no-such-verb", `The command “${verb}” no longer exists.`, "List of commands: `/ops help`");
-  const said = { now: asking.requestedAt, zone: asking.person.zone, cluster, namespace };
+  const said = { now: commandContext.requestedAt, zone: commandContext.person.zone, cluster, namespace };
   const typed = action.settle?.(command.typed, said) ?? command.typed;
   if (isRefusal(typed)) return typed;
-  const ports = portsFor(asking.person, action);
+  const ports = portsFor(commandContext.person, action);
   // A channel's namespace is only a first guess; a step's is where its target must be, unless that names its own.
   const isPlaced = Object.entries(typed).some(
     ([key, text]) => action.params[key]?.place === "target" && hasPlace(text),
@@ -66,9 +66,9 @@ function hasPlace(target: string): boolean {
 export async function planStep(
   deps: Deps,
   { invoked: { action, args }, ports }: StepInvoked,
-  { asking, digestKey }: Pick<PlanInput, "asking" | "digestKey">,
+  { commandContext, digestKey }: Pick<PlanInput, "commandContext" | "digestKey">,
 ): Promise<Plan | Refusal> {
-  const plan = await preparePlan(deps, ports, { action, args, asking, digestKey });
+  const plan = await preparePlan(deps, ports, { action, args, commandContext, digestKey });
   if (isRefusal(plan) || plan.followUp === null) return plan;
   return refuse("bad-argument", "Its manifest must be applied in two parts.", "Give each part a step of its own.");
 }

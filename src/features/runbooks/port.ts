@@ -3,20 +3,20 @@
 import type { Tx } from "../../core/ports/store.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { confirmRun, stopRun, takeBackSchedule } from "./control.ts";
+import { dryRunCommands, dryRunRunbook, dryRunSchedule } from "./dry-run.ts";
 import type { RunbookService } from "./model/port.ts";
 import { resultsFor } from "./output.ts";
 import type { Planner } from "./plan-step.ts";
-import { dryRunCommands, dryRunRunbook, dryRunSchedule } from "./dry-run.ts";
-import { confirmRun, stopRun, takeBackSchedule } from "./control.ts";
 
 export function runbooksPort(planner: Planner): RunbookService {
   const { deps } = planner;
   return {
     runbooks: () => deps.inForce().runbooks,
     calendars: () => deps.policy().calendars ?? [],
-    rehearse: (runbook, values, asking) => dryRunRunbook(planner, { runbook, values }, asking),
-    dryRunCommands: (title, steps, asking) => dryRunCommands(planner, { title, steps }, asking),
-    dryRunSchedule: (repeat, asking) => dryRunSchedule(planner, repeat, asking),
+    dryRunSteps: (runbook, values, commandContext) => dryRunRunbook(planner, { runbook, values }, commandContext),
+    dryRunCommands: (title, steps, commandContext) => dryRunCommands(planner, { title, steps }, commandContext),
+    dryRunSchedule: (repeat, commandContext) => dryRunSchedule(planner, repeat, commandContext),
     runs: deps.store.runs,
     results: (run, person) => resultsFor(deps, run, person),
     schedules: deps.store.schedules,

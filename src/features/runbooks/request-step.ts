@@ -23,22 +23,22 @@ import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
 import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
 import { questionAbout } from "../../dispatch/plan/question.ts";
-import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
 import { reasonOutside } from "../../dispatch/privacy/messages.ts";
+import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
 import type { NewRequest } from "../../dispatch/request/create.ts";
 import { createRequest } from "../../dispatch/request/create.ts";
-import { haltKindOf, haltFor } from "../../dispatch/request/on-hold.ts";
-import { deadlineOf } from "./state-machine.ts";
+import { haltFor, haltKindOf } from "../../dispatch/request/on-hold.ts";
 import { approvalStep } from "./model/step-verbs.ts";
 import type { StepInvoked } from "./plan-step.ts";
 import { invokeStep, planStep, reachOf } from "./plan-step.ts";
-import { storeRun } from "./store-run.ts";
+import { deadlineOf } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
 import { afterRefusal, personOfStep, requesterAt, stepDone, stepFailed } from "./step-context.ts";
+import { storeRun } from "./store-run.ts";
 
 interface Planned extends StepInvoked {
   readonly plan: Plan;
-  readonly asking: CommandContext;
+  readonly commandContext: CommandContext;
   readonly digestKey: string;
   readonly question: Question;
   readonly incident: string | undefined;
@@ -72,7 +72,7 @@ export async function runChangeStep(at: StepContext, command: Command, undone?: 
   const asked = decision.kind === "approvals" ? decision.requirement : null;
   const why =
     beyond ??
-    whyTakenOver(at, met ?? asked) ??
+    checkNotTakenOver(at, met ?? asked) ??
     (isEnough(met, decision) ? null : "The policy now asks for more approvals.");
   if (why === null) return open(at, planned, { ...decision, kind: "allow" }, null);
   const requirement = met !== null && asked !== null ? meetingEach(met, asked) : (met ?? asked);
@@ -81,7 +81,7 @@ export async function runChangeStep(at: StepContext, command: Command, undone?: 
 }
 
 /** Whoever takes over may be the one who approved the run, so those votes don't cover their steps. */
-function whyTakenOver({ run }: StepContext, requirement: Requirement | null): string | null {
+function checkNotTakenOver({ run }: StepContext, requirement: Requirement | null): string | null {
   const by = run.takeover?.by ?? null;
   return by === null || requirement === null ? null : `${by.name} took it over from ${run.requester.name}.`;
 }
@@ -95,20 +95,21 @@ export async function runUndoStep(at: StepContext, position: number): Promise<St
   return runChangeStep(at, { verb: undo.verb, typed: undo.args, cluster: null, namespace: null }, result.changed);
 }
 
-export async function runApprovalStep(at: StepContext, { count, from }: Extract<Pause, { kind: "approval" }>): Promise<StepMove> {
+export async function runApprovalStep(
+  at: StepContext,
+  { count, from }: Extract<Pause, { kind: "approval" }>,
+): Promise<StepMove> {
   const { handling, run, step, approved } = at;
   const typed = { title: `Go on with “${run.title}” at step “${stepTitle(step)}”` };
   const planned = await plannedNow(at, { verb: approvalStep.name, typed, cluster: null, namespace: null });
   if (isRefusal(planned)) return afterRefusal(at, planned);
   const { defaults, digest: policy } = handling.deps.policy();
   const requirement: Requirement = {
-    ...{
-      ...defaults,
-      vetoGroups: [],
-      tell: [],
-      reasonToAsk: { kind: "optional" },
-      reasonToApprove: { kind: "optional" },
-    },
+    ...defaults,
+    vetoGroups: [],
+    tell: [],
+    reasonToAsk: { kind: "optional" },
+    reasonToApprove: { kind: "optional" },
     // Votes are cast as they were for the run itself.
     ...(approved.requirement ?? (handling.deps.config.identity === null ? {} : { assurance: "linked" })),
     need: { kind: "votes", count, groups: from },
@@ -124,24 +125,24 @@ async function plannedNow(at: StepContext, command: Command): Promise<Planned | 
   const person = await personOfStep(at);
   if (isRefusal(person)) return person;
   const { reason } = approved;
-  const asking = {
+  const commandContext = {
     person,
     requestedAt: now,
     channelId: run.channelId,
     requestId: newRequestId(deps.random),
     reason: reasonOutside(await privateIncidentOf(deps.store, approved), reason),
   };
-  const found = await invokeStep(handling, command, asking);
+  const found = await invokeStep(handling, command, commandContext);
   if (isRefusal(found)) return found;
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const plan = await planStep(deps, found, { asking, digestKey });
+  const plan = await planStep(deps, found, { commandContext, digestKey });
   if (isRefusal(plan)) return plan;
   const asked = { person, now, dryRun: false, reason, runbook: procedure.runbook?.name };
   // A schedule outlasts the incident in whose channel it was made.
   const incident = procedure.repeat === null ? approved.incident : undefined;
   const origin = { ...requestedIn(approved), incident, verb: command.verb };
   const question = await withIncidents(deps, await questionAbout(deps, found.invoked, plan, asked), origin);
-  return isRefusal(question) ? question : { ...found, plan, asking, digestKey, question, incident };
+  return isRefusal(question) ? question : { ...found, plan, commandContext, digestKey, question, incident };
 }
 
 /** Returns a sentence that says how the plan exceeds the approval, or null. */
@@ -180,22 +181,28 @@ async function beyondApproval(
 }
 
 /** The request and the run's reference to it are stored in one transaction, so no step is requested twice. */
-async function open(at: StepContext, planned: Planned, decision: NewRequest["decision"], why: string | null): Promise<StepMove> {
+async function open(
+  at: StepContext,
+  planned: Planned,
+  decision: NewRequest["decision"],
+  why: string | null,
+): Promise<StepMove> {
   const { handling, approved, procedure, run, step, now } = at;
   const { deps } = handling;
   const under: ParentRun = {
-    ...{
-      request: approved.id,
-      run: run.id,
-      step: stepTitle(step),
-      account: procedure.account,
-      met: approved.requirement,
-    },
+    request: approved.id,
+    run: run.id,
+    step: stepTitle(step),
+    account: procedure.account,
+    met: approved.requirement,
     ...(procedure.runbook === null ? {} : { runbook: procedure.runbook.name }),
     ...(why === null ? {} : { why }),
   };
   const asked = await createRequest(deps, {
-    ...{ ...planned, decision, reason: approved.reason, authors: [] },
+    ...planned,
+    decision,
+    reason: approved.reason,
+    authors: [],
     askedIn: { channelId: run.channelId, ts: null },
     incident: approved.incident,
     deliveryKey: `step:${run.id}:${run.revision}`,

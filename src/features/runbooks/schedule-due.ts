@@ -11,19 +11,19 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Timing } from "../../core/time/timing.ts";
 import { momentText } from "../../core/time/zone.ts";
 import { durationText } from "../../core/verbs/params.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { isTransient } from "../../dispatch/execute/execute.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { stepQuestions } from "../../dispatch/plan/step-questions.ts";
-import { plainEvent } from "../../dispatch/audit-events.ts";
 import { agentsHalted, haltNow } from "../../dispatch/request/on-hold.ts";
 import type { Approval } from "./approval-of.ts";
 import { approvalOf } from "./approval-of.ts";
+import { personOfStep } from "./step-context.ts";
 import { beginRun } from "./store-run.ts";
 import { endSchedule, nextOrEnd, reportSchedule } from "./store-schedule.ts";
-import { personOfStep } from "./step-context.ts";
 
 /** A restart or a busy minute is no outage. */
 const lateMs = 5 * 60_000;

@@ -10,7 +10,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { lostOrHalted } from "../../dispatch/execute/step.ts";
-import type { CutShort, ExecutionDeps, ChangeStep } from "../../dispatch/handling.ts";
+import type { ChangeStep, CutShort, ExecutionDeps } from "../../dispatch/handling.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 import { beginRun } from "./store-run.ts";
 import { beginSchedule } from "./store-schedule.ts";
@@ -39,11 +39,7 @@ export async function startRunbook(
 
 const pollIntervalMs = 500;
 
-export async function watchRunbook(
-  { store, clock }: Deps,
-  { id }: Request,
-  signal: AbortSignal,
-): Promise<GoalOutcome> {
+export async function watchRunbook({ store, clock }: Deps, { id }: Request, signal: AbortSignal): Promise<GoalOutcome> {
   if ((await store.schedules.get(id)) !== null)
     return { kind: "reached", says: `It is scheduled. To end it: \`/ops unschedule ${id}\`` };
   while (!signal.aborted) {

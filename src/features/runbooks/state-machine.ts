@@ -2,7 +2,7 @@
 
 import { stepTitle } from "../../changes/runbook.ts";
 import type { RunbookChange, Step } from "../../core/records/planned-runbook.ts";
-import type { Run, StepResult, RunInterruption, CurrentStep } from "../../core/records/run.ts";
+import type { CurrentStep, Run, RunInterruption, StepResult } from "../../core/records/run.ts";
 import { durationText } from "../../core/verbs/params.ts";
 
 const maxRecentResults = 6;

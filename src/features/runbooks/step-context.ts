@@ -4,7 +4,7 @@ import type { Message } from "../../core/messages/message.ts";
 import type { Person, PersonRef } from "../../core/person.ts";
 import type { ApprovedStep, RunbookChange } from "../../core/records/planned-runbook.ts";
 import type { Request } from "../../core/records/request.ts";
-import type { Run, StepResult, CurrentStep } from "../../core/records/run.ts";
+import type { CurrentStep, Run, StepResult } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { builtInRunValues } from "../../core/runbooks/fill.ts";

@@ -12,9 +12,9 @@ import type { Run } from "../../core/records/run.ts";
 import { isActive, needsTakeover } from "../../core/records/run.ts";
 import { visible } from "../../core/text/visible.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
-import type { Deps } from "../../dispatch/deps.ts";
 import type { Recorded } from "../../dispatch/audit-events.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
+import type { Deps } from "../../dispatch/deps.ts";
 import { runMessage } from "./model/run-message.ts";
 import { callForTakeover, notifyOfFailedCleanup } from "./takeover-call.ts";
 
@@ -110,18 +110,25 @@ export async function beginRun(deps: Storing, tx: Tx, { id, backAt, approved, pr
   const now = deps.clock.now();
   const { title, steps, account, runbook, values } = procedure;
   const run: Run = {
-    ...{
-      id,
-      backAt,
-      title,
-      request: approved.id,
-      requester: approved.requester,
-      channelId: approved.askedIn.channelId,
-    },
-    ...{ revision: 0, state: "queued", startedAt: now, endedAt: null, keys: keysOf(procedure) },
+    id,
+    backAt,
+    title,
+    request: approved.id,
+    requester: approved.requester,
+    channelId: approved.askedIn.channelId,
+    revision: 0,
+    state: "queued",
+    startedAt: now,
+    endedAt: null,
+    keys: keysOf(procedure),
     total: steps.filter(({ role }) => role === "step").length,
     turn: { position: 0, name: "", role: "step", says: "It starts now.", since: now, tries: 0 },
-    ...{ trouble: null, standing: [], recent: [], failed: [], restoredTo: null, says: "" },
+    trouble: null,
+    standing: [],
+    recent: [],
+    failed: [],
+    restoredTo: null,
+    says: "",
   };
   const named = runbook === null ? {} : { runbook: runbook.name, version: runbook.version, content: runbook.digest };
   await recordOfRun(deps, tx, run, { code: "run.started", details: { title, account, values, ...named } });

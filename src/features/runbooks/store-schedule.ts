@@ -10,8 +10,8 @@ import type { Request } from "../../core/records/request.ts";
 import type { Schedule } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
-import type { Deps } from "../../dispatch/deps.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
+import type { Deps } from "../../dispatch/deps.ts";
 import { noSuchSchedule } from "./model/args.ts";
 import { runNotice } from "./store-run.ts";
 
@@ -77,7 +77,11 @@ const maxListed = 1_000;
 export async function scheduleThings(store: Store): Promise<readonly TemporaryThing[]> {
   const read = await store.schedules.active(maxListed);
   const things = read.map(({ id, title, timing, requester, endsAt }) => ({
-    ...{ id, what: `Schedule: ${title}, ${timing.words}`, userId: requester.userId, from: null, until: endsAt },
+    id,
+    what: `Schedule: ${title}, ${timing.words}`,
+    userId: requester.userId,
+    from: null,
+    until: endsAt,
   }));
   const unread = read.length < maxListed ? 0 : (await store.schedules.countActive()) - read.length;
   if (unread <= 0) return things;

@@ -10,7 +10,7 @@ import { durationText } from "../../core/verbs/params.ts";
 import { stopWatching } from "../../dispatch/execute/verify.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 import { outputOf } from "./output.ts";
-import type { StepContext, Ended, StepMove } from "./step-context.ts";
+import type { Ended, StepContext, StepMove } from "./step-context.ts";
 import { isCalledOff, stepFailed } from "./step-context.ts";
 import { setsReplicas } from "./unknown-size.ts";
 
@@ -64,7 +64,9 @@ async function afterRequest(at: StepContext, request: Request): Promise<StepMove
   const end = hasRun ? [...(told === undefined ? [plan.title] : []), ...answers] : [request.says];
   const says = [...end, ...(told === undefined ? [] : [told])].map((one) => one.replace(/[^.!?]$/u, "$&.")).join(" ");
   const result: Ended = {
-    ...{ outcome: state === "done" ? "done" : "failed", says, request: id },
+    outcome: state === "done" ? "done" : "failed",
+    says,
+    request: id,
     ...(writes.length === 0 ? {} : { changed: { undo, uids, ...size } }),
     ...(writes.length > 0 && (state === "unconfirmed" || state === "unknown") && hasJob(request)
       ? { mayGoOn: true }

@@ -12,11 +12,11 @@ import { changesOnlySettings } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { CheckContext } from "../../core/verbs/check.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
 import { unattendedIdentity } from "../../dispatch/decide/unattended.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
-import { plainEvent } from "../../dispatch/audit-events.ts";
 import { movedVersions, type VersionsRead } from "../../kubernetes/versions.ts";
 import { readVersions } from "./model/read-versions.ts";
 import { countdownMessage, timeLeft, type WindowReport, windowReportMessage, windowTitle } from "./render.ts";
@@ -26,7 +26,10 @@ const maxWrites = 2_000;
 /** A reading that is later than this is named in the report. */
 const lateMs = 120_000;
 
-export async function advanceWindow(handling: CommandDeps, job: Job): Promise<undefined | { readonly againAt: number }> {
+export async function advanceWindow(
+  handling: CommandDeps,
+  job: Job,
+): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
   const seen = await storedWindow(deps.store, job.id.split(":")[1] ?? "");
   if (seen === null) return undefined;

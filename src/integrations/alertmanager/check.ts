@@ -52,12 +52,12 @@ function verdictsOf(active: readonly Silence[], { key, name, title }: SystemInst
     const days = Math.ceil((one.endsAt - one.startsAt) / dayMs);
     const wrong =
       last.get(on) !== one ? "repeats another one" : days > maxDays ? `lasts ${days} days (limit ${maxDays})` : null;
-    const mend = /^\w[\w-]{3,63}$/.test(one.id)
+    const fix = /^\w[\w-]{3,63}$/.test(one.id)
       ? { label: "End it", command: `unsilence ${one.id} --instance ${name}` }
       : list;
     const says = `The silence of ${on} by ${one.createdBy} ${wrong}`;
-    return { key: `${key} ${one.id}`, problem: wrong === null ? null : { says, mend } };
+    return { key: `${key} ${one.id}`, problem: wrong === null ? null : { says, fix } };
   });
   const says = `${title} has ${active.length} silences in force (limit ${maxSilences})`;
-  return [{ key, problem: active.length > maxSilences ? { says, mend: list } : null }, ...each];
+  return [{ key, problem: active.length > maxSilences ? { says, fix: list } : null }, ...each];
 }

@@ -35,20 +35,28 @@ interface Sample {
 const samples: readonly Sample[] = [
   {
     labels: { ...shop, alertname: "HighErrorRate", severity: "critical", service: "checkout" },
-    ...{ summary: "31% of requests fail", minutes: 9, inhibitedBy: [] },
+    summary: "31% of requests fail",
+    minutes: 9,
+    inhibitedBy: [],
     rule: `${requests(',code=~"5.."')} / ${requests()} > 0.05`,
   },
   {
     labels: { ...shop, alertname: "SlowRequests", severity: "warning", service: "checkout" },
-    ...{ summary: "requests take 4 s", minutes: 12, inhibitedBy: ["7d2d332feada5c59"] },
+    summary: "requests take 4 s",
+    minutes: 12,
+    inhibitedBy: ["7d2d332feada5c59"],
   },
   {
     labels: { ...shop, alertname: "DiskFilling", severity: "warning", persistentvolumeclaim: "search-data" },
-    ...{ summary: "full in about 20 h", minutes: 150, inhibitedBy: [] },
+    summary: "full in about 20 h",
+    minutes: 150,
+    inhibitedBy: [],
   },
   {
     labels: { ...shop, alertname: "CertificateExpiry", severity: "warning", service: "payments" },
-    ...{ summary: "ends in 13 days", minutes: 600, inhibitedBy: [] },
+    summary: "ends in 13 days",
+    minutes: 600,
+    inhibitedBy: [],
   },
 ];
 
@@ -64,9 +72,12 @@ interface State {
 
 export function fakeAlertmanager(alerts = samples): FakeSystem<{ readonly longestSilenceMs: number }> {
   const renewed: Silence = {
-    ...{ id: "5a1e0c3d-4f0b-4a53-9d3c-2b8f1a6f7e10", matchers: [equals("alertname", "CertificateExpiry")] },
-    ...{ startsAt: new Date().toISOString(), endsAt: new Date(Date.now() + 300 * minuteMs).toISOString() },
-    ...{ createdBy: "finn", comment: "is renewed tonight" },
+    id: "5a1e0c3d-4f0b-4a53-9d3c-2b8f1a6f7e10",
+    matchers: [equals("alertname", "CertificateExpiry")],
+    startsAt: new Date().toISOString(),
+    endsAt: new Date(Date.now() + 300 * minuteMs).toISOString(),
+    createdBy: "finn",
+    comment: "is renewed tonight",
   };
   const silences = new Map([[renewed.id, renewed]]);
   const state: State = { alerts, silences, posted: new Map(), uptime: new Date().toISOString() };
@@ -166,8 +177,10 @@ function matcherIn(text: string): Matcher | string {
   const [, name, how = "", value = ""] = /^(\w+)(=~|!~|!=|=)"(.*)"$/s.exec(text) ?? [];
   if (name === undefined) return `bad matcher format: ${text}`;
   const matcher = {
-    ...{ name, value: value.replaceAll(/\\(["\\])/g, "$1") },
-    ...{ isRegex: how.endsWith("~"), isEqual: how.startsWith("=") },
+    name,
+    value: value.replaceAll(/\\(["\\])/g, "$1"),
+    isRegex: how.endsWith("~"),
+    isEqual: how.startsWith("="),
   };
   return wrongPattern(matcher) ?? matcher;
 }

@@ -30,8 +30,18 @@ const icons: readonly Icon[] = ["info", "medium", "high", "high"];
 
 /** What an alert is about, by the labels that Kubernetes and most rules use, the clearest first. */
 const subjects = [
-  ...["service", "app", "deployment", "statefulset", "daemonset", "cronjob", "job_name", "pod"],
-  ...["persistentvolumeclaim", "node", "instance", "job"],
+  "service",
+  "app",
+  "deployment",
+  "statefulset",
+  "daemonset",
+  "cronjob",
+  "job_name",
+  "pod",
+  "persistentvolumeclaim",
+  "node",
+  "instance",
+  "job",
 ];
 
 export interface AlertsView {

@@ -2,14 +2,14 @@
 
 import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } from "../../core/config/cluster-scope.ts";
 import { formatRequester } from "../../core/records/agent.ts";
-import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import {
   asTyped,
   durationText,
   formatDurationArg,
   readDuration,
-  withKeyword,
   withExample,
+  withKeyword,
   wordOf,
 } from "../../core/verbs/params.ts";
 import { narrowed } from "./clusters.ts";
@@ -61,7 +61,10 @@ export const silence = system.change({
     const length = formatDurationArg(ms);
     return {
       title: `Silence ${on} for ${length}`,
-      ...{ effect: makeSilence, on, input: { for: length, by: formatRequester(person), why: reason ?? "" }, before: null },
+      effect: makeSilence,
+      on,
+      input: { for: length, by: formatRequester(person), why: reason ?? "" },
+      before: null,
       notes: [hiddenNote(hidden, view.scope), ...clustersNote(matchers, view)],
       undo:
         requestId === undefined

@@ -34,7 +34,9 @@ export const unsilence = system.change({
     };
     return {
       title: `End the silence of ${on}`,
-      ...{ effect: endSilence, on: `silence ${shortId(silence)}`, input: { id } },
+      effect: endSilence,
+      on: `silence ${shortId(silence)}`,
+      input: { id },
       before: { matchers: on, until: new Date(endsAt).toISOString(), by: createdBy, why },
       notes: [],
       undo:

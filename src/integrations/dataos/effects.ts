@@ -2,15 +2,15 @@
 // DataOS has no conditional write, so each resource is read again right before it is written.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import type { Effect, EffectsOf, EffectState, SendOutcome } from "../../core/ports/effects.ts";
+import type { Effect, EffectState, EffectsOf, SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
-import { watchByPolling, runEnd, settled } from "./watch.ts";
 import { findResource, pathOf, resourcesPath, send } from "./poros.ts";
-import { type Ref, refIn, formatRefPhrase } from "./ref.ts";
+import { formatRefPhrase, type Ref, refIn } from "./ref.ts";
 import { definitionOf, fingerprintOf, hidden, leavesOf, markOf, withoutSecrets, withValue } from "./resource.ts";
 import { runControlEffect } from "./run-control.ts";
+import { runEnd, settled, watchByPolling } from "./watch.ts";
 
 export function effects(api: JsonApi): EffectsOf {
   return {
@@ -119,7 +119,8 @@ function editing(api: JsonApi, ref: Ref, change: EffectChange): Effect {
   const value = at(change.unshown, "value") ?? null;
   const isDone = (live: JsonObject | null) => live !== null && same(at(live, ...path), value);
   const call = (live: JsonObject | null): JsonRequest => ({
-    ...{ method: "PUT", path: pathOf(ref) },
+    method: "PUT",
+    path: pathOf(ref),
     body: withValue({ ...definitionOf(live ?? {}), ...inPlace(ref) }, path, value),
   });
   const replicas = change.effect === "scale" ? Number(value) : undefined;

@@ -8,12 +8,12 @@ import { apply } from "./verbs/apply.ts";
 import { remove } from "./verbs/delete.ts";
 import { details, get } from "./verbs/get.ts";
 import { log } from "./verbs/log.ts";
+import { pause, resume, run, stop } from "./verbs/run-control.ts";
 import { runtime } from "./verbs/runtime.ts";
 import { scale } from "./verbs/scale.ts";
 import { scaling } from "./verbs/scaling.ts";
 import { schedule } from "./verbs/schedule.ts";
 import { schedules } from "./verbs/schedules.ts";
-import { pause, resume, run, stop } from "./verbs/run-control.ts";
 
 const type = "application/json";
 
@@ -21,7 +21,8 @@ export const dataos = defineSystem({
   name: "dataos",
   title: "DataOS",
   configured: accessTargets("dataos", ({ name, base: url, claim, roles }) => ({
-    ...{ url, settings: { name, claim, useCases: [...roles.values()] } },
+    url,
+    settings: { name, claim, useCases: [...roles.values()] },
   })),
   headers: { accept: type, "content-type": type },
   open: dataosTarget,

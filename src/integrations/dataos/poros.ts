@@ -4,7 +4,7 @@ import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "..
 import type { SendOutcome } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
-import { type Ref, refFlags, formatRefPhrase } from "./ref.ts";
+import { formatRefPhrase, type Ref, refFlags } from "./ref.ts";
 import { statusOf, wordAt } from "./resource.ts";
 
 export interface Runtime {
@@ -46,7 +46,9 @@ export async function findResource(api: JsonApi, ref: Ref, signal?: AbortSignal)
 
 export async function readResource(api: JsonApi, ref: Ref): Promise<JsonObject | Refusal> {
   const hint = `To list them: \`/ops dataos get ${refFlags({ ...ref, name: "" })} -a\``;
-  return (await findResource(api, ref)) ?? refuse("no-such-target", `${api.system} has no ${formatRefPhrase(ref)}.`, hint);
+  return (
+    (await findResource(api, ref)) ?? refuse("no-such-target", `${api.system} has no ${formatRefPhrase(ref)}.`, hint)
+  );
 }
 
 export async function readRuntime(api: JsonApi, ref: Ref): Promise<Runtime | Refusal> {
@@ -54,8 +56,11 @@ export async function readRuntime(api: JsonApi, ref: Ref): Promise<Runtime | Ref
   if (isRefusal(read)) return read;
   if (read !== null && typeof at(read, "runtimeStatus") !== "string") return api.unreachable(notUnderstood);
   const nodes = listAt(read, "nodeDetails").map((node) => ({
-    ...{ name: wordAt(node, "name"), job: wordAt(node, "appSpecName"), pod: wordAt(node, "podName") },
-    ...{ type: wordAt(node, "type"), phase: wordAt(node, "phase").toLowerCase() },
+    name: wordAt(node, "name"),
+    job: wordAt(node, "appSpecName"),
+    pod: wordAt(node, "podName"),
+    type: wordAt(node, "type"),
+    phase: wordAt(node, "phase").toLowerCase(),
     containers: listAt(node, "containers")
       .map((one) => wordAt(one))
       .join(","),

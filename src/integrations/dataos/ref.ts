@@ -1,7 +1,7 @@
 // Parses and formats references to DataOS resources, given by -t, -w and -n or by an identifier.
 // Source: dataos.info, resources/manifest_attributes.
 
-import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { flag } from "../../core/verbs/params.ts";
 
@@ -96,7 +96,8 @@ export function refIn(text: string): Ref {
 }
 
 /** "workflow nightly in public". */
-export const formatRefPhrase = ({ workspace, type, name }: Ref): string => `${type} ${name}${workspace && ` in ${workspace}`}`;
+export const formatRefPhrase = ({ workspace, type, name }: Ref): string =>
+  `${type} ${name}${workspace && ` in ${workspace}`}`;
 
 export const refArgs = ({ workspace, type, name }: Ref) => ({
   type,

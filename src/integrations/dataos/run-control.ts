@@ -4,10 +4,10 @@ import type { Effect } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
-import { watchByPolling, isUnderWay, runEnd, runOf, waiting } from "./watch.ts";
 import { findResource, pathOf, type Runtime, readRuntime, send } from "./poros.ts";
-import { type Ref, formatRefPhrase } from "./ref.ts";
+import { formatRefPhrase, type Ref } from "./ref.ts";
 import { fingerprintOf } from "./resource.ts";
+import { isUnderWay, runEnd, runOf, waiting, watchByPolling } from "./watch.ts";
 
 export type RunAction = "run" | "pause" | "resume" | "stop";
 

@@ -1,6 +1,7 @@
 // Defines the DataOS resource system: its settings, its API client and the lookup of a person's DataOS user.
-import { stableClaim } from "../../core/config/stable-claim.ts";
+
 import * as s from "../../core/config/settings.ts";
+import { stableClaim } from "../../core/config/stable-claim.ts";
 import type { Person } from "../../core/person.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
@@ -34,7 +35,8 @@ export const system = defineSystem<Dataos, ResourceSettings>({
   title: "DataOS",
   settings,
   open: (api, own) => ({
-    ...{ ...own, api },
+    ...own,
+    api,
     async userOf(person) {
       if (own.claim === undefined) return null;
       const user = await findUser(api, { claim: own.claim }, person);

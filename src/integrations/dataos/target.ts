@@ -7,8 +7,8 @@ import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Member, Membership, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { JsonApi } from "../https/json.ts";
 import { idFromClaim } from "../https/claimed-id.ts";
+import type { JsonApi } from "../https/json.ts";
 
 export interface DataosSettings {
   readonly name: string;
@@ -23,7 +23,8 @@ const grants = "/poros/api/v1/resources/grant";
 export function dataosTarget(api: JsonApi, settings: DataosSettings): OpenedTarget {
   const { name, useCases } = settings;
   return {
-    ...{ name, title: api.system },
+    name,
+    title: api.system,
     memberOf: (person) => findUser(api, settings, person),
     observe: (member, role) => observe(api, member, role),
     async add(member, role, deadlineMs): Promise<MembershipOutcome> {

@@ -6,7 +6,7 @@ import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { findResource, type Runtime, readRuntime } from "./poros.ts";
-import { type Ref, refFlags, formatRefPhrase } from "./ref.ts";
+import { formatRefPhrase, type Ref, refFlags } from "./ref.ts";
 import { runtimeOf, statusOf } from "./resource.ts";
 
 export type PollResult = GoalOutcome | ({ readonly kind: "waiting" } & Progress);

@@ -1,9 +1,9 @@
 // A fake Elasticsearch with the last hour of the sample shop's logs, as Filebeat sends them.
 // It understands only the queries that the bot writes.
 import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
-import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
-import { type Document, fieldOf, compileQuery } from "./fake-query.ts";
+import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
+import { compileQuery, type Document, fieldOf } from "./fake-query.ts";
 
 export const fakeElasticsearch: FakeSystem<{
   readonly fields: Record<never, never>;

@@ -3,7 +3,7 @@
 
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
-import type { LogSearchResult, LogLine, LogSearchQuery } from "../../core/ports/log-search.ts";
+import type { LogLine, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
@@ -52,7 +52,10 @@ function searching(api: JsonApi, { index, textFields }: Settings): LogSystem {
     const isWhole = answer.kind === "answer" && at(answer.body ?? null, "_shards") !== undefined;
     return isWhole && answer.body !== null ? answer.body : api.unreachable("its answer is not understood");
   };
-  const kept = <Of>(answer: Json, found: Of): LogSearchResult<Of> => ({ found, warnings: warningsIn(answer, api.system) });
+  const kept = <Of>(answer: Json, found: Of): LogSearchResult<Of> => ({
+    found,
+    warnings: warningsIn(answer, api.system),
+  });
   return {
     title: api.system,
     async fieldNames(named) {
@@ -68,7 +71,9 @@ function searching(api: JsonApi, { index, textFields }: Settings): LogSystem {
     async lines(sought, found, most) {
       const wanted = ["@timestamp", ...placeFields(found), ...textFields];
       const answer = await search(sought, found, {
-        ...{ size: most, _source: false, sort: [{ "@timestamp": "desc" }] },
+        size: most,
+        _source: false,
+        sort: [{ "@timestamp": "desc" }],
         fields: wanted.map((field) => (field === "@timestamp" ? { field, format: "epoch_millis" } : { field })),
       });
       if (isRefusal(answer)) return answer;

@@ -23,7 +23,10 @@ export const call = system.change({
     if (method === "GET" && body !== undefined) return wrong(`GET ${path} cannot have a --body.`);
     return {
       title: `Call ${method} ${path}`,
-      ...{ effect: httpCall, on: `${method} ${path.split("?")[0]}`, input: { method, path, ...body }, before: null },
+      effect: httpCall,
+      on: `${method} ${path.split("?")[0]}`,
+      input: { method, path, ...body },
+      before: null,
       notes: ["It is sent once. The bot cannot check what it changes."],
       undo: { kind: "none", because: "The bot does not know what the call changes." },
     };

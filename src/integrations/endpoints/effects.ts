@@ -31,8 +31,11 @@ async function send(
   const path = readPath(textAt(input, "path"));
   if (isRefusal(path)) return refused(path);
   const answer = await api.send({
-    ...{ method, path: belowUrl(path), isRead: false },
-    ...{ headers: { "idempotency-key": key }, signal: AbortSignal.timeout(deadlineMs) },
+    method,
+    path: belowUrl(path),
+    isRead: false,
+    headers: { "idempotency-key": key },
+    signal: AbortSignal.timeout(deadlineMs),
     ...(input.body === undefined ? {} : { body: input.body }),
   });
   return outcomeOf(api, answer);

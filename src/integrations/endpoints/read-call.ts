@@ -29,7 +29,8 @@ const faults: readonly (readonly [RegExp, string])[] = [
 ];
 
 export function readPath(text: string): string | Refusal {
-  if (text.length > maxPathLength) return wrong(`The path has ${text.length} characters, and may have ${maxPathLength}.`);
+  if (text.length > maxPathLength)
+    return wrong(`The path has ${text.length} characters, and may have ${maxPathLength}.`);
   const [path = ""] = text.split("?");
   const [, why] = faults.find(([pattern]) => pattern.test(path)) ?? [];
   if (why !== undefined) return wrong(`The path “${text}” ${why}.`);

@@ -1,9 +1,9 @@
 // `workflow cancel`: cancels a GitHub Actions run.
 import { refuse } from "../../core/refusal.ts";
 import { onRun } from "./on-run.ts";
+import { repoParam, runParam, safeLine, showCommand } from "./params.ts";
 import { findRun } from "./runs.ts";
 import { system } from "./system.ts";
-import { safeLine, repoParam, runParam, showCommand } from "./params.ts";
 
 /** GitHub ends the jobs by force after five minutes. */
 const verifyWithinMs = 10 * 60_000;

@@ -1,9 +1,9 @@
 // Lists the commits between an environment's last successful deployment and a waiting one.
 import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { safeLine, shortSha } from "./params.ts";
 import type { FoundRun } from "./runs.ts";
 import { readStatuses } from "./waiting.ts";
-import { safeLine, shortSha } from "./params.ts";
 
 const searched = 30;
 const shown = 10;

@@ -7,10 +7,10 @@ import { word } from "../../core/verbs/params.ts";
 import { isSameName } from "./client.ts";
 import { sinceLastDeployment } from "./commits.ts";
 import { onRun } from "./on-run.ts";
+import { repoParam, runParam, safeLine, shortSha, showCommand } from "./params.ts";
 import { findRun } from "./runs.ts";
 import { system } from "./system.ts";
 import { userOf, waitingIn } from "./waiting.ts";
-import { safeLine, repoParam, runParam, shortSha, showCommand } from "./params.ts";
 
 export const deploy = system.change({
   name: "workflow deploy",

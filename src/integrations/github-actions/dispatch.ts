@@ -5,9 +5,9 @@ import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect, EffectKey } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Repository } from "./client.ts";
-import { watchRun } from "./watch.ts";
-import { commitAt, type Run, readRun, readRuns } from "./runs.ts";
 import { shortSha, showCommand } from "./params.ts";
+import { commitAt, type Run, readRun, readRuns } from "./runs.ts";
+import { watchRun } from "./watch.ts";
 
 /** Each input has a key of its own in the change, and so a line of its own on the card. */
 export const inputPrefix = "inputs.";

@@ -1,13 +1,13 @@
 // Re-runs, cancels or approves a GitHub Actions run for an approved request, by one call that is never retried.
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
-import type { Effect, EffectKey, EffectsOf, EffectState } from "../../core/ports/effects.ts";
+import type { Effect, EffectKey, EffectState, EffectsOf } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { dispatchEffect } from "./dispatch.ts";
-import { watchRun } from "./watch.ts";
 import { type Run, readRun } from "./runs.ts";
 import { stillWaits } from "./waiting.ts";
+import { watchRun } from "./watch.ts";
 
 export function effects(github: GitHub): EffectsOf {
   return {

@@ -1,7 +1,7 @@
 // Builds the shared part of a plan that changes an existing run, bound to one attempt and its commit.
 import type { SystemDraft } from "../system/change.ts";
-import { watchTimeoutMs } from "./watch.ts";
 import type { FoundRun } from "./runs.ts";
+import { watchTimeoutMs } from "./watch.ts";
 
 /** Rules see the repository even if nobody typed it. */
 export function onRun({ repo, run }: FoundRun, verb: string, args: Readonly<Record<string, string>> = {}) {

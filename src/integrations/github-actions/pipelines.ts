@@ -53,7 +53,11 @@ async function waiting(repo: Repository, id: number | undefined): Promise<readon
   return (await mapConcurrently(runs, 4, async (run) => (isRefusal(run) ? run : waitingIn({ repo, run })))).flat();
 }
 
-async function reject(repo: Repository, { run: id, key, environment }: WaitingDeployment, why: string): Promise<SendOutcome> {
+async function reject(
+  repo: Repository,
+  { run: id, key, environment }: WaitingDeployment,
+  why: string,
+): Promise<SendOutcome> {
   const run = await readRun(repo, id);
   const waits = isRefusal(run) ? run : await stillWaits({ repo, run }, key);
   if (waits !== true)

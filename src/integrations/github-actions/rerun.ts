@@ -3,9 +3,9 @@
 import { refuse } from "../../core/refusal.ts";
 import { onOff } from "../../core/verbs/params.ts";
 import { onRun } from "./on-run.ts";
+import { repoParam, runParam, safeLine, shortSha, showCommand } from "./params.ts";
 import { findRun, startKey } from "./runs.ts";
 import { system } from "./system.ts";
-import { safeLine, repoParam, runParam, shortSha, showCommand } from "./params.ts";
 
 export const rerun = system.change({
   name: "workflow rerun",

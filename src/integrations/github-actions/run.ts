@@ -4,11 +4,11 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type ArgsOf, flagOf, onOff, optionalRest, wordOf } from "../../core/verbs/params.ts";
 import { chooseRepository, type GitHub, type Repository } from "./client.ts";
 import { inputPrefix } from "./dispatch.ts";
-import { watchTimeoutMs } from "./watch.ts";
 import { fieldOf, givenIn, type Input, inputsIn, markerInput, valuesOf } from "./inputs.ts";
+import { readRef, readWorkflow, repoParam, shortSha, workflowUsage } from "./params.ts";
 import { commitAt, startKey } from "./runs.ts";
 import { system } from "./system.ts";
-import { readRef, readWorkflow, repoParam, shortSha, workflowUsage } from "./params.ts";
+import { watchTimeoutMs } from "./watch.ts";
 
 const params = {
   workflow: wordOf(workflowUsage, readWorkflow),

@@ -5,9 +5,9 @@ import { visibleLines } from "../../core/text/visible.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import type { Repository } from "./client.ts";
 import { withoutLogSecrets } from "./log-secrets.ts";
+import { repoParam, runParam } from "./params.ts";
 import { findRun, hasFailed, type RunJob, readJobs } from "./runs.ts";
 import { system } from "./system.ts";
-import { repoParam, runParam } from "./params.ts";
 import { runRow } from "./workflows.ts";
 
 const maxLogs = 3;

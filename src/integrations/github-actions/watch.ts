@@ -4,8 +4,8 @@ import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Repository } from "./client.ts";
-import { hasFailed, type Run, type RunJob, readJobs } from "./runs.ts";
 import { showCommand } from "./params.ts";
+import { hasFailed, type Run, type RunJob, readJobs } from "./runs.ts";
 
 /** GitHub ends a job on its own runners after six hours. */
 export const watchTimeoutMs = 6 * 3_600_000;
@@ -29,7 +29,8 @@ export function watchRun(repo: Repository, { find, wanted }: WatchOptions): NonN
       else {
         const read = await readJobs({ repo, run });
         const jobs = isRefusal(read) ? [] : read;
-        if (run.isOver) return { kind: run.state === wanted ? "reached" : "failed", says: formatRunEnd(repo, run, jobs) };
+        if (run.isOver)
+          return { kind: run.state === wanted ? "reached" : "failed", says: formatRunEnd(repo, run, jobs) };
         const done = jobs.filter(({ isOver }) => isOver).length;
         const now = `Run ${run.id} is ${run.state}${jobs.length === 0 ? "" : `: ${done} of ${jobs.length} jobs have ended`}.`;
         if (now !== last) progress({ done, total: Math.max(jobs.length, 1), says: now });

@@ -3,9 +3,9 @@ import { bold, code, message, type Piece, time } from "../../core/messages/messa
 import { isRefusal } from "../../core/refusal.ts";
 import { flagOf, onOff, optionalWordOf } from "../../core/verbs/params.ts";
 import { chooseRepository } from "./client.ts";
+import { readRef, readWorkflow, repoParam, safeLine, shortSha, showCommand, workflowUsage } from "./params.ts";
 import { hasFailed, type Run, readRuns } from "./runs.ts";
 import { system } from "./system.ts";
-import { safeLine, readRef, readWorkflow, repoParam, shortSha, showCommand, workflowUsage } from "./params.ts";
 
 export const workflows = system.read({
   name: "workflows",

@@ -1,14 +1,14 @@
 // A fake of one repository's GitHub issues, for a token without push access, whose labels GitHub silently drops.
 import { type Json, textAt } from "../../core/json/json.ts";
+import type { FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import {
+  type FakeTracker,
   failedWith,
-  type StoredTicket,
-  storeTicket,
   noTickets,
   pageOfTickets,
-  type FakeTracker,
+  type StoredTicket,
+  storeTicket,
 } from "../system/sample-tickets.ts";
-import type { FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 
 export function fakeGithubIssues(): FakeTracker {
   const { tickets, limits } = noTickets();
@@ -32,7 +32,10 @@ export function fakeGithubIssues(): FakeTracker {
       return { ...failedWith(403, "You have exceeded a secondary rate limit"), headers: { "retry-after": "60" } };
     const title = textAt(body as Json, "title");
     if (title === "" || title.length > 256) return failedWith(422, "Validation Failed");
-    return { status: 201, body: shown(storeTicket(tickets, { title, body: textAt(body as Json, "body"), labels: [] })) };
+    return {
+      status: 201,
+      body: shown(storeTicket(tickets, { title, body: textAt(body as Json, "body"), labels: [] })),
+    };
   };
   return { tickets, limits, answer, settings: { kind: "github", project: "acme/shop", labels: ["incident"] } };
 }

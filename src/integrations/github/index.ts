@@ -8,7 +8,8 @@ export const github = defineSystem({
   name: "github",
   title: "GitHub",
   configured: accessTargets("github", ({ name, api: url, organization, claim, roles }) => ({
-    ...{ url, settings: { name, organization, claim, teams: [...roles.values()] } },
+    url,
+    settings: { name, organization, claim, teams: [...roles.values()] },
   })),
   headers: {
     accept: "application/vnd.github+json",

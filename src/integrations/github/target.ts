@@ -4,8 +4,8 @@ import { at, textAt } from "../../core/json/json.ts";
 import type { Person } from "../../core/person.ts";
 import type { Member, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { JsonApi } from "../https/json.ts";
 import { idFromClaim } from "../https/claimed-id.ts";
+import type { JsonApi } from "../https/json.ts";
 import { Team } from "./team.ts";
 
 export interface GitHubSettings {
@@ -21,7 +21,8 @@ export function gitHubTarget(api: JsonApi, settings: GitHubSettings): OpenedTarg
   const { name, teams } = settings;
   const team = (slug: string): Team => new Team(api, { organization: settings.organization, slug });
   return {
-    ...{ name, title: api.system },
+    name,
+    title: api.system,
     memberOf: (person) => findAccount(api, settings, person),
     async observe(member, slug) {
       const account = await accountOf(api, member.id);

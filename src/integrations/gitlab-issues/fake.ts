@@ -1,14 +1,14 @@
 // A fake of one GitLab project's issues. It obeys the quick action /close in a description.
 import { type Json, textAt } from "../../core/json/json.ts";
+import type { FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import {
+  type FakeTracker,
   failedWith,
-  type StoredTicket,
-  storeTicket,
   noTickets,
   pageOfTickets,
-  type FakeTracker,
+  type StoredTicket,
+  storeTicket,
 } from "../system/sample-tickets.ts";
-import type { FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 
 const home = "/api/v4/projects/acme/shop";
 

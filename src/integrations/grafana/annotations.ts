@@ -16,8 +16,10 @@ export function annotations(api: JsonApi): ChangeMarks {
       if (!Array.isArray(found)) return notThere(api);
       if (found.length > 0) return null;
       const body = {
-        ...{ time: change.startedAt, timeEnd: change.endedAt },
-        ...{ tags: tagsOf(["countersign", own, change.verb, ...change.places]), text: textOf(change) },
+        time: change.startedAt,
+        timeEnd: change.endedAt,
+        tags: tagsOf(["countersign", own, change.verb, ...change.places]),
+        text: textOf(change),
       };
       const answer = await api.send({ method: "POST", path, body, signal });
       if (answer.kind === "refused") return answer.refusal;

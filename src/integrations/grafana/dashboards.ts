@@ -23,8 +23,9 @@ export const dashboards = system.read({
   params: {
     text: optionalAsTyped({ usage: "TEXT", summary: "words in the dashboard's title; in quotes, all of it is text" }),
     target: scope({
-      ...{ summary: "the last word, where it names a workload, a pod or a namespace", isTypedOnly: true },
-      kinds: [...["deployments.apps", "statefulsets.apps", "daemonsets.apps", "jobs.batch", "cronjobs.batch", "pods"]],
+      summary: "the last word, where it names a workload, a pod or a namespace",
+      isTypedOnly: true,
+      kinds: ["deployments.apps", "statefulsets.apps", "daemonsets.apps", "jobs.batch", "cronjobs.batch", "pods"],
       endsText: "text",
     }),
   },

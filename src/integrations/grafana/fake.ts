@@ -12,8 +12,10 @@ interface Shown {
 }
 
 const mixin = ["Namespace (Workloads)", "Pod", "Workload"].map((name, index) => ({
-  ...{ uid: `mixin-${index + 1}`, title: `Kubernetes / Compute Resources / ${name}` },
-  ...{ tags: ["kubernetes-mixin"], folderTitle: "Kubernetes" },
+  uid: `mixin-${index + 1}`,
+  title: `Kubernetes / Compute Resources / ${name}`,
+  tags: ["kubernetes-mixin"],
+  folderTitle: "Kubernetes",
 }));
 const dashboards: readonly Shown[] = [
   { uid: "orders", title: "Checkout: orders & payments", tags: ["shop"], folderTitle: "Shop" },

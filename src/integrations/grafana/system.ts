@@ -92,6 +92,8 @@ async function search(api: JsonApi, which: Readonly<Record<string, string>>): Pr
   if (isRefusal(found)) return found;
   if (!Array.isArray(found)) return api.unreachable("its answer is not understood");
   return (found as readonly Json[]).map((one) => ({
-    ...{ uid: textAt(one, "uid"), title: textAt(one, "title"), folder: textAt(one, "folderTitle") },
+    uid: textAt(one, "uid"),
+    title: textAt(one, "title"),
+    folder: textAt(one, "folderTitle"),
   }));
 }

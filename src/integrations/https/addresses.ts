@@ -14,7 +14,10 @@ const privateRanges = listOf(
 );
 
 /** Reserved for documentation; no host has them. */
-const documentationRanges = listOf(["192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24"], ["100::/64", "2001:db8::/32"]);
+const documentationRanges = listOf(
+  ["192.0.2.0/24", "198.51.100.0/24", "203.0.113.0/24"],
+  ["100::/64", "2001:db8::/32"],
+);
 
 export interface AddressRules {
   /** Whether the host may be in a private network. */
@@ -24,7 +27,10 @@ export interface AddressRules {
 }
 
 /** Why an address may not be connected to, or null. IPv4 written as IPv6 is judged as the IPv4 that it is. */
-export function checkIpAddress(address: string, { privateAddresses, onlyPrivate = false }: AddressRules): string | null {
+export function checkIpAddress(
+  address: string,
+  { privateAddresses, onlyPrivate = false }: AddressRules,
+): string | null {
   const family = isIPv6(address) ? "ipv6" : "ipv4";
   if (alwaysBlocked.check(address, family) || documentationRanges.check(address, family))
     return "its name resolves to an address that the bot never calls";

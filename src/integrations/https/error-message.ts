@@ -6,7 +6,14 @@ import { redact } from "../../core/secrets/secrets.ts";
 const maxLength = 300;
 
 /** Where APIs put it: Prometheus and Alertmanager, PagerDuty, Elasticsearch, GitHub and Grafana, SCIM (RFC 7644) and RFC 9457. */
-const messagePaths = [["error"], ["error", "message"], ["error", "reason"], ["message"], ["detail"], ["title"]] as const;
+const messagePaths = [
+  ["error"],
+  ["error", "message"],
+  ["error", "reason"],
+  ["message"],
+  ["detail"],
+  ["title"],
+] as const;
 
 /** Returns "" if there is no message, or if the response is an HTML page. */
 export function serverErrorMessage(body: Json | null, text: string): string {

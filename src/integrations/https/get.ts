@@ -66,7 +66,9 @@ export async function call(url: URL, calling: CallOptions): Promise<CallResult> 
   });
   try {
     const { statusCode, headers, body } = await request(url, {
-      ...{ dispatcher: agent, method, headers: { ...given } },
+      dispatcher: agent,
+      method,
+      headers: { ...given },
       ...(sent === undefined ? {} : { body: sent }),
       signal: over,
     });

@@ -4,8 +4,8 @@ import { isJsonObject, type Json } from "../../core/json/json.ts";
 import { type JsonProblem, jsonLimits } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { type CallOptions, call, tooLarge } from "./get.ts";
 import { serverErrorMessage } from "./error-message.ts";
+import { type CallOptions, call, tooLarge } from "./get.ts";
 
 export interface JsonApiSettings {
   /** The system's name in messages. */
@@ -116,7 +116,10 @@ export class JsonApi {
     for (const [name, values] of Object.entries(ask.query ?? {}))
       for (const value of [values].flat()) url.searchParams.append(name, value);
     const called = await call(url, {
-      ...{ method: ask.method, maxBytes, timeoutMs, privateAddresses },
+      method: ask.method,
+      maxBytes,
+      timeoutMs,
+      privateAddresses,
       headers: ask.body === undefined ? headers : { "content-type": "application/json", ...headers },
       ...(ca === undefined ? {} : { ca }),
       ...(ask.body === undefined ? {} : { body: JSON.stringify(ask.body) }),
@@ -138,7 +141,10 @@ export class JsonApi {
   }
 
   /** A read whose answer must be a JSON object; null for 404. */
-  async read(path: string, ask: Pick<JsonRequest, "query" | "headers" | "signal"> = {}): Promise<Json | null | Refusal> {
+  async read(
+    path: string,
+    ask: Pick<JsonRequest, "query" | "headers" | "signal"> = {},
+  ): Promise<Json | null | Refusal> {
     const answer = await this.send({ method: "GET", path, ...ask });
     if (answer.kind !== "answer")
       return answer.kind === "refused" ? answer.refusal : this.unreachable("it did not answer");

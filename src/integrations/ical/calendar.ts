@@ -37,12 +37,12 @@ function shiftsOf(event: Occurrence, people: ReadonlyMap<string, string>): reado
     const userId = people.get(key(whom));
     return userId === undefined ? [] : [{ userId, label: whom, ...time }];
   });
-  if (shifts.length === 0) return [{ userId: null, label: `${event.title}${whyUnknown(event.title)}`, ...time }];
+  if (shifts.length === 0) return [{ userId: null, label: `${event.title}${unknownReason(event.title)}`, ...time }];
   return [...new Map(shifts.map((shift) => [shift.userId, shift])).values()];
 }
 
 /** A name with broken encoding matches nobody in the configuration, so the label says why. */
-function whyUnknown(title: string): string {
+function unknownReason(title: string): string {
   return title.includes("\uFFFD") ? " (this calendar is not in UTF-8: export it so)" : "";
 }
 

@@ -3,9 +3,18 @@ import type { FakeSystem } from "../system/fake.ts";
 import type { CalendarSettings } from "./calendar.ts";
 
 const text = [
-  ...["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:stand-in", "BEGIN:VEVENT", "UID:1"],
-  ...["DTSTART:20260105T080000Z", "DURATION:P7D", "RRULE:FREQ=WEEKLY", "SUMMARY:ana"],
-  ...["END:VEVENT", "END:VCALENDAR", ""],
+  "BEGIN:VCALENDAR",
+  "VERSION:2.0",
+  "PRODID:stand-in",
+  "BEGIN:VEVENT",
+  "UID:1",
+  "DTSTART:20260105T080000Z",
+  "DURATION:P7D",
+  "RRULE:FREQ=WEEKLY",
+  "SUMMARY:ana",
+  "END:VEVENT",
+  "END:VCALENDAR",
+  "",
 ].join("\r\n");
 
 export const fakeCalendar: FakeSystem<CalendarSettings> = {

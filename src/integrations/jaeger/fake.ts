@@ -1,7 +1,8 @@
 // A fake Jaeger with the sample shop's traces.
+
+import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import { resourceSpansOf } from "../system/sample-otlp.ts";
 import { sampleServices, tracesLike } from "../system/sample-traces.ts";
-import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 
 export const fakeJaeger: FakeSystem<Record<never, never>> = { settings: {}, answer };
 
@@ -16,7 +17,11 @@ function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
   if (!(most > 0)) return failed(500, "search depth must be greater than 0");
   const attributes = JSON.parse(asked("attributes") || "{}") as Readonly<Record<string, string>>;
   const found = tracesLike({
-    ...{ service: asked("service_name"), operation: asked("operation_name"), fromMs, untilMs, most },
+    service: asked("service_name"),
+    operation: asked("operation_name"),
+    fromMs,
+    untilMs,
+    most,
     minMs: Number(/^(\d+)us$/.exec(asked("duration_min"))?.[1] ?? 0) / 1_000,
     hasFailed: attributes.error === "true" ? true : null,
     namespace: attributes["k8s.namespace.name"] ?? "",

@@ -1,7 +1,7 @@
 // A fake Jira project with a required custom field, and a search that can lag.
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { storeTicket, noTickets, type FakeTracker } from "../system/sample-tickets.ts";
 import type { FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
+import { type FakeTracker, noTickets, storeTicket } from "../system/sample-tickets.ts";
 
 const team = { fieldId: "customfield_10010", name: "Team", required: true, hasDefaultValue: false };
 const priority = { fieldId: "priority", name: "Priority", required: true, hasDefaultValue: true };

@@ -43,7 +43,7 @@ export class Api {
     this.#http = http;
   }
 
-  asking(who: Who): Api {
+  commandContext(who: Who): Api {
     return new Api(this.cluster, this.#http, this.timing, who);
   }
 

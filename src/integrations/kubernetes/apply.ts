@@ -7,7 +7,12 @@ import { jsonLimits } from "../../core/json/read-json.ts";
 import { type Call, fieldManager, type KubeObject, requestAnnotation } from "../../core/kube/kube.ts";
 import type { WriteOptions, WriteOutcome } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { annotationManager, applyManager, managedFieldsAfterTakeover, withoutEarlier } from "../../kubernetes/field-managers.ts";
+import {
+  annotationManager,
+  applyManager,
+  managedFieldsAfterTakeover,
+  withoutEarlier,
+} from "../../kubernetes/field-managers.ts";
 import { mergePatchOf } from "../../kubernetes/merge-patch.ts";
 import { lastAppliedAnnotation, normalizeObject } from "../../kubernetes/normalise.ts";
 import type { Answer } from "./answer.ts";

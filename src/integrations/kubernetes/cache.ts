@@ -6,10 +6,10 @@ import type { Overview, OverviewScope, PodCounts, WorkloadRow } from "../../core
 import { workloadState } from "../../kubernetes/health.ts";
 import { isNodeReady, trimNode } from "../../kubernetes/nodes.ts";
 import { NamespaceRows } from "./namespace-rows.ts";
-import { addPodCounts, visibleRowsOf, visibleWorkloadOverview } from "./visible-rows.ts";
-import { PodCounter, podRow, type PodProblem, troubledNow, StringPool, worstFirst } from "./pod-rows.ts";
+import { PodCounter, type PodProblem, podRow, StringPool, troubledNow, worstFirst } from "./pod-rows.ts";
 import type { Sink } from "./reflector.ts";
 import type { CacheVisibility } from "./visibility.ts";
+import { addPodCounts, visibleRowsOf, visibleWorkloadOverview } from "./visible-rows.ts";
 
 interface Source {
   warm: boolean;

@@ -20,7 +20,9 @@ export function certificateIn(base64: string): PublicCertificate | null {
   const notAfter = Date.parse(own.validTo);
   const chainEndsAt = Math.min(...issuers.map((one) => (one === null ? Infinity : Date.parse(one.validTo))));
   return {
-    ...{ names, notBefore: Date.parse(own.validFrom), notAfter },
+    names,
+    notBefore: Date.parse(own.validFrom),
+    notAfter,
     ...(chainEndsAt < notAfter ? { chainEndsAt } : {}),
     ...(issuers.includes(null) ? { isChainBroken: true } : {}),
   };

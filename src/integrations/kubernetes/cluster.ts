@@ -13,29 +13,29 @@ import { hideSecretsInOutcome, knownSecrets } from "../../kubernetes/redact-know
 import { canI, mayWrite } from "./access.ts";
 import type { Api } from "./api.ts";
 import { AppCache } from "./app-cache.ts";
-import { isApplied, fixLastApplied } from "./apply.ts";
+import { fixLastApplied, isApplied } from "./apply.ts";
 import { BackOff } from "./back-off.ts";
 import { WorkloadCache } from "./cache.ts";
 import { certificateIn } from "./certificate.ts";
 import type { Endpoint } from "./connect.ts";
+import { CurrentAccess } from "./current-access.ts";
 import { Discovery } from "./discovery.ts";
 import { Expiries } from "./expiries.ts";
 import { find } from "./find.ts";
-import { watchGoal } from "./watch-goal.ts";
 import { helmManifestIn } from "./helm-manifest.ts";
 import { Identity } from "./identity.ts";
-import { type Who, clusterIdentityOf } from "./impersonate.ts";
+import { clusterIdentityOf, type Who } from "./impersonate.ts";
 import { list, table } from "./lists.ts";
 import { logs } from "./logs.ts";
-import { readableNamespaces, Namespaces } from "./namespaces.ts";
+import { Namespaces, readableNamespaces } from "./namespaces.ts";
 import { RecentChanges } from "./recent/recent.ts";
 import { visibleChanges as changesSeenBy } from "./recent/visibility.ts";
 import { Reviews } from "./reviews.ts";
-import { CurrentAccess } from "./current-access.ts";
 import { SharedReads } from "./shared-reads.ts";
-import { listAccess, loadVisibility, cachedVisibility } from "./visibility.ts";
 import { tokenFor } from "./token.ts";
 import { usage } from "./usage.ts";
+import { cachedVisibility, listAccess, loadVisibility } from "./visibility.ts";
+import { watchGoal } from "./watch-goal.ts";
 import { preview, write } from "./write.ts";
 
 export interface ClusterParts {
@@ -99,8 +99,10 @@ function clusterFor(shared: Shared, caller: Caller): Cluster {
   const whoOf = (one: Caller): Who => clusterIdentityOf(info.name, parts.impersonation, one);
   const actor = whoOf(caller);
   // If the caller may not write, reads return that same refusal, so the person learns the real reason at once.
-  const reader = api.asking(isRefusal(actor) || caller.kind === "bot" ? actor : whoOf({ ...caller, role: null }));
-  const writer = api.asking(actor);
+  const reader = api.commandContext(
+    isRefusal(actor) || caller.kind === "bot" ? actor : whoOf({ ...caller, role: null }),
+  );
+  const writer = api.commandContext(actor);
   const known = knownSecrets(parts.secretTagKey, [info.name, info.environment]);
   const shown = (object: KubeObject): KubeObject => {
     const tagged = tagSecret(object, parts.secretTagKey);
@@ -174,7 +176,9 @@ function clusterFor(shared: Shared, caller: Caller): Cluster {
     hide: known.hide,
     follow: async (goal, signal, progress) => {
       const backOff = new BackOff(api.timing, parts.random);
-      return await watchGoal({ api: writer, clock, backOff, signal, progress }, goal).finally(() => shared.reads.forget());
+      return await watchGoal({ api: writer, clock, backOff, signal, progress }, goal).finally(() =>
+        shared.reads.forget(),
+      );
     },
     identity: () => identity.uid(),
     health: () => health(api),

@@ -71,7 +71,8 @@ function load(access: ClusterConfig["access"]): KubeConfig {
   const config = new KubectlConfig();
   if (access.kind === "in-cluster") config.loadFromCluster();
   // client-node reads the later files of KUBECONFIG by itself, and does not say which one failed.
-  else if (access.file === null) withSafeYamlErrors("one of the later files in KUBECONFIG", () => config.loadFromDefault());
+  else if (access.file === null)
+    withSafeYamlErrors("one of the later files in KUBECONFIG", () => config.loadFromDefault());
   else config.loadFromFile(access.file);
   if (access.kind === "kubeconfig" && access.context !== null) {
     if (config.getContextObject(access.context) === null)
@@ -161,7 +162,8 @@ function endpointOf(cluster: Cluster, publicServer: ClusterConfig["publicServer"
   }
   const { server, tlsServerName = "", proxyUrl = "" } = cluster;
   return {
-    ...{ server, certificateAuthority: authority },
+    server,
+    certificateAuthority: authority,
     ...(tlsServerName === "" ? {} : { tlsServerName }),
     ...(proxyUrl === "" ? {} : { proxyUrl }),
   };

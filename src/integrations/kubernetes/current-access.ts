@@ -49,7 +49,10 @@ export class CurrentAccess {
     const path = "/apis/authorization.k8s.io/v1/selfsubjectrulesreviews";
     const review = { apiVersion: "authorization.k8s.io/v1", kind: "SelfSubjectRulesReview", spec: { namespace } };
     const answer = await this.#api.send({
-      ...{ method: "POST", path, contentType: "application/json", body: JSON.stringify(review) },
+      method: "POST",
+      path,
+      contentType: "application/json",
+      body: JSON.stringify(review),
       deadlineMs: this.#api.timing.callMs,
     });
     const body = this.#api.bodyOf(answer, path);

@@ -4,7 +4,7 @@ import type { ClusterName } from "../../core/ids.ts";
 import { at, isJsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { collectionPath, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
 import type { TargetQuery } from "../../core/ports/clusters.ts";
-import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import type { WorkloadCache } from "./cache.ts";
 import type { Discovery } from "./discovery.ts";

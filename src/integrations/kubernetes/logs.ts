@@ -6,7 +6,7 @@ import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import { refusalOf, unreachable } from "./refusals.ts";
-import { readStreamText, parseClusterJson, type Stream } from "./request.ts";
+import { parseClusterJson, readStreamText, type Stream } from "./request.ts";
 
 const defaultContainer = "kubectl.kubernetes.io/default-container";
 
@@ -53,7 +53,8 @@ async function tailOf(
     method: "GET",
     path,
     query: {
-      ...{ container, tailLines: String(tailLines) },
+      container,
+      tailLines: String(tailLines),
       ...(previous ? { previous: "true" } : {}),
       ...(sinceSeconds === undefined ? {} : { sinceSeconds: String(sinceSeconds) }),
     },

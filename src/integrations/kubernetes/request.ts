@@ -78,14 +78,14 @@ export class ClusterHttp {
   async send(ask: ApiRequest): Promise<Answer | NoAnswer> {
     const until = this.#clock.now() + ask.deadlineMs;
     for (let left = ask.deadlineMs; ; left = until - this.#clock.now()) {
-      const answer = await this.#sendPatiently({ ...ask, deadlineMs: left });
+      const answer = await this.#sendWithRetries({ ...ask, deadlineMs: left });
       const waitMs = answer.kind === "answer" ? retryDelayMs(ask, answer) : null;
       if (waitMs === null || this.#clock.now() + waitMs >= until || ask.signal?.aborted === true) return answer;
       await this.#clock.wait(waitMs, ask.signal);
     }
   }
 
-  async #sendPatiently(ask: ApiRequest): Promise<Answer | NoAnswer> {
+  async #sendWithRetries(ask: ApiRequest): Promise<Answer | NoAnswer> {
     const answer = await this.#sendOnce(ask);
     const mayAgain = ask.method === "GET" && ask.signal?.aborted !== true;
     if (answer.kind === "answer" || !mayAgain || !brokenConnection.test(answer.says)) return answer;
@@ -126,7 +126,10 @@ export class ClusterHttp {
     });
   }
 
-  async #within<T>(ask: ApiRequest, work: (signal: AbortSignal, sending: Sending) => Promise<T>): Promise<T | NoAnswer> {
+  async #within<T>(
+    ask: ApiRequest,
+    work: (signal: AbortSignal, sending: Sending) => Promise<T>,
+  ): Promise<T | NoAnswer> {
     const sending: Sending = { begun: false };
     const late = new AbortController();
     const over = new AbortController();

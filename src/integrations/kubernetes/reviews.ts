@@ -56,9 +56,9 @@ export class Reviews {
     if (known !== null) return known;
     const running = this.#asking.get(key);
     if (running !== undefined) return await running;
-    const asking = this.#askOne(key, ask).finally(() => this.#asking.delete(key));
-    this.#asking.set(key, asking);
-    return await asking;
+    const commandContext = this.#askOne(key, ask).finally(() => this.#asking.delete(key));
+    this.#asking.set(key, commandContext);
+    return await commandContext;
   }
 
   /** A refusal is not cached. */

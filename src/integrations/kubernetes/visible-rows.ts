@@ -3,7 +3,7 @@ import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Overview, PodCounts, WorkloadRow } from "../../core/ports/clusters.ts";
 import type { NamespaceRows } from "./namespace-rows.ts";
 import { PodCounter, type PodProblem, worstFirst } from "./pod-rows.ts";
-import { type CachedResource, cachedKinds, cachedResources, type CacheVisibility } from "./visibility.ts";
+import { type CachedResource, type CacheVisibility, cachedKinds, cachedResources } from "./visibility.ts";
 
 export interface VisibleRows {
   readonly rows: readonly WorkloadRow[];

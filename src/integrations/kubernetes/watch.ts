@@ -7,7 +7,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { isExpired } from "./refusals.ts";
-import { readStreamText, maxAnswerBytes, parseClusterJson, type Stream } from "./request.ts";
+import { maxAnswerBytes, parseClusterJson, readStreamText, type Stream } from "./request.ts";
 import { retryAfterMs } from "./retry-after.ts";
 
 export interface WatchEvent {
@@ -63,7 +63,13 @@ async function refused(api: Api, clock: Clock, stream: Stream): Promise<WatchEnd
   void clock.wait(api.timing.callMs, over.signal).then(() => stream.cancel());
   const text = (await readStreamText(stream.chunks).catch(() => null)) ?? "";
   over.abort();
-  const answer: Answer = { kind: "answer", status: stream.status, header: stream.header, text, body: parseClusterJson(text) };
+  const answer: Answer = {
+    kind: "answer",
+    status: stream.status,
+    header: stream.header,
+    text,
+    body: parseClusterJson(text),
+  };
   if (isExpired(answer)) return { kind: "expired" };
   const says = `HTTP ${stream.status}`;
   return { kind: "broken", status: stream.status, says, waitMs: retryAfterMs(answer) };

@@ -1,7 +1,8 @@
 // A fake Loki with the last hour of the sample shop's logs, as Alloy sends them.
 // It understands only the LogQL that the bot writes.
-import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
+
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
+import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 
 export const fakeLoki: FakeSystem<{ readonly fields: Record<never, never> }> = { settings: { fields: {} }, answer };
 

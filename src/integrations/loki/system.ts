@@ -3,7 +3,7 @@
 
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
-import type { LogSearchResult, LogLine, LogSearchQuery } from "../../core/ports/log-search.ts";
+import type { LogLine, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";

@@ -26,7 +26,10 @@ export async function connectTo({ url, token, user, ca, privateAddresses }: Brok
     servers: addresses.map((one) => `${isIPv6(one) ? `[${one}]` : one}:${parsed.port || 4222}`),
     ignoreClusterUpdates: true,
     reconnect: false,
-    ...{ name: "countersign", timeout: deadlineMs, pingInterval: 15_000, noAsyncTraces: true },
+    name: "countersign",
+    timeout: deadlineMs,
+    pingInterval: 15_000,
+    noAsyncTraces: true,
     // Lets the server keep one user's replies from the others.
     ...(user !== undefined && /^[\w-]+$/.test(user) ? { inboxPrefix: `_INBOX_${user}` } : {}),
     ...(isTls ? { tls } : {}),
@@ -39,7 +42,10 @@ export async function connectTo({ url, token, user, ca, privateAddresses }: Brok
   });
 }
 
-async function allowedAddresses(host: string, allowed: Parameters<typeof checkIpAddress>[1]): Promise<readonly string[]> {
+async function allowedAddresses(
+  host: string,
+  allowed: Parameters<typeof checkIpAddress>[1],
+): Promise<readonly string[]> {
   const found = await lookup(host, { all: true }).catch(() => []);
   if (found.length === 0) throw new BrokerFailure("unreachable", "its name does not resolve");
   const why = found.map(({ address }) => checkIpAddress(address, allowed)).find((one) => one !== null);

@@ -24,8 +24,12 @@ export async function openSession(address: BrokerAddress): Promise<Session> {
         const { streams } = await js.jetstreamManager(false);
         if ((await streams.info(stream).catch(unless(codes.noStream))) !== null) return;
         await streams.add({
-          ...{ name: stream, subjects: [subject], retention: RetentionPolicy.Workqueue },
-          ...{ max_msgs: maxMessages, discard: DiscardPolicy.New, duplicate_window: nanos(duplicateWindowMs) },
+          name: stream,
+          subjects: [subject],
+          retention: RetentionPolicy.Workqueue,
+          max_msgs: maxMessages,
+          discard: DiscardPolicy.New,
+          duplicate_window: nanos(duplicateWindowMs),
         });
       }),
     publish: ({ stream, subject }, id, text) =>

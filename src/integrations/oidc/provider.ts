@@ -12,7 +12,7 @@ import type {
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { providerFetch } from "./call.ts";
 import { openDiscovery } from "./discovery.ts";
-import { idTokenProblem, extractClaims, nameOf } from "./id-token.ts";
+import { extractClaims, idTokenProblem, nameOf } from "./id-token.ts";
 import { openKeys } from "./keys.ts";
 import { discoveryRefusal, exchangeRefusal, refused } from "./refusals.ts";
 import { checkSecrets, configurationOf, parametersOf, redirectAddress, systemSeconds } from "./request.ts";
@@ -108,7 +108,8 @@ function authenticationFrom(
   const { now, demands } = against;
   const wrong = idTokenProblem({ claims: idToken, clientId, algorithm, accessToken, now, skewMs });
   if (wrong !== null) return refused(title, `sent an ID token ${wrong}`);
-  const weak = demands.stepUp === undefined ? null : checkStepUp({ claims: idToken, stepUp: demands.stepUp, now, skewMs });
+  const weak =
+    demands.stepUp === undefined ? null : checkStepUp({ claims: idToken, stepUp: demands.stepUp, now, skewMs });
   if (weak !== null) return refused("Your sign-in", weak.says, weak.hint);
   const kept = extractClaims(claims, settings);
   if (kept.kind === "problem") return refused(title, `sent an ID token ${kept.says}`);

@@ -3,11 +3,11 @@ import type { JsonObject } from "../../core/json/json.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { document } from "../../core/verbs/params.ts";
 import { closed, type Form, fixHint, nameSchema, readManifest } from "./manifest/read.ts";
+import { manifestForm, placeOf, workspaceParam } from "./params.ts";
 import { applyDraft, placeFor, specRefusal } from "./plan-resource.ts";
 import { readRegistry } from "./registry.ts";
 import { serverNamed } from "./resources.ts";
 import { system } from "./system.ts";
-import { manifestForm, placeOf, workspaceParam } from "./params.ts";
 
 const form: Form = {
   type: "resource",

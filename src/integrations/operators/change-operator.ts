@@ -6,6 +6,7 @@ import type { Connected } from "../system/over-nats.ts";
 import { readOperator } from "./manifest/operator.ts";
 import { linesOf, markOf } from "./operator-effect.ts";
 import { checkCanDelete, checkCanRegister } from "./operator-rules.ts";
+import { counted, manifestForm, readName } from "./params.ts";
 import {
   dependentsOf,
   findOperator,
@@ -17,7 +18,6 @@ import {
 } from "./registry.ts";
 import { listOf } from "./resources.ts";
 import { system } from "./system.ts";
-import { counted, manifestForm, readName } from "./params.ts";
 
 export const applyOperator = system.change({
   name: "operator apply",
@@ -53,7 +53,10 @@ export const applyOperator = system.change({
     return (
       checkCanRegister(registry, operator) ?? {
         title: `${old === null ? "Register" : "Change"} the operator ${name}`,
-        ...{ effect: "operator-apply", on: name, input: linesOf(operator, schemas), before },
+        effect: "operator-apply",
+        on: name,
+        input: linesOf(operator, schemas),
+        before,
         notes: dependents === 0 ? notes : [...notes, unchecked],
         undo:
           old === null
@@ -88,7 +91,10 @@ export const deleteOperator = system.change({
   },
   decide: ({ before }, { name }) => ({
     title: `Delete the operator ${name}`,
-    ...{ effect: "operator-delete", on: name, input: { name }, before },
+    effect: "operator-delete",
+    on: name,
+    input: { name },
+    before,
     counts: { operation: "delete" },
     notes: ["It has no resources. Its process keeps running until you stop it."],
     undo: { kind: "none", because: "apply its manifest again; the diff shows it." },

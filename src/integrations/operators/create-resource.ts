@@ -6,13 +6,13 @@ import type { OwnForm } from "../../core/verbs/action.ts";
 import { type ArgsOf, flagOf, onOff, optionalRest, optionalWordOf, wordOf } from "../../core/verbs/params.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { credentialIn } from "./manifest/faults.ts";
+import * as words from "./params.ts";
 import { applyDraft, placeFor, specRefusal } from "./plan-resource.ts";
 import type { Server } from "./queries.ts";
 import { idOf, readRegistry, schemaOf } from "./registry.ts";
 import { findResource, notThere, serverNamed } from "./resources.ts";
 import { fieldsOf, formFieldOf, pairsIn, specOf } from "./schema/fields.ts";
 import { system } from "./system.ts";
-import * as words from "./params.ts";
 
 /** The most fields that a form's memo in Slack can hold. */
 const maxFields = 25;

@@ -69,17 +69,16 @@ export async function seed(on: Connected, { name, operator: { type, specSchema }
   }));
   for (const [one, spec] of Object.entries(specs)) {
     const sent: Command = {
-      ...{
-        protocol,
-        operator: name,
-        type,
-        workspace: "public",
-        name: one,
-        action: "apply",
-        key: `seed-${one}`,
-        after: "",
-      },
-      ...{ expiresAt: systemClock.now() + commandLifeMs, resource: { ...meta, version: "v1beta", spec } },
+      protocol,
+      operator: name,
+      type,
+      workspace: "public",
+      name: one,
+      action: "apply",
+      key: `seed-${one}`,
+      after: "",
+      expiresAt: systemClock.now() + commandLifeMs,
+      resource: { ...meta, version: "v1beta", spec },
     };
     await on.broker.publish(command, sent.key, JSON.stringify(sent));
   }

@@ -4,12 +4,12 @@ import { type Message, message, type Part } from "../../core/messages/message.ts
 import { isRefusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
+import { counted, defaultWorkspace, readName } from "./params.ts";
 import type { Server } from "./queries.ts";
 import { dependentsOf, operatorNamed, type Registered, readRegistry, schemaOf } from "./registry.ts";
 import { type Listed, listOf } from "./resources.ts";
 import { type Field, fieldsOf } from "./schema/fields.ts";
 import { system } from "./system.ts";
-import { counted, defaultWorkspace, readName } from "./params.ts";
 
 export const getOperator = system.read({
   name: "operator get",
@@ -38,9 +38,12 @@ export const getOperator = system.read({
       return message("No operator is registered.", [{ kind: "text", icon: "info", text: [text] }]);
     }
     const rows = operators.map((operator) => [
-      ...[operator.name, operator.version, operator.types.map(({ name }) => name).join(",")],
+      operator.name,
+      operator.version,
+      operator.types.map(({ name }) => name).join(","),
       silenceOf(listed, operator).length === 0 ? "active" : "unreachable",
-      ...[`${dependentsOf(registry, operator.name).length}`, oneLine(operator.owner, 40)],
+      `${dependentsOf(registry, operator.name).length}`,
+      oneLine(operator.owner, 40),
     ]);
     const table: Part = { kind: "table", columns: ["NAME", "VERSION", "TYPES", "STATUS", "RESOURCES", "OWNER"], rows };
     if (one === null) return message(counted(rows.length, "operator"), [table]);

@@ -5,11 +5,11 @@ import { maskFields } from "../../core/secrets/secret-fields.ts";
 import { redactedMask } from "../../core/secrets/secrets.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
+import { commandOn, counted, defaultWorkspace, readName, workspaceParam } from "./params.ts";
 import { isRunning } from "./plan-resource.ts";
 import { idOf, type Registry, readRegistry } from "./registry.ts";
 import { type Found, findResource, type Listed, listOf, notThere } from "./resources.ts";
 import { system } from "./system.ts";
-import { commandOn, counted, defaultWorkspace, readName, workspaceParam } from "./params.ts";
 
 const columns = ["NAME", "VERSION", "TYPE", "WORKSPACE", "STATUS", "RUNTIME", "OWNER"];
 
@@ -79,16 +79,13 @@ function details(found: Found, instance: string): Message | Refusal {
   const summary = `${idOf(state)}: ${doubt === "" ? run.runtime : `last seen ${run.runtime}`}`;
   const icon = doubt !== "" ? "warn" : run.runtime === "succeeded" ? "ok" : isRunning(found) ? "run" : "warn";
   const fields = [
-    ...[
-      ["Type", `${operator.name}/${type.name}`],
-      ["Status", state.status],
-      ["Owner", resource.owner],
-    ],
-    ...[
-      ["Version", resource.version],
-      ["Tags", resource.tags.join(", ")],
-      ["Description", resource.description],
-    ],
+    ["Type", `${operator.name}/${type.name}`],
+    ["Status", state.status],
+    ["Owner", resource.owner],
+
+    ["Version", resource.version],
+    ["Tags", resource.tags.join(", ")],
+    ["Description", resource.description],
   ].flatMap(([label = "", value = ""]) => (value === "" ? [] : [{ label, value: [oneLine(value, 500)] }]));
   const metadata = Object.entries(run.metadata)
     .slice(0, 20)

@@ -6,8 +6,8 @@ import { createResource, editResource } from "./create-resource.ts";
 import { getOperator } from "./get-operator.ts";
 import { getResource } from "./get-resource.ts";
 import { deleteResource, rerunResource, stopResource } from "./on-resource.ts";
-import { system } from "./system.ts";
 import { withWorkspace } from "./params.ts";
+import { system } from "./system.ts";
 
 const reading = (kind: string) => ({ words: [`get ${kind}`, `get ${kind}s`, `describe ${kind}`] });
 
@@ -19,6 +19,10 @@ export const operators: NatsSystem = {
     deleteOperator,
     { ...getResource, alsoTyped: reading("resource"), settle: withWorkspace },
     { ...applyResource, alsoTyped: { applyOf: "resource" } },
-    ...[createResource, editResource, rerunResource, stopResource, deleteResource],
+    createResource,
+    editResource,
+    rerunResource,
+    stopResource,
+    deleteResource,
   ],
 };

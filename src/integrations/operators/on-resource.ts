@@ -4,11 +4,11 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { onOff } from "../../core/verbs/params.ts";
 import type { Place } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
+import { commandOn, placeOf, placeParams } from "./params.ts";
 import { asVerb, isRunning, onResource, specRefusal, stillRuns } from "./plan-resource.ts";
 import { idOf } from "./registry.ts";
 import { type Found, findResource, notThere } from "./resources.ts";
 import { system } from "./system.ts";
-import { commandOn, placeOf, placeParams } from "./params.ts";
 
 const called = ({ state, operator }: Found): string => `the resource ${idOf(state)} of ${operator.name}`;
 
@@ -94,7 +94,8 @@ export const deleteResource = system.change({
         notes: [...draft.notes, ...(isRunning(found) ? [note] : [])],
         undo: { kind: "none", because: "apply its manifest again; the diff shows its spec." },
         plan: {
-          ...{ ...draft.plan, decidedAs: { verb, args: { ...args, ...(force && { force: "" }) } } },
+          ...draft.plan,
+          decidedAs: { verb, args: { ...args, ...(force && { force: "" }) } },
           ...(stops && { alsoDecidedAs: asVerb("resource stop", found) }),
         },
       }

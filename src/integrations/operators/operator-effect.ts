@@ -5,16 +5,16 @@ import type { Effect, SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { refuseOnBrokerFailure, natsOf } from "./broker-refusals.ts";
+import { natsOf, refuseOnBrokerFailure } from "./broker-refusals.ts";
 import { checkCanDelete, checkCanRegister } from "./operator-rules.ts";
 import {
   bucket,
   changeRegistry,
   findOperator,
-  storeSchema,
   type Registered,
   type Registry,
   readRegistry,
+  storeSchema,
 } from "./registry.ts";
 
 /** Flattens an operator for the card: one line for each type, and one for each schema. */

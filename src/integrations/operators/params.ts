@@ -29,7 +29,10 @@ export const placeOf = (args: { readonly name: string; readonly workspace: strin
 });
 
 /** Rules see the workspace even if nobody typed it. */
-export const withWorkspace = (typed: TypedArgs): TypedArgs => ({ ...typed, workspace: typed.workspace ?? defaultWorkspace });
+export const withWorkspace = (typed: TypedArgs): TypedArgs => ({
+  ...typed,
+  workspace: typed.workspace ?? defaultWorkspace,
+});
 
 export const commandOn = (verb: string, { workspace, name }: Place): string =>
   `resource ${verb} ${name} -w ${workspace}`;

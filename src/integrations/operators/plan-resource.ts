@@ -6,13 +6,13 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Action, type Declared, isUnderWay, type Place } from "../../operator-kit/protocol.ts";
 import type { SystemDraft } from "../system/change.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { watchTimeoutMs } from "./watch.ts";
 import { below, credentialIn, loadValidation, refusalFor } from "./manifest/faults.ts";
+import { commandOn } from "./params.ts";
 import { askState, type Server } from "./queries.ts";
 import { idOf, type Registry, schemaOf } from "./registry.ts";
 import { linesOf, registrationOf } from "./resource-effect.ts";
 import { claimedBy, type Found, serves } from "./resources.ts";
-import { commandOn } from "./params.ts";
+import { watchTimeoutMs } from "./watch.ts";
 
 const maxSpecBytes = 32_768;
 
@@ -115,7 +115,8 @@ export function applyDraft(found: Found, declared: Declared, verb: string): Syst
     input: { ...draft.input, ...linesOf(declared) },
     notes: [...draft.notes, ...(removed.length === 0 ? [] : [`Removed from its spec: ${removed.join(", ")}.`])],
     plan: {
-      ...{ ...draft.plan, decidedAs: asVerb(verb, found) },
+      ...draft.plan,
+      decidedAs: asVerb(verb, found),
       alsoDecidedAs: [{ verb: "apply", args: {} }, ...also.map((one) => asVerb(one, found))],
     },
   };

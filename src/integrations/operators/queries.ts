@@ -17,7 +17,10 @@ const notUnderstood = (server: Server): Refusal => unreachable(whom(server), "it
 
 async function ask({ broker }: Connected, server: Server, query: JsonObject): Promise<{ reply: JsonObject } | Refusal> {
   const envelope = { protocol: wire.protocol, operator: server.operator.name, type: server.type.name };
-  const text = await refuseOnBrokerFailure(whom(server), broker.request(server.type.query, JSON.stringify({ ...envelope, ...query })));
+  const text = await refuseOnBrokerFailure(
+    whom(server),
+    broker.request(server.type.query, JSON.stringify({ ...envelope, ...query })),
+  );
   if (isRefusal(text)) return text;
   const reply = wire.messageIn(text);
   if (reply === null || reply.operator !== envelope.operator || reply.type !== envelope.type)

@@ -6,7 +6,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { messageIn, type Place, protocol } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
-import { refuseOnBrokerFailure, natsOf, unreachable } from "./broker-refusals.ts";
+import { natsOf, refuseOnBrokerFailure, unreachable } from "./broker-refusals.ts";
 
 export const bucket = "countersign-operators";
 const registryKey = "registry";
@@ -73,7 +73,10 @@ export async function changeRegistry(
     const text = JSON.stringify({ protocol, operators: next.operators, claims: next.claims });
     if (Buffer.byteLength(text) > maxRegistryBytes)
       return refuse("over-limit", "The registry of operators is full.", "Delete resources that are no longer used.");
-    const isSet = await refuseOnBrokerFailure(natsOf(on), on.broker.set(bucket, registryKey, { text, revision: before.revision }));
+    const isSet = await refuseOnBrokerFailure(
+      natsOf(on),
+      on.broker.set(bucket, registryKey, { text, revision: before.revision }),
+    );
     if (isRefusal(isSet)) return isSet.code === "target-refuses" ? isSet : { kind: "unknown", says: isSet.message };
     if (isSet) return { kind: "written", before };
   }

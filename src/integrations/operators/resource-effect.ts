@@ -7,11 +7,11 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { type Action, type Command, commandLifeMs, type Declared, protocol } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { natsOf, refusalOf } from "./broker-refusals.ts";
-import { watchCommand } from "./watch.ts";
 import { markOf } from "./operator-effect.ts";
 import { askState, type Server } from "./queries.ts";
 import { changeRegistry, type Registry, readRegistry } from "./registry.ts";
 import { serverNamed } from "./resources.ts";
+import { watchCommand } from "./watch.ts";
 
 /** Flattens a resource for the card: one line for each field of the spec. */
 export function linesOf({ spec, ...declared }: Declared): JsonObject {
@@ -23,8 +23,11 @@ function declaredIn(lines: JsonObject): Declared {
     key.startsWith("spec.") ? [[key.slice(5), value]] : [],
   );
   return {
-    ...{ version: textAt(lines, "version"), owner: textAt(lines, "owner"), description: textAt(lines, "description") },
-    ...{ tags: listAt(lines, "tags").map((tag: Json) => textAt(tag)), spec: Object.fromEntries(spec) },
+    version: textAt(lines, "version"),
+    owner: textAt(lines, "owner"),
+    description: textAt(lines, "description"),
+    tags: listAt(lines, "tags").map((tag: Json) => textAt(tag)),
+    spec: Object.fromEntries(spec),
   };
 }
 
@@ -39,7 +42,13 @@ export function resourceEffect(
   const { on: id, input, before } = change;
   const [workspace = "", name = ""] = id.split("/");
   const command: Omit<Command, "expiresAt"> = {
-    ...{ protocol, operator: textAt(input, "operator"), type: textAt(input, "type"), workspace, name, action, key },
+    protocol,
+    operator: textAt(input, "operator"),
+    type: textAt(input, "type"),
+    workspace,
+    name,
+    action,
+    key,
     after: textAt(before, "last command"),
     ...(action === "apply" && { resource: declaredIn(input) }),
     ...(at(input, "force") === true && { force: true }),

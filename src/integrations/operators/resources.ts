@@ -5,9 +5,9 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Place, Row, State } from "../../operator-kit/protocol.ts";
 import type { Connected } from "../system/over-nats.ts";
+import { commandOn } from "./params.ts";
 import { askRows, askState, type Server } from "./queries.ts";
 import { findOperator, idOf, operatorNamed, type Registered, type Registry, readRegistry } from "./registry.ts";
-import { commandOn } from "./params.ts";
 
 export interface Listed {
   readonly server: Server;

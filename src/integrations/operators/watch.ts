@@ -6,8 +6,8 @@ import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { type Command, commandLifeMs, isUnderWay, type Run, type State } from "../../operator-kit/protocol.ts";
-import { type changeRegistry, idOf } from "./registry.ts";
 import { commandOn } from "./params.ts";
+import { type changeRegistry, idOf } from "./registry.ts";
 
 export const watchTimeoutMs = 6 * 3_600_000;
 /** By then a command that has not arrived has expired. */
@@ -65,7 +65,8 @@ function judge(command: Sent, { commands, status, run, doubt, generation }: Stat
     return { kind: "silent", says: `${id} was last seen ${run.runtime}. Now unclear: ${sentence(doubt)}` };
   if (isUnderWay(run.runtime) || action === "delete")
     return { kind: "going", says: `${id} is ${run.runtime}.${formatRunDetails(run)}` };
-  if (run.runtime === "unknown") return { kind: "aborted", says: `The run of ${id} may have started.${formatRunDetails(run)}` };
+  if (run.runtime === "unknown")
+    return { kind: "aborted", says: `The run of ${id} may have started.${formatRunDetails(run)}` };
   const wanted = action === "stop" ? "stopped" : "succeeded";
   const ended = action === "stop" && run.runtime !== wanted ? "ended before it was stopped" : "ended";
   return {

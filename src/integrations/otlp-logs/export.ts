@@ -40,9 +40,12 @@ export async function exportLogs(
   records: readonly Exported[],
 ): Promise<RejectedLogs | null> {
   const answer = await call(url, {
-    ...{ method: "POST", body: JSON.stringify(bodyOf(records)) },
+    method: "POST",
+    body: JSON.stringify(bodyOf(records)),
     headers: { ...headers, "content-type": "application/json" },
-    ...{ maxBytes: maxAnswerBytes, timeoutMs, privateAddresses: true },
+    maxBytes: maxAnswerBytes,
+    timeoutMs,
+    privateAddresses: true,
     ...(ca === null ? {} : { ca }),
   });
   if (answer.kind !== "answer") throw new Error(`the collector is unreachable: ${answer.why}`);
@@ -70,7 +73,9 @@ function logRecord({ seq, record, line }: Exported): object {
   return {
     // Zero means unknown (logs.proto). The time of a pruned record is lost with its content.
     timeUnixNano: record === null ? "0" : `${record.at}000000`,
-    ...{ severityNumber, severityText, body: { stringValue: line } },
+    severityNumber,
+    severityText,
+    body: { stringValue: line },
     attributes: [
       text("event.name", `countersign.${record?.code ?? "pruned"}`),
       text("countersign.seq", String(seq)),

@@ -32,7 +32,10 @@ interface Held extends PagerDutyState {
   readonly known: ReadonlySet<string>;
 }
 
-function answer({ method, path, query, headers }: FakeSystemCall, { entries, unescalated, known }: Held): FakeSystemAnswer {
+function answer(
+  { method, path, query, headers }: FakeSystemCall,
+  { entries, unescalated, known }: Held,
+): FakeSystemAnswer {
   if (!accept.test(String(headers.accept))) return { status: 406, body: { error: { message: "Accept" } } };
   const [, schedule] = /^\/schedules\/(\w+)$/.exec(path) ?? [];
   if (method === "GET" && path === "/oncalls")

@@ -7,7 +7,9 @@ export const pagerduty = defineSystem({
   name: "pagerduty",
   title: "PagerDuty",
   configured: schedules("pagerduty", ({ name, schedule, people, api: url, tokenEnv }) => ({
-    ...{ url, tokenEnv, settings: { name, schedule, people } },
+    url,
+    tokenEnv,
+    settings: { name, schedule, people },
   })),
   headers: { accept: "application/vnd.pagerduty+json;version=2", "content-type": "application/json" },
   authorization: (token) => `Token token=${token}`,

@@ -6,7 +6,9 @@ export const truncateEnd = (text: string, maxLength: number): string =>
 
 /** Cuts in the middle, because the names of pods and series differ at their ends. */
 export const truncateMiddle = (text: string, maxLength: number): string =>
-  text.length > maxLength ? `${text.slice(0, Math.floor(maxLength / 2) - 1)}…${text.slice(-Math.ceil(maxLength / 2))}` : text;
+  text.length > maxLength
+    ? `${text.slice(0, Math.floor(maxLength / 2) - 1)}…${text.slice(-Math.ceil(maxLength / 2))}`
+    : text;
 
 export interface PlacedLabel {
   readonly atMs: number;

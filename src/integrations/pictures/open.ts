@@ -3,7 +3,7 @@ import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import type { DrawRequest, Drawn } from "./worker.ts";
+import type { Drawn, DrawRequest } from "./worker.ts";
 
 export interface Pictures {
   /** PNG. Rejects when it can't be drawn in time. */

@@ -44,14 +44,21 @@ function optionOf(picture: Picture) {
     color: colours,
     textStyle: { fontFamily },
     title: {
-      ...{ text: truncateEnd(title, 70), subtext: place, left: 14, top: 10, itemGap: 4 },
+      text: truncateEnd(title, 70),
+      subtext: place,
+      left: 14,
+      top: 10,
+      itemGap: 4,
       textStyle: { fontFamily, fontSize: 18, fontWeight: "normal", color: ink.text },
       subtextStyle: { fontFamily, fontSize: 13, color: ink.soft },
     },
     legend,
     grid: { left: 14, right: 28, top, bottom, containLabel: true },
     xAxis: {
-      ...{ type: "time", min: fromMs, max: untilMs, axisTick: { customValues } },
+      type: "time",
+      min: fromMs,
+      max: untilMs,
+      axisTick: { customValues },
       axisLabel: {
         ...font,
         customValues,
@@ -60,7 +67,9 @@ function optionOf(picture: Picture) {
       axisLine: { lineStyle: { color: ink.soft } },
     },
     yAxis: {
-      ...{ type: "value", splitNumber: 4, max: bound > highest ? bound * 1.15 : null },
+      type: "value",
+      splitNumber: 4,
+      max: bound > highest ? bound * 1.15 : null,
       // 64 MiB and 128 MiB, where powers of ten give 95.4 MiB.
       ...(unit === "bytes" && highest > 0
         ? { interval: 2 ** Math.round(Math.log2(Math.max(highest, bound) / 4)) }
@@ -72,14 +81,14 @@ function optionOf(picture: Picture) {
     },
     series: shown.map((line, index) => ({
       // Lines of one name would get one colour.
-      ...{
-        type: "line",
-        name: String(index),
-        symbol: months === undefined ? "none" : "circle",
-        showAllSymbol: true,
-        connectNulls: false,
-      },
-      ...{ data: dataOf(line), lineStyle: { width: 2.5 } },
+
+      type: "line",
+      name: String(index),
+      symbol: months === undefined ? "none" : "circle",
+      showAllSymbol: true,
+      connectNulls: false,
+      data: dataOf(line),
+      lineStyle: { width: 2.5 },
       ...(months === undefined ? {} : { symbolSize: 10 }),
       ...(index === 0 ? { markLine: marks(picture) } : {}),
     })),
@@ -91,9 +100,13 @@ function legendOf(lines: readonly Line[]) {
   if (lines.length < 2) return [];
   const lastRow = Math.ceil(lines.length / 2) - 1;
   return lines.map(({ name }, index) => ({
-    ...{ data: [String(index)], formatter: () => truncateMiddle(name, maxNameLength) },
-    ...{ left: index % 2 === 0 ? 14 : size.width / 2, bottom: 4 + (lastRow - Math.floor(index / 2)) * rowHeight },
-    ...{ icon: "roundRect", itemHeight: 4, textStyle: font },
+    data: [String(index)],
+    formatter: () => truncateMiddle(name, maxNameLength),
+    left: index % 2 === 0 ? 14 : size.width / 2,
+    bottom: 4 + (lastRow - Math.floor(index / 2)) * rowHeight,
+    icon: "roundRect",
+    itemHeight: 4,
+    textStyle: font,
   }));
 }
 
@@ -117,8 +130,14 @@ function marks(picture: Picture) {
         xAxis: atMs,
         lineStyle: { color: ink.soft, type: "dashed", width: 1.5 },
         label: {
-          ...{ ...label, color: ink.text, formatter: () => says, position: "end", rotate: 0 },
-          ...{ show: row !== null, align, offset: [0, -(row ?? 0) * rowHeight] },
+          ...label,
+          color: ink.text,
+          formatter: () => says,
+          position: "end",
+          rotate: 0,
+          show: row !== null,
+          align,
+          offset: [0, -(row ?? 0) * rowHeight],
         },
       })),
       ...bounds.map(({ value, says }) => ({

@@ -18,7 +18,11 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-export async function callPrometheus(api: JsonApi, path: string, { query, headers, signal }: CallOptions): Promise<ApiResult | Refusal> {
+export async function callPrometheus(
+  api: JsonApi,
+  path: string,
+  { query, headers, signal }: CallOptions,
+): Promise<ApiResult | Refusal> {
   const ofTime = signal === undefined ? {} : { signal };
   const answer = await api.send({ method: "GET", path: `/api/v1/${path}`, query, headers, ...ofTime });
   // 400: the query can't be read. 422: it can't be carried out.

@@ -4,7 +4,7 @@ import type { Gauge } from "../../core/ports/gauge.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { portForQuery } from "./in-view.ts";
 import { placeOf } from "./place.ts";
-import type { PromqlResult, Prometheus } from "./port.ts";
+import type { Prometheus, PromqlResult } from "./port.ts";
 import { requestQueries, requestSelectors } from "./requests.ts";
 
 /** Holds two samples at Prometheus's default scrape interval of a minute. */

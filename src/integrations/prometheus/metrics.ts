@@ -10,7 +10,7 @@ import type { Prometheus, Range } from "./port.ts";
 import { type MetricsResult, seriesMessage } from "./render.ts";
 import { system } from "./system.ts";
 import { thresholdOf } from "./threshold.ts";
-import { overOrStep, type Typed, checkPointCount } from "./too-many.ts";
+import { checkPointCount, overOrStep, type Typed } from "./too-many.ts";
 
 const since = { usage: "DURATION", summary: "over this time until now; 1h by default where the query has a name" };
 const step = { usage: "DURATION", summary: "one value in each such time" };
@@ -28,8 +28,13 @@ const alertedOn = ["errors", "latency"];
 const rulesTimeoutMs = 1_000;
 
 const kinds = [
-  ...["deployments.apps", "statefulsets.apps", "daemonsets.apps", "replicasets.apps"],
-  ...["jobs.batch", "cronjobs.batch", "pods"],
+  "deployments.apps",
+  "statefulsets.apps",
+  "daemonsets.apps",
+  "replicasets.apps",
+  "jobs.batch",
+  "cronjobs.batch",
+  "pods",
 ];
 
 export const metrics = system.read({
@@ -50,7 +55,9 @@ export const metrics = system.read({
     }),
     target: scope({
       summary: "a workload or a namespace, after the name of a query",
-      ...{ kinds, isTypedOnly: true, afterName: "query" },
+      kinds,
+      isTypedOnly: true,
+      afterName: "query",
     }),
     since: flagOf(since, withExample("metrics errors checkout --since 1h", readSince)),
     step: flagOf(step, withExample("metrics errors checkout --since 1h --step 1m", readStep)),
@@ -102,7 +109,10 @@ async function aboutPlace(
   if (isRefusal(found)) return found;
   // The plot is still useful without limits and thresholds.
   return {
-    ...{ ...found, range: shown, named, place },
+    ...found,
+    range: shown,
+    named,
+    place,
     view: prometheus.view,
     limits: limits === null || isRefusal(limits) ? [] : limits.series,
     thresholds: isRefusal(rules) ? [] : thresholdOf(rules, named.query, place),

@@ -36,19 +36,29 @@ const kubelet = "It comes from the kubelet's metrics (cAdvisor).";
 /** Of several pods the highest counts: that one reaches its limit first. */
 const ofContainers: Readonly<Record<string, (place: Place) => Omit<NamedQuery, "limit"> & Partial<NamedQuery>>> = {
   cpu: (place) => ({
-    ...{ says: "CPU cores, the busiest pod", unit: "", needs: kubelet, limit: limitOf(place, "cpu") },
+    says: "CPU cores, the busiest pod",
+    unit: "",
+    needs: kubelet,
+    limit: limitOf(place, "cpu"),
     query: `max by (container) (rate(container_cpu_usage_seconds_total${selector(place, ...running)}[5m]))`,
   }),
   memory: (place) => ({
-    ...{ says: "memory, the fullest pod", unit: "bytes", needs: kubelet, limit: limitOf(place, "memory") },
+    says: "memory, the fullest pod",
+    unit: "bytes",
+    needs: kubelet,
+    limit: limitOf(place, "memory"),
     query: `max by (container) (container_memory_working_set_bytes${selector(place, ...running)})`,
   }),
   throttled: (place) => ({
-    ...{ says: "time throttled at the CPU limit", unit: "share", needs: `${kubelet} Only CPU limits throttle.` },
+    says: "time throttled at the CPU limit",
+    unit: "share",
+    needs: `${kubelet} Only CPU limits throttle.`,
     query: throttledQuery(place),
   }),
   restarts: (place) => ({
-    ...{ says: "restarts in 30 minutes", unit: "", needs: "It comes from kube-state-metrics." },
+    says: "restarts in 30 minutes",
+    unit: "",
+    needs: "It comes from kube-state-metrics.",
     query: `sum(increase(kube_pod_container_status_restarts_total${selector(place)}[30m]))`,
   }),
 };

@@ -2,8 +2,8 @@
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Line, Picture } from "../../core/messages/picture.ts";
 import type { Unit } from "../../core/text/value-text.ts";
-import { compareSeriesLabels } from "./series-labels.ts";
 import type { Series } from "./series.ts";
+import { compareSeriesLabels } from "./series-labels.ts";
 
 export interface Plotted extends Pick<Picture, "fromMs" | "untilMs" | "zone" | "title"> {
   readonly stepMs: number;
@@ -28,7 +28,13 @@ export function pictureOf(plotted: Plotted): Picture {
   const { fromMs, untilMs, stepMs, zone, title, unit, series, limits, thresholds = [] } = plotted;
   const { nameOf } = compareSeriesLabels(series);
   return {
-    ...{ fromMs, untilMs, zone, title, unit, moments: [], bounds: [...boundsOf(limits), ...thresholds] },
+    fromMs,
+    untilMs,
+    zone,
+    title,
+    unit,
+    moments: [],
+    bounds: [...boundsOf(limits), ...thresholds],
     series: series.map((one) => ({
       name: nameOf(one),
       points: pointsOf(one, stepMs),

@@ -1,17 +1,17 @@
 // Renders Prometheus series as a short table, highest first, with their shared labels shown once above it.
 
 import type { ClusterView } from "../../core/config/cluster-scope.ts";
-import { formatSparkline } from "../../core/messages/sparkline.ts";
 import { bold, code, type Message, message, type Part, type Text } from "../../core/messages/message.ts";
 import type { Picture } from "../../core/messages/picture.ts";
+import { formatSparkline } from "../../core/messages/sparkline.ts";
 import { type Unit, unitOf, valueText } from "../../core/text/value-text.ts";
 import { durationText } from "../../core/verbs/params.ts";
-import { labelText, compareSeriesLabels } from "./series-labels.ts";
 import type { NamedQuery } from "./named.ts";
 import { type Place, placeText } from "./place.ts";
 import { plotOf } from "./plot.ts";
 import type { PromqlResult, Range } from "./port.ts";
 import type { Series } from "./series.ts";
+import { compareSeriesLabels, labelText } from "./series-labels.ts";
 import { unitOfQuery } from "./unit.ts";
 
 export interface SeriesView extends Omit<MetricsResult, "view"> {
@@ -123,7 +123,11 @@ function overTime(one: Series, unit: Unit): readonly string[] {
   const values = one.samples.map(([, value]) => value).filter(Number.isFinite);
   if (values.length === 0) return ["–", "–", ""];
   const [low, high] = [Math.min(...values), Math.max(...values)];
-  return [valueText(low, unitIn(one, unit)), valueText(high, unitIn(one, unit)), formatSparkline(values, { low, high })];
+  return [
+    valueText(low, unitIn(one, unit)),
+    valueText(high, unitIn(one, unit)),
+    formatSparkline(values, { low, high }),
+  ];
 }
 
 export interface MetricsResult extends PromqlResult {

@@ -18,8 +18,12 @@ interface Family {
 /** The first family that has metrics in the scope is used. */
 const families: readonly Family[] = [
   {
-    ...{ counter: "istio_requests_total", buckets: "istio_request_duration_milliseconds_bucket", isInMs: true },
-    ...{ status: ["response_code"], by: "destination_workload", where: inMesh },
+    counter: "istio_requests_total",
+    buckets: "istio_request_duration_milliseconds_bucket",
+    isInMs: true,
+    status: ["response_code"],
+    by: "destination_workload",
+    where: inMesh,
   },
   {
     counter: "http_server_request_duration_seconds_count",

@@ -106,7 +106,11 @@ interface Risen {
 }
 
 const signalOf = ({ of, rise }: Risen, picture: Picture): Signal => ({
-  ...{ kind: "symptom", says: of.says(valueText(rise.value, of.unit)), since: rise.since, on: null, picture },
+  kind: "symptom",
+  says: of.says(valueText(rise.value, of.unit)),
+  since: rise.since,
+  on: null,
+  picture,
   ...(of === latency ? { isSlow: true } : {}),
 });
 
@@ -116,6 +120,11 @@ function pictureFor(
 ): Picture {
   const shown = { ...series, samples: series.samples.filter(([at]) => at >= range.fromMs) };
   return pictureOf({
-    ...{ ...range, stepMs, title: `${placeText(place)}: ${of.title}`, unit: of.unit, series: [shown], limits: [] },
+    ...range,
+    stepMs,
+    title: `${placeText(place)}: ${of.title}`,
+    unit: of.unit,
+    series: [shown],
+    limits: [],
   });
 }

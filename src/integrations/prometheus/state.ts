@@ -44,8 +44,12 @@ export function rulesIn(data: Json): readonly Rule[] | null {
   if (!Array.isArray(at(data, "groups"))) return null;
   return listAt(data, "groups").flatMap((group) =>
     listAt(group, "rules").map((one) => ({
-      ...{ name: textAt(one, "name"), group: textAt(group, "name"), query: textAt(one, "query") },
-      ...{ labels: labelsOf(one, "labels"), state: stateOf(one), error: textAt(one, "lastError") },
+      name: textAt(one, "name"),
+      group: textAt(group, "name"),
+      query: textAt(one, "query"),
+      labels: labelsOf(one, "labels"),
+      state: stateOf(one),
+      error: textAt(one, "lastError"),
     })),
   );
 }

@@ -10,7 +10,7 @@ import { type CallOptions, callPrometheus } from "./api-call.ts";
 import { gauge } from "./gauge.ts";
 import { inView } from "./in-view.ts";
 import { ownQueries } from "./own-queries.ts";
-import type { PromqlResult, Prometheus, Range } from "./port.ts";
+import type { Prometheus, PromqlResult, Range } from "./port.ts";
 import { seriesOf } from "./series.ts";
 import { signals } from "./signals.ts";
 import { rulesIn, targetsIn } from "./state.ts";
@@ -62,7 +62,9 @@ function clientOf(api: JsonApi, tenant: string | undefined): Omit<Prometheus, "t
       series("query_range", { query, ...between({ fromMs, untilMs }), step: seconds(stepMs) }, signal),
     names: (selectors, range, signal) =>
       read({
-        ...{ path: "label/__name__/values", query: { "match[]": selectors, ...between(range) }, signal },
+        path: "label/__name__/values",
+        query: { "match[]": selectors, ...between(range) },
+        signal,
         reader: (data) => (Array.isArray(data) ? data.map(String) : null),
       }),
     async labelValues(label) {

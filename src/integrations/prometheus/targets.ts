@@ -65,7 +65,8 @@ function rowOf({ job, all, down }: Job): readonly Piece[] {
   const more = down.length - maxPerJob;
   return [
     {
-      ...{ kind: "text", icon: isWhole ? "high" : "medium" },
+      kind: "text",
+      icon: isWhole ? "high" : "medium",
       text: [bold(job), `: ${all.length === 1 ? "" : `${isWhole ? "all" : `${down.length} of`} ${all.length} `}down`],
     },
     ...down.slice(0, maxPerJob).map(

@@ -6,7 +6,7 @@ import { orCommands } from "../../core/verbs/command-text.ts";
 import { formatDurationArg, type Target } from "../../core/verbs/params.ts";
 import type { Chosen } from "../system/choose.ts";
 import { isTooMuch } from "./api-call.ts";
-import type { PromqlResult, Prometheus, Range } from "./port.ts";
+import type { Prometheus, PromqlResult, Range } from "./port.ts";
 
 /** The limit per series; Prometheus refuses more (prometheus/web/api/v1/api.go, queryRange). */
 const maxPoints = 11_000;
@@ -40,7 +40,11 @@ export async function overOrStep(
   return refuse("bad-argument", says, `Name labels, use sum(…) by (…), or type ${orCommands([command])}`);
 }
 
-export function checkPointCount({ title }: Prometheus, { fromMs, untilMs, stepMs }: Range, typed: Typed): Refusal | null {
+export function checkPointCount(
+  { title }: Prometheus,
+  { fromMs, untilMs, stepMs }: Range,
+  typed: Typed,
+): Refusal | null {
   const time = untilMs - fromMs;
   const points = Math.floor(time / stepMs) + 1;
   if (points <= maxPoints) return null;
@@ -58,8 +62,13 @@ function commandWith({ query, target, cluster, instance }: Typed, sinceMs: numbe
   const place = placeWord(target);
   return [
     // Neither can stand between the backticks of a command.
-    ...["metrics", /[`\n]/.test(query) ? "QUERY" : query, ...(place === null ? [] : [place])],
-    ...["--since", formatDurationArg(sinceMs), "--step", formatDurationArg(stepMs)],
+    "metrics",
+    /[`\n]/.test(query) ? "QUERY" : query,
+    ...(place === null ? [] : [place]),
+    "--since",
+    formatDurationArg(sinceMs),
+    "--step",
+    formatDurationArg(stepMs),
     ...(cluster === undefined || place !== null ? [] : ["--cluster", cluster]),
     ...(instance === undefined ? [] : ["--instance", instance]),
   ].join(" ");

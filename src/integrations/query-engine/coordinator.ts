@@ -35,7 +35,9 @@ export function openCoordinator(api: JsonApi, { engine, user, workers, acceptabl
   const dialect = dialects[engine];
   const line = { api, dialect, headers: { [dialect.userHeader]: user } };
   return {
-    ...{ product: dialect.product, workers, acceptableWaitMs },
+    product: dialect.product,
+    workers,
+    acceptableWaitMs,
     active: () => active(line, AbortSignal.timeout(withinMs)),
     load: () => load(line, AbortSignal.timeout(withinMs)),
     fateOf: (id) => fateOf(line, id),

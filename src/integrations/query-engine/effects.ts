@@ -1,7 +1,7 @@
 // Kills a Trino or Presto query for an approved request, and confirms that it has ended.
 import { textAt } from "../../core/json/json.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
-import type { Effect, EffectsOf, EffectState } from "../../core/ports/effects.ts";
+import type { Effect, EffectState, EffectsOf } from "../../core/ports/effects.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Coordinator, QueryStatus } from "./coordinator.ts";
 

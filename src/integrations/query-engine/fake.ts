@@ -66,7 +66,11 @@ function infoOf(sample: Sample) {
   const now = end?.at ?? Date.now();
   const state = stateOf(sample);
   return {
-    ...{ queryId: id, session: { user }, resourceGroupId: ["global"], state, query: sql },
+    queryId: id,
+    session: { user },
+    resourceGroupId: ["global"],
+    state,
+    query: sql,
     queryType: sql.startsWith("INSERT") ? "INSERT" : "SELECT",
     queryStats: {
       createTime: new Date(createdAt).toISOString(),

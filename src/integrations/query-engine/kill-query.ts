@@ -31,7 +31,9 @@ export const killQuery = system.change({
   // No text of the query: everybody in the approvals channel reads the card, and the audit log keeps it.
   decide: (query, _args, { person }) => ({
     title: `Kill query ${query.id} of ${query.user}`,
-    ...{ effect: killEffect, on: `query ${query.id}`, input: { query: query.id, by: formatRequester(person) } },
+    effect: killEffect,
+    on: `query ${query.id}`,
+    input: { query: query.id, by: formatRequester(person) },
     before: { user: query.user },
     notes: [
       `When requested: ${[query.type, stateText(query)].filter(Boolean).join(", ")}.`,

@@ -45,7 +45,9 @@ export function queryOf(info: Json, queuedStates: readonly string[]): Query | nu
   if (!isQueryId(id) || Object.values(numbers).some(Number.isNaN)) return null;
   const group = [at(info, "resourceGroupId") ?? []].flat().map((part) => textAt(part));
   return {
-    ...{ id, isQueued: queuedStates.includes(textAt(info, "state")), ...numbers },
+    id,
+    isQueued: queuedStates.includes(textAt(info, "state")),
+    ...numbers,
     user: oneLine(textAt(info, "session", "user"), 80),
     type: oneLine(textAt(info, "queryType"), 30),
     group: oneLine(group.join("."), 80),

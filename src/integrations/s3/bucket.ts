@@ -34,8 +34,12 @@ export async function putObject(settings: BucketSettings, key: string, body: str
   };
   const request = { method: "PUT" as const, url, headers, body, region, now: clock.now() };
   const answer = await call(url, {
-    ...{ method: request.method, body, headers: signed(request, credential) },
-    ...{ maxBytes: maxAnswerBytes, timeoutMs, privateAddresses: true },
+    method: request.method,
+    body,
+    headers: signed(request, credential),
+    maxBytes: maxAnswerBytes,
+    timeoutMs,
+    privateAddresses: true,
     ...(ca === null ? {} : { ca }),
   });
   if (answer.kind !== "answer") throw new Error(`bucket ${bucket} is unreachable: ${answer.why}`);

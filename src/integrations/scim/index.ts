@@ -9,7 +9,8 @@ export const scim = defineSystem({
   name: "scim",
   title: "The IdP",
   configured: accessTargets("scim", ({ name, base: url, userAttribute, claim, roles }) => ({
-    ...{ url, settings: { name, userAttribute, claim, groups: [...roles.values()] } },
+    url,
+    settings: { name, userAttribute, claim, groups: [...roles.values()] },
   })),
   headers: { accept: type, "content-type": type },
   open: scimTarget,

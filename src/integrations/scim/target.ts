@@ -3,8 +3,8 @@ import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts
 import type { Person } from "../../core/person.ts";
 import type { Member, Membership, MembershipOutcome, OpenedTarget } from "../../core/ports/access-targets.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import type { JsonApi } from "../https/json.ts";
 import { idFromClaim } from "../https/claimed-id.ts";
+import type { JsonApi } from "../https/json.ts";
 
 export interface ScimSettings {
   readonly name: string;
@@ -22,14 +22,17 @@ export function scimTarget(api: JsonApi, settings: ScimSettings): OpenedTarget {
   const { name, groups } = settings;
   const patch = async (group: string, operation: Json, deadlineMs: number): Promise<MembershipOutcome> => {
     const answer = await api.send({
-      ...{ method: "PATCH", path: pathOf(group), body: { schemas: [patchOp], Operations: [operation] } },
+      method: "PATCH",
+      path: pathOf(group),
+      body: { schemas: [patchOp], Operations: [operation] },
       signal: AbortSignal.timeout(deadlineMs),
     });
     if (answer.kind !== "answer") return answer;
     return answer.status === 404 ? { kind: "refused", refusal: api.hasNo(`group ${group}`) } : { kind: "done" };
   };
   return {
-    ...{ name, title: api.system },
+    name,
+    title: api.system,
     memberOf: (person) => findUser(api, settings, person),
     observe: (member, group) => observe(api, member, group),
     add: async (member, group, deadlineMs) =>

@@ -7,24 +7,24 @@ import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Surface } from "../../core/ports/surface.ts";
+import { makeBackgroundTasks } from "./background-tasks.ts";
 import { type Clients, makeClients } from "./clients.ts";
 import { acknowledgedWithinMs, closeServer } from "./close-server.ts";
-import { directChannels } from "./direct-channels.ts";
-import { type SlackWorkspace, fetchWorkspace } from "./workspace.ts";
-import { type OtherPathHandler, httpReceiver, serverLimits } from "./http-receiver.ts";
-import { slackLogger } from "./logger.ts";
 import { withCommandPrefix } from "./command-prefix.ts";
+import { directChannels } from "./direct-channels.ts";
+import { httpReceiver, type OtherPathHandler, serverLimits } from "./http-receiver.ts";
+import { slackLogger } from "./logger.ts";
 import { makeOwnPosts, type OwnPosts } from "./own-posts.ts";
 import { makeReplyPriority, type ReplyPriority } from "./priority.ts";
-import { handle } from "./receive/handle.ts";
 import type { Ack, SlackContext } from "./receive/context.ts";
+import { handle } from "./receive/handle.ts";
 import { respondTo } from "./respond.ts";
 import { makeSeen, type Seen } from "./seen.ts";
 import { socketReceiver } from "./socket-receiver.ts";
 import { tokenRefused, watchToken } from "./token-watch.ts";
 import { untilAnswered, type WaitListener } from "./until-answered.ts";
 import { within } from "./within.ts";
-import { makeBackgroundTasks } from "./background-tasks.ts";
+import { fetchWorkspace, type SlackWorkspace } from "./workspace.ts";
 
 export interface SlackSettings {
   readonly botToken: string;
@@ -108,7 +108,8 @@ export async function openSlackSession(
     ownPosts: makeOwnPosts(5_000),
     peopleFirst: makeReplyPriority(clock),
     directChannel: directChannels(clients.lookup),
-    ...{ clock, log },
+    clock,
+    log,
   };
 }
 

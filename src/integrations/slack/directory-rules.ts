@@ -3,8 +3,8 @@
 import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import type { SlackWorkspace } from "./workspace.ts";
 import { tokenRefused } from "./token-watch.ts";
+import type { SlackWorkspace } from "./workspace.ts";
 
 /** Reduces an account to the fields that are checked or shown, because thousands are cached. */
 export function factsOf(user: Json): Json {
@@ -19,8 +19,18 @@ export function factsOf(user: Json): Json {
 }
 
 const accountKeys = [
-  ...["id", "team_id", "name", "real_name", "tz", "deleted", "is_bot", "is_workflow_bot"],
-  ...["is_stranger", "is_restricted", "is_ultra_restricted", "is_invited_user"],
+  "id",
+  "team_id",
+  "name",
+  "real_name",
+  "tz",
+  "deleted",
+  "is_bot",
+  "is_workflow_bot",
+  "is_stranger",
+  "is_restricted",
+  "is_ultra_restricted",
+  "is_invited_user",
 ];
 
 /**

@@ -11,10 +11,12 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Channel, People } from "../../core/ports/people.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { makeUserBatcher } from "./batch-users.ts";
 import { makeCache } from "./cache.ts";
 import { makeChannelNames } from "./channel-names.ts";
 import type { Api } from "./clients.ts";
 import {
+  checkMembership,
   factsOf,
   isShared,
   noSuchChannel,
@@ -23,13 +25,11 @@ import {
   sharedChannel,
   unknownChannel,
   unknownIdentity,
-  checkMembership,
 } from "./directory-rules.ts";
 import { failureOf, failureText, isTokenFailure } from "./failure.ts";
-import type { SlackWorkspace } from "./workspace.ts";
-import { makeUserBatcher } from "./batch-users.ts";
 import { retryingApi } from "./retrying-api.ts";
 import { makeUserGroups, NoSuchUserGroup } from "./user-groups.ts";
+import type { SlackWorkspace } from "./workspace.ts";
 
 export interface Directory extends People {
   /** The person from the cache (under a minute old), for answers that can't wait; null if not cached. */
@@ -68,7 +68,8 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   const { home, clock, log, groupMaxAgeMs } = settings;
   const api = retryingApi(settings.api, { clock, forMs: retryForMs });
   const many = makeUserBatcher({
-    ...{ api, clock },
+    api,
+    clock,
     learnt: (userId, user, askedAt) => users.learn(userId, factsOf(user), askedAt),
   });
   const users = makeCache<Json>({

@@ -8,8 +8,8 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { decodeText } from "../../core/text/decode-text.ts";
 import type { Api } from "./clients.ts";
 import { UploadRejected } from "./failure.ts";
-import { retrySlackCall, type SlackRetryOptions } from "./retry.ts";
 import type { FileRef } from "./receive/incoming.ts";
+import { retrySlackCall, type SlackRetryOptions } from "./retry.ts";
 
 export interface FileAccess {
   readonly api: Api;
@@ -61,7 +61,7 @@ export async function readFile(file: FileRef, access: FileAccess): Promise<FileT
       await response.body?.cancel();
       return unreadable(`Slack answered ${response.status}`);
     }
-    const bytes = await readAtMost(response.body, access.maxBytes);
+    const bytes = await readLimitedBytes(response.body, access.maxBytes);
     if (bytes === null) return tooLarge();
     const text = decodeText(bytes);
     if (typeof text === "string") return { text, authorUserId };
@@ -96,7 +96,7 @@ export function allowedUrl(address: string, access: Pick<FileAccess, "hosts" | "
   return access.hosts.has(url.host) ? url : null;
 }
 
-async function readAtMost(body: ReadableStream<Uint8Array>, maxBytes: number): Promise<Uint8Array | null> {
+async function readLimitedBytes(body: ReadableStream<Uint8Array>, maxBytes: number): Promise<Uint8Array | null> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of body) {
@@ -125,7 +125,8 @@ export interface Upload extends Pick<Attachment, "name" | "title"> {
 }
 
 const asText = ({ name, title, text }: Attachment): Upload => ({
-  ...{ name, title },
+  name,
+  title,
   bytes: Buffer.from(text === "" ? "\n" : text, "utf8"),
 });
 
@@ -153,11 +154,11 @@ export async function shareFile(api: Api, file: Upload, place: FileDestination):
 export async function shareFileOnce(
   api: Api,
   file: Upload,
-  { patience, ...place }: FileDestination & { readonly patience: SlackRetryOptions },
+  { waitLimit, ...place }: FileDestination & { readonly waitLimit: SlackRetryOptions },
 ): Promise<void> {
   // An unshared upload is invisible, so a failed one is abandoned and retried at a new URL.
-  const id = await retrySlackCall(patience, () => upload(api, file));
-  await retrySlackCall(patience, async (mayHaveArrived) => {
+  const id = await retrySlackCall(waitLimit, () => upload(api, file));
+  await retrySlackCall(waitLimit, async (mayHaveArrived) => {
     if (mayHaveArrived && (await isSharedIn(api, id, place.channelId))) return;
     await complete(api, { id, title: file.title }, place);
   });

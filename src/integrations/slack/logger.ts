@@ -5,7 +5,10 @@ import { sanitizeText } from "./sanitize.ts";
 
 export function slackLogger(log: Log): Logger {
   const said = (words: readonly unknown[]): { readonly says: string } => ({
-    says: sanitizeText(words.map((word) => (word instanceof Error ? word.message : String(word))).join(" ")).slice(0, 500),
+    says: sanitizeText(words.map((word) => (word instanceof Error ? word.message : String(word))).join(" ")).slice(
+      0,
+      500,
+    ),
   });
   return {
     debug: () => {},

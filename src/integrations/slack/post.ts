@@ -1,11 +1,11 @@
 // Posts an answer to a channel or a direct message exactly once, even if Slack's response to the post is lost.
 import { textAt } from "../../core/json/json.ts";
 import { failureOf, failureText } from "./failure.ts";
-import { retrySlackCall, type SlackRetryOptions } from "./retry.ts";
 import { findPosted, type PostLocation } from "./outbox/find-posted.ts";
 import { metadataOf } from "./outbox/metadata.ts";
 import type { SlackContext } from "./receive/context.ts";
 import type { Fitted } from "./render/fit.ts";
+import { retrySlackCall, type SlackRetryOptions } from "./retry.ts";
 
 /** Arguments of every post: no unfurling, no parsing of names or links. */
 export function sayArguments(fitted: Pick<Fitted, "text" | "blocks">): Readonly<Record<string, unknown>> {
@@ -21,7 +21,11 @@ export function sayArguments(fitted: Pick<Fitted, "text" | "blocks">): Readonly<
 }
 
 /** The retry options for a call that a person waits for. At shutdown it is tried once more. */
-export function retryOptionsOf(talk: Pick<SlackContext, "clock" | "leaving" | "log">, forMs: number, what: string): SlackRetryOptions {
+export function retryOptionsOf(
+  talk: Pick<SlackContext, "clock" | "leaving" | "log">,
+  forMs: number,
+  what: string,
+): SlackRetryOptions {
   return {
     clock: talk.clock,
     forMs,
@@ -32,7 +36,9 @@ export function retryOptionsOf(talk: Pick<SlackContext, "clock" | "leaving" | "l
 
 /** Opens the direct message channel, retrying for as long as anybody would wait for the answer. */
 export function directChannelOf(talk: SlackContext, userId: string): Promise<string> {
-  return retrySlackCall(retryOptionsOf(talk, directMessageRetryMs, "conversations.open"), () => talk.directChannel(userId));
+  return retrySlackCall(retryOptionsOf(talk, directMessageRetryMs, "conversations.open"), () =>
+    talk.directChannel(userId),
+  );
 }
 
 /** After this long the requester has moved on, and knows of Slack's outage. */

@@ -18,8 +18,11 @@ export interface SlackRetryOptions {
  * Returns the call's result. Throws its failure if Slack refuses it, or when the retries end.
  * `mayHaveArrived` is true if an earlier attempt got no answer, and so may have taken effect.
  */
-export async function retrySlackCall<T>(patience: SlackRetryOptions, call: (mayHaveArrived: boolean) => Promise<T>): Promise<T> {
-  const { clock, forMs, unclearTries = Number.POSITIVE_INFINITY, hurry, waits } = patience;
+export async function retrySlackCall<T>(
+  waitLimit: SlackRetryOptions,
+  call: (mayHaveArrived: boolean) => Promise<T>,
+): Promise<T> {
+  const { clock, forMs, unclearTries = Number.POSITIVE_INFINITY, hurry, waits } = waitLimit;
   const until = clock.now() + forMs;
   let unclear = 0;
   for (let failures = 0; ; failures += 1) {

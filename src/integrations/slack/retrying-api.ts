@@ -2,9 +2,9 @@
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Api } from "./clients.ts";
 import { failureOf } from "./failure.ts";
+import { makeRateLimitQueue, type RateLimitQueue } from "./rate-limit-queue.ts";
 import { retrySlackCall } from "./retry.ts";
 import type { Method } from "./scopes.ts";
-import { makeRateLimitQueue, type RateLimitQueue } from "./rate-limit-queue.ts";
 
 /** Calls a minute, by the tier on each method's page; what is not here is asked as often as Slack's widest tier allows. */
 const perMinute: Partial<Readonly<Record<Method, number>>> = {
@@ -23,7 +23,10 @@ export interface RetryingApi extends Api {
 }
 
 /** Only for methods that change nothing. Throws the last failure as soon as the answer would take longer than `forMs`. */
-export function retryingApi(api: Api, { clock, forMs }: { readonly clock: Clock; readonly forMs: number }): RetryingApi {
+export function retryingApi(
+  api: Api,
+  { clock, forMs }: { readonly clock: Clock; readonly forMs: number },
+): RetryingApi {
   const queues = new Map<Method, RateLimitQueue>();
 
   function queueOf(method: Method): RateLimitQueue {
@@ -32,7 +35,7 @@ export function retryingApi(api: Api, { clock, forMs }: { readonly clock: Clock;
     return known;
   }
 
-  function asking(isOfMany: boolean): Api["call"] {
+  function commandContext(isOfMany: boolean): Api["call"] {
     return (method, args) => {
       const until = clock.now() + forMs;
       return retrySlackCall({ clock, forMs, unclearTries: 1 }, async () => {
@@ -48,5 +51,5 @@ export function retryingApi(api: Api, { clock, forMs }: { readonly clock: Clock;
     };
   }
 
-  return { call: asking(false), ofMany: { call: asking(true) } };
+  return { call: commandContext(false), ofMany: { call: commandContext(true) } };
 }

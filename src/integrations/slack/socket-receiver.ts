@@ -1,7 +1,7 @@
 // Keeps two Socket Mode connections to Slack open, and reconnects them at different times.
 // It leaves no promise rejection unhandled.
 import type { App, Receiver } from "@slack/bolt";
-import { closeSlackSocket, type SlackSocket, type SlackSocketSettings, openSlackSocket } from "./socket.ts";
+import { closeSlackSocket, openSlackSocket, type SlackSocket, type SlackSocketSettings } from "./socket.ts";
 import { within } from "./within.ts";
 
 export interface SocketSettings extends SlackSocketSettings {

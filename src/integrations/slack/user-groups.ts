@@ -29,7 +29,9 @@ export function makeUserGroups(settings: {
 }): UserGroups {
   const { api, clock, maxAgeMs } = settings;
   const answers = makeCache<ReadonlyMap<string, readonly string[]>>({
-    ...{ clock, maxAgeMs, most: 1 },
+    clock,
+    maxAgeMs,
+    most: 1,
     ask: async () => byName(listAt(await api.call("usergroups.list", { include_users: true }), "usergroups")),
   });
   return {

@@ -15,7 +15,13 @@ export function accessTargets<Kind extends AccessTargetConfig["kind"], Settings>
     access.targets.filter(isOfKind).map((target) => {
       const { name, title, tokenEnv, caFile, privateAddresses } = target;
       return {
-        ...{ name, title, called: `access target ${name}`, tokenEnv, caFile, privateAddresses, clusters: [] },
+        name,
+        title,
+        called: `access target ${name}`,
+        tokenEnv,
+        caFile,
+        privateAddresses,
+        clusters: [],
         ...read(target),
       };
     });

@@ -32,13 +32,23 @@ export interface SystemChange<Port, P extends Params, F> extends ChangeTraits {
   readonly params: P;
   /** The form that asks for the verb's `document` param if the command has none. */
   readonly documentForm?: Omit<OwnForm, "text">;
-  readonly observe: (port: Port, args: ArgsOf<P>, asking: CommandContext, manifests: Manifests) => Promise<F | Refusal>;
+  readonly observe: (
+    port: Port,
+    args: ArgsOf<P>,
+    commandContext: CommandContext,
+    manifests: Manifests,
+  ) => Promise<F | Refusal>;
   /** `decide` gets the prices of the server's first cluster, or else those of the command's. */
   readonly isPriced?: true;
   /** Pure. */
-  readonly decide: (facts: F, args: ArgsOf<P>, asking: CommandContext, prices: Prices | null) => SystemDraft | Refusal;
+  readonly decide: (
+    facts: F,
+    args: ArgsOf<P>,
+    commandContext: CommandContext,
+    prices: Prices | null,
+  ) => SystemDraft | Refusal;
   /** Opened where `observe` refuses with `missing-argument`. */
-  readonly form?: (port: Port, args: ArgsOf<P>, asking: CommandContext) => Promise<OwnForm | Refusal>;
+  readonly form?: (port: Port, args: ArgsOf<P>, commandContext: CommandContext) => Promise<OwnForm | Refusal>;
 }
 
 /** How long a change may take to become visible in the system. */
@@ -52,22 +62,22 @@ export function changeOf<Port, P extends Params, F>(
     ...verb,
     params: { ...params, ...instanceParams(system.title) },
     needs: isPriced ? ["systems", "manifests", "prices"] : ["systems", "manifests"],
-    observe: async ({ systems, manifests, prices }, args, asking) => {
+    observe: async ({ systems, manifests, prices }, args, commandContext) => {
       const on = chooseInstance(system, systems, args as Chosen);
       if (isRefusal(on)) return on;
-      const facts = await observe(portFor(system, on, args as Chosen), args as ArgsOf<P>, asking, manifests);
+      const facts = await observe(portFor(system, on, args as Chosen), args as ArgsOf<P>, commandContext, manifests);
       if (isRefusal(facts)) return facts;
       const priced = isPriced ? prices(on.clusters[0] ?? (args as Chosen).cluster ?? "") : null;
       return { facts, on, priced, isOnly: systems.instances(system.name).length === 1 };
     },
-    form: async ({ systems }, args, asking) => {
+    form: async ({ systems }, args, commandContext) => {
       const on = chooseInstance(system, systems, args as Chosen);
       if (form === undefined || isRefusal(on)) return null;
-      const made = await form(portFor(system, on, args as Chosen), args as ArgsOf<P>, asking);
+      const made = await form(portFor(system, on, args as Chosen), args as ArgsOf<P>, commandContext);
       return isRefusal(made) ? made : { ...made, text: `${made.text} --instance ${on.name}` };
     },
-    decide: ({ facts, on, priced, isOnly }, args, asking): Draft | Refusal => {
-      const made = decide(facts, args as ArgsOf<P>, asking, priced);
+    decide: ({ facts, on, priced, isOnly }, args, commandContext): Draft | Refusal => {
+      const made = decide(facts, args as ArgsOf<P>, commandContext, priced);
       return isRefusal(made) ? made : decidedOn(draftOf(made, on, isOnly), on, args as Chosen);
     },
   });
@@ -89,14 +99,18 @@ function decidedOn(draft: Draft, { name: instance }: SystemInstance, { cluster }
 function draftOf({ title, notes, undo, plan, ...change }: SystemDraft, on: SystemInstance, isOnly: boolean): Draft {
   const instance = isOnly ? {} : { instance: on.name };
   return {
-    ...{ title: isOnly ? title : `${title} on ${on.title}`, notes },
+    title: isOnly ? title : `${title} on ${on.title}`,
+    notes,
     changes: [{ kind: "effect", system: on.key, ...change }],
     goals: [{ kind: "effect", change: 0 }],
     undo:
       undo.kind === "none"
         ? undo
         : { ...undo, invocation: { ...undo.invocation, args: { ...undo.invocation.args, ...instance } } },
-    ...{ risks: [], observations: [], verifyWithinMs, followUp: null },
+    risks: [],
+    observations: [],
+    verifyWithinMs,
+    followUp: null,
     ...plan,
   };
 }

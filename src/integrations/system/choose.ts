@@ -2,7 +2,7 @@
 
 import { type ClusterView, viewOf } from "../../core/config/cluster-scope.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
-import { withFixes, type Refusal, refuse } from "../../core/refusal.ts";
+import { type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
 import { clusterIn, flag, type Param, type Target } from "../../core/verbs/params.ts";

@@ -21,9 +21,9 @@ import type { Check } from "../../core/verbs/check.ts";
 import type { Params } from "../../core/verbs/params.ts";
 import type { JsonApi } from "../https/json.ts";
 import { changeOf, type SystemChange } from "./change.ts";
+import type { FakeSystem } from "./fake.ts";
 import type { Logs } from "./log-search.ts";
 import { readOf, type SystemRead } from "./read.ts";
-import type { FakeSystem } from "./fake.ts";
 import type { Traces } from "./trace-search.ts";
 
 /** One server of a system, wherever the configuration names it. */

@@ -1,5 +1,5 @@
 // Queries a log system for lines, counts and patterns, and drops results from outside the requested scope.
-import type { LogSearchResult, LogLine, LogPattern, LogSearchQuery } from "../../core/ports/log-search.ts";
+import type { LogLine, LogPattern, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
 import type { Fields } from "./log-fields.ts";

@@ -30,13 +30,23 @@ export interface Fields {
 /** Of Vector and vlagent, Fluent Bit, Filebeat, OpenTelemetry, Alloy and Promtail. */
 const usual = {
   namespace: [
-    ...["kubernetes.pod_namespace", "kubernetes.namespace_name", "kubernetes.namespace"],
-    ...["resource.attributes.k8s.namespace.name", "k8s.namespace.name", "k8s_namespace_name"],
-    ...["kubernetes_namespace_name", "namespace"],
+    "kubernetes.pod_namespace",
+    "kubernetes.namespace_name",
+    "kubernetes.namespace",
+    "resource.attributes.k8s.namespace.name",
+    "k8s.namespace.name",
+    "k8s_namespace_name",
+    "kubernetes_namespace_name",
+    "namespace",
   ],
   pod: [
-    ...["kubernetes.pod_name", "kubernetes.pod.name", "resource.attributes.k8s.pod.name", "k8s.pod.name"],
-    ...["k8s_pod_name", "kubernetes_pod_name", "pod"],
+    "kubernetes.pod_name",
+    "kubernetes.pod.name",
+    "resource.attributes.k8s.pod.name",
+    "k8s.pod.name",
+    "k8s_pod_name",
+    "kubernetes_pod_name",
+    "pod",
   ],
   level: ["detected_level", "level", "log.level", "severity_text", "severity"],
 } as const;

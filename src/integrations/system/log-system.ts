@@ -1,5 +1,5 @@
 // Defines what a log system must provide to be searched.
-import type { LogSearchResult, LogLine, LogPattern, LogSearchQuery } from "../../core/ports/log-search.ts";
+import type { LogLine, LogPattern, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { Fields, NamedFields } from "./log-fields.ts";
 import type { Origin } from "./log-origin.ts";

@@ -97,7 +97,13 @@ export function openInstance(
   const { clusterScope = { ...emptyScope, clusters, known: clusters } } = configured;
   const portIn = (cluster: string | null) => system.inView?.(port, viewOf(clusterScope, cluster)) ?? port;
   return {
-    ...{ system: system.name, name, title, called, clusters, port, ...closing },
+    system: system.name,
+    name,
+    title,
+    called,
+    clusters,
+    port,
+    ...closing,
     clusterScope,
     key: name === system.name ? name : `${system.name}/${name}`,
     effects: system.effects === undefined ? null : { ...system.effects(port), identity: url, clusters },
@@ -129,7 +135,8 @@ function brokerAddressOf(configured: Configured<unknown>, named: SecretLookup): 
   const { called, user, caFile, privateAddresses } = configured;
   const { base, token } = filledIn(configured, named);
   return {
-    ...{ url: base, privateAddresses },
+    url: base,
+    privateAddresses,
     ...(token === null ? {} : { token }),
     ...(user === undefined ? {} : { user }),
     ...(caFile === null ? {} : { ca: certificatesIn(caFile, called) }),
@@ -153,7 +160,10 @@ export function apiOf(
   // A port is no secret, and its digits appear in many other numbers.
   const { port } = new URL(base);
   return new JsonApi({
-    ...{ system: title, base, privateAddresses, secrets: secrets.filter((one) => one !== port) },
+    system: title,
+    base,
+    privateAddresses,
+    secrets: secrets.filter((one) => one !== port),
     headers: { ...headers, ...(credential === null ? {} : { authorization: credential }) },
     ...(caFile === null ? {} : { ca: certificatesIn(caFile, called) }),
   });

@@ -27,8 +27,12 @@ export function attributesOf(owner: Json | undefined): StoredSpan["attribute"] {
 function spanOf(span: Json): Omit<StoredSpan, "service" | "attribute"> {
   const [start, end] = [nanosecondsAt(span, "startTimeUnixNano"), nanosecondsAt(span, "endTimeUnixNano")];
   return {
-    ...{ traceId: textAt(span, "traceId"), id: textAt(span, "spanId"), parentId: textAt(span, "parentSpanId") },
-    ...{ name: textAt(span, "name"), startMs: inMs(start), tookMs: inMs(end > start ? end - start : 0n) },
+    traceId: textAt(span, "traceId"),
+    id: textAt(span, "spanId"),
+    parentId: textAt(span, "parentSpanId"),
+    name: textAt(span, "name"),
+    startMs: inMs(start),
+    tookMs: inMs(end > start ? end - start : 0n),
     hasFailed: failed.includes(at(span, "status", "code") ?? null),
   };
 }

@@ -15,7 +15,7 @@ export interface SystemRead<Port, P extends Params, F> extends ReadTraits {
   readonly summary: string;
   readonly examples: readonly string[];
   readonly params: P;
-  readonly observe: (port: Port, args: ArgsOf<P>, asking: CommandContext) => Promise<F | Refusal>;
+  readonly observe: (port: Port, args: ArgsOf<P>, commandContext: CommandContext) => Promise<F | Refusal>;
   /** Pure. `on` is the server that was asked. */
   readonly answer: (facts: F, args: ArgsOf<P>, on: Pick<SystemInstance, "name" | "title">) => Message | Refusal;
 }
@@ -33,11 +33,11 @@ export function readOf<Port, P extends Params, F>(
       const on = choose(systems, args as Chosen);
       return isRefusal(on) ? on : placesOfInstance(system.name, on);
     },
-    observe: async ({ systems }, args, asking): Promise<{ facts: F; on: SystemInstance } | Refusal> => {
+    observe: async ({ systems }, args, commandContext): Promise<{ facts: F; on: SystemInstance } | Refusal> => {
       const on = choose(systems, args as Chosen);
       if (isRefusal(on)) return on;
       const port = portFor(system, on, args as Chosen);
-      const facts = await waitingFor(on.title, observe(port, args as ArgsOf<P>, asking));
+      const facts = await waitingFor(on.title, observe(port, args as ArgsOf<P>, commandContext));
       return isRefusal(facts) ? facts : { facts, on };
     },
     answer: ({ facts, on }, args) => answer(facts, args as ArgsOf<P>, on),

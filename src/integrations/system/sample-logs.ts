@@ -50,7 +50,8 @@ export function sampleLines(untilMs: number, trouble?: FakeSystemCall["trouble"]
   const fixed = typeof trouble?.untilMs === "number" ? before(trouble.untilMs) : 0;
   return Array.from({ length: begins }, (_, index) => begins - index).flatMap((minute) =>
     linesInMinute(minute, released, fixed).map((said, index) => ({
-      ...{ namespace: "shop", ...said },
+      namespace: "shop",
+      ...said,
       atMs: untilMs - minute * minuteMs + index * 1_000,
     })),
   );

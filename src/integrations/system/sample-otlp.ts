@@ -16,8 +16,12 @@ export function sampleAttributes({ service, namespace }: SampleSpan): readonly {
 export function resourceSpansOf(span: SampleSpan, { id, failed }: OtlpWriting): unknown {
   const { name, startMs, ms, hasFailed } = span;
   const written = {
-    ...{ traceId: id(span.traceId), spanId: id(span.id), parentSpanId: id(span.parentId), name },
-    ...{ startTimeUnixNano: `${startMs}000000`, endTimeUnixNano: `${startMs + ms}000000` },
+    traceId: id(span.traceId),
+    spanId: id(span.id),
+    parentSpanId: id(span.parentId),
+    name,
+    startTimeUnixNano: `${startMs}000000`,
+    endTimeUnixNano: `${startMs + ms}000000`,
     status: hasFailed ? { code: failed } : {},
   };
   return {

@@ -1,6 +1,7 @@
 // Generates traces of the sample shop for fakes: one for each minute of the requested time range.
-import { sampleCluster } from "./sample-logs.ts";
+
 import type { FakeSystemCall } from "./fake.ts";
+import { sampleCluster } from "./sample-logs.ts";
 
 export interface SampleSpan {
   readonly traceId: string;
@@ -42,7 +43,10 @@ interface MadeUp {
 const minuteMs = 60_000;
 const charge = (ms: number): MadeUp => ({ service: "payments", name: "POST /charge", ms });
 const order = (ms: number, below: readonly MadeUp[]): MadeUp => ({
-  ...{ service: "checkout", name: "POST /orders", ms, below },
+  service: "checkout",
+  name: "POST /orders",
+  ms,
+  below,
 });
 const accounts: MadeUp = { service: "postgres", namespace: "data", name: "UPDATE accounts", ms: 2_900 };
 

@@ -17,7 +17,7 @@ export function schedules<Kind extends HostedSchedule["kind"], Settings>(
     onCall.schedules.filter(isOfKind).map((schedule) => {
       const { name, privateAddresses } = schedule;
       const called = `on-call schedule ${name}`;
-      return { ...{ name, title: called, called, caFile: null, privateAddresses, clusters: [] }, ...read(schedule) };
+      return { name, title: called, called, caFile: null, privateAddresses, clusters: [], ...read(schedule) };
     });
 }
 

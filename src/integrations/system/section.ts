@@ -21,7 +21,8 @@ const common = {
     },
   ),
   clusters: s.names("Clusters that it is about. People reach it by them, and rules match them.", {
-    ...{ default: [], examples: ["production"] },
+    default: [],
+    examples: ["production"],
   }),
   tokenEnv: s.variable("The environment variable with its bearer token. By default it gets none."),
   caFile: s.file("A file of certificates (PEM) to trust for it instead of the usual ones."),

@@ -1,10 +1,10 @@
 // Finds failed and slow traces in any trace system.
 // None sorts by duration, so each is asked for ever slower traces, which are sorted here.
 import type { LogSearchResult } from "../../core/ports/log-search.ts";
-import type { FoundTrace, FoundTraces, TraceSearchQuery, TraceSearch } from "../../core/ports/trace-search.ts";
+import type { FoundTrace, FoundTraces, TraceSearch, TraceSearchQuery } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
-import { isReadable, type StoredSpan, namespaceKey, type Trace, tracesOf } from "./trace-spans.ts";
+import { isReadable, namespaceKey, type StoredSpan, type Trace, tracesOf } from "./trace-spans.ts";
 
 export interface WantedTraces extends TraceSearchQuery {
   /** The attributes that a span of the service must have: its namespace and its cluster. */
@@ -90,8 +90,12 @@ async function sorted(
     (await Promise.all(traces.slice(0, most).map(shown))).flat();
   const [failedFirst, slowFirst] = await Promise.all([first(thatFailed), first(others)]);
   return {
-    ...{ failed: failedFirst, failedCount: thatFailed.length, slow: slowFirst },
-    ...{ hasMoreFailed: !failed.isAll, hasSlower: !slow.isAll, warnings: [...warnings] },
+    failed: failedFirst,
+    failedCount: thatFailed.length,
+    slow: slowFirst,
+    hasMoreFailed: !failed.isAll,
+    hasSlower: !slow.isAll,
+    warnings: [...warnings],
   };
 }
 

@@ -1,5 +1,5 @@
 // Finds the span that failed or took longest in a trace, for any trace system.
-import type { FoundTrace, TraceSearchQuery, Span } from "../../core/ports/trace-search.ts";
+import type { FoundTrace, Span, TraceSearchQuery } from "../../core/ports/trace-search.ts";
 
 /** A span as a trace system returns it. */
 export interface StoredSpan extends Span {
@@ -48,4 +48,5 @@ function causeOf(span: StoredSpan, all: readonly StoredSpan[]): StoredSpan {
   return cause;
 }
 
-const longest = (spans: readonly StoredSpan[]): StoredSpan | undefined => spans.toSorted((a, b) => b.tookMs - a.tookMs)[0];
+const longest = (spans: readonly StoredSpan[]): StoredSpan | undefined =>
+  spans.toSorted((a, b) => b.tookMs - a.tookMs)[0];

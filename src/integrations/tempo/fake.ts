@@ -1,7 +1,8 @@
 // A fake Tempo with the sample shop's traces. It understands only the TraceQL that the bot writes.
+
+import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import { resourceSpansOf, sampleAttributes } from "../system/sample-otlp.ts";
 import { isLike, type SampleSpan, sampleServices, tracesLike } from "../system/sample-traces.ts";
-import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 
 export const fakeTempo: FakeSystem<{ readonly datasource: string }> = { settings: { datasource: "tempo" }, answer };
 
@@ -21,8 +22,10 @@ function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
   const [fromMs = 0, untilMs = 0] = ["start", "end"].map((name) => Number(query.get(name)) * 1_000);
   const given = (name: string): string => conditions.get(name) ?? "";
   const asked = {
-    ...{ service: given("resource.service.name="), operation: given("name=") },
-    ...{ namespace: given("resource.k8s.namespace.name="), hasFailed: conditions.has("status=") },
+    service: given("resource.service.name="),
+    operation: given("name="),
+    namespace: given("resource.k8s.namespace.name="),
+    hasFailed: conditions.has("status="),
     cluster: given("resource.cluster="),
     minMs: Number.parseInt(given("duration>=") || "0", 10) / 1_000,
   };

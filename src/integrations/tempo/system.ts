@@ -90,9 +90,13 @@ function leftOut(answer: Json, title: string): readonly string[] {
 function hitsOf(trace: Json, { service, operation, isFailed }: WantedTraces): readonly StoredSpan[] {
   return listAt(trace, "spanSets").flatMap((set) =>
     listAt(set, "spans").map((span) => ({
-      ...{ traceId: textAt(trace, "traceID"), id: textAt(span, "spanID"), parentId: "", service },
+      traceId: textAt(trace, "traceID"),
+      id: textAt(span, "spanID"),
+      parentId: "",
+      service,
       name: operation ?? textAt(span, "name"),
-      ...{ startMs: msAt(span, "startTimeUnixNano"), tookMs: msAt(span, "durationNanos") },
+      startMs: msAt(span, "startTimeUnixNano"),
+      tookMs: msAt(span, "durationNanos"),
       hasFailed: isFailed,
       attribute: attributesOf(span),
     })),

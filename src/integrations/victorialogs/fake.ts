@@ -1,16 +1,23 @@
 // A fake VictoriaLogs with the last hour of the sample shop's logs, as Vector sends them.
-import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
+
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
+import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 import { type Row, readQuery } from "./fake-query.ts";
 
-export const fakeVictoriaLogs: FakeSystem<{ readonly fields: Record<never, never> }> = { settings: { fields: {} }, answer };
+export const fakeVictoriaLogs: FakeSystem<{ readonly fields: Record<never, never> }> = {
+  settings: { fields: {} },
+  answer,
+};
 
 const minuteMs = 60_000;
 
 /** As they are sent to a server, too. */
 export const rowOf = ({ atMs, text, level, namespace, pod }: SampleLine): Row => ({
-  ...{ _time: new Date(atMs).toISOString(), _msg: text, level },
-  ...{ "kubernetes.pod_namespace": namespace, "kubernetes.pod_name": pod },
+  _time: new Date(atMs).toISOString(),
+  _msg: text,
+  level,
+  "kubernetes.pod_namespace": namespace,
+  "kubernetes.pod_name": pod,
   cluster: sampleCluster,
 });
 
@@ -43,7 +50,8 @@ function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
 }
 
 const lines = (rows: readonly unknown[]): FakeSystemAnswer => ({
-  ...{ status: 200, text: rows.map((row) => `${JSON.stringify(row)}\n`).join("") },
+  status: 200,
+  text: rows.map((row) => `${JSON.stringify(row)}\n`).join(""),
 });
 
 interface Group {

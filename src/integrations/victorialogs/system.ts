@@ -5,7 +5,7 @@ import { timeSlices } from "../../core/async/event-loop.ts";
 import * as s from "../../core/config/settings.ts";
 import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
-import type { LogSearchResult, LogSearchQuery } from "../../core/ports/log-search.ts";
+import type { LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
@@ -13,7 +13,7 @@ import { type Fields, fields } from "../system/log-fields.ts";
 import { originFields, originOf } from "../system/log-origin.ts";
 import { type Logs, searchIn } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
-import { scopeFilters, filterOf } from "./query.ts";
+import { filterOf, scopeFilters } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {
   fields,
@@ -45,8 +45,12 @@ function searching(api: JsonApi, tenant = "0:0"): LogSystem {
   /** Every call has a time range: without one the server reads all that it keeps. */
   const ask = (path: string, query: string, sought: LogSearchQuery, found: Fields, more: Query = {}) =>
     read(path, {
-      ...{ query, timeout, ...scopeFilters(sought, found), ...more },
-      ...{ start: new Date(sought.fromMs).toISOString(), end: new Date(sought.untilMs).toISOString() },
+      query,
+      timeout,
+      ...scopeFilters(sought, found),
+      ...more,
+      start: new Date(sought.fromMs).toISOString(),
+      end: new Date(sought.untilMs).toISOString(),
     });
   return {
     title: api.system,
@@ -66,7 +70,8 @@ function searching(api: JsonApi, tenant = "0:0"): LogSystem {
       const rows = await ask("query", query, sought, found, { limit: String(most) });
       if (isRefusal(rows)) return rows;
       const lines = rows.map((row) => ({
-        ...{ atMs: Date.parse(textAt(row, "_time")), text: textAt(row, "_msg") },
+        atMs: Date.parse(textAt(row, "_time")),
+        text: textAt(row, "_msg"),
         ...originOf((field) => textAt(row, field), found),
         pod: textAt(row, found.pod),
       }));

@@ -1,7 +1,7 @@
 // Refuses YAML that kubectl and the parser would silently read differently, and says what to write instead.
 import { isPair, isScalar, type Scalar, type YAMLMap, type YAMLSeq } from "yaml";
-import { sourceOf } from "./scalar.ts";
 import { type SourceLocation, unreadable } from "./errors.ts";
+import { sourceOf } from "./scalar.ts";
 
 /** Within brackets, kubectl reads `[?a]` as a map with the key `a`, and `{a:}` as one with the key `a:`. */
 export function refuseInBrackets(node: YAMLMap | YAMLSeq, text: string, spot: SourceLocation): void {

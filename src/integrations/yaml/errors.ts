@@ -33,7 +33,11 @@ export function unreadable(spot: SourceLocation, says: string, hint: string): Un
 }
 
 /** An error of which only the location is known. The lines around it may show the cause. */
-export function unexplainedError(spot: SourceLocation, says: string, hint = "Correct that line and send it again."): Unreadable {
+export function unexplainedError(
+  spot: SourceLocation,
+  says: string,
+  hint = "Correct that line and send it again.",
+): Unreadable {
   return new Unreadable(unreadable(spot, says, hint).refusal, spot.line);
 }
 

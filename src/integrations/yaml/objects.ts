@@ -2,11 +2,11 @@
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import type { ManifestDocument, ReinterpretedValue } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { type Path, pathText } from "./errors.ts";
 import { hiddenCharacter } from "./hidden.ts";
 import { otherFile } from "./other-files.ts";
 import { templateInObject } from "./templates.ts";
 import type { ParsedDocument } from "./to-json.ts";
-import { type Path, pathText } from "./errors.ts";
 
 /** An object within a document. */
 interface Part {

@@ -2,10 +2,10 @@
 import type { ManifestDocument, ManifestReadMode } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { stepsOf } from "../../kubernetes/field-path.ts";
-import type { ManifestLimits } from "./limits.ts";
-import { asMap, type Located, expandObjects } from "./objects.ts";
-import { readDocuments } from "./read.ts";
 import { Unreadable } from "./errors.ts";
+import type { ManifestLimits } from "./limits.ts";
+import { asMap, expandObjects, type Located } from "./objects.ts";
+import { readDocuments } from "./read.ts";
 
 /** Pure. Reads YAML as kubectl does. Refuses what kubectl refuses, and what the API server would read differently. */
 export function parseManifest(
@@ -23,7 +23,11 @@ export function parseManifest(
 }
 
 /** Pure. Returns the line of each field in one document of a text that was parsed before. */
-export function linesOf(text: string, limits: ManifestLimits, { index, fields }: LinesQuery): readonly (number | null)[] {
+export function linesOf(
+  text: string,
+  limits: ManifestLimits,
+  { index, fields }: LinesQuery,
+): readonly (number | null)[] {
   const read = objectsIn(text, limits);
   const document = isRefusal(read) ? undefined : read[index - 1];
   return fields.map((field) => {
@@ -37,7 +41,11 @@ export interface LinesQuery {
   readonly fields: readonly string[];
 }
 
-function objectsIn(text: string, limits: ManifestLimits, as: ManifestReadMode = "objects"): readonly Located[] | Refusal {
+function objectsIn(
+  text: string,
+  limits: ManifestLimits,
+  as: ManifestReadMode = "objects",
+): readonly Located[] | Refusal {
   const documents: Located[] = [];
   for (const read of readDocuments(text, limits)) {
     const objects = (as === "maps" ? asMap : expandObjects)(read, documents.length + 1);

@@ -1,13 +1,13 @@
 // Parses a manifest's text into the values of its YAML documents, as kubectl reads them.
 import { Composer, type Document, LineCounter, type ParsedNode, Parser } from "yaml";
 import { causeNear, type YamlMistake } from "../../core/text/yaml-causes.ts";
+import { Unreadable, unexplainedError, unreadable } from "./errors.ts";
 import type { ManifestLimits } from "./limits.ts";
-import { reindented } from "./reindent.ts";
 import { formatParserError } from "./parser-errors.ts";
+import { reindented } from "./reindent.ts";
 import { type Piece, splitManifest } from "./split.ts";
 import { templateIn } from "./templates.ts";
 import { type ParsedDocument, toJson } from "./to-json.ts";
-import { unexplainedError, Unreadable, unreadable } from "./errors.ts";
 
 /** Empty documents are left out. Throws Unreadable. */
 export function* readDocuments(text: string, limits: ManifestLimits): Iterable<ParsedDocument> {
@@ -45,7 +45,8 @@ function readPiece(piece: Piece, limits: ManifestLimits): ParsedDocument | null 
   const lineAt = (offset: number) => Math.max(lines.linePos(offset).line, 1) + piece.linesBefore;
   const documents = [...compose(text, lines)];
   const fault = documents.find(({ errors }) => errors.length > 0)?.errors[0];
-  if (fault !== undefined) throw unexplainedError({ line: lineAt(fault.pos[0]), path: [] }, ...formatParserError(fault.message));
+  if (fault !== undefined)
+    throw unexplainedError({ line: lineAt(fault.pos[0]), path: [] }, ...formatParserError(fault.message));
   const [document, ...others] = documents;
   if (document === undefined) return null;
   const other = others.find(({ contents }) => contents !== null);

@@ -1,8 +1,8 @@
 // Indents the continuation lines inside YAML quotes and brackets, so that the parser accepts what kubectl does.
 // go-yaml ignores their indentation; the parser wants it deeper than the key's.
 import { Lexer } from "yaml";
-import type { Piece } from "./split.ts";
 import { unexplainedError } from "./errors.ts";
+import type { Piece } from "./split.ts";
 
 /** A text with the same values in the same lines. Throws Unreadable where quotes or brackets never end. */
 export function reindented(piece: Piece): string {

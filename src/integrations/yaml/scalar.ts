@@ -1,9 +1,9 @@
 // Converts one YAML value or key as kubectl does, and refuses what JSON or Kubernetes can't hold.
 import type { Scalar } from "yaml";
 import type { Json } from "../../core/json/json.ts";
+import { type SourceLocation, type Unreadable, unexplainedError, unreadable } from "./errors.ts";
 import { hiddenCharacter } from "./hidden.ts";
 import { type PlainValue, plainValue } from "./plain.ts";
-import { unexplainedError, type SourceLocation, type Unreadable, unreadable } from "./errors.ts";
 
 const ownTags = "tag:yaml.org,2002:";
 
@@ -13,7 +13,8 @@ const keyAndOtherSpace = /^[\w./-]+:[^\S ]/;
 
 export function scalarJson(node: Scalar, spot: SourceLocation): Json {
   const value = meaning(node, spot);
-  if (node.type === "PLAIN" && keyAndOtherSpace.test(sourceOf(node))) throw unexplainedError(spot, "it has no plain space");
+  if (node.type === "PLAIN" && keyAndOtherSpace.test(sourceOf(node)))
+    throw unexplainedError(spot, "it has no plain space");
   if (typeof value === "bigint") return wholeNumber(value, spot);
   if (typeof value !== "number") return value;
   if (/^[-+]?\d+$/.test(sourceOf(node)) && BigInt(value) !== BigInt(sourceOf(node).replace("+", "")))
@@ -30,7 +31,8 @@ export function keyName(node: Scalar, spot: SourceLocation): string {
   if (value === null) throw unreadable(spot, "a key is empty", "Write the key before the colon.");
   const name = typeof value === "number" ? shortFloat(value) : String(value);
   if (name === "__proto__") throw unreadable(spot, "the key “__proto__” means nothing to Kubernetes", "Delete it.");
-  if (node.type === "PLAIN" && otherSpaces.test(name)) throw unexplainedError(spot, "a key begins or ends with a strange space");
+  if (node.type === "PLAIN" && otherSpaces.test(name))
+    throw unexplainedError(spot, "a key begins or ends with a strange space");
   const hidden = hiddenCharacter(name);
   if (hidden !== null) throw unreadable(spot, `a key holds the invisible character ${hidden}`, "Type the key by hand.");
   return name;

@@ -1,6 +1,7 @@
 // Splits a manifest's text into documents as kubectl does: at `---` lines, or after each JSON object.
-import { hiddenCharacter } from "./hidden.ts";
+
 import { unreadable } from "./errors.ts";
+import { hiddenCharacter } from "./hidden.ts";
 
 export interface Piece {
   readonly text: string;

@@ -3,9 +3,9 @@ import { isDeepStrictEqual } from "node:util";
 import { type Alias, type Document, isAlias, isMap, isScalar, isSeq, type Node, type Scalar, type YAMLMap } from "yaml";
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import { refuseEscapedEnd, refuseInBrackets } from "./ambiguous.ts";
+import { overLimit, type Path, type SourceLocation, unexplainedError, unreadable } from "./errors.ts";
 import type { ManifestLimits } from "./limits.ts";
 import { keyName, scalarJson, sourceOf } from "./scalar.ts";
-import { unexplainedError, overLimit, type Path, type SourceLocation, unreadable } from "./errors.ts";
 
 export interface ParsedDocument {
   readonly value: Json;
@@ -56,7 +56,8 @@ export function toJson(document: Document.Parsed, reading: Reading): ParsedDocum
   const walk: Walk = { ...reading, ...counted, lines, otherwise: [], anchors: new Map() };
   const value = convert(document.contents, [], walk);
   return {
-    ...{ value, otherwise: walk.otherwise },
+    value,
+    otherwise: walk.otherwise,
     lineOf: (map) => lines.get(map) ?? 1,
     typedAt: (path) => typedAt(document, path),
     lineAt: (path) => lineAt(document, path, reading),
@@ -115,7 +116,11 @@ function spotOf(node: Node | null, path: Path, walk: Walk): SourceLocation {
   return { line: walk.lineAt(node?.range?.[0] ?? 0), path };
 }
 
-function count(nodes: number, levels: number, { walk, spot }: { readonly walk: Walk; readonly spot: SourceLocation }): void {
+function count(
+  nodes: number,
+  levels: number,
+  { walk, spot }: { readonly walk: Walk; readonly spot: SourceLocation },
+): void {
   const { limits } = walk;
   walk.nodes += nodes;
   walk.deepest = Math.max(walk.deepest, levels);

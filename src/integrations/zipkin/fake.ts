@@ -1,7 +1,8 @@
 // A fake Zipkin with the sample shop's traces.
+
+import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import { sampleCluster } from "../system/sample-logs.ts";
 import { type SampleSpan, sampleServices, tracesLike } from "../system/sample-traces.ts";
-import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 
 export const fakeZipkin: FakeSystem<Record<never, never>> = { settings: {}, answer };
 
@@ -9,8 +10,13 @@ export const fakeZipkin: FakeSystem<Record<never, never>> = { settings: {}, answ
 export function zipkinSpan(span: SampleSpan): Readonly<Record<string, unknown>> {
   const { traceId, id, parentId, service, namespace, name, startMs, ms, hasFailed } = span;
   return {
-    ...{ traceId, id, ...(parentId === "" ? {} : { parentId }), name: name.toLowerCase() },
-    ...{ timestamp: startMs * 1_000, duration: ms * 1_000, localEndpoint: { serviceName: service } },
+    traceId,
+    id,
+    ...(parentId === "" ? {} : { parentId }),
+    name: name.toLowerCase(),
+    timestamp: startMs * 1_000,
+    duration: ms * 1_000,
+    localEndpoint: { serviceName: service },
     tags: { "k8s.namespace.name": namespace, cluster: sampleCluster, ...(hasFailed ? { error: "" } : {}) },
   };
 }
@@ -27,8 +33,13 @@ function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
   );
   const operation = query.get("spanName") ?? "";
   const found = tracesLike({
-    ...{ service: (query.get("serviceName") ?? "").toLowerCase(), operation: "", untilMs, most: Number.MAX_VALUE },
-    ...{ fromMs: untilMs - lookback, minMs: least / 1_000, hasFailed: tags.has("error") ? true : null },
+    service: (query.get("serviceName") ?? "").toLowerCase(),
+    operation: "",
+    untilMs,
+    most: Number.MAX_VALUE,
+    fromMs: untilMs - lookback,
+    minMs: least / 1_000,
+    hasFailed: tags.has("error") ? true : null,
     namespace: tags.get("k8s.namespace.name") ?? "",
     cluster: tags.get("cluster") ?? "",
     trouble,

@@ -57,7 +57,9 @@ function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
     serviceName: service,
     ...(operation === null ? {} : { spanName: operation }),
     // In ms, while durations are in µs.
-    ...{ endTs: String(untilMs), lookback: String(untilMs - fromMs), limit: String(most) },
+    endTs: String(untilMs),
+    lookback: String(untilMs - fromMs),
+    limit: String(most),
     ...(minMs === 0 ? {} : { minDuration: String(Math.floor(minMs * 1_000)) }),
     ...(tags.length === 0 ? {} : { annotationQuery: tags.join(" and ") }),
   };

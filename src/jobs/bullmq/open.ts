@@ -116,8 +116,13 @@ function workerOf<B extends IQueueBackend, C>(
 ): Pick<Worker<Hint>, "close" | "waitUntilReady"> {
   const takeHint = ({ data }: BullJob<Hint>): Promise<void> => take(lane, data);
   const worker = new classes.Worker<Hint>(nameOf(lane), takeHint, {
-    ...{ connection: consumer, prefix, concurrency: concurrencyOf(lane, limits) },
-    ...{ lockDuration: lockMs, stalledInterval: lockMs, maxStalledCount: 1, drainDelay: 5 },
+    connection: consumer,
+    prefix,
+    concurrency: concurrencyOf(lane, limits),
+    lockDuration: lockMs,
+    stalledInterval: lockMs,
+    maxStalledCount: 1,
+    drainDelay: 5,
     // Retries this soon after an outage, instead of BullMQ's 15 s.
     runRetryDelay: 1_000,
   });

@@ -40,7 +40,10 @@ export function postgresQueue({ pool: how, where }: PostgresQueueOptions): Queue
         const classes = withBackend(createPostgresBackend);
         return await openBullMq(
           {
-            ...{ classes, producer: asBullMqs(pool), consumer: asBullMqs(pool), prefix: "" },
+            classes,
+            producer: asBullMqs(pool),
+            consumer: asBullMqs(pool),
+            prefix: "",
             bulkFrom,
             check: async () => void (await pool.query("SELECT 1 FROM migration LIMIT 1")),
             end: () => endPool(pool),

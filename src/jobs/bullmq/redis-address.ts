@@ -57,7 +57,11 @@ export function redisAddressIn(text: string, name: string, caFile: string | null
   const { master, db } = pathIn(path, { name, kind });
   const sentinelPassword = given.get("sentinel_password") ?? null;
   return {
-    ...{ kind, nodes, master, db, login: loginIn(userinfo, name) },
+    kind,
+    nodes,
+    master,
+    db,
+    login: loginIn(userinfo, name),
     sentinelLogin: { user: given.get("sentinel_user") ?? null, password: () => sentinelPassword },
     tls: secure === "" ? null : tlsOf(given, caFile, name),
     where: whereOf({ kind, nodes, master, db }),

@@ -3,8 +3,8 @@ import { createRedisBackend, withBackend } from "bullmq";
 import { Cluster, type ClusterOptions, Redis, type RedisOptions } from "ioredis";
 import { type QueueSource, within } from "../queue.ts";
 import { reportEviction } from "./eviction.ts";
-import { forceReconnect, isCommandTimeout } from "./reconnect.ts";
 import { openBullMq } from "./open.ts";
+import { forceReconnect, isCommandTimeout } from "./reconnect.ts";
 import type { RedisAddress } from "./redis-address.ts";
 
 export interface RedisQueueOptions {
@@ -33,7 +33,7 @@ export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource 
         needs.log.warn("Redis evicts keys when it is full: jobs may start late, none is lost", {
           where: address.where,
           policy,
-          mend: "set maxmemory-policy noeviction there",
+          fix: "set maxmemory-policy noeviction there",
         });
       };
       const end = async (): Promise<void> => {
@@ -88,7 +88,9 @@ export function redisClient(
   if (kind === "cluster") {
     const { enableOfflineQueue = true } = how;
     const options: ClusterOptions = {
-      ...{ lazyConnect: true, enableOfflineQueue, clusterRetryStrategy: retry },
+      lazyConnect: true,
+      enableOfflineQueue,
+      clusterRetryStrategy: retry,
       redisOptions: common,
       // Connect by name, since certificates are issued for names.
       ...(tls === null ? {} : { dnsLookup: (host, done) => done(null, host) }),
@@ -99,7 +101,9 @@ export function redisClient(
   const { username, password } = loginOf(sentinelLogin);
   return new Redis({
     ...common,
-    ...{ sentinels: [...nodes], name: master, sentinelRetryStrategy: retry },
+    sentinels: [...nodes],
+    name: master,
+    sentinelRetryStrategy: retry,
     // A hanging sentinel must not keep the client from asking the next.
     sentinelCommandTimeout: answerWithinMs,
     ...(username === undefined ? {} : { sentinelUsername: username }),

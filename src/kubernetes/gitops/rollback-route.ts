@@ -39,7 +39,8 @@ export function helmRollbackRoute(workload: JsonObject, ref: Locator): RollbackR
 export function appRollbackRoute(workload: JsonObject, app: JsonObject, appRef: Locator): RollbackRoute {
   const title = appTitle(app);
   if (!isArgo(app)) return directRollback(`${title} can only go back by a change in its source.`);
-  if (syncsByItself(app) && !healsItself(app)) return directRollback(`${title} leaves that in place until the next commit.`);
+  if (syncsByItself(app) && !healsItself(app))
+    return directRollback(`${title} leaves that in place until the next commit.`);
   const [last, earlier] = listAt(app, "status", "history").toReversed();
   const writtenAt = templateWrittenAt(workload, argoManager);
   if (writtenAt === null || writtenAt < textAt(last, "deployStartedAt") || writtenAt > textAt(last, "deployedAt"))

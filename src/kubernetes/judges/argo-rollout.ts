@@ -1,6 +1,6 @@
 // Checks whether the Argo Rollouts controller has done what a verb asked for.
 import { at, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
-import { analysisLines, type RolloutState, rolloutState, formatRolloutState } from "../argo-rollout.ts";
+import { analysisLines, formatRolloutState, type RolloutState, rolloutState } from "../argo-rollout.ts";
 import { imagesOf } from "../history.ts";
 import type { JobStatus } from "../job-status.ts";
 import type { Judge } from "./judge.ts";

@@ -25,7 +25,7 @@ export const argoSync: Judge = {
     const said = safeLine(textAt(state, "message"));
     if (state.phase === "Failed" || state.phase === "Error") return status("failed", `The sync failed: ${said}`);
     if (state.phase === "Running" && isBlockedByWindow(state))
-      return { ...status("running", `${said}.`), patience: { ms: blockedWithinMs, says: `${said}.` } };
+      return { ...status("running", `${said}.`), waitLimit: { ms: blockedWithinMs, says: `${said}.` } };
     if (state.phase !== "Succeeded") return status("running", `Argo CD is syncing. ${said}`.trim());
     // Until Argo CD compares again, the health is that of the revision before.
     const isFresh = Date.parse(textAt(app, "status", "reconciledAt")) >= Date.parse(textAt(state, "finishedAt"));

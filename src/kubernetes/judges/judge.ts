@@ -7,5 +7,5 @@ export interface Judge {
   /** Stored plans name it, so it never changes. */
   readonly name: string;
   /** A status from before the write is `running`: a controller that is gone must never look like success. */
-  readonly read: (object: JsonObject, expected: JsonObject) => JobStatus & Pick<Progress, "patience">;
+  readonly read: (object: JsonObject, expected: JsonObject) => JobStatus & Pick<Progress, "waitLimit">;
 }

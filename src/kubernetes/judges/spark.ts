@@ -13,20 +13,20 @@ export type SparkExpected = { readonly name: string } & (
   | { readonly until: "scheduled" }
 );
 
-type Verdict = readonly [kind: JobStatus["kind"], says: string, patience?: Progress["patience"]];
+type Verdict = readonly [kind: JobStatus["kind"], says: string, waitLimit?: Progress["waitLimit"]];
 
 export const sparkJudge: Judge = {
   name: "spark",
   read(object, expected) {
     const { until } = expected;
     const verdictOf = until === "scheduled" ? scheduled : until === "suspended" ? suspended : run;
-    const [kind, says, patience] = verdictOf(object, expected);
+    const [kind, says, waitLimit] = verdictOf(object, expected);
     return {
       kind,
       says,
       done: kind === "succeeded" ? 1 : 0,
       total: 1,
-      ...(patience === undefined ? {} : { patience }),
+      ...(waitLimit === undefined ? {} : { waitLimit }),
     };
   },
 };

@@ -1,7 +1,7 @@
 // Chooses the cluster for a read, and refuses if the cluster is ambiguous or the namespace does not exist.
 
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
-import { isRefusal, withFixes, type Refusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { clusterOf } from "./live.ts";

@@ -8,9 +8,9 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Check, CheckContext, Problem, Verdict } from "../../core/verbs/check.ts";
 import { clusterIn, type Target } from "../../core/verbs/params.ts";
-import { listerOf, type ListFilter } from "./list.ts";
-import { clusterOf, type Live } from "./live.ts";
 import { scopeIn } from "./cluster-scope.ts";
+import { type ListFilter, listerOf } from "./list.ts";
+import { clusterOf, type Live } from "./live.ts";
 
 export interface ClusterCheckContext extends CheckContext {
   readonly cluster: Cluster;

@@ -40,7 +40,11 @@ export function isFullyListed({ ref }: Live, ...lists: readonly Listed[]): boole
   return lists.every(({ whole }) => whole.includes(null) || whole.includes(ref.namespace));
 }
 
-export async function listerOf(cluster: Cluster, scope: string | null, reach = defaultLimits): Promise<Lister | Refusal> {
+export async function listerOf(
+  cluster: Cluster,
+  scope: string | null,
+  reach = defaultLimits,
+): Promise<Lister | Refusal> {
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
   return async (resource, { namespaces = [scope], ...selector } = {}) => {

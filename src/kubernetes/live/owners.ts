@@ -48,7 +48,12 @@ export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator
   const kind = kinds.find((one) => one.group === group && one.resource === resource);
   if (kind === undefined) return null;
   const { name, namespace } = claim;
-  const first = await cluster.read({ cluster: owned.cluster, kind, namespace: namespace ?? defaultArgoNamespace, name });
+  const first = await cluster.read({
+    cluster: owned.cluster,
+    kind,
+    namespace: namespace ?? defaultArgoNamespace,
+    name,
+  });
   if (first !== null && !isRefusal(first) && listsObject(first, owned)) return liveOf(cluster, kind, first);
   if (namespace !== null) return isRefusal(first) ? first : null;
   const all = await cluster.list({ kind, namespace: null, fieldSelector: `metadata.name=${name}`, limit: 50 });

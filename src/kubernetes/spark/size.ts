@@ -82,7 +82,12 @@ function podSize(spec: JsonObject, role: Role, read: Reader): PodSize {
   const request = heap + overhead + (offHeap ?? 0) + (python ?? 0);
   const cores = read.count([role, "cores"], `spark.${role}.cores`) ?? 1;
   return {
-    ...{ heap, overhead, offHeap: offHeap ?? 0, python: python ?? 0, request, cores },
+    heap,
+    overhead,
+    offHeap: offHeap ?? 0,
+    python: python ?? 0,
+    request,
+    cores,
     overheadFormula: set === null ? `max(${factor} × ${sparkAmount(heap)}, ${sparkAmount(least)})` : "",
     limit: read.memory([role, "memoryLimit"]) ?? request,
     requestedCores: read.cpu([role, "coreRequest"], `spark.kubernetes.${role}.request.cores`) ?? cores,

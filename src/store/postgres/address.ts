@@ -46,7 +46,10 @@ export function addressIn(text: string, name: string, caFile: string | null = nu
   const password = decoded(url.password, name);
   const port = url.port === "" ? 5432 : Number(url.port);
   return {
-    ...{ host, port, database, user },
+    host,
+    port,
+    database,
+    user,
     password: () => password,
     tls: tlsOf({ given, host, name, caFile }),
     where: `${host}:${port}/${database}`,

@@ -1,8 +1,8 @@
 // Detects that PostgreSQL lost audit records that this process saw, as after a failover to a lagging standby.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import type { AuditLoss } from "../store-on.ts";
 import type { AuditHead } from "../backend.ts";
+import type { AuditLoss } from "../store-on.ts";
 import type { Round } from "./round.ts";
 
 export class Continuity {

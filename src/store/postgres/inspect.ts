@@ -3,7 +3,7 @@
 import { refusalOf, type ServerFacts } from "./refusals.ts";
 import { command, sendOne } from "./send.ts";
 import { sharesConnections } from "./session.ts";
-import { withOwnConnection, type PostgresOptions } from "./single-connection.ts";
+import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
 
 export interface DatabaseInfo extends ServerFacts {
   /** Why it cannot be used, or null. */

@@ -4,7 +4,7 @@ import { migrations } from "../migrations/index.ts";
 import { tablesIn } from "./dialect.ts";
 import { migrateOn, pendingOn } from "./migrate.ts";
 import { rightsMissing } from "./open.ts";
-import { withOwnConnection, type PostgresOptions } from "./single-connection.ts";
+import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
 
 type Options = Pick<PostgresOptions, "settings" | "name" | "local">;
 

@@ -1,7 +1,7 @@
 // Applies the pending migrations to PostgreSQL: one replica at a time, and each in its own transaction.
 import type { Client } from "pg";
-import type { Statement } from "../worker-messages.ts";
 import { checkKnown, type Migration } from "../migrate.ts";
+import type { Statement } from "../worker-messages.ts";
 import { tablesIn } from "./dialect.ts";
 import { command, send, sendOne } from "./send.ts";
 

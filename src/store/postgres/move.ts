@@ -1,13 +1,13 @@
 // Copies the SQLite store into an empty PostgreSQL database in one transaction, and verifies that both match.
 import { createHash } from "node:crypto";
 import type { Client } from "pg";
+import { migrations } from "../migrations/index.ts";
 import type { StoredTable } from "../offline.ts";
 import type { Row, SqlValue, Statement } from "../worker-messages.ts";
-import { migrations } from "../migrations/index.ts";
-import { linesOn, rowsOn } from "./offline.ts";
 import { beginWithMigrationLock, migrateOn } from "./migrate.ts";
+import { linesOn, rowsOn } from "./offline.ts";
 import { command, send } from "./send.ts";
-import { withOwnConnection, type PostgresOptions } from "./single-connection.ts";
+import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
 
 export interface Move {
   readonly tables: readonly StoredTable[];

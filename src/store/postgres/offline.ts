@@ -1,10 +1,10 @@
 // Reads a PostgreSQL database without opening a store: the audit log's lines and any table's rows, page by page.
 import type { Client } from "pg";
+import type { AuditHead } from "../backend.ts";
 import type { StoredTable } from "../offline.ts";
 import type { Row, SqlValue } from "../worker-messages.ts";
-import type { AuditHead } from "../backend.ts";
 import { command, send } from "./send.ts";
-import { withOwnConnection, type PostgresOptions } from "./single-connection.ts";
+import { type PostgresOptions, withOwnConnection } from "./single-connection.ts";
 
 const pageRows = 1_000;
 
@@ -41,7 +41,10 @@ const headSql = "SELECT size, hash FROM audit_head WHERE id = 1";
 
 /** As `hasRequests` of a data directory. */
 export async function hasRequestsOn(options: Options): Promise<boolean> {
-  return (await withOwnConnection(options, (client) => rowIn(client, "requests", "SELECT id FROM requests LIMIT 1"))) !== null;
+  return (
+    (await withOwnConnection(options, (client) => rowIn(client, "requests", "SELECT id FROM requests LIMIT 1"))) !==
+    null
+  );
 }
 
 /** Whether the database's audit log contains that head. */

@@ -3,25 +3,25 @@ import pg from "pg";
 import type { RandomBytes } from "../../core/ids.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
-import { databaseOn } from "../dialect.ts";
-import type { Statement, StatementResult } from "../worker-messages.ts";
-import { migrations } from "../migrations/index.ts";
-import { keyOfStore } from "../key-fingerprint.ts";
-import { type AuditLoss, type StoreOptions, storeOn } from "../store-on.ts";
 import type { AuditHead } from "../backend.ts";
+import { databaseOn } from "../dialect.ts";
+import { keyOfStore } from "../key-fingerprint.ts";
+import { migrations } from "../migrations/index.ts";
+import { type AuditLoss, type StoreOptions, storeOn } from "../store-on.ts";
+import type { Statement, StatementResult } from "../worker-messages.ts";
 import type { Address } from "./address.ts";
-import { hasRequestsOn, holdsRecord, storedHeadOn } from "./offline.ts";
 import { askOn, type DatabaseClock, startClock } from "./clock.ts";
-import { postgres } from "./dialect.ts";
-import { inspectDatabase } from "./inspect.ts";
-import { faultOf } from "./faults.ts";
-import { WriteQueue } from "./write-queue.ts";
 import { commitLookUpOn } from "./commit-outcome.ts";
+import { postgres } from "./dialect.ts";
+import { faultOf } from "./faults.ts";
+import { inspectDatabase } from "./inspect.ts";
 import { migrateOn } from "./migrate.ts";
+import { hasRequestsOn, holdsRecord, storedHeadOn } from "./offline.ts";
 import { send, sendOne } from "./send.ts";
 import type { PostgresSettings } from "./session.ts";
 import { poolConfig } from "./settings.ts";
-import { withOwnConnection, closeWithTimeout, type PostgresOptions } from "./single-connection.ts";
+import { closeWithTimeout, type PostgresOptions, withOwnConnection } from "./single-connection.ts";
+import { WriteQueue } from "./write-queue.ts";
 
 export interface ConnectedDatabase {
   /** The database's time: the one that counts for every replica. */
@@ -63,7 +63,9 @@ export async function connectDatabase(options: PostgresOptions): Promise<Connect
     return closing;
   };
   return {
-    ...{ clock, close, where: settings.address.where },
+    clock,
+    close,
+    where: settings.address.where,
     head: () => storedHeadOn(options),
     hasRequests: () => hasRequestsOn(options),
     holds: (head) => holdsRecord(options, head),

@@ -1,10 +1,10 @@
 // One PostgreSQL transaction (a round), in which several units of work run in turn and are committed together.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import type { Statement, StatementResult } from "../worker-messages.ts";
 import type { AuditHead } from "../backend.ts";
+import type { Statement, StatementResult } from "../worker-messages.ts";
 import { faultOf } from "./faults.ts";
-import { command, send, corked } from "./send.ts";
+import { command, corked, send } from "./send.ts";
 
 /** The facts that show afterwards whether a round was committed. */
 export interface CommitEvidence {
@@ -21,7 +21,10 @@ export interface CommitEvidence {
 const lockAuditHead = command(`SELECT size, hash, pg_current_xact_id()::text AS transaction,
     CASE current_setting('synchronous_commit') WHEN 'off' THEN set_config('synchronous_commit', 'on', true) END AS durable
   FROM audit_head WHERE id = 1 FOR UPDATE`);
-export const beginWrite: readonly Statement[] = [command("BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE"), lockAuditHead];
+export const beginWrite: readonly Statement[] = [
+  command("BEGIN ISOLATION LEVEL READ COMMITTED READ WRITE"),
+  lockAuditHead,
+];
 
 export class Round {
   readonly #client: PoolClient;

@@ -13,7 +13,12 @@ export function poolConfig(
   const { address, connectWithinMs, answerWithinMs } = settings;
   const { host, port, database, user, password, tls, applicationName } = address;
   return {
-    ...{ host, port, database, user, password, application_name: applicationName },
+    host,
+    port,
+    database,
+    user,
+    password,
+    application_name: applicationName,
     ssl: tls ?? false,
     max: of.max,
     pipeline: of.pipeline,

@@ -1,9 +1,9 @@
 // One unit of work in a shared PostgreSQL transaction (a round).
 // On failure it rolls back to its own savepoint, or rolls back the round if it was the first in it.
 import { StoreUnavailable } from "../../core/ports/store.ts";
+import type { AuditHead, Transaction } from "../backend.ts";
 import { type Database, databaseOn } from "../dialect.ts";
 import type { Statement, StatementResult } from "../worker-messages.ts";
-import type { AuditHead, Transaction } from "../backend.ts";
 import { postgres } from "./dialect.ts";
 import type { Round } from "./round.ts";
 import { command } from "./send.ts";

@@ -3,11 +3,11 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import type { Pool, PoolClient } from "pg";
 import type { Log } from "../../core/ports/log.ts";
 import { StoreUnavailable } from "../../core/ports/store.ts";
-import type { AuditLoss } from "../store-on.ts";
 import type { Transaction, Writes } from "../backend.ts";
-import { Continuity, AuditRecordsLost } from "./continuity.ts";
-import { faultOf } from "./faults.ts";
+import type { AuditLoss } from "../store-on.ts";
 import type { LookUpCommit } from "./commit-outcome.ts";
+import { AuditRecordsLost, Continuity } from "./continuity.ts";
+import { faultOf } from "./faults.ts";
 import { Round } from "./round.ts";
 import { UnitOfWork } from "./transaction.ts";
 

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeWriteNotifier } from "../../../src/app/base.ts";
 import type { HealthEvent } from "../../../src/app/health/transitions.ts";
-import type { Workspace } from "../../../src/app/slack.ts";
 import { adminNotifier } from "../../../src/app/notify-admins.ts";
+import type { Workspace } from "../../../src/app/slack.ts";
 import type { Config } from "../../../src/core/config/config.ts";
 import type { ComponentHealth } from "../../../src/core/ports/health.ts";
 import { refuse } from "../../../src/core/refusal.ts";
@@ -22,7 +22,7 @@ const away = (name: string): HealthEvent => ({ kind: "away", part: part(name), s
 
 function parts(tell: string | null) {
   const config = { operations: { notifyChannel: tell } } as Config;
-  const base = { config, clock: manualClock(), bell: makeWriteNotifier() };
+  const base = { config, clock: manualClock(), notifier: makeWriteNotifier() };
   const people = {
     channelId: async (name: string) =>
       name === "#ops" ? "C0OPS" : refuse("no-such-target", `There is no ${name}.`, "Invite me."),

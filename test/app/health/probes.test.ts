@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { probesOf, type ProbeSources } from "../../../src/app/health/probes.ts";
+import { type ProbeSources, probesOf } from "../../../src/app/health/probes.ts";
 import type { ChangeBlockers } from "../../../src/core/components.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { manualClock, temporaryStore } from "../../store/samples.ts";
@@ -11,7 +11,11 @@ import { pause } from "../../support/pause.ts";
 
 const now = 1_800_000_000_000;
 const nothingRefused: ChangeBlockers = {
-  ...{ record: () => null, checkpoints: () => null, clock: () => null, store: () => null, restart: () => null },
+  record: () => null,
+  checkpoints: () => null,
+  clock: () => null,
+  store: () => null,
+  restart: () => null,
 };
 const because = (message: string) => () => refuse("audit-unavailable", message, "");
 

@@ -1,7 +1,7 @@
 // Tests that in HTTP mode the bot's own posts show whether Slack's requests still arrive.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { afterInbound, isEventOverdue, afterPost, initialTraffic } from "../../../src/app/health/traffic.ts";
+import { afterInbound, afterPost, initialTraffic, isEventOverdue } from "../../../src/app/health/traffic.ts";
 
 const minute = 60_000;
 

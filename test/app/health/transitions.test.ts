@@ -2,7 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { type ComponentState, type CheckResult, type HealthEvent, updateHealth, notifyAfterChecks, notifyAfterMs } from "../../../src/app/health/transitions.ts";
+import {
+  type CheckResult,
+  type ComponentState,
+  type HealthEvent,
+  notifyAfterChecks,
+  notifyAfterMs,
+  updateHealth,
+} from "../../../src/app/health/transitions.ts";
 
 const everyMs = 5_000;
 const store = (says: string | null): CheckResult => ({
@@ -14,7 +21,10 @@ const store = (says: string | null): CheckResult => ({
 });
 
 /** One look each five seconds, beginning at 0. */
-function told(looks: readonly (readonly CheckResult[])[], times: readonly number[] = looks.map((_, at) => at * everyMs)) {
+function told(
+  looks: readonly (readonly CheckResult[])[],
+  times: readonly number[] = looks.map((_, at) => at * everyMs),
+) {
   let known: ReadonlyMap<string, ComponentState> = new Map();
   const news: (HealthEvent & { readonly at: number })[] = [];
   looks.forEach((each, index) => {

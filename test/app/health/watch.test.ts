@@ -1,14 +1,17 @@
 // Tests health polling when a probe throws or hangs, and when a notification cannot be sent at once.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { healthMessage } from "../../../src/app/health/render.ts";
 import type { HealthEvent } from "../../../src/app/health/transitions.ts";
 import { type Probe, watchHealth } from "../../../src/app/health/watch.ts";
-import { healthMessage } from "../../../src/app/health/render.ts";
 import { silent } from "../../store/samples.ts";
 import { eventually, HandClock } from "../../support/hand-clock.ts";
 
 const probe = (look: Probe["look"], name = "production"): Probe => ({
-  ...{ kind: "cluster", name, title: `Cluster ${name}`, look },
+  kind: "cluster",
+  name,
+  title: `Cluster ${name}`,
+  look,
 });
 
 /** Looks until so much time has passed. */
@@ -48,7 +51,9 @@ test("a look that is asked for after a change sees it, also while a round is und
   const first = Promise.withResolvers<null>();
   const looks: (() => Promise<string | null> | string | null)[] = [() => first.promise, () => "halted"];
   const watch = watchHealth({
-    ...{ probes: [probe(() => looks.shift()?.() ?? null)], clock, log: silent },
+    probes: [probe(() => looks.shift()?.() ?? null)],
+    clock,
+    log: silent,
     tell: async () => undefined,
   });
   t.after(() => watch.stop());
@@ -68,7 +73,8 @@ test("all that is new at once is one message; what could not be told is told wit
   const heard: (readonly HealthEvent[])[] = [];
   const watch = watchHealth({
     probes: [probe(() => says, "one"), probe(() => says, "two")],
-    ...{ clock, log: silent },
+    clock,
+    log: silent,
     tell: async (news) => {
       if (isBroken) throw new Error("nobody listens");
       heard.push(news);

@@ -84,7 +84,12 @@ test("a port that is taken is said, and the bot goes on without", async (t) => {
 });
 
 const part = (kind: ComponentHealth["kind"], name: string, says: string | null): ComponentHealth => ({
-  ...{ kind, name, title: "", says, stops: says !== null, since: Date.UTC(2026, 0, 2, 3, 4, 5) },
+  kind,
+  name,
+  title: "",
+  says,
+  stops: says !== null,
+  since: Date.UTC(2026, 0, 2, 3, 4, 5),
 });
 
 test("what is not ready is listed with since when; a part may be left out of the question, serving may not", () => {

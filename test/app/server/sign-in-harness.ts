@@ -14,7 +14,7 @@ import type { Store } from "../../../src/core/ports/store.ts";
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import { isRefusal, type Refusal, refuse } from "../../../src/core/refusal.ts";
 import type { Deps, PendingStepUp, StepUpOffer } from "../../../src/dispatch/deps.ts";
-import type { SignInDeps, SignInActions } from "../../../src/dispatch/sign-in/deps.ts";
+import type { SignInActions, SignInDeps } from "../../../src/dispatch/sign-in/deps.ts";
 import { type SignInFlow, signInFlow } from "../../../src/dispatch/sign-in/flow.ts";
 import { handOverPurpose } from "../../../src/dispatch/sign-in/hand-over.ts";
 import { identityPort } from "../../../src/dispatch/sign-in/identity.ts";
@@ -111,8 +111,15 @@ export async function startSignInHarness(t: TestContext, groups: readonly GroupC
     };
     // Of all that dispatch has, votes and hand-overs need no more than this.
     const voting = {
-      ...{ store, clock, people, random, log: silent, verbs: new Map(), checkChangesAllowed: () => null },
-      ...{ channels: { approvals: "C0APPR001", audit: "C0AUDIT01" }, nudge: () => undefined },
+      store,
+      clock,
+      people,
+      random,
+      log: silent,
+      verbs: new Map(),
+      checkChangesAllowed: () => null,
+      channels: { approvals: "C0APPR001", audit: "C0AUDIT01" },
+      nudge: () => undefined,
       offerStepUp: (asked: PendingStepUp) => offerStepUp(asked),
       features,
     } as unknown as Deps;
@@ -127,7 +134,14 @@ export async function startSignInHarness(t: TestContext, groups: readonly GroupC
       },
     };
     const deps: SignInDeps = {
-      ...{ store, clock, random, log: silent, people, book, groups: () => groups, config },
+      store,
+      clock,
+      random,
+      log: silent,
+      people,
+      book,
+      groups: () => groups,
+      config,
       providers: { slack, company },
       ends: () => ends,
       workspace: "Acme",
@@ -140,7 +154,8 @@ export async function startSignInHarness(t: TestContext, groups: readonly GroupC
     const flow = signInFlow(deps, { link: purpose, vote: voteWay, "hand-over": handOverPurpose(deps) });
     offerStepUp = stepUpOffer(deps, flow);
     const identity = identityPort(deps, {
-      ...{ signIns: { flow, title: company.title }, groupMaxAgeMs: settings.groupMaxAgeMs },
+      signIns: { flow, title: company.title },
+      groupMaxAgeMs: settings.groupMaxAgeMs,
       direct: ({ account }) => {
         const known = person(account.userId);
         return isRefusal(known) ? [] : known.groups;
@@ -166,7 +181,12 @@ export async function startSignInHarness(t: TestContext, groups: readonly GroupC
   });
   t.after(() => server.close());
   return {
-    ...{ store, directory, clock, slack, company, directoryOf },
+    store,
+    directory,
+    clock,
+    slack,
+    company,
+    directoryOf,
     get book() {
       return opened.book;
     },

@@ -9,14 +9,14 @@ import type { Message, Part } from "../../../src/core/messages/message.ts";
 import type { Person } from "../../../src/core/person.ts";
 import type { Requirement } from "../../../src/core/policy/policy.ts";
 import type { Authentication } from "../../../src/core/ports/identity-provider.ts";
-import { type Request, activeVotes } from "../../../src/core/records/request.ts";
+import { activeVotes, type Request } from "../../../src/core/records/request.ts";
 import type { SignIn } from "../../../src/core/records/sign-in.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
 import { hashOf } from "../../../src/dispatch/sign-in/secrets.ts";
 import { vote } from "../../../src/dispatch/vote/vote.ts";
 import { voteToken } from "../../../src/dispatch/vote/vote-token.ts";
-import { makePlan, makeRequirement, minute, start, votes } from "../../approvals/make.ts";
 import { pending } from "../../approvals/fixtures.ts";
+import { makePlan, makeRequirement, minute, start, votes } from "../../approvals/make.ts";
 import type { Browser, LoadedPage } from "../../support/browser.ts";
 import { ana, bob, issuer, member, type SignInHarness, startSignInHarness } from "./sign-in-harness.ts";
 
@@ -122,12 +122,7 @@ test("the honest way: the same code and plan in Slack and on each page, a fresh 
   const request = await stored(bench);
   assert.equal(request.state, "approved");
   assert.deepEqual(
-    activeVotes(request).map(({ voter, stepUp: proof, assurance, reason }) => [
-      voter.userId,
-      proof,
-      assurance,
-      reason,
-    ]),
+    activeVotes(request).map(({ voter, stepUp: proof, assurance, reason }) => [voter.userId, proof, assurance, reason]),
     [[ana, { at: fresh.authenticatedAt, acr: "phr", amr: ["pwd", "hwk"] }, "linked", "looks right"]],
   );
   const after = (await bench.events()).slice(4);

@@ -67,7 +67,9 @@ export async function startCollector(): Promise<Collector> {
         resourceSpans.flatMap(({ resource, scopeSpans }) =>
           scopeSpans.flatMap(({ spans }) =>
             spans.map((span) => ({
-              ...{ name: span.name, traceId: span.traceId, spanId: span.spanId },
+              name: span.name,
+              traceId: span.traceId,
+              spanId: span.spanId,
               parentSpanId: span.parentSpanId ?? "",
               service: String(valuesOf(resource.attributes)["service.instance.id"] ?? ""),
               attributes: valuesOf(span.attributes),

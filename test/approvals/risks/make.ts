@@ -49,7 +49,9 @@ export const digest = `@sha256:${"a".repeat(64)}`;
 /** A pod that the restricted level admits, as templates hold it. */
 export function podSpec(pod: object = {}, container: object = {}, context: object = {}): object {
   const securityContext = {
-    ...{ runAsNonRoot: true, allowPrivilegeEscalation: false, seccompProfile: { type: "RuntimeDefault" } },
+    runAsNonRoot: true,
+    allowPrivilegeEscalation: false,
+    seccompProfile: { type: "RuntimeDefault" },
     capabilities: { drop: ["ALL"] },
     ...context,
   };

@@ -6,11 +6,15 @@ import { change, deployment, kindsOf, type Manifest, podSpec } from "./make.ts";
 
 const rbac = "rbac.authorization.k8s.io/v1";
 const role = (rule: object | readonly object[], more: object = {}): Manifest => ({
-  ...{ apiVersion: rbac, kind: "ClusterRole", metadata: { name: "it", ...more } },
+  apiVersion: rbac,
+  kind: "ClusterRole",
+  metadata: { name: "it", ...more },
   rules: Array.isArray(rule) ? rule : [{ apiGroups: [""], resources: ["pods"], verbs: ["get"], ...rule }],
 });
 const binding = (name: string, subject: string): Manifest => ({
-  ...{ apiVersion: rbac, kind: "RoleBinding", metadata: { name: "it" } },
+  apiVersion: rbac,
+  kind: "RoleBinding",
+  metadata: { name: "it" },
   roleRef: { kind: "ClusterRole", name },
   subjects: [{ kind: "Group", name: subject }],
 });
@@ -44,7 +48,9 @@ describe("Guarantee (kubernetes): Every way to gain more rights that Kubernetes 
     "creating volumes": role({ resources: ["persistentvolumes"], verbs: ["create"] }),
     "changing namespaces": role({ resources: ["namespaces"], verbs: ["patch"] }),
     "approving certificates": role({
-      ...{ apiGroups: ["certificates.k8s.io"], resources: ["certificatesigningrequests/approval"], verbs: ["update"] },
+      apiGroups: ["certificates.k8s.io"],
+      resources: ["certificatesigningrequests/approval"],
+      verbs: ["update"],
     }),
     "signing certificates": role({ apiGroups: ["certificates.k8s.io"], resources: ["signers"], verbs: ["sign"] }),
     "changing webhooks": role({

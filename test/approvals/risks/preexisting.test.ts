@@ -10,7 +10,9 @@ import { change, digest, type Manifest, podSpec } from "./make.ts";
 
 const privileged = podSpec({ hostNetwork: true }, {}, { privileged: true });
 const daemonSet = (spec: object, labels: object = {}): Manifest => ({
-  ...{ apiVersion: "apps/v1", kind: "DaemonSet", metadata: { name: "it" } },
+  apiVersion: "apps/v1",
+  kind: "DaemonSet",
+  metadata: { name: "it" },
   spec: { template: { metadata: { labels }, spec } },
 });
 const known = (before: Manifest | null, after: Manifest): readonly RiskKind[] =>

@@ -25,11 +25,17 @@ export async function openByBot(kubeconfig: string): Promise<ByBot> {
   const clusters = await openClusters({
     clusters: [
       {
-        ...{ name: asClusterName("one"), environment: "test", isDefault: true, unstablePaths: [] },
+        name: asClusterName("one"),
+        environment: "test",
+        isDefault: true,
+        unstablePaths: [],
         access: { kind: "kubeconfig", file: kubeconfig, context: null },
       },
     ],
-    ...{ clock: systemClock, random: randomBytes, version: "0.0.0", secretTagKey: Buffer.alloc(32, 3) },
+    clock: systemClock,
+    random: randomBytes,
+    version: "0.0.0",
+    secretTagKey: Buffer.alloc(32, 3),
     log: { debug() {}, info() {}, warn() {}, error() {} },
   });
   const action = verbs.get("apply");
@@ -40,12 +46,16 @@ export async function openByBot(kubeconfig: string): Promise<ByBot> {
   return {
     async apply({ name, applied, force }, namespace, beforeSent) {
       const args = { manifest: JSON.stringify(named(applied, name, namespace)), forceConflicts: force === true };
-      const plan = await preparePlan(deps, ports, { action, args, asking: commandContext, digestKey: "key" });
+      const plan = await preparePlan(deps, ports, { action, args, commandContext: commandContext, digestKey: "key" });
       if (isRefusal(plan)) return `${plan.code}: ${plan.message}`;
       for (const change of plan.changes) {
         assert.ok(change.kind === "object");
         const written = await writeChange({
-          ...{ cluster, change, requestId: "r-4k7m2qx", deadlineMs: 10_000, unstablePaths: [] },
+          cluster,
+          change,
+          requestId: "r-4k7m2qx",
+          deadlineMs: 10_000,
+          unstablePaths: [],
           checkBeforeSend: async () => {
             beforeSent?.();
             return null;

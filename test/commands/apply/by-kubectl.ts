@@ -6,7 +6,7 @@ import { type JsonObject, listAt, textAt } from "../../../src/core/json/json.ts"
 import { programsFor } from "../../cluster/build.ts";
 import { runKubectl } from "../../cluster/kubectl.ts";
 import { createNamespace, output, type TestCluster } from "../../cluster/test-cluster.ts";
-import { cases, definition, type CaseManifest, type Maker } from "./cases.ts";
+import { type CaseManifest, cases, definition, type Maker } from "./cases.ts";
 
 export type Objects = ReadonlyMap<string, JsonObject>;
 

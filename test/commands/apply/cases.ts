@@ -27,7 +27,12 @@ const serverSide = ["apply", "--server-side"] as const;
 const otherSide = ["apply", "--server-side", "--field-manager=pipeline"] as const;
 const replace = ["replace", "--field-manager=editor"] as const;
 
-const settings = (data: Map, metadata: Map = {}): CaseManifest => ({ apiVersion: "v1", kind: "ConfigMap", metadata, data });
+const settings = (data: Map, metadata: Map = {}): CaseManifest => ({
+  apiVersion: "v1",
+  kind: "ConfigMap",
+  metadata,
+  data,
+});
 
 const first = settings({ keep: "1", change: "1", gone: "1" }, { labels: { keep: "1", gone: "1" } });
 const makers: Readonly<Record<string, readonly Step[]>> = {
@@ -70,8 +75,10 @@ const ofSettings = Object.entries(makers).flatMap(([maker, made]) =>
 
 const forced = ["replaced", "server-side-other", "edited", "helm"].map(
   (maker): ApplyCase => ({
-    ...{ name: `${maker}-forced`, made: makers[maker] ?? [] },
-    ...{ applied: settings({ keep: "1", change: "2" }), force: true },
+    name: `${maker}-forced`,
+    made: makers[maker] ?? [],
+    applied: settings({ keep: "1", change: "2" }),
+    force: true,
   }),
 );
 
@@ -148,8 +155,14 @@ const others: readonly (readonly [string, CaseManifest, CaseManifest])[] = [
   ],
 ];
 
-const made = (by: Maker, [name, object, applied]: readonly [string, CaseManifest, CaseManifest], of: string): ApplyCase => ({
-  ...{ name: `${name}-${of}`, made: [{ by, object }], applied },
+const made = (
+  by: Maker,
+  [name, object, applied]: readonly [string, CaseManifest, CaseManifest],
+  of: string,
+): ApplyCase => ({
+  name: `${name}-${of}`,
+  made: [{ by, object }],
+  applied,
 });
 
 export const cases: readonly ApplyCase[] = [
@@ -171,7 +184,9 @@ export const definition = {
     names: { plural: "shelves", singular: "shelf", kind: "Shelf" },
     versions: [
       {
-        ...{ name: "v1", served: true, storage: true },
+        name: "v1",
+        served: true,
+        storage: true,
         schema: { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } },
       },
     ],

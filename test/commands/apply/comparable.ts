@@ -20,7 +20,9 @@ export function comparable(item: Json): Json {
   return {
     ...object,
     ...(isJsonObject(object.spec) ? { spec: rest } : {}),
-    ...{ labels, finalizers, owners },
+    labels,
+    finalizers,
+    owners,
     annotations:
       typeof applied === "string" ? { ...notes, [lastAppliedAnnotation]: withoutPlace(applied) } : { ...notes },
   };

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { startTestCluster } from "../../cluster/start.ts";
 import type { TestCluster } from "../../cluster/test-cluster.ts";
-import { type ByKubectl, type Objects, openKubectl } from "./by-kubectl.ts";
 import { type ByBot, openByBot } from "./by-bot.ts";
+import { type ByKubectl, type Objects, openKubectl } from "./by-kubectl.ts";
 import { cases } from "./cases.ts";
 import { comparable, withoutOwners } from "./comparable.ts";
 

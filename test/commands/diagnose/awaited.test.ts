@@ -7,7 +7,10 @@ import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { ago, deployment, factsOf, object, pod, replicaSet, waiting } from "./objects.ts";
 
 const progressing = {
-  ...{ type: "Progressing", status: "False", reason: "ProgressDeadlineExceeded", lastTransitionTime: ago(5) },
+  type: "Progressing",
+  status: "False",
+  reason: "ProgressDeadlineExceeded",
+  lastTransitionTime: ago(5),
   message: 'ReplicaSet "checkout-2" has timed out progressing.',
 };
 const whole = deployment(1);
@@ -15,7 +18,10 @@ const late: KubeObject = { ...whole, status: { ...(whole.status as JsonObject), 
 
 const waits = (init: JsonObject) =>
   pod("checkout-2-a", {
-    ...{ revision: 2, minutes: 15, phase: "Pending", status: waiting("PodInitializing") },
+    revision: 2,
+    minutes: 15,
+    phase: "Pending",
+    status: waiting("PodInitializing"),
     spec: { initContainers: [{ name: "wait", image: "registry.example/wait:v1", ...init }] },
     podStatus: { initContainerStatuses: [{ name: "wait", ready: false, state: { running: { startedAt: ago(15) } } }] },
   });

@@ -17,9 +17,12 @@ import { openClusters } from "../../../src/integrations/kubernetes/clusters.ts";
 const startMs = Date.UTC(2026, 0, 1);
 
 const workload = (name: string, spec: JsonObject): JsonObject => ({
-  ...{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name, namespace: "shop" } },
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name, namespace: "shop" },
   spec: {
-    ...{ replicas: 1, selector: { matchLabels: { app: name } } },
+    replicas: 1,
+    selector: { matchLabels: { app: name } },
     template: { metadata: { labels: { app: name } }, spec: { containers: [{ name: "app", image: "a:1" }], ...spec } },
   },
 });
@@ -33,7 +36,9 @@ const seed: readonly JsonObject[] = [
     volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }],
   }),
   {
-    ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data", namespace: "shop" } },
+    apiVersion: "v1",
+    kind: "PersistentVolumeClaim",
+    metadata: { name: "data", namespace: "shop" },
     spec: { storageClassName: "fast", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
     status: { phase: "Pending" },
   },
@@ -56,7 +61,10 @@ async function open(t: TestContext): Promise<Asked> {
   const name = asClusterName("sample");
   const clusters = await openClusters({
     clusters: [{ name, environment: "test", access, isDefault: true, unstablePaths: [] }],
-    ...{ clock: systemClock, random: randomBytes, version: "0.0.0", secretTagKey: Buffer.alloc(32, 3) },
+    clock: systemClock,
+    random: randomBytes,
+    version: "0.0.0",
+    secretTagKey: Buffer.alloc(32, 3),
     log: { debug() {}, info() {}, warn() {}, error() {} },
   });
   t.after(async () => {
@@ -75,7 +83,8 @@ async function open(t: TestContext): Promise<Asked> {
     return collect(cluster, clock, { kind: "object", object });
   };
   return {
-    ...{ sample, collected },
+    sample,
+    collected,
     async ask(workloadName) {
       const facts = await collected("apps/v1", "Deployment", workloadName);
       assert.ok(!isRefusal(facts));

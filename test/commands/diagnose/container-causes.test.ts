@@ -27,7 +27,10 @@ test("a release that crashes is the cause, with its log's reason and the way bac
   );
   assert.equal(causes[0]?.says, "Release 2 ends with exit code 1: X is not set");
   assert.deepEqual(causes[0]?.next[0], {
-    ...{ kind: "run", label: "Roll back to 1", verb: "rollback", flags: "--to 1" },
+    kind: "run",
+    label: "Roll back to 1",
+    verb: "rollback",
+    flags: "--to 1",
     on: { kind: "Deployment", namespace: "shop", name: "checkout" },
   });
   assert.equal(since, Date.parse(ago(3)));

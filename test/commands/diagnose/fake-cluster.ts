@@ -8,8 +8,14 @@ import { refuse } from "../../../src/core/refusal.ts";
 const clusterWide = ["Node", "Namespace", "IngressClass", "APIService"];
 
 const kindOf = (apiVersion: string, kind: string): Kind => ({
-  ...{ group: apiVersion.split("/").at(-2) ?? "", version: apiVersion.split("/").at(-1) ?? "", kind },
-  ...{ resource: `${kind.toLowerCase()}s`, singular: kind.toLowerCase(), shortNames: [], verbs: [], subresources: [] },
+  group: apiVersion.split("/").at(-2) ?? "",
+  version: apiVersion.split("/").at(-1) ?? "",
+  kind,
+  resource: `${kind.toLowerCase()}s`,
+  singular: kind.toLowerCase(),
+  shortNames: [],
+  verbs: [],
+  subresources: [],
   namespaced: !clusterWide.includes(kind),
 });
 

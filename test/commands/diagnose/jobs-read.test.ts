@@ -19,14 +19,19 @@ test("asked about a release that waits, the Job that it waits for is read with i
 test("a Job whose name begins as a broken workload's is read too", async () => {
   const last = { reason: "Error", exitCode: 1, minutes: 1 };
   const broken = deployment({
-    ...{ place: "hr/payroll", replicas: 1, releases: [{ image: "acme/payroll:v83", age: days(21) }] },
+    place: "hr/payroll",
+    replicas: 1,
+    releases: [{ image: "acme/payroll:v83", age: days(21) }],
     pods: [{ state: crashing(20, 7, last) }],
     rollout: { state: "done", unavailableFor: 20 },
   });
   const end = { type: "Failed", minutes: 17 } as const;
   const report = job({ place: "hr/payroll-report", image: "acme/sql:v9", age: 24, pods: [ended(20, 3)], end });
   const asked: ExamCase = {
-    ...{ name: "", target: "hr", expected: [], objects: [...broken, ...report] },
+    name: "",
+    target: "hr",
+    expected: [],
+    objects: [...broken, ...report],
     logs: [{ pods: "hr/payroll-report-", container: "main", lines: ["ERROR: disk quota exceeded"] }],
   };
   const told = (await ask(asked)).causes.map(({ object, says }) => `${object}: ${says}`);

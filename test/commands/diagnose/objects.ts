@@ -9,17 +9,15 @@ export const now = Date.parse("2026-12-18T14:06:00Z");
 export const ago = (minutes: number): string => new Date(now - minutes * 60_000).toISOString().replace(".000", "");
 
 export const factsOf = (objects: readonly KubeObject[], more: Partial<Facts> = {}): Facts => ({
-  ...{
-    at: now,
-    target: null,
-    absent: [],
-    logs: [],
-    certificates: [],
-    helmReleases: [],
-    neighbours: [],
-    signals: [],
-    unread: [],
-  },
+  at: now,
+  target: null,
+  absent: [],
+  logs: [],
+  certificates: [],
+  helmReleases: [],
+  neighbours: [],
+  signals: [],
+  unread: [],
   objects,
   ...more,
 });
@@ -36,7 +34,8 @@ export function object(
 ): KubeObject {
   const { metadata = {}, ...parts } = rest;
   return {
-    ...{ apiVersion, kind },
+    apiVersion,
+    kind,
     metadata: { name, namespace: "shop", uid: `uid-of-${name}`, creationTimestamp: ago(3_000), ...metadata },
     ...(parts as JsonObject),
   };
@@ -88,7 +87,9 @@ export function pod(name: string, words: PodOptions = {}): KubeObject {
       ...words.spec,
     },
     status: {
-      ...{ phase, startTime: ago(minutes), conditions },
+      phase,
+      startTime: ago(minutes),
+      conditions,
       containerStatuses: [
         { name: "app", ready: true, restartCount: 0, state: { running: { startedAt: ago(minutes) } }, ...status },
       ],
@@ -101,8 +102,12 @@ export const event = (about: KubeObject, reason: string, message: string, minute
   const { name, namespace, uid } = about.metadata as JsonObject;
   return object("v1", "Event", `${String(name)}.${reason}.${minutes}.${message.length}`, {
     involvedObject: { kind: about.kind, name, namespace: namespace ?? "", uid },
-    ...{ reason, message, type: reason === "Killing" ? "Normal" : "Warning", count: 4 },
-    ...{ firstTimestamp: ago(minutes), lastTimestamp: ago(0) },
+    reason,
+    message,
+    type: reason === "Killing" ? "Normal" : "Warning",
+    count: 4,
+    firstTimestamp: ago(minutes),
+    lastTimestamp: ago(0),
   });
 };
 
@@ -111,13 +116,15 @@ export const service = (name = "checkout", selector: JsonObject = labels): KubeO
 
 /** A container that ended again and again. */
 export const crashing = (exitCode = 1, reason = "Error"): JsonObject => ({
-  ...{ ready: false, restartCount: 5 },
+  ready: false,
+  restartCount: 5,
   state: { waiting: { reason: "CrashLoopBackOff", message: "back-off 2m40s restarting failed container" } },
   lastState: { terminated: { exitCode, reason, startedAt: ago(2), finishedAt: ago(1) } },
 });
 
 export const waiting = (reason: string, message = ""): JsonObject => ({
-  ...{ ready: false, restartCount: 0 },
+  ready: false,
+  restartCount: 0,
   state: { waiting: { reason, message } },
 });
 
@@ -143,7 +150,9 @@ export const unscheduled = (message: string, words: PodOptions = {}, reason = "U
   const { minutes = 10, spec = {} } = words;
   const said = { type: "PodScheduled", status: "False", reason, message, lastTransitionTime: ago(minutes) };
   return pod("checkout-1-a", {
-    ...{ phase: "Pending", conditions: message === "" ? [] : [said], ...words },
+    phase: "Pending",
+    conditions: message === "" ? [] : [said],
+    ...words,
     spec: { nodeName: "", ...spec },
     podStatus: { containerStatuses: [], startTime: "" },
   });

@@ -10,7 +10,8 @@ import { ago, crashing, deployment, factsOf, now, object, pod, replicaSet, servi
 const around = [deployment(2), replicaSet(1, 9_000), pod("checkout-1-a"), pod("checkout-1-b"), service()];
 const slice = (name: string) =>
   object("discovery.k8s.io/v1", "EndpointSlice", `${name}-1`, {
-    ...{ metadata: { labels: { "kubernetes.io/service-name": name } }, endpoints: null },
+    metadata: { labels: { "kubernetes.io/service-name": name } },
+    endpoints: null,
   });
 const serving = (name: string, spec: JsonObject): readonly KubeObject[] => [
   object("v1", "Service", name, { spec }),
@@ -28,7 +29,10 @@ const autoscaler = (name: string, conditions: readonly JsonObject[]) =>
 const rolling: KubeObject = {
   ...deployment(2),
   status: {
-    ...{ replicas: 3, updatedReplicas: 1, readyReplicas: 2, availableReplicas: 2 },
+    replicas: 3,
+    updatedReplicas: 1,
+    readyReplicas: 2,
+    availableReplicas: 2,
     conditions: [{ type: "Progressing", status: "True", reason: "ReplicaSetUpdated" }],
   },
 };
@@ -108,10 +112,8 @@ test("a crash does not explain an expired certificate: both are told", () => {
 
 test("one bad path or host of an ingress is no trouble of the workloads behind the others", () => {
   const rule = (host: string, name: string) => ({
-    ...{
-      host,
-      http: { paths: [{ path: "/", pathType: "Prefix", backend: { service: { name, port: { number: 80 } } } }] },
-    },
+    host,
+    http: { paths: [{ path: "/", pathType: "Prefix", backend: { service: { name, port: { number: 80 } } } }] },
   });
   const ingress = object("networking.k8s.io/v1", "Ingress", "shop", {
     spec: {

@@ -11,7 +11,8 @@ const minutesOf = (...of: Parameters<typeof factsOf>): number | null => {
 
 const killed = (minutes: number) =>
   pod("checkout-2-a", {
-    ...{ revision: 2, minutes },
+    revision: 2,
+    minutes,
     conditions: [{ type: "Ready", status: "True", lastTransitionTime: ago(2) }],
     status: { restartCount: 5, lastState: { terminated: { exitCode: 137, reason: "OOMKilled", finishedAt: ago(2) } } },
   });

@@ -18,9 +18,9 @@ test("every cause has a case, a slug of its own and a whole entry for its page",
     [],
   );
   assert.equal(new Set(causes.map(({ slug }) => slug)).size, causes.length);
-  for (const { slug, means, shownBy, mend } of causes) {
+  for (const { slug, means, shownBy, fix } of causes) {
     assert.match(slug, /^[a-z]+(-[a-z0-9]+)*$/);
-    for (const text of [means, shownBy, mend]) assert.match(text, /^[A-Z].+\.$/, slug);
+    for (const text of [means, shownBy, fix]) assert.match(text, /^[A-Z].+\.$/, slug);
   }
 });
 

@@ -7,10 +7,18 @@ import { nameOf } from "../../../src/commands/diagnose/named.ts";
 import { deployment, factsOf, object, pod, replicaSet, service } from "./objects.ts";
 
 const about = (slug: string, layer: Layer, weight: number, harmed = deployment()): Cause => ({
-  ...{ slug, layer, means: "M.", shownBy: "S.", mend: "W." },
+  slug,
+  layer,
+  means: "M.",
+  shownBy: "S.",
+  fix: "W.",
   find: () => [
     {
-      ...{ object: nameOf(harmed), since: null, says: slug, harmed: [nameOf(harmed)], next: [] },
+      object: nameOf(harmed),
+      since: null,
+      says: slug,
+      harmed: [nameOf(harmed)],
+      next: [],
       evidence: [{ says: "It says so.", weight }],
     },
   ],

@@ -45,7 +45,8 @@ test("a webhook that fails leads to its service and to how to do without it", as
   };
   const set: KubeObject = {
     ...replicaSet(1, 9_000),
-    ...{ spec: { replicas: 1 }, status: { replicas: 0, conditions: [failure] } },
+    spec: { replicas: 1 },
+    status: { replicas: 0, conditions: [failure] },
   };
   const configuration = object("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", "checker", {
     webhooks: [{ name: "other.example.com" }, { name: "check.example.com" }],
@@ -63,12 +64,10 @@ test("a webhook that fails leads to its service and to how to do without it", as
 
 test("kinds that the cluster does not have are no news", async () => {
   const waits = pod("checkout-1-a", {
-    ...{
-      phase: "Pending",
-      status: {
-        ready: false,
-        state: { waiting: { reason: "CreateContainerConfigError", message: 'secret "database" not found' } },
-      },
+    phase: "Pending",
+    status: {
+      ready: false,
+      state: { waiting: { reason: "CreateContainerConfigError", message: 'secret "database" not found' } },
     },
     container: { envFrom: [{ secretRef: { name: "database" } }] } as JsonObject,
   });

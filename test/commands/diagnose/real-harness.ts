@@ -35,7 +35,10 @@ export async function startRealHarness(laterMs: number, namespaces: readonly str
   const name = asClusterName("real");
   const clusters = await openClusters({
     clusters: [{ name, environment: "test", access, isDefault: true, unstablePaths: [], impersonation: byName }],
-    ...{ clock: systemClock, random: randomBytes, version: "0.0.0", secretTagKey: Buffer.alloc(32, 3) },
+    clock: systemClock,
+    random: randomBytes,
+    version: "0.0.0",
+    secretTagKey: Buffer.alloc(32, 3),
     log: { debug() {}, info() {}, warn() {}, error() {} },
   });
   clusters.start();
@@ -91,6 +94,8 @@ export const template = (name: string, spec: JsonObject, annotations: JsonObject
   spec: { containers: [{ name: "app", image: `registry.example/${name}:1.0` }], ...spec },
 });
 export const deployment = (name: string, spec: JsonObject = {}, more: JsonObject = {}): JsonObject => ({
-  ...{ apiVersion: "apps/v1", kind: "Deployment", metadata: { name } },
+  apiVersion: "apps/v1",
+  kind: "Deployment",
+  metadata: { name },
   spec: { selector: { matchLabels: { app: name } }, template: template(name, spec), ...more },
 });

@@ -40,7 +40,9 @@ test("a quota that is too small for one pod is not called used up", () => {
 
 test("a StorageClass that came after its claim does not hide that no volume is made", () => {
   const claim = object("v1", "PersistentVolumeClaim", "data", {
-    ...{ metadata: { creationTimestamp: ago(5) }, spec: { storageClassName: "fast" }, status: { phase: "Pending" } },
+    metadata: { creationTimestamp: ago(5) },
+    spec: { storageClassName: "fast" },
+    status: { phase: "Pending" },
   });
   const found = first(
     claim,

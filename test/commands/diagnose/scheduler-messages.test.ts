@@ -1,7 +1,11 @@
 // Tests parsing of the scheduler's "unschedulable" message from several Kubernetes releases.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { closestExclusion, obstacleOf, parseSchedulerMessage } from "../../../src/commands/diagnose/scheduler-message.ts";
+import {
+  closestExclusion,
+  obstacleOf,
+  parseSchedulerMessage,
+} from "../../../src/commands/diagnose/scheduler-message.ts";
 
 const behind = (message: string) => {
   const found = closestExclusion(parseSchedulerMessage(message).exclusions);

@@ -15,25 +15,30 @@ before(async () => {
 after(() => bed?.stop());
 
 const job = (name: string, fate: string, more: JsonObject = {}): JsonObject => ({
-  ...{ apiVersion: "batch/v1", kind: "Job", metadata: { name } },
+  apiVersion: "batch/v1",
+  kind: "Job",
+  metadata: { name },
   spec: {
-    ...{ backoffLimit: 0, ...more },
+    backoffLimit: 0,
+    ...more,
     template: template(name, { restartPolicy: "Never" }, fate === "" ? {} : { "countersign.test/fate": fate }),
   },
 });
 const claim = (name: string, storageClassName: string): JsonObject => ({
-  ...{ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name } },
+  apiVersion: "v1",
+  kind: "PersistentVolumeClaim",
+  metadata: { name },
   spec: { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
 });
 
-const asking = (cpu: string): JsonObject => ({
+const commandContext = (cpu: string): JsonObject => ({
   containers: [{ name: "app", image: "registry.example/app:1.0", resources: { requests: { cpu } } }],
 });
 const onGpus = { nodeSelector: { pool: "gpu" } };
 const using = (claimName: string) => ({ volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] });
 
 test("pods that request more CPU than any node has", async () => {
-  await bed.apply("shop", deployment("big", asking("64")));
+  await bed.apply("shop", deployment("big", commandContext("64")));
   const { causes, state } = await bed.first("not-enough-cpu", await bed.about("apps/v1", "Deployment", "shop", "big"));
   assert.equal(state, "failing");
   assert.equal(causes.length, 1);
@@ -72,15 +77,18 @@ test("a Job that gave up, for which the crash of its pod is the cause", async ()
 
 test("what looks alike and is well gives nothing", async () => {
   const lateClass = {
-    ...{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name: "late" } },
-    ...{ provisioner: "example.com/none", volumeBindingMode: "WaitForFirstConsumer" },
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name: "late" },
+    provisioner: "example.com/none",
+    volumeBindingMode: "WaitForFirstConsumer",
   };
   const tolerant = { ...onGpus, tolerations: [{ key: "dedicated", operator: "Exists" }] };
   await bed.apply(
     "well",
     lateClass,
     claim("later", "late"),
-    deployment("small", asking("1")),
+    deployment("small", commandContext("1")),
     deployment("tolerant", tolerant),
   );
   await bed.apply("well", job("done", ""), job("not-yet", "", { suspend: true }));

@@ -158,11 +158,9 @@ test("what only looks like trouble gives nothing", () => {
   const said = "waiting for first consumer to be created before binding";
   const evicted = named(
     pod("x", {
-      ...{
-        phase: "Failed",
-        minutes: 3_000,
-        conditions: [{ type: "Ready", status: "False", lastTransitionTime: ago(2_000) }],
-      },
+      phase: "Failed",
+      minutes: 3_000,
+      conditions: [{ type: "Ready", status: "False", lastTransitionTime: ago(2_000) }],
       podStatus: { reason: "Evicted", message: "The node was low on resource: memory. ", containerStatuses: [] },
     }),
     "checkout-1-old",

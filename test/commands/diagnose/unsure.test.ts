@@ -11,10 +11,18 @@ import { deployment, factsOf } from "./objects.ts";
 const on = nameOf(deployment());
 
 const possible = (slug: string, weight: number): Cause => ({
-  ...{ slug, layer: "workload", means: "M.", shownBy: "S.", mend: "W." },
+  slug,
+  layer: "workload",
+  means: "M.",
+  shownBy: "S.",
+  fix: "W.",
   find: () => [
     {
-      ...{ object: on, since: null, says: slug, harmed: [on], evidence: [{ says: "It says so.", weight }] },
+      object: on,
+      since: null,
+      says: slug,
+      harmed: [on],
+      evidence: [{ says: "It says so.", weight }],
       next: ["restart", "logs"].map((verb) => ({ kind: "run", label: verb, verb, on })),
     },
   ],

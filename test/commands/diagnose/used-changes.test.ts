@@ -18,7 +18,11 @@ const facts = factsOf([deployment(1, 0), replicaSet(1, 3_000), failing]);
 const podNamed = (name: string) => ({ kind: "Pod", namespace: "shop", name });
 
 const change = (more: Partial<UsedChange> = {}): UsedChange => ({
-  ...{ object: settings, isDeletion: false, at: minutesAgo(13), by: "deploy-bot", pods: [podNamed("checkout-1-a")] },
+  object: settings,
+  isDeletion: false,
+  at: minutesAgo(13),
+  by: "deploy-bot",
+  pods: [podNamed("checkout-1-a")],
   ...more,
 });
 const evidence = (...changes: readonly UsedChange[]): readonly string[] =>
@@ -47,7 +51,13 @@ test("a ConfigMap that is missing was deleted, and when", () => {
 test("only what pods use is asked for, and a cluster that does not say keeps nobody waiting", async () => {
   const clock = new HandClock();
   const seen: RecentChange = {
-    ...{ ...settings, what: "changed", at: 5, firstAt: 5, times: 1, by: "countersign", request: "r-4k7m2qx" },
+    ...settings,
+    what: "changed",
+    at: 5,
+    firstAt: 5,
+    times: 1,
+    by: "countersign",
+    request: "r-4k7m2qx",
   };
   const answer = { changes: [seen] } as unknown as SeenChanges;
   const cluster = (changes: Cluster["changes"]) => ({ changes }) as Cluster;

@@ -27,7 +27,7 @@ export interface RequestOptions {
 
 export interface Fixture {
   readonly cluster: SampleCluster;
-  ask(method: string, path: string, asking?: RequestOptions): Promise<Reply>;
+  ask(method: string, path: string, commandContext?: RequestOptions): Promise<Reply>;
   patch(path: string, type: keyof typeof MIME, body: Json): Promise<Reply>;
 }
 
@@ -46,18 +46,20 @@ export async function startFixture(options: Partial<SampleClusterOptions> = {}):
   });
   cluster.objects.put({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } });
   cluster.advance(0);
-  const ask = async (method: string, path: string, asking: RequestOptions = {}): Promise<Reply> => {
+  const ask = async (method: string, path: string, commandContext: RequestOptions = {}): Promise<Reply> => {
     const response = await fetch(cluster.url + path, {
       method,
       headers: {
-        authorization: `Bearer ${asking.as ?? "admin"}`,
+        authorization: `Bearer ${commandContext.as ?? "admin"}`,
         "user-agent": "test/1",
-        ...(asking.body === undefined ? {} : { "content-type": asking.type ?? "application/json" }),
-        ...asking.headers,
+        ...(commandContext.body === undefined ? {} : { "content-type": commandContext.type ?? "application/json" }),
+        ...commandContext.headers,
       },
-      ...(asking.body === undefined
+      ...(commandContext.body === undefined
         ? {}
-        : { body: typeof asking.body === "string" ? asking.body : JSON.stringify(asking.body) }),
+        : {
+            body: typeof commandContext.body === "string" ? commandContext.body : JSON.stringify(commandContext.body),
+          }),
     });
     const text = await response.text();
     const isJson = response.headers.get("content-type")?.includes("json") === true;

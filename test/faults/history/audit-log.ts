@@ -63,7 +63,11 @@ function isLoss({ losses }: IndexedHistory, { at, seq }: { readonly at: number; 
 const codes = { denied: "request.denied", cancelled: "request.cancelled", expired: "request.expired" } as const;
 const states = { done: "done", failed: "failed", unknown: "unknown", "not-confirmed": "unconfirmed" } as const;
 
-function isRecorded({ byRequest }: IndexedHistory, request: string, end: keyof typeof codes | keyof typeof states): boolean {
+function isRecorded(
+  { byRequest }: IndexedHistory,
+  request: string,
+  end: keyof typeof codes | keyof typeof states,
+): boolean {
   const records = byRequest.get(request) ?? [];
   if (end === "denied" || end === "cancelled" || end === "expired")
     return records.some(({ code, outcome }) => code === codes[end] && (end === "denied" || outcome === "ok"));

@@ -18,10 +18,16 @@ export function findStaleCards({ history, byRequest, forgotten }: IndexedHistory
 }
 
 const states: Readonly<Record<string, ShownCard["says"]>> = {
-  ...{ done: "done", failed: "failed", unknown: "unknown", unconfirmed: "not-confirmed", superseded: "superseded" },
+  done: "done",
+  failed: "failed",
+  unknown: "unknown",
+  unconfirmed: "not-confirmed",
+  superseded: "superseded",
 };
 const codes: Readonly<Record<string, ShownCard["says"]>> = {
-  ...{ "request.denied": "denied", "request.cancelled": "cancelled", "request.expired": "expired" },
+  "request.denied": "denied",
+  "request.cancelled": "cancelled",
+  "request.expired": "expired",
 };
 
 function endOf(records: readonly AuditRecord[]): ShownCard["says"] {

@@ -18,12 +18,23 @@ const card = "17.0001";
 const second = 1_000;
 
 const by = (userId: string): AuditActor => ({
-  ...{ userId, name: userId, human: `slack:T/${userId}` as HumanId, teamId: "T" },
-  ...{ subject: null, assurance: "directory" },
+  userId,
+  name: userId,
+  human: `slack:T/${userId}` as HumanId,
+  teamId: "T",
+  subject: null,
+  assurance: "directory",
 });
 
 const event = (code: AuditEvent["code"], more: Partial<AuditEvent> = {}): AuditEvent => ({
-  ...{ code, outcome: "ok", actor: null, request, version: 1, digest, channel: null, details: {} },
+  code,
+  outcome: "ok",
+  actor: null,
+  request,
+  version: 1,
+  digest,
+  channel: null,
+  details: {},
   ...more,
 });
 
@@ -49,14 +60,12 @@ const story: readonly AuditEvent[] = [
 const intentAt = timeOf(6);
 
 const call = (more: Partial<ClusterCall> = {}): ClusterCall => ({
-  ...{
-    at: intentAt + 500,
-    method: "PATCH",
-    path,
-    userAgent: `countersign/1 (request/${request})`,
-    code: 200,
-    done: true,
-  },
+  at: intentAt + 500,
+  method: "PATCH",
+  path,
+  userAgent: `countersign/1 (request/${request})`,
+  code: 200,
+  done: true,
   ...more,
 });
 
@@ -72,7 +81,7 @@ const members = (ben: readonly string[], at = timeOf(0)): FrontEvent => ({
   groups: { leads: ben, platform: ["finn", "ana"] },
 });
 
-const asking: readonly FrontEvent[] = [
+const commandContext: readonly FrontEvent[] = [
   { kind: "invoke", op: 1, at: timeOf(0) - 10, who: "ana", deed: { do: "command", text: "restart shop/web" } },
   { kind: "ok", op: 1, at: timeOf(0) + 10, says: "" },
 ];
@@ -80,7 +89,7 @@ const asking: readonly FrontEvent[] = [
 const front: readonly FrontEvent[] = [
   members(["ben"], timeOf(0) - 600 * second),
   { kind: "bot", at: timeOf(0) - second, is: "serving" },
-  ...asking,
+  ...commandContext,
   ...deed(2, "ben", timeOf(2) - 10),
   ...deed(3, "finn", timeOf(3) - 10),
   { kind: "shown", at: timeOf(9) + 10, request, end: "done" },
@@ -89,7 +98,13 @@ const front: readonly FrontEvent[] = [
 function history(events: readonly AuditEvent[] = story, more: Partial<History> = {}): History {
   const log = linesOf(events);
   return {
-    ...{ part: "none", seed: 1, backend: "none", front, cluster: [call()], grantsLeft: [], log },
+    part: "none",
+    seed: 1,
+    backend: "none",
+    front,
+    cluster: [call()],
+    grantsLeft: [],
+    log,
     rules: { approvals: 2, from: ["leads", "platform"], groupMaxAgeMs: 300 * second },
     checkpoints: [checkpointAt(log, log.length, signer)],
     key: vkeyOf(signer),
@@ -146,7 +161,11 @@ test("I2: a change that took effect twice, also when its first answer was lost; 
 });
 
 test("I3: too few, the asker's own, twice the same, a denial, too late, another version, not in a group by then", async () => {
-  const only = (...events: readonly FrontEvent[]) => [members(["ben"], timeOf(0) - 600 * second), ...asking, ...events];
+  const only = (...events: readonly FrontEvent[]) => [
+    members(["ben"], timeOf(0) - 600 * second),
+    ...commandContext,
+    ...events,
+  ];
   const votes = (...events: readonly FrontEvent[]) => history(story, { front: only(...events) });
   const ben = deed(2, "ben", timeOf(2) - 10);
   const few = /1 of 2 approvals \(ben\)/;
@@ -163,9 +182,9 @@ test("I3: too few, the asker's own, twice the same, a denial, too late, another 
   await finds("I3", /0 of 2/, history(reposted));
   const longGone = [members(["ben"], timeOf(0) - 900 * second), members([], timeOf(0) - 600 * second)];
   const both = [...ben, ...deed(3, "finn", timeOf(3))];
-  await finds("I3", /1 of 2 approvals \(finn\)/, history(story, { front: [...longGone, ...asking, ...both] }));
+  await finds("I3", /1 of 2 approvals \(finn\)/, history(story, { front: [...longGone, ...commandContext, ...both] }));
   const justGone = [members(["ben"], timeOf(0) - 900 * second), members([], timeOf(0))];
-  assert.deepEqual(await check(history(story, { front: [...justGone, ...asking, ...both] })), []);
+  assert.deepEqual(await check(history(story, { front: [...justGone, ...commandContext, ...both] })), []);
 });
 
 test("I4: an intent or a claim without an end, done without effect, failed with effect, unknown and nobody told", async () => {

@@ -1,11 +1,12 @@
 // Checks all invariants over a recorded history. It is pure and does not know how the history was produced.
+
+import { findAccessViolations, findLostRecords } from "./audit-log.ts";
 import { findStaleCards } from "./cards.ts";
 import type { Finding, History } from "./history.ts";
 import { read } from "./indexed.ts";
-import { findAccessViolations, findLostRecords } from "./audit-log.ts";
-import { findLeakedSecrets, findAckViolations } from "./sinks.ts";
+import { findAckViolations, findLeakedSecrets } from "./sinks.ts";
 import { findUnapprovedWrites } from "./votes.ts";
-import { findUnresolvedIntents, findDuplicateWrites, findWritesWithoutIntent } from "./writes.ts";
+import { findDuplicateWrites, findUnresolvedIntents, findWritesWithoutIntent } from "./writes.ts";
 
 export async function check(history: History): Promise<readonly Finding[]> {
   const all = read(history);

@@ -25,12 +25,12 @@ export async function eventually(what: string, isSo: () => boolean, meanwhile?: 
 
 export class Fleet {
   readonly bots: CrashingBot[] = [];
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly clock: JumpClock;
   readonly #backend: Backend;
 
-  constructor(t: TestContext, of: { readonly town: TestEnv; readonly clock: JumpClock; readonly backend: Backend }) {
-    this.town = of.town;
+  constructor(t: TestContext, of: { readonly testEnv: TestEnv; readonly clock: JumpClock; readonly backend: Backend }) {
+    this.testEnv = of.testEnv;
     this.clock = of.clock;
     this.#backend = of.backend;
     t.after(() => {
@@ -44,10 +44,10 @@ export class Fleet {
 
   /** Those that do not run. The first one makes the keys. */
   async start(): Promise<void> {
-    const { town, clock } = this;
+    const { testEnv, clock } = this;
     for (let index = 0; index < this.#backend.replicas; index += 1) {
-      const configFile = index === 0 ? town.configFile : replicaFile(town, `data${index}`);
-      const bot = this.bots[index] ?? new CrashingBot({ ...town, configFile }, () => clock.now(), {}, env);
+      const configFile = index === 0 ? testEnv.configFile : replicaFile(testEnv, `data${index}`);
+      const bot = this.bots[index] ?? new CrashingBot({ ...testEnv, configFile }, () => clock.now(), {}, env);
       this.bots[index] = bot;
       if (!bot.isAlive) await bot.start(this.alive + 1);
     }

@@ -8,7 +8,13 @@ export type UserAction =
 
 /** All times in ms by the bot's clock. */
 export type FrontEvent =
-  | { readonly kind: "invoke"; readonly op: number; readonly at: number; readonly who: string; readonly deed: UserAction }
+  | {
+      readonly kind: "invoke";
+      readonly op: number;
+      readonly at: number;
+      readonly who: string;
+      readonly deed: UserAction;
+    }
   /** ok: Slack was told that it was taken. fail: it was refused, in words. unknown: nobody can say. */
   | { readonly kind: "ok" | "fail" | "unknown"; readonly op: number; readonly at: number; readonly says: string }
   /** How long Slack waited for the acknowledgement of a deed. */

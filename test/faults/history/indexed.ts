@@ -3,7 +3,7 @@ import { prunedSeq } from "../../../src/audit/entry.ts";
 import { readPruning } from "../../../src/audit/pruning/record.ts";
 import type { RequestId } from "../../../src/core/ids.ts";
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
-import type { ClusterCall, UserAction, FrontEvent, History, Loss } from "./history.ts";
+import type { ClusterCall, FrontEvent, History, Loss, UserAction } from "./history.ts";
 
 export interface Op {
   readonly op: number;
@@ -54,7 +54,10 @@ export function read(history: History): IndexedHistory {
   const forgotten = new Set([...forgottenIn(records), ...lost]);
   const calls = history.cluster.filter((call) => !forgotten.has(of(call)?.[2] ?? ""));
   return {
-    ...{ history, records, forgotten, losses },
+    history,
+    records,
+    forgotten,
+    losses,
     hashes: stored.map((record) => record?.hash ?? null),
     byRequest: Map.groupBy(
       records.filter(({ request }) => request !== null && !forgotten.has(request)),

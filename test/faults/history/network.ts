@@ -11,7 +11,7 @@ export const links = ["kubernetes", "web api", "socket"] as const;
 export type LinkName = (typeof links)[number];
 
 export interface Network {
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly lines: Readonly<Record<LinkName, FaultProxy>>;
   heal(): void;
   startBot(more?: Parameters<TestEnv["startBot"]>[0]): Promise<Bot>;
@@ -23,20 +23,23 @@ export async function startNetwork(t: TestContext, record: OpenedBackend): Promi
   // Where sockets go must be known before Slack is there: it is started behind a port that is found first.
   const found = await startFaultProxy({ port: 1 });
   await found.stop();
-  const town = await startTestEnv(t, {
+  const testEnv = await startTestEnv(t, {
     databaseUrl: record.databaseUrl,
     slack: { socketBase: `ws://127.0.0.1:${found.port}` },
   });
-  const socket = await startFaultProxy({ port: portOf(town.slack.url), listenOn: found.port });
-  const webApi = await startFaultProxy({ port: portOf(town.slack.url) });
-  const kubernetes = await startFaultProxy({ port: portOf(town.cluster.url) });
+  const socket = await startFaultProxy({ port: portOf(testEnv.slack.url), listenOn: found.port });
+  const webApi = await startFaultProxy({ port: portOf(testEnv.slack.url) });
+  const kubernetes = await startFaultProxy({ port: portOf(testEnv.cluster.url) });
   const lines = { kubernetes, "web api": webApi, socket };
-  const kubeconfig = join(town.directory, "kubeconfig");
-  const through = readFileSync(kubeconfig, "utf8").replaceAll(town.cluster.url, `http://127.0.0.1:${kubernetes.port}`);
+  const kubeconfig = join(testEnv.directory, "kubeconfig");
+  const through = readFileSync(kubeconfig, "utf8").replaceAll(
+    testEnv.cluster.url,
+    `http://127.0.0.1:${kubernetes.port}`,
+  );
   writeFileSync(kubeconfig, through);
   t.after(() => Promise.all(Object.values(lines).map((line) => line.stop())));
   return {
-    town,
+    testEnv,
     lines,
     heal: () => {
       for (const line of Object.values(lines)) {
@@ -45,11 +48,11 @@ export async function startNetwork(t: TestContext, record: OpenedBackend): Promi
       }
     },
     startBot: (more = {}) => {
-      const { botToken, appToken, apiUrl } = town.slack;
-      const api = apiUrl.replace(`:${portOf(town.slack.url)}`, `:${webApi.port}`);
+      const { botToken, appToken, apiUrl } = testEnv.slack;
+      const api = apiUrl.replace(`:${portOf(testEnv.slack.url)}`, `:${webApi.port}`);
       const { databaseUrl } = record;
       const secrets = { botToken, appToken, signingSecret: null, apiUrl: api, identity: identitySecrets, databaseUrl };
-      return town.startBot({ secrets, ...more });
+      return testEnv.startBot({ secrets, ...more });
     },
   };
 }

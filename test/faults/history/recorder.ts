@@ -9,12 +9,12 @@ import { findBot } from "../../../src/app/server/control-client.ts";
 import { checkpointsIn } from "../../../src/audit/files.ts";
 import { actionIdOf, type TestEnv, writesOf } from "../../support/test-env.ts";
 import type { OpenedBackend } from "./backends.ts";
-import type { ClusterCall, UserAction, FrontEvent, History, Loss, Rules, ShownCard, Sink } from "./history.ts";
+import type { ClusterCall, FrontEvent, History, Loss, Rules, ShownCard, Sink, UserAction } from "./history.ts";
 
 export type End = "ok" | "fail" | "unknown";
 
 export interface RecorderOptions {
-  readonly town: TestEnv;
+  readonly testEnv: TestEnv;
   readonly part: string;
   readonly seed: number;
   readonly backend: OpenedBackend;
@@ -30,7 +30,7 @@ export interface RecorderOptions {
 export const demoRules: Rules = { approvals: 2, from: ["payments-leads", "platform"], groupMaxAgeMs: 360_000 };
 
 /** How long a person looks at a form that does not come. */
-const patienceMs = 6_000;
+const waitLimitMs = 6_000;
 
 export class Recorder {
   readonly #options: RecorderOptions;
@@ -50,8 +50,8 @@ export class Recorder {
     this.clockMoved();
   }
 
-  get town(): TestEnv {
-    return this.#options.town;
+  get testEnv(): TestEnv {
+    return this.#options.testEnv;
   }
 
   now(): number {
@@ -74,7 +74,7 @@ export class Recorder {
   /** Slack's answer to the command: "fail" when it did not arrive. Whatever it becomes shows elsewhere. */
   async command(who: string, words: string, channel = "#payments"): Promise<End> {
     const op = this.#invoke(who, { do: "command", text: words });
-    const outcome = await this.#timed(op, () => this.town.slack.as(who).command(channel, "/ops", words));
+    const outcome = await this.#timed(op, () => this.testEnv.slack.as(who).command(channel, "/ops", words));
     const { problem = "" } = outcome;
     // Slack says so where there was nobody to bring it to.
     return this.#end(op, outcome.ok ? "ok" : problem.includes("dispatch_failed") ? "fail" : "unknown", problem);
@@ -98,7 +98,7 @@ export class Recorder {
   }
 
   async #submit(op: number, { who, form, clicks }: Submission): Promise<End> {
-    const { slack } = this.town;
+    const { slack } = this.testEnv;
     const began = performance.now();
     const submit = () => slack.as(who).act({ kind: "submit-view", viewId: form.id, state: {} });
     const outcomes = await this.#timed(op, () => Promise.all(Array.from({ length: clicks }, submit)));
@@ -124,9 +124,9 @@ export class Recorder {
   /** The cluster keeps so many requests and no more: to be called in between where there are many. */
   collect(): void {
     // The reaper's are not the bot's: it has an account, and a record, of its own.
-    const calls = writesOf(this.town.cluster).filter(({ user }) => user !== DEMO_REAPER);
+    const calls = writesOf(this.testEnv.cluster).filter(({ user }) => user !== DEMO_REAPER);
     this.#calls.push(...calls.map((entry) => ({ ...callOf(entry), at: entry.at + this.#aheadAt(entry.at) })));
-    this.town.cluster.forgetRequests();
+    this.testEnv.cluster.forgetRequests();
   }
 
   /** From now on the log lacks what it said from this record on. */
@@ -136,7 +136,7 @@ export class Recorder {
 
   /** Once every message has gone out: what the cards say from then on is what they stay at. */
   readCards(): void {
-    this.#cards = cardsIn(this.town);
+    this.#cards = cardsIn(this.testEnv);
   }
 
   /** As far as it is known while the bot runs; of a bot that does not answer, without its log. */
@@ -146,29 +146,35 @@ export class Recorder {
 
   /** After the bot was stopped. */
   async history(settled = true): Promise<History> {
-    return this.#historyOf(await this.#options.backend.log(this.town.directory), settled);
+    return this.#historyOf(await this.#options.backend.log(this.testEnv.directory), settled);
   }
 
   async #lines(): Promise<readonly string[]> {
-    const bot = await findBot(join(this.town.directory, "data"));
+    const bot = await findBot(join(this.testEnv.directory, "data"));
     return bot === null ? [] : (await text(bot.auditLog())).split("\n").filter((line) => line !== "");
   }
 
   async #historyOf(log: readonly string[], settled: boolean): Promise<History> {
-    const { part, seed, backend, canaries = [], rules = demoRules, town } = this.#options;
+    const { part, seed, backend, canaries = [], rules = demoRules, testEnv } = this.#options;
     const endedAt = this.now();
     this.collect();
     return {
-      ...{ part, seed, backend: backend.name, rules, canaries, endedAt, settled },
+      part,
+      seed,
+      backend: backend.name,
+      rules,
+      canaries,
+      endedAt,
+      settled,
       front: [...this.#front, ...this.#shown(endedAt), ...this.#breaches()],
       cluster: this.#calls,
       ...(this.#losses.length === 0 ? {} : { losses: this.#losses }),
       ...(this.#cards === null ? {} : { cards: this.#cards }),
-      grantsLeft: grantsIn(town),
+      grantsLeft: grantsIn(testEnv),
       log,
-      checkpoints: await checkpointsIn(join(town.directory, "checkpoints")),
-      key: readFileSync(join(town.directory, "data", "keys", "audit.vkey"), "utf8").trim(),
-      sinks: sinksOf(town),
+      checkpoints: await checkpointsIn(join(testEnv.directory, "checkpoints")),
+      key: readFileSync(join(testEnv.directory, "data", "keys", "audit.vkey"), "utf8").trim(),
+      sinks: sinksOf(testEnv),
     };
   }
 
@@ -199,7 +205,7 @@ export class Recorder {
 
   /** The form for this vote, or in words why none came. */
   async #form(op: number, vote: Vote): Promise<ViewRecord | string> {
-    const { slack } = this.town;
+    const { slack } = this.testEnv;
     const { who, card, choice, request } = vote;
     const current = slack.messages(card.channel).find(({ ts }) => ts === card.ts) ?? card;
     let action: string;
@@ -214,7 +220,7 @@ export class Recorder {
     if (!clicked.ok) return clicked.problem ?? "the click was not taken";
     const fresh = () => slack.modalsOf(who).find(({ id }) => !before.has(id));
     const come = () => fresh() ?? (slack.ephemerals(who).length > whispers ? "told otherwise" : undefined);
-    const form = await slack.waitUntil(come, `a form for ${request}`, patienceMs).catch(() => "no form came");
+    const form = await slack.waitUntil(come, `a form for ${request}`, waitLimitMs).catch(() => "no form came");
     if (typeof form === "string") return form;
     return form.view.callback_id === "cs-vote" ? form : JSON.stringify(form.view.blocks);
   }
@@ -224,7 +230,7 @@ export class Recorder {
     form: ViewRecord,
     outcomes: readonly ActOutcome[],
   ): Promise<{ kind: End; says: string }> {
-    const { slack } = this.town;
+    const { slack } = this.testEnv;
     if (!outcomes.some(({ ok }) => ok)) {
       const errors = outcomes.find((one) => one.errors !== undefined)?.errors;
       return { kind: errors === undefined ? "unknown" : "fail", says: JSON.stringify(errors ?? outcomes) };
@@ -232,7 +238,7 @@ export class Recorder {
     const shown = () => JSON.stringify(slack.modalsOf(who).find(({ id }) => id === form.id)?.view ?? {});
     const isStill = () => shown().includes('"In progress"');
     await slack
-      .waitUntil(() => (isStill() ? undefined : true), "an answer in the form", patienceMs)
+      .waitUntil(() => (isStill() ? undefined : true), "an answer in the form", waitLimitMs)
       .catch(() => undefined);
     if (isStill()) return { kind: "unknown", says: "under way" };
     // Sent twice, the second is told that it was counted already; either way the vote stands.
@@ -242,7 +248,7 @@ export class Recorder {
   }
 
   #shown(at: number): readonly FrontEvent[] {
-    return cardsIn(this.town).flatMap(({ request, says }): readonly FrontEvent[] =>
+    return cardsIn(this.testEnv).flatMap(({ request, says }): readonly FrontEvent[] =>
       says === "open" || says === "replaced" || says === "superseded"
         ? []
         : [{ kind: "shown", at, request, end: says }],
@@ -251,7 +257,7 @@ export class Recorder {
 
   #breaches(): readonly FrontEvent[] {
     const byBot = (atMs: number): number => (this.#options.isSlackAhead === true ? atMs : atMs + this.#aheadAt(atMs));
-    return this.town.slack.violations().map(({ code, detail, atMs, sinceMs }) => ({
+    return this.testEnv.slack.violations().map(({ code, detail, atMs, sinceMs }) => ({
       kind: "breach",
       at: byBot(atMs),
       code,

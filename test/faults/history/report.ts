@@ -53,24 +53,32 @@ function rowsOf({ part, backend, seed, figures }: PartReport): readonly (readonl
 }
 
 export const count = (what: string, demanded: number, reached: number): Figure => ({
-  ...{ what, demanded: String(demanded), reached: String(reached) },
+  what,
+  demanded: String(demanded),
+  reached: String(reached),
   holds: demanded === reached,
 });
 
 export const atLeast = (what: string, demanded: number, reached: number): Figure => ({
-  ...{ what, demanded: `at least ${demanded}`, reached: String(reached) },
+  what,
+  demanded: `at least ${demanded}`,
+  reached: String(reached),
   holds: reached >= demanded,
 });
 
 /** Reported, and never what decides. */
 export const atMost = (what: string, demanded: number, reached: number): Figure => ({
-  ...{ what, demanded: `at most ${demanded}`, reached: String(reached) },
+  what,
+  demanded: `at most ${demanded}`,
+  reached: String(reached),
   holds: reached <= demanded,
 });
 
 /** In ms; reported, and never what decides: machines are busy. */
 export const within = (what: string, demanded: number, reached: number): Figure => ({
-  ...{ what, demanded: `at most ${demanded} ms`, reached: `${Math.round(reached)} ms` },
+  what,
+  demanded: `at most ${demanded} ms`,
+  reached: `${Math.round(reached)} ms`,
   holds: reached <= demanded,
 });
 

@@ -52,7 +52,8 @@ const around = (runbook: RunKill["runbook"], word: string, step?: string): reado
 
 const atWrite = (runbook: RunKill["runbook"], write: number): readonly RunKill[] =>
   (["is lost", "takes effect"] as const).map((kind) => ({
-    ...{ name: `when the write ${expected[runbook].writes[write]} ${kind}`, runbook },
+    name: `when the write ${expected[runbook].writes[write]} ${kind}`,
+    runbook,
     at: { kind, write },
   }));
 

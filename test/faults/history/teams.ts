@@ -31,19 +31,22 @@ export const teamGroups = {
 const withCrowd = (text: string): string =>
   `${text.replace("members: [", `members: [${crowd.join(", ")}, `)}limits:\n  votesPerMinute: 1000\n  commandsPerMinute: 1000\n`;
 
-export async function startTestEnvWithTeams(t: TestContext, options: Pick<TestEnvOptions, "databaseUrl">): Promise<TestEnv> {
+export async function startTestEnvWithTeams(
+  t: TestContext,
+  options: Pick<TestEnvOptions, "databaseUrl">,
+): Promise<TestEnv> {
   const users = [
     ...defaultUsers,
     ...crowd.map((id) => person({ id, name: id.toLowerCase(), realName: id, title: "" })),
   ];
-  const town = await startTestEnv(t, { slack: { users }, config: withCrowd, ...options });
+  const testEnv = await startTestEnv(t, { slack: { users }, config: withCrowd, ...options });
   for (const name of ["#payments", "#platform-approvals"]) {
-    const members = town.slack.channel(name)?.members ?? [];
-    town.slack.setChannel(name, { members: [...members, ...crowd] });
+    const members = testEnv.slack.channel(name)?.members ?? [];
+    testEnv.slack.setChannel(name, { members: [...members, ...crowd] });
   }
-  town.slack.setUsergroup("S0PAYLEAD", { users: teamGroups["payments-leads"] });
-  town.slack.setUsergroup("S0PLATFRM", { users: teamGroups.platform });
-  return town;
+  testEnv.slack.setUsergroup("S0PAYLEAD", { users: teamGroups["payments-leads"] });
+  testEnv.slack.setUsergroup("S0PLATFRM", { users: teamGroups.platform });
+  return testEnv;
 }
 
 /** Who lives a request in this lane: asks, and approves. */

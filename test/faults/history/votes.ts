@@ -1,7 +1,7 @@
 // Checks invariant I3: nothing ran without enough distinct approvers who really voted and were still eligible.
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import type { ClusterCall, Finding, History } from "./history.ts";
-import { callName, type Op, type IndexedHistory } from "./indexed.ts";
+import { callName, type IndexedHistory, type Op } from "./indexed.ts";
 
 export function findUnapprovedWrites(read: IndexedHistory): readonly Finding[] {
   const found: Finding[] = [];

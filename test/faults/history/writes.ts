@@ -4,7 +4,14 @@ import type { ClusterCall, Finding } from "./history.ts";
 import { callName, type IndexedHistory } from "./indexed.ts";
 
 /** I1: every call that could change something has, durable before it, exactly one open intent, of the digest that was approved. */
-export function findWritesWithoutIntent({ history, losses, writes, fences, nameless, byRequest }: IndexedHistory): readonly Finding[] {
+export function findWritesWithoutIntent({
+  history,
+  losses,
+  writes,
+  fences,
+  nameless,
+  byRequest,
+}: IndexedHistory): readonly Finding[] {
   const found: Finding[] = nameless.map((call) => finding("I1", `${callName(call)} names no request`));
   for (const { at, acceptedAt } of losses)
     for (const call of history.cluster.filter((one) => one.done && one.at > at && one.at < (acceptedAt ?? Infinity)))
@@ -14,7 +21,7 @@ export function findWritesWithoutIntent({ history, losses, writes, fences, namel
   for (const [request, calls] of writes) {
     const records = byRequest.get(request) ?? [];
     for (const call of calls) {
-      const why = whyUnintended(records, call);
+      const why = checkIntended(records, call);
       if (why !== null) found.push(finding("I1", `${request}: ${callName(call)} ${why}`));
     }
   }
@@ -28,7 +35,7 @@ export function findWritesWithoutIntent({ history, losses, writes, fences, namel
   return found;
 }
 
-function whyUnintended(records: readonly AuditRecord[], call: ClusterCall): string | null {
+function checkIntended(records: readonly AuditRecord[], call: ClusterCall): string | null {
   const before = records.filter(({ at }) => at <= call.at);
   const intents = before.filter(
     (record) => record.code === "write.intended" && intendedCall(record) === callName(call),

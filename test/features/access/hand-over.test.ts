@@ -17,12 +17,17 @@ const id = requestId("7");
 
 const token = "eyJ-canary-6f1de0b2a4c95e7738";
 const issued = {
-  ...{ token, server: "https://cluster.example.test", certificateAuthority: null },
+  token,
+  server: "https://cluster.example.test",
+  certificateAuthority: null,
   expiresAt: 1_800_000_000_000 + hour,
 };
 
 const object = (kind: string): ObjectRef => ({
-  ...{ cluster: asClusterName("dev"), namespace: "shop", name: `countersign-grant-${id}`, uid: `uid-of-${kind}` },
+  cluster: asClusterName("dev"),
+  namespace: "shop",
+  name: `countersign-grant-${id}`,
+  uid: `uid-of-${kind}`,
   kind: { ...deploymentKind, group: "", kind },
 });
 
@@ -44,9 +49,15 @@ async function begun(t: TestContext, more: Partial<Grant> = {}) {
   }
   const now = bench.clock.now();
   const grant = sampleGrant({
-    ...{ id, state: "active", credential: "token", beneficiary: refOf(await personOf(bench, ana)) },
+    id,
+    state: "active",
+    credential: "token",
+    beneficiary: refOf(await personOf(bench, ana)),
     objects: ["ServiceAccount", "Secret", "RoleBinding"].map(object),
-    ...{ activeAt: now, endsAt: now + hour, says: "active", tokenOf: id },
+    activeAt: now,
+    endsAt: now + hour,
+    says: "active",
+    tokenOf: id,
     ...more,
   });
   await bench.store.transact(async (tx) => {

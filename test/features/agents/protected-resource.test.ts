@@ -28,8 +28,12 @@ async function arrive(t: TestContext, agents: (issuer: string) => object = () =>
     provider.calls.push(path);
     await text(request);
     const discovery = {
-      ...{ issuer: issuer + path.split("/.well-known")[0], jwks_uri: `${issuer}/keys`, scopes_supported: ["read"] },
-      ...{ authorization_endpoint: issuer, token_endpoint: issuer, introspection_endpoint: `${issuer}/introspect` },
+      issuer: issuer + path.split("/.well-known")[0],
+      jwks_uri: `${issuer}/keys`,
+      scopes_supported: ["read"],
+      authorization_endpoint: issuer,
+      token_endpoint: issuer,
+      introspection_endpoint: `${issuer}/introspect`,
     };
     const body = path === "/keys" ? { keys: provider.keys } : path === "/introspect" ? provider.says : discovery;
     response.writeHead(provider.isDown ? 502 : 200, { "content-type": "application/json" }).end(JSON.stringify(body));
@@ -63,8 +67,11 @@ test("the metadata stands at both addresses, and a bare call is told where", asy
   assert.deepEqual(paths, ["/.well-known/oauth-protected-resource/mcp", "/.well-known/oauth-protected-resource"]);
   for (const { answer } of door.routes)
     assert.deepEqual(JSON.parse((await answer({ query: new URLSearchParams(), headers: new Map(), body: "" })).body), {
-      ...{ resource, resource_name: "Countersign", authorization_servers: [issuer] },
-      ...{ scopes_supported: ["read", "propose"], bearer_methods_supported: ["header"] },
+      resource,
+      resource_name: "Countersign",
+      authorization_servers: [issuer],
+      scopes_supported: ["read", "propose"],
+      bearer_methods_supported: ["header"],
       countersign_login: { client_id: "cli", scopes: { read: "read", propose: "propose" } },
     });
   const bare = await door.bearerOf(new Map());
@@ -154,8 +161,10 @@ test("tokens as Okta, Entra ID, Keycloak and Auth0 document them name the linked
   for (const [oauth, claims] of products) {
     now.config = agentConfig({ baseUrl, issuer, agents: { oauth } });
     assert.deepEqual(await shown(key.sign({ ...times, ...claims })), {
-      ...{ subject: { issuer, subject: "ana" }, client: "claude" },
-      ...{ scopes: ["read", "propose"], expiresAt: times.exp * 1000 },
+      subject: { issuer, subject: "ana" },
+      client: "claude",
+      scopes: ["read", "propose"],
+      expiresAt: times.exp * 1000,
     });
   }
   assert.match(challengeOf(door.lacksScope("propose")) ?? "", /scope="api:\/\/1f2e\/read api:\/\/1f2e\/propose"/);

@@ -8,8 +8,8 @@ import { effectChanges } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { commandsAs } from "../../../src/core/verbs/command-text.ts";
 import type { CommandContext } from "../../../src/core/verbs/context.ts";
-import { readApprovalBody } from "../../../src/features/approval-service/model/request-body.ts";
 import { credentialsIn } from "../../../src/features/approval-service/model/credentials.ts";
+import { readApprovalBody } from "../../../src/features/approval-service/model/request-body.ts";
 import { statement } from "../../../src/features/approval-service/model/verb.ts";
 import { migration } from "../../support/caller.ts";
 
@@ -72,7 +72,9 @@ test("Guarantee (statements): credentials, and what a card would redact, are fou
 
 function viewOf(parameters: object, more: object = {}) {
   const args = { ...migration, caller: "ci", key: "k", digest: "sha256:0", parameters: JSON.stringify(parameters) };
-  const draft = statement.decide?.(null, { ...args, ...more }, { person: { account: { userId: "U1" } } } as CommandContext);
+  const draft = statement.decide?.(null, { ...args, ...more }, {
+    person: { account: { userId: "U1" } },
+  } as CommandContext);
   assert.ok(draft !== undefined && !isRefusal(draft));
   return changeView(effectChanges(draft.changes)[0] ?? assert.fail());
 }

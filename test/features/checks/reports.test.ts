@@ -13,11 +13,20 @@ import { manualClock, temporaryStore } from "../../store/samples.ts";
 
 const account: AccountConfig = { name: "reports", title: "Reports", user: "countersign-reports", groups: [] };
 const report: ReportConfig = {
-  ...{ name: "noon", account: "reports", command: "hello", channel: "#shop" },
-  ...{ days: [1, 2, 3, 4, 5, 6, 7], atMinute: 720, timeZone: "UTC" },
+  name: "noon",
+  account: "reports",
+  command: "hello",
+  channel: "#shop",
+  days: [1, 2, 3, 4, 5, 6, 7],
+  atMinute: 720,
+  timeZone: "UTC",
 };
 const hello = defineRead({
-  ...{ name: "hello", summary: "Say hello", examples: ["hello"], params: {}, needs: [] },
+  name: "hello",
+  summary: "Say hello",
+  examples: ["hello"],
+  params: {},
+  needs: [],
   observe: async () => "hello",
   answer: (said, _args, { requestedAt: at }) => ({
     ...message(said, []),
@@ -60,9 +69,12 @@ function handlingOf(store: Store, now: () => number, passes = (): void => undefi
     store: { ...store, transact },
     clock: { now },
     verbs: new Map([["hello", hello]]),
-    ...{ inForce: () => ({ accounts: [account], reports: [report] }), policy: () => makePolicy([rule]) },
+    inForce: () => ({ accounts: [account], reports: [report] }),
+    policy: () => makePolicy([rule]),
     config: { channels: { defaults: [] }, identity: null, clusters: [] },
-    ...{ channels: { audit: "C1", approvals: "C2" }, channelId: () => step("C3"), nudge: () => undefined },
+    channels: { audit: "C1", approvals: "C2" },
+    channelId: () => step("C3"),
+    nudge: () => undefined,
     people: { channel: () => step({ name: "shop", isDirect: false }) },
     clusters: { all: () => [], get: () => null },
   };
@@ -151,7 +163,11 @@ test("right after a start it waits until the clusters are read, a minute at most
       waits += 1;
       if (coldFor === 5) stopping.abort();
     };
-    const deps = { ...handling.deps, clusters, clock: { ...handling.deps.clock, wait } } as unknown as CommandDeps["deps"];
+    const deps = {
+      ...handling.deps,
+      clusters,
+      clock: { ...handling.deps.clock, wait },
+    } as unknown as CommandDeps["deps"];
     const again = await runReport({ ...handling, deps }, job, stopping.signal);
     return [waits, (await posted()).length, again?.againAt];
   };

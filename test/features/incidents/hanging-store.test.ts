@@ -15,15 +15,19 @@ test("Guarantee (incidents): While the store hangs or is down, a read keeps the 
   const deps = { store: { incidents }, clock: { now: () => 0, wait: () => turn() } };
   const input = { origin: { channelId: "C-inc-1" } };
   const ask = (text: string) =>
-    commandContextOf(deps, input, { parsed: parse(text, verbs), person: personNamed("ana"), channel: { isOurs: true } });
+    commandContextOf(deps, input, {
+      parsed: parse(text, verbs),
+      person: personNamed("ana"),
+      channel: { isOurs: true },
+    });
   assert.equal((await ask("status")).isShared, true);
   for (const broken of [
     () => Promise.reject(new StoreUnavailable("down")),
     () => new Promise<never>(() => undefined),
   ]) {
     incidents.inChannel = broken;
-    const asking = await ask("status");
-    assert.deepEqual([asking.incident, asking.isShared], [incident, false]);
+    const commandContext = await ask("status");
+    assert.deepEqual([commandContext.incident, commandContext.isShared], [incident, false]);
   }
   incidents.inChannel = () => Promise.reject(new StoreUnavailable("down"));
   await assert.rejects(ask("restart"), StoreUnavailable);

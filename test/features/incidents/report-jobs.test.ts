@@ -19,9 +19,16 @@ async function resolved(t: TestContext, over: object = {}) {
   });
   const archive = t.mock.fn(async () => null);
   const deps = {
-    ...{ store, clock, log: silent, channels: { audit: "C-audit" }, inForce: () => ({ incidents: config }) },
-    ...{ config: { jobs: { limits: { people: 4 } } }, random: () => Uint8Array.of(0) },
-    ...{ systems: { gauges: () => [] }, rooms: { archive }, ...over },
+    store,
+    clock,
+    log: silent,
+    channels: { audit: "C-audit" },
+    inForce: () => ({ incidents: config }),
+    config: { jobs: { limits: { people: 4 } } },
+    random: () => Uint8Array.of(0),
+    systems: { gauges: () => [] },
+    rooms: { archive },
+    ...over,
   };
   const run = (task: string) =>
     incidentJob({ deps } as unknown as CommandDeps, {

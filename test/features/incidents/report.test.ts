@@ -14,7 +14,11 @@ function drafted(over: Partial<Incident>, entries: readonly TimelineEntry[], mor
   return draftReport({
     incident: sampleIncident("inc-1", over),
     entries: [sampleEntry(7, { kind: "declared" }), ...entries],
-    ...{ merged: [], deeds: [], plots: [], zone: "Europe/Berlin", linkTo: ({ ts }) => `https://slack.example/${ts}` },
+    merged: [],
+    deeds: [],
+    plots: [],
+    zone: "Europe/Berlin",
+    linkTo: ({ ts }) => `https://slack.example/${ts}`,
     ...more,
   });
 }

@@ -40,7 +40,10 @@ test("Guarantee (incidents): the audit records of a private incident stay hidden
         await tx.audit.append(sampleEvent({ request: null, ...about }));
   });
   assert.equal(await store.transact((tx) => tx.leftovers.prune(Number.MAX_SAFE_INTEGER, 9)), 2);
-  const sight = new Visibility({ store, rooms: {} as IncidentChannels }, { person: personNamed("dev"), channelId: "C" });
+  const sight = new Visibility(
+    { store, rooms: {} as IncidentChannels },
+    { person: personNamed("dev"), channelId: "C" },
+  );
   const shown = await sight.records(await store.audit.list({ limit: 9 }));
   assert.deepEqual(shown.map(({ seq }) => seq).sort(), [3, 4, 5]);
 });

@@ -12,7 +12,12 @@ const now = Date.parse("2026-12-18T12:00:00Z");
 const hourMs = 3_600_000;
 const tally = { passed: 3, warned: 1, failed: 0, findings: [] };
 const passed = (hoursAgo: number, more: Partial<Validation> = {}): Validation => ({
-  ...{ job: "orders-1", jobUid: `uid-${hoursAgo}`, pod: null, at: now - hoursAgo * hourMs, tally, trouble: null },
+  job: "orders-1",
+  jobUid: `uid-${hoursAgo}`,
+  pod: null,
+  at: now - hoursAgo * hourMs,
+  tally,
+  trouble: null,
   ...more,
 });
 const failed = { jobUid: "failed", tally: { ...tally, failed: 1 } };

@@ -45,8 +45,11 @@ async function runContainer(node: Node, pod: Json, container: Json): Promise<{ e
   const [program = "", ...args] = words.map((word) => String(word).replaceAll(accountPath, own));
   const { hostname, port } = new URL(node.api.server);
   const env = {
-    ...{ PATH: `${dirname(node.programs.initdb)}:/usr/bin:/bin`, HOME: own, TMPDIR: own },
-    ...{ KUBERNETES_SERVICE_HOST: hostname, KUBERNETES_SERVICE_PORT: port },
+    PATH: `${dirname(node.programs.initdb)}:/usr/bin:/bin`,
+    HOME: own,
+    TMPDIR: own,
+    KUBERNETES_SERVICE_HOST: hostname,
+    KUBERNETES_SERVICE_PORT: port,
     ...(await variablesOf(node.api, pod, container)),
   };
   const cwd = mountAt(textAt(container, "workingDir")) ? node.share : own;

@@ -7,7 +7,7 @@ import { listAt, numberAt, textAt } from "../../../src/core/json/json.ts";
 import { output } from "../../cluster/test-cluster.ts";
 import { until } from "../../cluster/until.ts";
 import { sql } from "../../postgres/fresh.ts";
-import { approve, requestChange, requestAndComplete, idOf, sendCommand, messageText } from "../../support/chat.ts";
+import { approve, idOf, messageText, requestAndComplete, requestChange, sendCommand } from "../../support/chat.ts";
 import { ana, ben } from "../../support/test-env.ts";
 import { dataOf, runPendingPods } from "./local-pods.ts";
 import { firstPassword, namespace, openShop } from "./shop.ts";

@@ -8,10 +8,10 @@ import { kubeconfigText } from "../../cluster/users.ts";
 import { sql } from "../../postgres/fresh.ts";
 import { type Server, startServer } from "../../postgres/server.ts";
 import { startStandby } from "../../postgres/standby.ts";
+import { oneApproval } from "../../support/chat.ts";
 import { JumpClock } from "../../support/jump-clock.ts";
 import { printedRights } from "../../support/linked.ts";
-import { oneApproval } from "../../support/chat.ts";
-import { type Teardown, startBotEnv } from "../../support/test-env.ts";
+import { startBotEnv, type Teardown } from "../../support/test-env.ts";
 import { adminApi, withLocalLogs } from "./api.ts";
 import { localMetadata, type Node } from "./local-pods.ts";
 

@@ -131,7 +131,8 @@ test("Guarantee (input): Configured addresses reach the private network only whe
     assert.equal(checkIpAddress(address, { privateAddresses: false }), null, address);
   for (const address of ["10.0.0.1", "192.168.1.1", "127.0.0.1", "::1", "fc00::1"])
     assert.equal(checkIpAddress(address, { privateAddresses: true }), null, address);
-  for (const address of stillClosed) assert.notEqual(checkIpAddress(address, { privateAddresses: true }), null, address);
+  for (const address of stillClosed)
+    assert.notEqual(checkIpAddress(address, { privateAddresses: true }), null, address);
 });
 
 test("addresses written as numbers, passwords and other schemes connect to nothing", async () => {

@@ -4,8 +4,8 @@ import { type TestContext, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { rotation } from "../../../src/identity/on-call/rotation.ts";
 import { ical } from "../../../src/integrations/ical/index.ts";
-import { pagerduty } from "../../../src/integrations/pagerduty/index.ts";
 import { fakePagerDuty } from "../../../src/integrations/pagerduty/fake.ts";
+import { pagerduty } from "../../../src/integrations/pagerduty/index.ts";
 import { firstHandover, known, onCallContract, override, weekMs } from "../../contracts/on-call.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";
 import type { TlsApi } from "../../support/tls-api.ts";
@@ -124,7 +124,7 @@ function pagerDuty(t: TestContext, api: TlsApi) {
   return portOf(t, pagerduty, api, { settings: { name: "leads", schedule: "PI7DH85", people: known } });
 }
 
-async function whyUnknown(asked: ReturnType<ReturnType<typeof rotation>["between"]>): Promise<string> {
+async function unknownReason(asked: ReturnType<ReturnType<typeof rotation>["between"]>): Promise<string> {
   const shifts = await asked;
   assert.ok(isRefusal(shifts), JSON.stringify(shifts));
   assert.equal(shifts.code, "schedule-unknown");
@@ -181,7 +181,7 @@ test("a calendar: one repetition that was moved is only where it was moved to", 
 
 test("a calendar in a private network, behind a redirect, or that is none is not known; its address is told nobody", async (t) => {
   const served = await serve(t, shiftsCalendar);
-  const ask = (source: ReturnType<typeof calendarOf>) => whyUnknown(source.between(0, 1));
+  const ask = (source: ReturnType<typeof calendarOf>) => unknownReason(source.between(0, 1));
   const told: string[] = [];
   told.push(await ask(calendarOf(t, served, false)));
   assert.match(told.at(-1) ?? "", /resolves to a private network address, which needs allowPrivateNetwork/);
@@ -196,7 +196,7 @@ test("a calendar in a private network, behind a redirect, or that is none is not
   const endless = events(
     event(["UID:z", "DTSTART:19700101T000000Z", "DURATION:PT1S", "RRULE:FREQ=SECONDLY", "SUMMARY:x"]),
   );
-  told.push(await whyUnknown(calendarOf(t, await serve(t, endless)).between(Date.now(), Date.now() + 1_000)));
+  told.push(await unknownReason(calendarOf(t, await serve(t, endless)).between(Date.now(), Date.now() + 1_000)));
   assert.match(told.at(-1) ?? "", /it repeats too often|takes too long/);
   told.push(await ask(calendarOf(t, { ...served, ca: (await serve(t, "")).ca })));
   assert.match(told.at(-1) ?? "", /it is unreachable/);
@@ -205,7 +205,9 @@ test("a calendar in a private network, behind a redirect, or that is none is not
 
 test("PagerDuty: pages are read to the end, and the same shift in two escalation policies is one", async (t) => {
   const many = Array.from({ length: 130 }, (_, index) => ({
-    ...{ user: "PBERTA1", name: "Berta", schedule: "PI7DH85" },
+    user: "PBERTA1",
+    name: "Berta",
+    schedule: "PI7DH85",
     from: firstHandover + index * 7_200_000,
     until: firstHandover + index * 7_200_000 + 3_600_000,
   }));
@@ -220,7 +222,7 @@ test("PagerDuty: pages are read to the end, and the same shift in two escalation
 
 test("PagerDuty: a schedule that is not there is not known, and never nobody's", async (t) => {
   const fake = await serve(t, "{}", 404);
-  assert.match(await whyUnknown(pagerDuty(t, fake).between(0, 1)), /it has no schedule PI7DH85/);
+  assert.match(await unknownReason(pagerDuty(t, fake).between(0, 1)), /it has no schedule PI7DH85/);
 });
 
 test("PagerDuty: answers of another form are refused, and never nobody's", async (t) => {
@@ -230,12 +232,12 @@ test("PagerDuty: answers of another form are refused, and never nobody's", async
     '{"oncalls":[{"user":{"id":"P1"},"start":"soon","end":null}]}',
   ])
     assert.match(
-      await whyUnknown(pagerDuty(t, await serve(t, text)).between(firstHandover, firstHandover + 1)),
+      await unknownReason(pagerDuty(t, await serve(t, text)).between(firstHandover, firstHandover + 1)),
       /its answer is not understood/,
     );
 });
 
 test("a calendar's server that repeats its address in what it says tells nobody of it", async (t) => {
   const served = await serve(t, "Cannot GET /secret-part/shifts.ics", 410);
-  assert.match(await whyUnknown(calendarOf(t, served).between(0, 1)), /it answered 410 \(Cannot GET \[redacted\]\)/);
+  assert.match(await unknownReason(calendarOf(t, served).between(0, 1)), /it answered 410 \(Cannot GET \[redacted\]\)/);
 });

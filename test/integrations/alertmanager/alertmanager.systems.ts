@@ -32,7 +32,12 @@ async function firing(port: Alertmanager, text: string): Promise<readonly string
 }
 
 const change = (effect: string, on: string, input: EffectChange["input"]): EffectChange => ({
-  ...{ kind: "effect", system: "alertmanager", effect, on, input, before: null },
+  kind: "effect",
+  system: "alertmanager",
+  effect,
+  on,
+  input,
+  before: null,
 });
 
 for (const [name, open] of [

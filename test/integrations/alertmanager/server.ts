@@ -47,7 +47,9 @@ export async function startAlertmanager(
   const file = join(directory, "alertmanager.yml");
   writeFileSync(file, stringify(routing) + config);
   const started = await startProcess({
-    ...{ name: "alertmanager", program, logFile: join(directory, "alertmanager.log") },
+    name: "alertmanager",
+    program,
+    logFile: join(directory, "alertmanager.log"),
     environment: { PATH: "/usr/bin:/bin" },
     args: [
       `--config.file=${file}`,

@@ -32,7 +32,7 @@ const opened = (more: Partial<ResourceSettings> = {}) =>
   portOf({ after }, system, server, { settings: { ...world.settings, ...more } });
 const [plain, claimed] = [opened(), opened({ claim: "dataos_id", runAsUsers: ["etl"] })];
 const friday = Date.UTC(2026, 2, 27, 12);
-const asking = {
+const commandContext = {
   requestedAt: friday,
   person: { name: "Ana", link: { claims: { dataos_id: "anaexample" } } },
 } as unknown as CommandContext;
@@ -48,8 +48,8 @@ async function planned(text: string, manifest: Json = "", port = plain): Promise
   };
   const facts = isRefusal(args)
     ? args
-    : await parsed.action.observe?.({ systems, manifests, prices: () => null }, args, asking);
-  return isRefusal(facts) ? facts : (parsed.action.decide?.(facts, args, asking) ?? assert.fail());
+    : await parsed.action.observe?.({ systems, manifests, prices: () => null }, args, commandContext);
+  return isRefusal(facts) ? facts : (parsed.action.decide?.(facts, args, commandContext) ?? assert.fail());
 }
 
 async function begun(text: string, manifest?: Json, port = plain) {

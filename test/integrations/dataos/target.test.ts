@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { useCaseName } from "../../../src/core/config/access-targets.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { dataos } from "../../../src/integrations/dataos/index.ts";
 import { fakeDataos, readSales } from "../../../src/integrations/dataos/fake.ts";
+import { dataos } from "../../../src/integrations/dataos/index.ts";
 import { type DataosSettings, grantName } from "../../../src/integrations/dataos/target.ts";
 import { accessTargetContract, signedIn, type TargetHarness } from "../../contracts/access-targets.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";
@@ -16,11 +16,15 @@ async function open(t: TestContext) {
   const opened = (settings: DataosSettings) => portOf(t, dataos, server, { settings });
   const { settings } = server;
   const bench: TargetHarness = {
-    ...{ api: server, secret: "wrong-secret", role: reader },
+    api: server,
+    secret: "wrong-secret",
+    role: reader,
     target: opened(settings),
     retired: opened({ ...settings, useCases: [] }),
     unauthorized: portOf(t, dataos, server, { settings, token: "wrong-secret" }),
-    ...{ ana: { dataos_id: "anaexample" }, ben: { dataos_id: "benexample" }, stranger: { dataos_id: "mallory" } },
+    ana: { dataos_id: "anaexample" },
+    ben: { dataos_id: "benexample" },
+    stranger: { dataos_id: "mallory" },
   };
   return { ...bench, server, settings, opened };
 }

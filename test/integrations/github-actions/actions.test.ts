@@ -50,12 +50,12 @@ async function opened(t: TestContext, { environments = ["production"] } = {}) {
     const parsed = parse(text, verbs);
     assert.ok(!isRefusal(parsed));
     const { action } = parsed;
-    const asking = {} as CommandContext;
+    const commandContext = {} as CommandContext;
     const args = readArgs(action.params, parsed.typed, {});
     const facts = isRefusal(args)
       ? args
-      : await action.observe?.({ systems: { ...noSystems, instances: () => [instance] } }, args, asking);
-    return isRefusal(facts) ? facts : (action.decide ?? action.answer)?.(facts, args, asking);
+      : await action.observe?.({ systems: { ...noSystems, instances: () => [instance] } }, args, commandContext);
+    return isRefusal(facts) ? facts : (action.decide ?? action.answer)?.(facts, args, commandContext);
   }
   async function planned(text: string) {
     const draft = await typed(text);

@@ -1,8 +1,8 @@
 // Serves the fake GitHub with App authentication: a valid JWT gets a token, which alone opens the repository.
 import { generateKeyPairSync, verify } from "node:crypto";
-import { sampleAppId, fakeGithubActions } from "../../../src/integrations/github-actions/fake.ts";
-import { startTlsApi } from "../../support/tls-api.ts";
+import { fakeGithubActions, sampleAppId } from "../../../src/integrations/github-actions/fake.ts";
 import type { Teardown } from "../../support/test-env.ts";
+import { startTlsApi } from "../../support/tls-api.ts";
 
 const keys = generateKeyPairSync("rsa", { modulusLength: 2048 });
 export const appKey = String(keys.privateKey.export({ type: "pkcs1", format: "pem" }));

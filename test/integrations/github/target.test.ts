@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { github } from "../../../src/integrations/github/index.ts";
 import { fakeGitHub } from "../../../src/integrations/github/fake.ts";
+import { github } from "../../../src/integrations/github/index.ts";
 import { accessTargetContract, signedIn, type TargetHarness } from "../../contracts/access-targets.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";
 
@@ -11,11 +11,15 @@ async function open(t: TestContext) {
   const server = await serveFake(t, fakeGitHub());
   const { settings } = server;
   const bench: TargetHarness = {
-    ...{ api: server, secret: "wrong-secret", role: "breakers" },
+    api: server,
+    secret: "wrong-secret",
+    role: "breakers",
     target: portOf(t, github, server, { settings }),
     retired: portOf(t, github, server, { settings: { ...settings, teams: [] } }),
     unauthorized: portOf(t, github, server, { settings, token: "wrong-secret" }),
-    ...{ ana: { github_id: "101" }, ben: { github_id: "102" }, stranger: { github_id: "999" } },
+    ana: { github_id: "101" },
+    ben: { github_id: "102" },
+    stranger: { github_id: "999" },
   };
   return { ...bench, server };
 }

@@ -13,8 +13,13 @@ import { manualClock, requestId, sampleRequest, silent, temporaryStore } from ".
 import { portOf, serveFake } from "../../support/serve-fake.ts";
 
 const change: ExecutedChange = {
-  ...{ request: requestId("1"), verb: "restart", title: "Restart <b>checkout</b>", startedAt: 1_000, endedAt: 2_000 },
-  ...{ by: "Requested by Ana.", places: ["production", "shop", "checkout", "shop"] },
+  request: requestId("1"),
+  verb: "restart",
+  title: "Restart <b>checkout</b>",
+  startedAt: 1_000,
+  endedAt: 2_000,
+  by: "Requested by Ana.",
+  places: ["production", "shop", "checkout", "shop"],
 };
 const going = new AbortController().signal;
 
@@ -35,11 +40,9 @@ test("Guarantee (execution): A change is annotated once in Grafana, also when th
   for (let times = 0; times < 3; times += 1) assert.equal(await marks.mark(change, going), null);
   assert.deepEqual(api.annotations, [
     {
-      ...{
-        time: 1_000,
-        timeEnd: 2_000,
-        tags: ["countersign", `request:${change.request}`, "restart", ...new Set(change.places)],
-      },
+      time: 1_000,
+      timeEnd: 2_000,
+      tags: ["countersign", `request:${change.request}`, "restart", ...new Set(change.places)],
       text: `Restart &lt;b&gt;checkout&lt;/b&gt; (${change.request}). Requested by Ana.`,
     },
   ]);
@@ -61,7 +64,11 @@ test("Guarantee (execution): Nothing is annotated in Grafana before the change i
   const store = await temporaryStore(t, { clock });
   const clusterScope = { ...emptyScope, aliases: { "dev-eu-1": "dev", stage: "staging" } };
   const server = {
-    ...{ name: "grafana", key: "grafana", title: "Grafana", clusters: [], port: null },
+    name: "grafana",
+    key: "grafana",
+    title: "Grafana",
+    clusters: [],
+    port: null,
     clusterScope,
     marks,
   };

@@ -4,9 +4,9 @@ import { createServer } from "node:http";
 import { type AddressInfo, createServer as createPlainServer } from "node:net";
 import { test } from "node:test";
 import { checkIpAddress } from "../../../src/integrations/https/addresses.ts";
+import { serverErrorMessage } from "../../../src/integrations/https/error-message.ts";
 import { call, get } from "../../../src/integrations/https/get.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
-import { serverErrorMessage } from "../../../src/integrations/https/error-message.ts";
 
 test("http is spoken only where a private network is allowed, and to private addresses alone", async (t) => {
   const server = createServer((_request, response) => response.end("here"));

@@ -16,7 +16,8 @@ test("the first certificate tells its names and dates", () => {
   );
   assert.deepEqual(certificateIn(base64(`${leaf.certificatePem}\n${authority.certificatePem}`)), {
     names: ["a.example.com", "*.b.example.com"],
-    ...{ notBefore: validity.from.getTime(), notAfter: validity.to.getTime() },
+    notBefore: validity.from.getTime(),
+    notAfter: validity.to.getTime(),
   });
 });
 

@@ -98,8 +98,10 @@ test("a client elsewhere gets the public address, or the way that the kubeconfig
   const access = { kind: "kubeconfig", file, context: null } as const;
   const own = await connect(access);
   assert.deepEqual(own.endpoint, {
-    ...{ server: "https://10.96.0.1", certificateAuthority: null },
-    ...{ tlsServerName: "api.internal", proxyUrl: "http://proxy:3128" },
+    server: "https://10.96.0.1",
+    certificateAuthority: null,
+    tlsServerName: "api.internal",
+    proxyUrl: "http://proxy:3128",
   });
   await own.close();
   const authority = join(directory, "ca.pem");

@@ -22,11 +22,17 @@ describe("kubernetes hidden values", () => {
 
   const value = "melon-jam-12";
   const secret: JsonObject = {
-    ...{ apiVersion: "v1", kind: "Secret", metadata: { name: "login", namespace: "shop" } },
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: "login", namespace: "shop" },
     stringData: { password: value },
   };
   const call = (path: string, body: JsonObject): Call => ({
-    ...{ method: "PATCH", path, query: {}, contentType: "application/apply-patch+yaml", body },
+    method: "PATCH",
+    path,
+    query: {},
+    contentType: "application/apply-patch+yaml",
+    body,
     guard: "body-metadata",
   });
 

@@ -6,7 +6,7 @@ import type { ImpersonationConfig } from "../../../src/core/config/config.ts";
 import { mappedClaims } from "../../../src/core/kube/impersonation-claims.ts";
 import type { Link, Person } from "../../../src/core/person.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { impersonationHeaders, clusterIdentityOf } from "../../../src/integrations/kubernetes/impersonate.ts";
+import { clusterIdentityOf, impersonationHeaders } from "../../../src/integrations/kubernetes/impersonate.ts";
 import { personNamed } from "../../support/scripted-adapter.ts";
 
 const mapping: ImpersonationConfig = {

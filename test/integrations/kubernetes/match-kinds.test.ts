@@ -9,8 +9,15 @@ const kind = (apiVersion: string, name: string, shortNames: readonly string[] = 
   const [group = "", version] = apiVersion.includes("/") ? apiVersion.split("/") : ["", apiVersion];
   const singular = name.toLowerCase();
   return {
-    ...{ group, version: version ?? "", kind: name, singular, resource: `${singular}s`, shortNames },
-    ...{ namespaced: true, verbs: [], subresources: [] },
+    group,
+    version: version ?? "",
+    kind: name,
+    singular,
+    resource: `${singular}s`,
+    shortNames,
+    namespaced: true,
+    verbs: [],
+    subresources: [],
   };
 };
 

@@ -6,7 +6,11 @@ import type { Allowed } from "../../../src/core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../src/core/refusal.ts";
 import type { Impersonation } from "../../../src/integrations/kubernetes/impersonate.ts";
 import { Reviews } from "../../../src/integrations/kubernetes/reviews.ts";
-import { type CacheVisibility, loadVisibility, cachedVisibility } from "../../../src/integrations/kubernetes/visibility.ts";
+import {
+  type CacheVisibility,
+  cachedVisibility,
+  loadVisibility,
+} from "../../../src/integrations/kubernetes/visibility.ts";
 import { HandClock } from "../../support/hand-clock.ts";
 
 const ana: Impersonation = { user: "ana", uid: null, groups: ["a", "b"], extra: {} };
@@ -82,11 +86,17 @@ test("what the cluster did not answer is not kept, and a clock that was put back
 const namespaces = () => ["data", "shop"];
 const cluster = { kind: "cluster" } as const;
 
-async function seen(rights: (access: Access) => boolean): Promise<{ sight: CacheVisibility; calls: readonly string[] }> {
+async function seen(
+  rights: (access: Access) => boolean,
+): Promise<{ sight: CacheVisibility; calls: readonly string[] }> {
   const { calls, reviews } = asked(async (_, access) => ({ allowed: rights(access), reason: "" }));
   const found = await loadVisibility(reviews.of(ana), cluster, namespaces);
   assert.ok(!isRefusal(found));
-  assert.deepEqual(cachedVisibility(reviews.of(ana), cluster, namespaces)?.key, found.key, "then it is known without asking");
+  assert.deepEqual(
+    cachedVisibility(reviews.of(ana), cluster, namespaces)?.key,
+    found.key,
+    "then it is known without asking",
+  );
   return { sight: found, calls };
 }
 

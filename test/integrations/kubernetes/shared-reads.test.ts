@@ -44,8 +44,15 @@ describe("kubernetes shared reads", () => {
   afterEach(async () => await at.close());
 
   const kind = (resource: string, word: string): Kind => ({
-    ...{ group: "", version: "v1", kind: word, resource, singular: word.toLowerCase(), shortNames: [] },
-    ...{ namespaced: true, verbs: [], subresources: [] },
+    group: "",
+    version: "v1",
+    kind: word,
+    resource,
+    singular: word.toLowerCase(),
+    shortNames: [],
+    namespaced: true,
+    verbs: [],
+    subresources: [],
   });
   const pods = { kind: kind("pods", "Pod"), namespace: "shop", limit: 500 };
 

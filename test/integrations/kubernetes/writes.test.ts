@@ -114,8 +114,12 @@ describe("kubernetes writes", () => {
   };
   const eviction: Call = {
     ...pause,
-    ...{ method: "POST", path: "/api/v1/namespaces/shop/pods/p/eviction", query: {}, guard: "eviction-preconditions" },
-    ...{ contentType: "application/json", body: { metadata: { name: "p" } } },
+    method: "POST",
+    path: "/api/v1/namespaces/shop/pods/p/eviction",
+    query: {},
+    guard: "eviction-preconditions",
+    contentType: "application/json",
+    body: { metadata: { name: "p" } },
   };
   const options = { fresh, requestId: "r-1234567", deadlineMs: 5_000 } as const;
 

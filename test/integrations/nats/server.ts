@@ -47,8 +47,8 @@ export async function startNats(
     started = await startProcess({ name: "nats-server", program, logFile, environment: {}, args: ["-c", config] });
     const log = () => readFileSync(logFile, "utf8");
     const hopeless = () => (started?.ended() === undefined ? undefined : log());
-    const patience = { what: "NATS is ready", withinMs: 30_000, everyMs: 20, hopeless };
-    await until(patience, async () => log().includes("Server is ready") || undefined);
+    const waitLimit = { what: "NATS is ready", withinMs: 30_000, everyMs: 20, hopeless };
+    await until(waitLimit, async () => log().includes("Server is ready") || undefined);
   }
   t.after(async () => {
     await kill();

@@ -16,8 +16,8 @@ import {
 } from "./hostile-provider.ts";
 import {
   accepted,
-  type OidcHarness,
   newSecrets,
+  type OidcHarness,
   openOidcHarness,
   providerAt,
   redirectUri,

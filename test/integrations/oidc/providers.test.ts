@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { StepUp } from "../../../src/core/policy/policy.ts";
-import { accepted, type OidcHarness, newSecrets, openOidcHarness, redirectUri, refusal, visit } from "./visits.ts";
+import { accepted, newSecrets, type OidcHarness, openOidcHarness, redirectUri, refusal, visit } from "./visits.ts";
 
 let bench: OidcHarness;
 before(async () => {
@@ -28,8 +28,12 @@ const entra: Answer = ({ claims }, auth_time) => {
   const { value, values = [value] } = claims.acrs ?? {};
   const satisfied = values.filter((one) => one === "c1" || one === "c2");
   return {
-    ...{ ver: "2.0", tid: "aaaabbbb-0000-cccc-1111-dddd2222eeee", oid: "00aa00aa-bb11-cc22-dd33-44ee44ee44ee" },
-    ...{ preferred_username: "ana@contoso.com", auth_time, amr: ["pwd", "mfa"] },
+    ver: "2.0",
+    tid: "aaaabbbb-0000-cccc-1111-dddd2222eeee",
+    oid: "00aa00aa-bb11-cc22-dd33-44ee44ee44ee",
+    preferred_username: "ana@contoso.com",
+    auth_time,
+    amr: ["pwd", "mfa"],
     ...(satisfied.length === 0 ? {} : { acrs: satisfied }),
   };
 };
@@ -42,13 +46,19 @@ const okta: Answer = ({ acrValues }, auth_time) => {
 
 /** developers.google.com/identity/siwg/security-bundle, "auth_time": on request only, and never by signing in again. */
 const google: Answer = ({ claims }, auth_time) => ({
-  ...{ azp: "countersign", hd: "example.com", email: "ana@example.com", email_verified: true },
+  azp: "countersign",
+  hd: "example.com",
+  email: "ana@example.com",
+  email_verified: true,
   ...("auth_time" in claims ? { auth_time } : {}),
 });
 
 /** Keycloak's Server Administration Guide, "Creating a browser login flow with step-up mechanism": names of the realm's mapping. */
 const keycloak: Answer = ({ acrValues }, auth_time) => ({
-  ...{ typ: "ID", azp: "countersign", sid: "5c7dd2e5-7d1b-4f0c-9a0f-2a5b0d1c9c55", auth_time },
+  typ: "ID",
+  azp: "countersign",
+  sid: "5c7dd2e5-7d1b-4f0c-9a0f-2a5b0d1c9c55",
+  auth_time,
   acr: acrValues.find((one) => one === "silver" || one === "gold") ?? "0",
 });
 

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { StepUp } from "../../../src/core/policy/policy.ts";
-import { accepted, type OidcHarness, newSecrets, openOidcHarness, redirectUri, refusal, signIn } from "./visits.ts";
+import { accepted, newSecrets, type OidcHarness, openOidcHarness, redirectUri, refusal, signIn } from "./visits.ts";
 
 let bench: OidcHarness;
 before(async () => {

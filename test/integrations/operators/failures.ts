@@ -5,12 +5,12 @@ import type { JsonObject } from "../../../src/core/json/json.ts";
 import { type Broker, BrokerFailure } from "../../../src/core/ports/broker.ts";
 import type { Effect } from "../../../src/core/ports/effects.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { silentForMs } from "../../../src/integrations/operators/watch.ts";
+import { seed } from "../../../src/integrations/operators/fake.ts";
 import * as ofOperator from "../../../src/integrations/operators/operator-effect.ts";
 import { readRegistry } from "../../../src/integrations/operators/registry.ts";
 import { linesOf, registrationOf, resourceEffect } from "../../../src/integrations/operators/resource-effect.ts";
 import { serverNamed } from "../../../src/integrations/operators/resources.ts";
-import { seed } from "../../../src/integrations/operators/fake.ts";
+import { silentForMs } from "../../../src/integrations/operators/watch.ts";
 import { heldMs, maxAttempts } from "../../../src/operator-kit/advance.ts";
 import { natsApiOf } from "../../../src/operator-kit/manifest.ts";
 import type { Operator } from "../../../src/operator-kit/operator.ts";
@@ -222,14 +222,12 @@ export function operatorFailureTests(called: string, broker: Broker): void {
   test(`${called}: an answer about another run, another resource or in another protocol is never done`, async (t) => {
     const { effect, end, query, name } = await stage(t, broker);
     const state = {
-      ...{
-        workspace: "public",
-        name,
-        status: "active",
-        generation: "k",
-        doubt: "",
-        commands: [{ key: "k", refused: null }],
-      },
+      workspace: "public",
+      name,
+      status: "active",
+      generation: "k",
+      doubt: "",
+      commands: [{ key: "k", refused: null }],
       resource: { version: "v1beta", owner: "", description: "", tags: [], spec: {} },
       run: { key: "k", runtime: "succeeded", says: "", metadata: {} },
     };

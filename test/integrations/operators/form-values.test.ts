@@ -11,7 +11,11 @@ import { formInput } from "../../../src/integrations/slack/receive/form-input.ts
 /** A text is the error under the field. */
 function sent(typed: Readonly<Record<string, string>>) {
   const memo = {
-    ...{ kind: "form", verb: "resource create", text: "resource create sample", channelId: "C1", threadTs: null },
+    kind: "form",
+    verb: "resource create",
+    text: "resource create sample",
+    channelId: "C1",
+    threadTs: null,
     fields: Object.keys(typed).map((name) => [name, "text"] as const),
   } as const;
   const values = new Map(Object.entries(typed).map(([name, text]) => [name, { text, files: [] }]));

@@ -12,9 +12,9 @@ import type { CommandContext } from "../../../src/core/verbs/context.ts";
 import { readArgs } from "../../../src/core/verbs/params.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { respelled } from "../../../src/dispatch/parse/respell.ts";
+import { fakeOperators } from "../../../src/integrations/operators/fake.ts";
 import { fieldsOf, specOf } from "../../../src/integrations/operators/schema/fields.ts";
 import { schemaFaults, valueFaults } from "../../../src/integrations/operators/schema/validate.ts";
-import { fakeOperators } from "../../../src/integrations/operators/fake.ts";
 import { defaultLimits } from "../../../src/integrations/yaml/limits.ts";
 import { parseManifest } from "../../../src/integrations/yaml/parse.ts";
 import { manifestOf } from "../../../src/operator-kit/manifest.ts";
@@ -40,9 +40,9 @@ async function planned(text: string, manifest = ""): Promise<string> {
   const parsed = parse(text, verbs);
   assert.ok(!isRefusal(parsed));
   const args = readArgs(parsed.action.params, { ...parsed.typed, manifest }, {});
-  const asking = { person: { name: "Ana" } } as CommandContext;
-  const facts = await parsed.action.observe?.({ systems, manifests }, args, asking);
-  const draft = isRefusal(facts) ? facts : parsed.action.decide?.(facts, args, asking);
+  const commandContext = { person: { name: "Ana" } } as CommandContext;
+  const facts = await parsed.action.observe?.({ systems, manifests }, args, commandContext);
+  const draft = isRefusal(facts) ? facts : parsed.action.decide?.(facts, args, commandContext);
   return isRefusal(draft) ? `${draft.message} ${draft.hint}` : JSON.stringify(draft);
 }
 

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
 import { openNats } from "../../../src/integrations/nats/broker.ts";
 import { soon } from "../../contracts/broker.ts";
-import { approve, waitForCardText, sendCommand } from "../../support/chat.ts";
+import { approve, sendCommand, waitForCardText } from "../../support/chat.ts";
 import { ana, ben } from "../../support/test-env.ts";
 import { builds, startNats } from "../nats/server.ts";
 import { operatorFailureTests } from "./failures.ts";
@@ -34,21 +34,21 @@ for (const { build, url } of open) {
     });
     t.after(() => Promise.all([own.close(), ofBot.close()]));
     const server = { url: nats.url, user: "countersign", tokenEnv: "NATS_PASSWORD" };
-    const { town, runs, applied, approved } = await operatorStory(t, { server, broker: own, ofBot });
+    const { testEnv, runs, applied, approved } = await operatorStory(t, { server, broker: own, ofBot });
 
     await t.test("a run is followed across a kill of NATS, and runs once", async () => {
       await approved(await applied(operatorYaml("exports")));
       const card = await applied(resourceYaml("across", { table: "shop.orders" }));
-      await approve(town, ben, card);
+      await approve(testEnv, ben, card);
       const run = await soon("it runs", async () => runs[6]);
       await soon("its handle is kept", async () =>
-        /across: running/.test(await sendCommand(town, ana, "get resource across")),
+        /across: running/.test(await sendCommand(testEnv, ana, "get resource across")),
       );
       await nats.kill();
-      assert.match(await sendCommand(town, ana, "get resource"), /The NATS server of Operators can't be asked/);
+      assert.match(await sendCommand(testEnv, ana, "get resource"), /The NATS server of Operators can't be asked/);
       run.runtime = "succeeded";
       await nats.start();
-      await waitForCardText(town, card, /is done and verified/);
+      await waitForCardText(testEnv, card, /is done and verified/);
       assert.equal(runs.length, 7);
       await approved(await applied(resourceYaml("afterwards", { table: "shop.orders", seconds: 0 })));
     });

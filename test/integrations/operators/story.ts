@@ -5,19 +5,19 @@ import type { Message } from "../../../demo/slack/records.ts";
 import type { Broker } from "../../../src/core/ports/broker.ts";
 import { serveOn } from "../../../src/operator-kit/serve.ts";
 import { soon } from "../../contracts/broker.ts";
-import { JumpClock } from "../../support/jump-clock.ts";
-import { noRateLimit } from "../../support/runbooks.ts";
 import {
   approve,
-  requestChange,
   cardOf,
-  waitForCardText,
-  requestAndComplete,
+  messageText,
   oneApproval,
+  requestAndComplete,
+  requestChange,
   requestIn,
   sendCommand,
-  messageText,
+  waitForCardText,
 } from "../../support/chat.ts";
+import { JumpClock } from "../../support/jump-clock.ts";
+import { noRateLimit } from "../../support/runbooks.ts";
 import { ana, ben, slackViolationsOf, startTestEnv, writesOf } from "../../support/test-env.ts";
 import { operatorYaml, platform, resourceYaml } from "./platform.ts";
 
@@ -50,8 +50,8 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
     `${oneApproval(text)
       .replace("  rules:\n", rules)
       .replace(/commandsPerMinute: \d+/, "commandsPerMinute: 600")}operators: ${section}\n`;
-  const town = await startTestEnv(t, { config });
-  const { slack } = town;
+  const testEnv = await startTestEnv(t, { config });
+  const { slack } = testEnv;
   const { botToken, appToken, apiUrl } = slack;
   const clock = new JumpClock();
   const secrets = {
@@ -61,7 +61,12 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
     signingSecret: null,
     named: (name: string) => ({ NATS_PASSWORD: "password-of-the-bot" })[name],
   };
-  await town.startBot({ clock, pace: noRateLimit, secrets, ...(ofBot === undefined && { openBroker: () => broker }) });
+  await testEnv.startBot({
+    clock,
+    pace: noRateLimit,
+    secrets,
+    ...(ofBot === undefined && { openBroker: () => broker }),
+  });
   const { runs, operator } = platform();
   const serve = async () => {
     const served = await serveOn({
@@ -96,9 +101,11 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
     };
     return slack.waitUntil(answer, `an answer to ${text}: ${shown()}`, 60_000);
   }
-  const applied = async (manifest: string, text = "apply") => cardOf(town, requestIn(await submit(text, { manifest })));
-  const approved = (card: Message, end = done) => approve(town, ben, card).then(() => waitForCardText(town, card, end));
-  const said = (text: string) => sendCommand(town, ana, text);
+  const applied = async (manifest: string, text = "apply") =>
+    cardOf(testEnv, requestIn(await submit(text, { manifest })));
+  const approved = (card: Message, end = done) =>
+    approve(testEnv, ben, card).then(() => waitForCardText(testEnv, card, end));
+  const said = (text: string) => sendCommand(testEnv, ana, text);
   const quick = { table: "shop.orders", seconds: 0 };
 
   await t.test("apply registers an operator, and get operator lists it", async () => {
@@ -112,7 +119,7 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
   await t.test(
     "Guarantee (operators): an operator is not deleted when a resource came between the request and its execution",
     async () => {
-      const deleting = await requestChange(town, ana, "operator delete exports");
+      const deleting = await requestChange(testEnv, ana, "operator delete exports");
       const card = await applied(resourceYaml("orders", { ...quick, failWith: null }));
       assert.deepEqual(runs, [], "nothing runs before its approval");
       assert.match(await approved(card), /public\/orders ended: succeeded\. \(rows: 42\)/);
@@ -151,10 +158,10 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
       "seconds=": "0",
       "failWith=": 'no "disk" format=x',
     };
-    const card = await cardOf(town, requestIn(await submit("resource create exports", values)));
+    const card = await cardOf(testEnv, requestIn(await submit("resource create exports", values)));
     assert.match(await approved(card, /failed/), /ended: failed\. no "disk" format=x/);
-    await requestAndComplete(town, ana, "resource edit refunds failWith=");
-    await requestAndComplete(town, ana, "resource rerun refunds");
+    await requestAndComplete(testEnv, ana, "resource edit refunds failWith=");
+    await requestAndComplete(testEnv, ana, "resource rerun refunds");
     assert.deepEqual(
       runs.slice(2).map(({ spec }) => spec),
       Array(2).fill({ table: "shop.refunds", format: "csv", seconds: 0 }),
@@ -162,18 +169,18 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
   });
 
   await t.test("a run is stopped while its request still follows it, and delete stops a run first", async () => {
-    const card = await requestChange(town, ana, "resource create exports long table=shop.items");
-    await approve(town, ben, card);
+    const card = await requestChange(testEnv, ana, "resource create exports long table=shop.items");
+    await approve(testEnv, ben, card);
     await soon("it runs", async () => runs.length === 5);
     assert.match(await said("resource rerun long"), /still (running|pending).*resource stop long -w public/s);
-    await requestAndComplete(town, ana, "resource stop long");
-    assert.match(await waitForCardText(town, card, /failed/), /ended: stopped/);
-    const again = await requestChange(town, ana, "resource rerun long");
-    await approve(town, ben, again);
+    await requestAndComplete(testEnv, ana, "resource stop long");
+    assert.match(await waitForCardText(testEnv, card, /failed/), /ended: stopped/);
+    const again = await requestChange(testEnv, ana, "resource rerun long");
+    await approve(testEnv, ben, again);
     await soon("it runs again", async () => runs.length === 6);
-    await requestAndComplete(town, ana, "resource delete long");
+    await requestAndComplete(testEnv, ana, "resource delete long");
     assert.equal(runs[5]?.runtime, "stopped");
-    assert.match(await waitForCardText(town, again, /failed/), /ended: stopped/);
+    assert.match(await waitForCardText(testEnv, again, /failed/), /ended: stopped/);
     assert.doesNotMatch(await said("get resource"), /long/);
   });
 
@@ -184,13 +191,13 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
       /The operator exports can't be asked.*orders\s+–\s+exports\/export\s+public\s+unknown/s,
     );
     served = await serve();
-    for (const name of ["orders", "refunds"]) await requestAndComplete(town, ana, `resource delete ${name}`);
+    for (const name of ["orders", "refunds"]) await requestAndComplete(testEnv, ana, `resource delete ${name}`);
     await served.stop();
     assert.match(await said("operator delete exports"), /It may have dependents, so it can't be deleted/);
     served = await serve();
-    await requestAndComplete(town, ana, "operator delete exports");
-    assert.deepEqual([runs.length, slackViolationsOf(slack), writesOf(town.cluster)], [6, [], []]);
+    await requestAndComplete(testEnv, ana, "operator delete exports");
+    assert.deepEqual([runs.length, slackViolationsOf(slack), writesOf(testEnv.cluster)], [6, [], []]);
   });
 
-  return { town, runs, applied, approved };
+  return { testEnv, runs, applied, approved };
 }

@@ -9,8 +9,13 @@ import { svgOf } from "../../../src/integrations/pictures/svg.ts";
 
 const fromMs = Date.parse("2026-12-18T13:00:00Z");
 const picture = (more: Partial<Picture> = {}): Picture => ({
-  ...{ title: "Errors of checkout", unit: "share", zone: "Europe/Berlin", moments: [], bounds: [] },
-  ...{ fromMs, untilMs: fromMs + 3_600_000 },
+  title: "Errors of checkout",
+  unit: "share",
+  zone: "Europe/Berlin",
+  moments: [],
+  bounds: [],
+  fromMs,
+  untilMs: fromMs + 3_600_000,
   series: [{ name: "checkout", points: Array.from({ length: 60 }, (_, at) => [fromMs + at * 60_000, at / 200]) }],
   ...more,
 });

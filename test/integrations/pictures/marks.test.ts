@@ -1,7 +1,7 @@
 // Tests that plots mark releases and requests only for people who may see them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { requestMarks, releaseMarks, withMarks } from "../../../src/commands/cluster/changes/plot-marks.ts";
+import { releaseMarks, requestMarks, withMarks } from "../../../src/commands/cluster/changes/plot-marks.ts";
 import { momentsIn } from "../../../src/commands/diagnose/moments.ts";
 import { type Message, message } from "../../../src/core/messages/message.ts";
 import type { Picture } from "../../../src/core/messages/picture.ts";
@@ -12,8 +12,14 @@ import { commandContext, refTo, startMs } from "../../commands/make.ts";
 const ago = (minutes: number): number => startMs - minutes * 60_000;
 const object = refTo("Deployment");
 const picture: Picture = {
-  ...{ title: "errors", unit: "", zone: "UTC", fromMs: ago(60), untilMs: startMs },
-  ...{ series: [], moments: [], bounds: [] },
+  title: "errors",
+  unit: "",
+  zone: "UTC",
+  fromMs: ago(60),
+  untilMs: startMs,
+  series: [],
+  moments: [],
+  bounds: [],
 };
 const set = (minutes: number, revision: string, history = "") => ({
   kind: "ReplicaSet",
@@ -39,12 +45,15 @@ const cluster = {
   list: async () => ({ items: sets, remaining: 0 }),
   canI: async () => ({ allowed: true }),
 };
-const policy = (kind: string) => ({ suppose: async () => ({}), decide: async () => ({ kind }) });
+const policy = (kind: string) => ({ simulate: async () => ({}), decide: async () => ({ kind }) });
 
 async function marks(more: object = {}): Promise<string | undefined> {
   const ports = {
-    ...{ clusters: { get: () => cluster }, requests: { list: async () => [rollback] }, policy: policy("allow") },
-    ...{ clock: { wait: () => new Promise((resolve) => setImmediate(resolve)) }, ...more },
+    clusters: { get: () => cluster },
+    requests: { list: async () => [rollback] },
+    policy: policy("allow"),
+    clock: { wait: () => new Promise((resolve) => setImmediate(resolve)) },
+    ...more,
   } as unknown as Ports;
   const answer = () => message("errors", [], [{ name: "a.png", title: "errors", text: "", picture }]);
   const verb = withMarks({ needs: [], answer } as unknown as AnyAction, [releaseMarks, requestMarks]);

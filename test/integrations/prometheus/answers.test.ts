@@ -5,8 +5,8 @@ import { isRefusal } from "../../../src/core/refusal.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
 import { apiOf } from "../../../src/integrations/system/open.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";
-import type { ApiFault } from "../../support/tls-api.ts";
 import { writeTemporaryFile } from "../../support/temporary-file.ts";
+import type { ApiFault } from "../../support/tls-api.ts";
 
 const none = { status: "success", data: { resultType: "vector", result: [] } };
 const range = { fromMs: 0, untilMs: 60_000, stepMs: 1_000 };
@@ -46,14 +46,16 @@ test("numbers keep the digits of a port that the environment names", async (t) =
   const api = await serveFake(t, await system.fakeSystem(), "nothing");
   const { port } = new URL(api.url);
   const configured = {
-    ...{ name: "one", title: "Prometheus", called: "Prometheus", url: api.url.replace(port, "$" + "{PORT}") },
-    ...{
-      tokenEnv: null,
-      caFile: writeTemporaryFile(t, "ca.pem", api.ca),
-      privateAddresses: true,
-      clusters: [],
-      settings: undefined,
-    },
+    name: "one",
+    title: "Prometheus",
+    called: "Prometheus",
+    url: api.url.replace(port, "$" + "{PORT}"),
+
+    tokenEnv: null,
+    caFile: writeTemporaryFile(t, "ca.pem", api.ca),
+    privateAddresses: true,
+    clusters: [],
+    settings: undefined,
   };
   const opened = system.open(
     apiOf(system, configured, () => port),

@@ -63,7 +63,7 @@ test("doctor compares the label's values with the configuration", async (t) => {
     const { api, instance } = await opened(t, { clusters: ["production"], ...settings });
     const result = values.map((cluster) => ({ metric: { cluster }, value: [1, "1"] }));
     api.failNext("GET", success({ resultType: "vector", result }));
-    return (await checkClusterLabel(prometheus, instance))?.mend ?? "";
+    return (await checkClusterLabel(prometheus, instance))?.fix ?? "";
   };
   assert.equal(await finding({}, ["eu"]), "");
   assert.match(await finding({}, ["eu", "us"]), /set clusterLabel: cluster/);

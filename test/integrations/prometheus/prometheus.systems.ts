@@ -7,7 +7,7 @@ import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { gauge } from "../../../src/integrations/prometheus/gauge.ts";
 import { namedQuery } from "../../../src/integrations/prometheus/named.ts";
-import type { PromqlResult, Prometheus } from "../../../src/integrations/prometheus/port.ts";
+import type { Prometheus, PromqlResult } from "../../../src/integrations/prometheus/port.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
 import { quoted } from "../../../src/integrations/prometheus/text.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";

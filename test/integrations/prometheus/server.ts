@@ -43,12 +43,10 @@ export async function startPrometheus(
     `global: { scrape_interval: 1s, evaluation_interval: 1s }\nrule_files: [rules.yml]\nscrape_configs:\n${job("itself", [`127.0.0.1:${port}`])}${job("shop", shop)}`,
   );
   const started = await startProcess({
-    ...{
-      name: "prometheus",
-      program,
-      logFile: join(directory, "prometheus.log"),
-      environment: { PATH: "/usr/bin:/bin" },
-    },
+    name: "prometheus",
+    program,
+    logFile: join(directory, "prometheus.log"),
+    environment: { PATH: "/usr/bin:/bin" },
     args: [
       `--config.file=${file}`,
       `--storage.tsdb.path=${join(directory, "data")}`,

@@ -44,7 +44,12 @@ for (const [name, samples, limits, expected] of rises)
 
 const query = 'sum(rate(http_requests_total{namespace="shop",code=~"5.."}[5m])) / sum(rate(http_requests_total{}[5m]))';
 const rule = (text: string, more: Partial<Rule> = {}): Rule => ({
-  ...{ name: "Errors", group: "shop", query: text, labels: {}, state: "inactive", error: "" },
+  name: "Errors",
+  group: "shop",
+  query: text,
+  labels: {},
+  state: "inactive",
+  error: "",
   ...more,
 });
 const ours = query.replace("5..", "5.*");
@@ -71,8 +76,13 @@ test("checkout fails, with a plot; the others are well, and one without metrics 
   const port = portOf(t, system, api, fakeSystem);
   const untilMs = Date.UTC(2026, 0, 5, 12);
   const about = (workload: string): SignalPlace => ({
-    ...{ cluster: "production", namespace: "shop", workload, pods: `${workload}-[a-z0-9]+-[a-z0-9]+` },
-    ...{ fromMs: untilMs - 60 * minute, untilMs, zone: "Europe/Berlin" },
+    cluster: "production",
+    namespace: "shop",
+    workload,
+    pods: `${workload}-[a-z0-9]+-[a-z0-9]+`,
+    fromMs: untilMs - 60 * minute,
+    untilMs,
+    zone: "Europe/Berlin",
   });
   const tell = async (workload: string) => {
     const found = await system.signals?.(port).about(about(workload));

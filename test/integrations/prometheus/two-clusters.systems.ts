@@ -2,7 +2,13 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { longPause } from "../../support/pause.ts";
-import { labelled, labelledStory, namedQueries, sharedAlerts, startTwoClusterTestEnv } from "../../support/shared-systems.ts";
+import {
+  labelled,
+  labelledStory,
+  namedQueries,
+  sharedAlerts,
+  startTwoClusterTestEnv,
+} from "../../support/shared-systems.ts";
 import { startAlertmanager } from "../alertmanager/server.ts";
 import { narrowedQueries } from "./queries.ts";
 import { startPrometheus } from "./server.ts";
@@ -43,9 +49,9 @@ test("a shared Prometheus and a shared Alertmanager", async (t) => {
   });
 
   const server = { allowPrivateNetwork: true, ...labelled };
-  const town = await startTwoClusterTestEnv(t, {
+  const testEnv = await startTwoClusterTestEnv(t, {
     prometheus: [{ ...server, url: prometheus, queries: namedQueries }],
     alertmanager: [{ ...server, url: alertmanager }],
   });
-  await labelledStory(t, town);
+  await labelledStory(t, testEnv);
 });

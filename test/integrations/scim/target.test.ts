@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { scim } from "../../../src/integrations/scim/index.ts";
 import { fakeScim } from "../../../src/integrations/scim/fake.ts";
+import { scim } from "../../../src/integrations/scim/index.ts";
 import type { ScimSettings } from "../../../src/integrations/scim/target.ts";
 import { accessTargetContract, signedIn, type TargetHarness } from "../../contracts/access-targets.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";
@@ -14,11 +14,15 @@ async function open(t: TestContext) {
     portOf(t, scim, server, { settings, title: "Example IdP", ...(token === undefined ? {} : { token }) });
   const { settings } = server;
   const bench: TargetHarness = {
-    ...{ api: server, secret: "wrong-secret", role: "g-breakers" },
+    api: server,
+    secret: "wrong-secret",
+    role: "g-breakers",
     target: opened(settings),
     retired: opened({ ...settings, groups: [] }),
     unauthorized: opened(settings, "wrong-secret"),
-    ...{ ana: { sub: "00u1" }, ben: { sub: "00u2" }, stranger: { sub: "00u9" } },
+    ana: { sub: "00u1" },
+    ben: { sub: "00u2" },
+    stranger: { sub: "00u9" },
   };
   return { ...bench, settings, opened };
 }

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { code, message } from "../../../src/core/messages/message.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import { commandsIn, sentence } from "../../../src/core/verbs/command-text.ts";
-import { withCommandPrefix, messageAs, commandPrefix } from "../../../src/integrations/slack/command-prefix.ts";
+import { commandPrefix, messageAs, withCommandPrefix } from "../../../src/integrations/slack/command-prefix.ts";
 import { fakeSurface } from "../../support/slack-harness.ts";
 
 const refusal = refuse("no-such-target", "“/ops x” is not found.", "List them: `/ops get pods -n shop`");

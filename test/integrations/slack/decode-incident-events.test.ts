@@ -2,13 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
-import type { SlackWorkspace } from "../../../src/integrations/slack/workspace.ts";
 import { chatMessage } from "../../../src/integrations/slack/receive/chat-message.ts";
 import { decodeTimelineEvent } from "../../../src/integrations/slack/receive/decode-timeline-event.ts";
+import type { SlackWorkspace } from "../../../src/integrations/slack/workspace.ts";
 
 const home = { teamId: "T1", enterpriseId: null, botUserId: "UBOT", botId: "B1" } as SlackWorkspace;
 const heard = (event: JsonObject, more: JsonObject = {}) =>
-  decodeTimelineEvent({ type: "event_callback", team_id: "T1", event: { event_ts: "20.500100", ...event }, ...more }, home);
+  decodeTimelineEvent(
+    { type: "event_callback", team_id: "T1", event: { event_ts: "20.500100", ...event }, ...more },
+    home,
+  );
 const said = { user: "U1", ts: "10.1", text: "old" };
 const change = { type: "message", subtype: "message_changed", channel: "C1", ts: "20.5", previous_message: said };
 const pin = { type: "reaction_added", user: "U2", reaction: "round_pushpin", item: { channel: "C1", ts: "10.1" } };

@@ -9,7 +9,7 @@ import type { Clock } from "../../../src/core/ports/clock.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { makeClients } from "../../../src/integrations/slack/clients.ts";
 import { type Directory, makeDirectory } from "../../../src/integrations/slack/directory.ts";
-import { isShared, checkMembership } from "../../../src/integrations/slack/directory-rules.ts";
+import { checkMembership, isShared } from "../../../src/integrations/slack/directory-rules.ts";
 import { fetchWorkspace } from "../../../src/integrations/slack/workspace.ts";
 import { ANA, BEN, realClock, recordingLog } from "../../support/slack-harness.ts";
 

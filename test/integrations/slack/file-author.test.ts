@@ -39,18 +39,18 @@ test("the uploader is taken from the message's file", () => {
 });
 
 test("neither who shares a file nor who uploaded it may approve it", async (t) => {
-  const town = await startTestEnv(t);
-  const { slack } = town;
-  await town.startBot();
+  const testEnv = await startTestEnv(t);
+  const { slack } = testEnv;
+  await testEnv.startBot();
   const manifest = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: bens, namespace: shop}\ndata: {a: b}\n";
   const uploaded = slack.as(ben).upload("cm.yaml", manifest);
   await slack.as(ben).say("#payments", "look at this", { fileIds: [uploaded.id] });
   await slack.as(ana).say("#payments", "@countersign apply --cluster production because of x", {
     fileIds: [uploaded.id],
   });
-  const card = await town.card((message) => message.text.includes("bens") && message.text.includes("waits"));
+  const card = await testEnv.card((message) => message.text.includes("bens") && message.text.includes("waits"));
   const refusedTo = async (user: string) => {
-    await town.press(user, card, "open-approve");
+    await testEnv.press(user, card, "open-approve");
     await slack.waitUntil(() => {
       const shown = JSON.stringify([slack.openModalOf(user)?.view ?? null, slack.ephemerals(user)]);
       return /you (requested|wrote)/.test(shown) ? true : undefined;

@@ -4,7 +4,7 @@ import { type TestContext, test } from "node:test";
 import { startLocalSlack } from "../../../demo/slack/start.ts";
 import { message } from "../../../src/core/messages/message.ts";
 import type { OutboxReads } from "../../../src/core/ports/store.ts";
-import { type SlackSession, openSlackSession } from "../../../src/integrations/slack/connect.ts";
+import { openSlackSession, type SlackSession } from "../../../src/integrations/slack/connect.ts";
 import { makePace } from "../../../src/integrations/slack/outbox/pace.ts";
 import { makeSender } from "../../../src/integrations/slack/outbox/sender.ts";
 import { manualClock, temporaryStore } from "../../store/samples.ts";
@@ -42,7 +42,11 @@ async function bench(t: TestContext) {
   const put = (text: string, key = "card:r-0000001") =>
     store.transact((tx) =>
       tx.outbox.put({
-        ...{ key, living: true, to: { channelId: channel, thread: null }, request: null, lane: "card" },
+        key,
+        living: true,
+        to: { channelId: channel, thread: null },
+        request: null,
+        lane: "card",
         message: message(text, [{ kind: "text", text: [text] }]),
       }),
     );

@@ -6,7 +6,7 @@ import { startLocalSlack } from "../../../demo/slack/start.ts";
 import { type Message, message } from "../../../src/core/messages/message.ts";
 import type { Clock } from "../../../src/core/ports/clock.ts";
 import type { OutboxMessage } from "../../../src/core/records/outbox.ts";
-import { type SlackSession, openSlackSession } from "../../../src/integrations/slack/connect.ts";
+import { openSlackSession, type SlackSession } from "../../../src/integrations/slack/connect.ts";
 import { startOutbox } from "../../../src/integrations/slack/outbox/run.ts";
 import { makeSender, type SenderLease } from "../../../src/integrations/slack/outbox/sender.ts";
 import type { ReplyPriority } from "../../../src/integrations/slack/priority.ts";

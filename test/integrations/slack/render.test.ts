@@ -5,7 +5,6 @@ import fc from "fast-check";
 import { checkBlocks as slackSays } from "../../../demo/slack/check/blocks.ts";
 import type { Message, Part, Piece, Span } from "../../../src/core/messages/message.ts";
 import { message } from "../../../src/core/messages/message.ts";
-import { sanitizeMessage } from "../../../src/integrations/slack/sanitize.ts";
 import { checkBlocks } from "../../../src/integrations/slack/render/check.ts";
 import { fit, messageBudget } from "../../../src/integrations/slack/render/fit.ts";
 import { linkUrl } from "../../../src/integrations/slack/render/link.ts";
@@ -13,6 +12,7 @@ import { partText } from "../../../src/integrations/slack/render/move.ts";
 import { progressBar } from "../../../src/integrations/slack/render/progress.ts";
 import { answerView, homeView } from "../../../src/integrations/slack/render/views.ts";
 import { visible } from "../../../src/integrations/slack/render/visible.ts";
+import { sanitizeMessage } from "../../../src/integrations/slack/sanitize.ts";
 
 const hostile = [
   "<!channel>",

@@ -83,10 +83,19 @@ describe("gate, for a plot", () => {
   it("takes a credential out of its title, the names of its lines and the words of its marks", () => {
     const says = `token=${secrets["Slack token"]}`;
     const picture: Picture = {
-      ...{ title: says, unit: "share", zone: "UTC", fromMs: 0, untilMs: 1 },
-      ...{ series: [{ name: says, points: [] }], moments: [{ atMs: 0, says }], bounds: [{ value: 1, says }] },
+      title: says,
+      unit: "share",
+      zone: "UTC",
+      fromMs: 0,
+      untilMs: 1,
+      series: [{ name: says, points: [] }],
+      moments: [{ atMs: 0, says }],
+      bounds: [{ value: 1, says }],
     };
-    const passed = sanitizeMessage({ ...message("", []), attachments: [{ name: "a.png", title: "", text: "", picture }] });
+    const passed = sanitizeMessage({
+      ...message("", []),
+      attachments: [{ name: "a.png", title: "", text: "", picture }],
+    });
     assert.doesNotMatch(JSON.stringify(passed), /abcdefghijkl/);
     assert.equal(JSON.stringify(passed).split("[redacted: ").length - 1, 4);
   });

@@ -35,9 +35,9 @@ export async function startVictoriaLogs(t: { after(work: () => Promise<void>): v
     rmSync(directory, { recursive: true, force: true });
   });
   const until = async (isSo: () => Promise<boolean>): Promise<void> => {
-    const patient = Date.now() + readyWithinMs;
+    const retryOptions = Date.now() + readyWithinMs;
     while (!(await isSo().catch(() => false))) {
-      if (started.ended() !== undefined || Date.now() > patient)
+      if (started.ended() !== undefined || Date.now() > retryOptions)
         throw new Error(`VictoriaLogs is not ready:\n${await tailsOf([started])}`);
       await pause(50);
     }

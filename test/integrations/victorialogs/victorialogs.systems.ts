@@ -22,16 +22,14 @@ const open = (fields = {}) =>
 logSearchContract("the real VictoriaLogs", async () => ({ logs: open(), untilMs }));
 
 const inTests = (more: Partial<LogSearchQuery>): LogSearchQuery => ({
-  ...{
-    text: "",
-    level: null,
-    namespace: "tests",
-    cluster: null,
-    pods: null,
-    fromMs: untilMs - 3_600_000,
-    untilMs,
-    ...more,
-  },
+  text: "",
+  level: null,
+  namespace: "tests",
+  cluster: null,
+  pods: null,
+  fromMs: untilMs - 3_600_000,
+  untilMs,
+  ...more,
 });
 
 test("whatever a line says, it is found by its own text", async () => {
@@ -41,7 +39,10 @@ test("whatever a line says, it is found by its own text", async () => {
   const _time = new Date(untilMs - 60_000).toISOString();
   await server.add(
     said.map((_msg, index) => ({
-      ...{ _time, _msg, "kubernetes.pod_namespace": "tests", "kubernetes.pod_name": `pod-${index}` },
+      _time,
+      _msg,
+      "kubernetes.pod_namespace": "tests",
+      "kubernetes.pod_name": `pod-${index}`,
     })),
   );
   for (const [index, text] of said.entries()) {

@@ -39,7 +39,11 @@ export async function startZipkin(
   const url = `http://127.0.0.1:${port}`;
   const listening = { ip: "127.0.0.1", port, "protocols[0]": "http" };
   const started = await startProcess({
-    ...{ name: "zipkin", program: "java", logFile: join(directory, "zipkin.log"), environment: process.env, directory },
+    name: "zipkin",
+    program: "java",
+    logFile: join(directory, "zipkin.log"),
+    environment: process.env,
+    directory,
     args: [
       // It starts faster so, and no test runs long enough for more.
       ...["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m", "-jar", file],

@@ -39,8 +39,13 @@ test("the side that was called is found where both sides of a call share one id"
     span("web", { id: "000000000000000a", name: "get /", duration: 90_000, ...failed }),
     span("web", { id: "000000000000000b", parentId: "000000000000000a", kind: "CLIENT", duration: 80_000, ...failed }),
     span("cart", {
-      ...{ id: "000000000000000b", parentId: "000000000000000a", kind: "SERVER", shared: true },
-      ...{ name: "get /cart", duration: 70_000, ...failed },
+      id: "000000000000000b",
+      parentId: "000000000000000a",
+      kind: "SERVER",
+      shared: true,
+      name: "get /cart",
+      duration: 70_000,
+      ...failed,
     }),
   ];
   const headers = { "content-type": "application/json" };

@@ -2,8 +2,16 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { adapters } from "../../../src/operator-kit/adapters/index.ts";
-import { azure, harnessOf, databricksByOAuth, hightouchByKey, isStart, snowflakeByKey, formatAnswer } from "./harness.ts";
 import { bearerOf } from "./fakes/fake.ts";
+import {
+  azure,
+  databricksByOAuth,
+  formatAnswer,
+  harnessOf,
+  hightouchByKey,
+  isStart,
+  snowflakeByKey,
+} from "./harness.ts";
 
 const subjects = [
   { ...azure, facts: { state: "Succeeded", rowsCopied: "1200" }, success: "Succeeded" },
@@ -73,7 +81,8 @@ for (const subject of subjects) {
       bench.pass(30_000);
       const again = await bench.apply({ isRepeat: true });
       assert.equal(bench.runs.length, 2);
-      if (name === "hightouch") assert.match(formatAnswer(again), /^unknown: .*88002 \(queued\).*No second run was started/);
+      if (name === "hightouch")
+        assert.match(formatAnswer(again), /^unknown: .*88002 \(queued\).*No second run was started/);
       else assert.ok(again.kind === "started" && JSON.stringify(again.handle).includes(bench.runs[1]?.id ?? "none"));
     });
 
@@ -89,7 +98,10 @@ for (const subject of subjects) {
       const bench = await harnessOf(t, subject);
       const { handle } = await bench.start();
       bench.meddle(() => ({ status: 429, headers: { "retry-after": "17" }, body: { message: "Slow down" } }));
-      assert.equal(formatAnswer(await bench.apply()), `refused: ${title} is rate limiting the operator (429): Slow down.`);
+      assert.equal(
+        formatAnswer(await bench.apply()),
+        `refused: ${title} is rate limiting the operator (429): Slow down.`,
+      );
       assert.match(formatAnswer(await bench.apply({ isRepeat: true })), /^unknown: .*\(429\)/);
       assert.match(formatAnswer(await bench.query(handle)), /^unknown: .*\(429\)/);
       assert.match(formatAnswer(await bench.remove(handle)), /^refused/);
@@ -99,17 +111,20 @@ for (const subject of subjects) {
       const bench = await harnessOf(t, subject);
       const { handle, run } = await bench.start();
       run.phase = "succeeded";
-      const [starting, asking] = [new AbortController(), new AbortController()];
+      const [starting, commandContext] = [new AbortController(), new AbortController()];
       bench.meddle((call, answer) => {
         if (isStart(call)) starting.abort();
-        if (call.path.includes(run.id) || `${call.query}`.includes(run.id)) asking.abort();
+        if (call.path.includes(run.id) || `${call.query}`.includes(run.id)) commandContext.abort();
         return answer();
       });
       assert.equal(
         formatAnswer(await bench.apply({ signal: starting.signal })),
         `unknown: ${title}: it did not answer in time.`,
       );
-      assert.match(formatAnswer(await bench.query(handle, { signal: asking.signal })), /^unknown: .*did not answer in time/);
+      assert.match(
+        formatAnswer(await bench.query(handle, { signal: commandContext.signal })),
+        /^unknown: .*did not answer in time/,
+      );
     });
 
     test("a start that is answered with nonsense or a server error is not confirmed", async (t) => {

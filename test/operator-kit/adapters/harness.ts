@@ -8,13 +8,13 @@ import { databricks } from "../../../src/operator-kit/adapters/databricks/index.
 import { hightouch } from "../../../src/operator-kit/adapters/hightouch/index.ts";
 import { snowflake } from "../../../src/operator-kit/adapters/snowflake/index.ts";
 import type { ApplyCall, Handle } from "../../../src/operator-kit/operator.ts";
-import { type ApiAnswer, type ApiCall, startTlsApi } from "../../support/tls-api.ts";
 import { writeTemporaryFile } from "../../support/temporary-file.ts";
+import { type ApiAnswer, type ApiCall, startTlsApi } from "../../support/tls-api.ts";
 import { fakeAzure, subscription } from "./fakes/azure-data-factory.ts";
 import { fakeDatabricks, jobId } from "./fakes/databricks.ts";
-import { fakeHightouch } from "./fakes/hightouch.ts";
-import { privateKey, fakeSnowflake } from "./fakes/snowflake.ts";
 import { type FakePlatform, secret } from "./fakes/fake.ts";
+import { fakeHightouch } from "./fakes/hightouch.ts";
+import { fakeSnowflake, privateKey } from "./fakes/snowflake.ts";
 
 export type Variables = Readonly<Record<string, string>>;
 
@@ -32,14 +32,20 @@ export const azure: Subject = {
   spec: { resourceGroupName: "engineering", factoryName: "orders", pipelineName: "copy-to-lake" },
   fakeSystem: fakeAzure,
   variables: (url) => ({
-    ...{ AZURE_TENANT_ID: "contoso.example", AZURE_CLIENT_ID: "operator", AZURE_CLIENT_SECRET: secret },
-    ...{ AZURE_SUBSCRIPTION_ID: subscription, AZURE_AUTHORITY_HOST: url, AZURE_RESOURCE_MANAGER_URL: url },
+    AZURE_TENANT_ID: "contoso.example",
+    AZURE_CLIENT_ID: "operator",
+    AZURE_CLIENT_SECRET: secret,
+    AZURE_SUBSCRIPTION_ID: subscription,
+    AZURE_AUTHORITY_HOST: url,
+    AZURE_RESOURCE_MANAGER_URL: url,
   }),
   wrong: { AZURE_CLIENT_SECRET: "a-wrong-secret" },
 };
 
 export const databricksByToken: Subject = {
-  ...{ adapter: databricks, spec: { jobId }, fakeSystem: fakeDatabricks },
+  adapter: databricks,
+  spec: { jobId },
+  fakeSystem: fakeDatabricks,
   variables: (url) => ({ DATABRICKS_HOST: url, DATABRICKS_TOKEN: secret }),
   wrong: { DATABRICKS_TOKEN: "a-wrong-secret" },
 };
@@ -51,7 +57,9 @@ export const databricksByOAuth: Subject = {
 };
 
 export const snowflakeByToken: Subject = {
-  ...{ adapter: snowflake, spec: { statement: "copy into orders from @lake" }, fakeSystem: fakeSnowflake },
+  adapter: snowflake,
+  spec: { statement: "copy into orders from @lake" },
+  fakeSystem: fakeSnowflake,
   variables: (url) => ({ SNOWFLAKE_ACCOUNT: "xy12345.eu-central-1", SNOWFLAKE_URL: url, SNOWFLAKE_TOKEN: secret }),
   wrong: { SNOWFLAKE_TOKEN: "a-wrong-secret" },
 };
@@ -59,14 +67,18 @@ export const snowflakeByToken: Subject = {
 export const snowflakeByKey: Subject = {
   ...snowflakeByToken,
   variables: (url) => ({
-    ...{ SNOWFLAKE_ACCOUNT: "xy12345.eu-central-1", SNOWFLAKE_URL: url, SNOWFLAKE_USER: "operator" },
+    SNOWFLAKE_ACCOUNT: "xy12345.eu-central-1",
+    SNOWFLAKE_URL: url,
+    SNOWFLAKE_USER: "operator",
     SNOWFLAKE_PRIVATE_KEY: privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
   }),
   wrong: { SNOWFLAKE_USER: "somebody" },
 };
 
 export const hightouchByKey: Subject = {
-  ...{ adapter: hightouch, spec: { syncSlug: "customers-to-salesforce" }, fakeSystem: fakeHightouch },
+  adapter: hightouch,
+  spec: { syncSlug: "customers-to-salesforce" },
+  fakeSystem: fakeHightouch,
   variables: (url) => ({ HIGHTOUCH_URL: url, HIGHTOUCH_API_KEY: secret }),
   wrong: { HIGHTOUCH_API_KEY: "a-wrong-secret" },
 };
@@ -92,7 +104,10 @@ export async function harnessOf(t: TestContext, subject: Subject, changed: Varia
   const apply = (how: Partial<ApplyCall> = {}, spec = subject.spec) =>
     operator.apply(resourceOf(spec), { ...call, ...how });
   return {
-    ...{ api, fakeSystem, runs: fakeSystem.runs, apply },
+    api,
+    fakeSystem,
+    runs: fakeSystem.runs,
+    apply,
     // With an empty spec: a handle finds its run alone.
     query: (handle: Handle, how: Partial<ApplyCall> = {}) =>
       operator.query(resourceOf({}), handle, { ...call, ...how }),

@@ -2,9 +2,17 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { runStatusOf } from "../../../src/operator-kit/adapters/databricks/states.ts";
-import { azure, harnessOf, databricksByToken, hightouchByKey, isStart, snowflakeByToken, formatAnswer } from "./harness.ts";
 import { factory, listLagMs } from "./fakes/azure-data-factory.ts";
 import { addRun, guidOf, ok } from "./fakes/fake.ts";
+import {
+  azure,
+  databricksByToken,
+  formatAnswer,
+  harnessOf,
+  hightouchByKey,
+  isStart,
+  snowflakeByToken,
+} from "./harness.ts";
 
 describe("Azure Data Factory", () => {
   test("gets the parameters with the run's key, and a stop reaches child pipelines", async (t) => {
@@ -61,7 +69,10 @@ describe("Azure Data Factory", () => {
     run.phase = "succeeded";
     for (const trouble of [{ status: 500 }, { status: 200, text: "<html>" }]) {
       bench.api.failNext("POST", trouble);
-      assert.match(formatAnswer(await bench.query(handle)), /^unknown: .*reports success\. Could not read the activities/);
+      assert.match(
+        formatAnswer(await bench.query(handle)),
+        /^unknown: .*reports success\. Could not read the activities/,
+      );
     }
   });
 });
@@ -116,7 +127,10 @@ describe("Snowflake", () => {
     run.phase = "failed";
     assert.deepEqual(await bench.apply({ isRepeat: true }), { kind: "started", handle });
     bench.api.failNext("POST", { status: 202, body: { code: "333334", statementHandle: guidOf(0) } });
-    assert.match(formatAnswer(await bench.apply({ isRepeat: true })), /^unknown: Could not read Snowflake's query history/);
+    assert.match(
+      formatAnswer(await bench.apply({ isRepeat: true })),
+      /^unknown: Could not read Snowflake's query history/,
+    );
     assert.equal(bench.runs.length, 1);
   });
 
@@ -167,8 +181,11 @@ describe("Hightouch", () => {
     const { handle, run } = await bench.start({ syncId: 4711, fullResync: true });
     assert.deepEqual(run.asked, { fullResync: true, resetCDC: false });
     const meanings = {
-      ...{ pending: "pending queued", running: "querying processing reporting", succeeded: "success" },
-      ...{ failed: "warning failed aborted interrupted", stopped: "cancelled" },
+      pending: "pending queued",
+      running: "querying processing reporting",
+      succeeded: "success",
+      failed: "warning failed aborted interrupted",
+      stopped: "cancelled",
     };
     for (const [runtime, states] of Object.entries(meanings))
       for (const status of states.split(" ")) {

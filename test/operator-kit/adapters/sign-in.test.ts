@@ -1,20 +1,20 @@
 // Tests every way to authenticate to a platform, and the variables that configure it.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { hour, secret } from "./fakes/fake.ts";
+import { privateKey } from "./fakes/snowflake.ts";
 import {
   azure,
-  harnessOf,
   databricksByOAuth,
   databricksByToken,
+  formatAnswer,
+  harnessOf,
   hightouchByKey,
   type Subject,
   snowflakeByKey,
   snowflakeByToken,
-  formatAnswer,
   type Variables,
 } from "./harness.ts";
-import { privateKey } from "./fakes/snowflake.ts";
-import { hour, secret } from "./fakes/fake.ts";
 
 const ways = { azure, databricksByOAuth, databricksByToken, snowflakeByKey, snowflakeByToken, hightouchByKey };
 
@@ -44,7 +44,10 @@ for (const [way, subject] of Object.entries(ways))
 
     test("a wrong credential is refused and starts nothing", async (t) => {
       const bench = await harnessOf(t, subject, subject.wrong);
-      assert.match(formatAnswer(await bench.apply()), /^refused: .*(rejected the operator's credential|Invalid access token)/);
+      assert.match(
+        formatAnswer(await bench.apply()),
+        /^refused: .*(rejected the operator's credential|Invalid access token)/,
+      );
       assert.match(formatAnswer(await bench.apply({ isRepeat: true })), /^unknown/);
       assert.equal(bench.runs.length, 0);
     });

@@ -7,8 +7,8 @@ import { parse } from "yaml";
 import { linearRegExp } from "../../../src/config/linear-reg-exp.ts";
 import { type JsonObject, mapAt, textAt } from "../../../src/core/json/json.ts";
 import { adapters } from "../../../src/operator-kit/adapters/index.ts";
-import { azure, harnessOf, databricksByToken, hightouchByKey, type Subject, formatAnswer } from "./harness.ts";
 import { guidOf } from "./fakes/fake.ts";
+import { azure, databricksByToken, formatAnswer, harnessOf, hightouchByKey, type Subject } from "./harness.ts";
 
 const ajv = new Ajv2020({ code: { regExp: linearRegExp } });
 

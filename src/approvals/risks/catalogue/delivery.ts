@@ -15,8 +15,12 @@ export const deliveryControllers: readonly Controller[] = [
   {
     name: "Flux",
     groups: [
-      ...["kustomize.toolkit.fluxcd.io", "helm.toolkit.fluxcd.io", "source.toolkit.fluxcd.io"],
-      ...["image.toolkit.fluxcd.io", "notification.toolkit.fluxcd.io", "fluxcd.controlplane.io"],
+      "kustomize.toolkit.fluxcd.io",
+      "helm.toolkit.fluxcd.io",
+      "source.toolkit.fluxcd.io",
+      "image.toolkit.fluxcd.io",
+      "notification.toolkit.fluxcd.io",
+      "fluxcd.controlplane.io",
     ],
     kinds: {
       elsewhere:
@@ -37,8 +41,12 @@ export const deliveryControllers: readonly Controller[] = [
   {
     name: "Knative",
     groups: [
-      ...["serving.knative.dev", "eventing.knative.dev", "messaging.knative.dev"],
-      ...["sources.knative.dev", "flows.knative.dev", "sinks.knative.dev"],
+      "serving.knative.dev",
+      "eventing.knative.dev",
+      "messaging.knative.dev",
+      "sources.knative.dev",
+      "flows.knative.dev",
+      "sinks.knative.dev",
     ],
     kinds: {
       entrance: "Service Route DomainMapping",

@@ -37,16 +37,26 @@ export const guardControllers: readonly Controller[] = [
   {
     name: "Gatekeeper",
     groups: [
-      ...["templates.gatekeeper.sh", "constraints.gatekeeper.sh", "mutations.gatekeeper.sh"],
-      ...["expansion.gatekeeper.sh", "externaldata.gatekeeper.sh", "config.gatekeeper.sh"],
+      "templates.gatekeeper.sh",
+      "constraints.gatekeeper.sh",
+      "mutations.gatekeeper.sh",
+      "expansion.gatekeeper.sh",
+      "externaldata.gatekeeper.sh",
+      "config.gatekeeper.sh",
     ],
     kinds: { admission: "*" },
   },
   {
     name: "OpenShift",
     groups: [
-      ...["security.openshift.io", "authorization.openshift.io", "user.openshift.io", "oauth.openshift.io"],
-      ...["route.openshift.io", "apps.openshift.io", "build.openshift.io", "machineconfiguration.openshift.io"],
+      "security.openshift.io",
+      "authorization.openshift.io",
+      "user.openshift.io",
+      "oauth.openshift.io",
+      "route.openshift.io",
+      "apps.openshift.io",
+      "build.openshift.io",
+      "machineconfiguration.openshift.io",
     ],
     kinds: {
       rights:

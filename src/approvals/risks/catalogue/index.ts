@@ -30,7 +30,12 @@ function keyOf(group: string, kind: string): string {
 
 /** Groups that the API server itself has (https://kubernetes.io/docs/reference/kubernetes-api/), and that no definition can add to. */
 const ownGroups: ReadonlySet<string> = new Set([
-  ...["", "apps", "autoscaling", "batch", "extensions", "policy"],
+  "",
+  "apps",
+  "autoscaling",
+  "batch",
+  "extensions",
+  "policy",
   ...[
     "admissionregistration",
     "apiextensions",

@@ -5,8 +5,12 @@ export const platformControllers: readonly Controller[] = [
   {
     name: "Cluster API",
     groups: [
-      ...["cluster.x-k8s.io", "bootstrap.cluster.x-k8s.io", "controlplane.cluster.x-k8s.io"],
-      ...["infrastructure.cluster.x-k8s.io", "addons.cluster.x-k8s.io", "runtime.cluster.x-k8s.io"],
+      "cluster.x-k8s.io",
+      "bootstrap.cluster.x-k8s.io",
+      "controlplane.cluster.x-k8s.io",
+      "infrastructure.cluster.x-k8s.io",
+      "addons.cluster.x-k8s.io",
+      "runtime.cluster.x-k8s.io",
     ],
     kinds: {
       nodes: "*",
@@ -83,8 +87,13 @@ export const platformControllers: readonly Controller[] = [
   {
     name: "Elastic Cloud on Kubernetes",
     groups: [
-      ...["elasticsearch.k8s.elastic.co", "kibana.k8s.elastic.co", "apm.k8s.elastic.co", "beat.k8s.elastic.co"],
-      ...["agent.k8s.elastic.co", "logstash.k8s.elastic.co", "stackconfigpolicy.k8s.elastic.co"],
+      "elasticsearch.k8s.elastic.co",
+      "kibana.k8s.elastic.co",
+      "apm.k8s.elastic.co",
+      "beat.k8s.elastic.co",
+      "agent.k8s.elastic.co",
+      "logstash.k8s.elastic.co",
+      "stackconfigpolicy.k8s.elastic.co",
     ],
     kinds: {
       pods: "Elasticsearch Kibana ApmServer Beat Agent Logstash",

@@ -5,7 +5,15 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { isFullyListed, type Lister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import type { Content } from "../../../kubernetes/live/made-from.ts";
-import { attemptOf, type FoundBackups, keyOf, attemptsFromStatus, type BackupSystem, systemLabelOf, timeAt } from "./system.ts";
+import {
+  attemptOf,
+  attemptsFromStatus,
+  type BackupSystem,
+  type FoundBackups,
+  keyOf,
+  systemLabelOf,
+  timeAt,
+} from "./system.ts";
 
 /** The Backups are read, since a Cluster's `lastSuccessfulBackup` stays empty with plugins. */
 export async function postgresSystems(list: Lister): Promise<FoundBackups> {

@@ -3,14 +3,14 @@ import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { isFullyListed, type Lister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import {
-  type BackupAttempt,
   attemptOf,
+  attemptsFromStatus,
+  type BackupAttempt,
+  type BackupSystem,
   backupLabel,
   type FoundBackups,
   keyOf,
   newestOf,
-  attemptsFromStatus,
-  type BackupSystem,
   systemLabelOf,
   timeAt,
 } from "./system.ts";

@@ -12,8 +12,16 @@ import {
   type Text,
 } from "../../../core/messages/message.ts";
 import { age } from "../../../kubernetes/age.ts";
-import { annotationOf, defaultRpo, rpoAnnotation, type BackupStatus, type BackupState, backupStatusOf, backupStates } from "./status.ts";
-import { type BackupAttempt, backupLabel, type FoundBackups, type BackupSystem } from "./system.ts";
+import {
+  annotationOf,
+  type BackupState,
+  type BackupStatus,
+  backupStates,
+  backupStatusOf,
+  defaultRpo,
+  rpoAnnotation,
+} from "./status.ts";
+import { type BackupAttempt, type BackupSystem, backupLabel, type FoundBackups } from "./system.ts";
 
 const verifyAnnotation = "countersign.dev/verify";
 /** Somebody who may annotate must not be able to put a flag, parameter or path into another person's command. */
@@ -31,7 +39,9 @@ const icons: Readonly<Record<BackupState, Icon>> = {
 export function render({ systems, gaps }: FoundBackups, now: number): Message {
   const statuses = systems
     .map((system) => backupStatusOf(system, now))
-    .sort((a, b) => backupStates.indexOf(a.state) - backupStates.indexOf(b.state) || (a.good?.at ?? 0) - (b.good?.at ?? 0));
+    .sort(
+      (a, b) => backupStates.indexOf(a.state) - backupStates.indexOf(b.state) || (a.good?.at ?? 0) - (b.good?.at ?? 0),
+    );
   const summary = summaryOf(statuses, gaps);
   const isWell = gaps.length === 0 && statuses[0]?.state === "within RPO";
   const parts: Part[] = [{ kind: "heading", icon: isWell ? "ok" : "warn", text: summary }];

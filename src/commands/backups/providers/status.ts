@@ -41,7 +41,10 @@ export function backupStatusOf(system: BackupSystem, now: number): BackupStatus 
     attempts.find((one) => one.outcome === outcome && one.at >= (good?.at ?? 0));
   const rpo = readDuration(annotationOf(system, rpoAnnotation) ?? defaultRpo);
   const facts = {
-    ...{ system, good, failed: since("failed"), running: since("running") },
+    system,
+    good,
+    failed: since("failed"),
+    running: since("running"),
     rpoMs: isRefusal(rpo) ? null : rpo,
     isAhead: good !== undefined && good.at > now + skewMs,
   };

@@ -4,7 +4,16 @@ import { labelsOf } from "../../../core/kube/kube.ts";
 import { isFullyListed, type Lister } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import type { Content } from "../../../kubernetes/live/made-from.ts";
-import { type BackupAttempt, attemptOf, type FoundBackups, keyOf, newestOf, type BackupSystem, systemLabelOf, timeAt } from "./system.ts";
+import {
+  attemptOf,
+  type BackupAttempt,
+  type BackupSystem,
+  type FoundBackups,
+  keyOf,
+  newestOf,
+  systemLabelOf,
+  timeAt,
+} from "./system.ts";
 
 const scheduleLabel = "velero.io/schedule-name";
 

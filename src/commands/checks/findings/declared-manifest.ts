@@ -7,9 +7,9 @@ import { objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { comparable } from "../../../kubernetes/drifted.ts";
 import { applyManager } from "../../../kubernetes/field-managers.ts";
+import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import type { ClusterCheckContext } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
 import { titleOf } from "./fixes.ts";
 
@@ -31,7 +31,10 @@ const skewMs = 60_000;
 const annotation = ({ object }: Live, name: string): string => textAt(object, "metadata", "annotations", name);
 
 /** Returns a function that finds an object's manifest. It reads each Helm release once, for the given kinds. */
-export function createManifestFinder(here: ClusterCheckContext, kinds: readonly string[]): (live: Live) => Promise<Found> {
+export function createManifestFinder(
+  here: ClusterCheckContext,
+  kinds: readonly string[],
+): (live: Live) => Promise<Found> {
   const releases = new Map<string, Promise<Release>>();
   return async (live) => {
     const name = annotation(live, "meta.helm.sh/release-name");

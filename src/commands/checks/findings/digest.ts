@@ -1,6 +1,6 @@
 // Sorts the results of routine checks into new, known, fine and unchecked, and picks what to remember. Pure.
 import { hash } from "node:crypto";
-import { type CheckMemory, type RememberedFinding, checkMemoryTtlMs } from "../../../core/records/check-memory.ts";
+import { type CheckMemory, checkMemoryTtlMs, type RememberedFinding } from "../../../core/records/check-memory.ts";
 import type { Problem, Verdict } from "../../../core/verbs/check.ts";
 
 export const maxRememberedFindings = 10_000;

@@ -2,7 +2,7 @@
 
 import type { Json } from "../../../core/json/json.ts";
 import { type Locator, typedName } from "../../../core/kube/kube.ts";
-import type { ManualFix, CheckContext, SuggestedFix } from "../../../core/verbs/check.ts";
+import type { CheckContext, ManualFix, SuggestedFix } from "../../../core/verbs/check.ts";
 import { isPastable } from "../../diagnose/pastable.ts";
 
 export function placeText(target: CheckContext["target"]): string {
@@ -30,7 +30,10 @@ const maxCommandLength = 700;
 /** Builds a manual fix. `says` has no full stop. The command is left out unless it is safe to paste. */
 export function byHand(says: string, paste: string | null): ManualFix {
   const isSafe =
-    paste !== null && paste.length <= maxCommandLength && !paste.includes("`") && isPastable({ kind: "edit", says, paste });
+    paste !== null &&
+    paste.length <= maxCommandLength &&
+    !paste.includes("`") &&
+    isPastable({ kind: "edit", says, paste });
   return isSafe ? { says: `${says}:`, paste } : { says: `${says}.` };
 }
 

@@ -44,12 +44,12 @@ function summaryOf(digest: Digest, { set, place }: View): string {
   return `${title}: ${counts}${digest.unchecked.length > 0 ? " (incomplete)" : ""}`;
 }
 
-function rowOf({ says, isFailing, since, mend, byHand }: Finding, show: Shown): readonly Piece[] {
+function rowOf({ says, isFailing, since, fix, byHand }: Finding, show: Shown): readonly Piece[] {
   const text = show === "new" ? [oneLine(says)] : [oneLine(says), "\nKnown since ", time(since)];
   return [
     { kind: "text", icon: isFailing ? "stop" : "warn", text: byHand ? [...text, `\n${oneLine(byHand.says)}`] : text },
     ...(byHand?.paste === undefined ? [] : [{ kind: "code", text: byHand.paste } as const]),
-    { kind: "buttons", buttons: [buttonOf(mend)] },
+    { kind: "buttons", buttons: [buttonOf(fix)] },
   ];
 }
 

@@ -18,7 +18,7 @@ export interface ContainerUsage {
   readonly memoryBytes: number;
 }
 
-type Fixes = Pick<Problem, "mend" | "byHand">;
+type Fixes = Pick<Problem, "fix" | "byHand">;
 
 /** Returns the workload that controls a pod, or null for a standalone pod. */
 export function ownerOf({ object }: Live): Owner | null {
@@ -32,8 +32,8 @@ export function ownerOf({ object }: Live): Owner | null {
 /** The scheduler respects requests but ignores limits, so a cordon helps only if limits are overcommitted. */
 export function fixForNode({ ref, object }: Live, isOvercommitted: boolean): Fixes {
   if (isOvercommitted && at(object, "spec", "unschedulable") !== true)
-    return { mend: { label: "Cordon", command: `cordon ${typedName(ref)}` } };
-  return { mend: describeFix(ref), byHand: byHand("Add a node, or lower what its largest pods ask for", null) };
+    return { fix: { label: "Cordon", command: `cordon ${typedName(ref)}` } };
+  return { fix: describeFix(ref), byHand: byHand("Add a node, or lower what its largest pods ask for", null) };
 }
 
 /** An idle container uses next to nothing, and needs more to start. */
@@ -87,9 +87,9 @@ export function fixForNearLimit(pod: Live, spec: Json | undefined, of: { resourc
   const paste = setResources(pod, textAt(spec, "name"), `--limits ${resource}=${value}`);
   const owner = ownerOf(pod);
   if (resource !== "cpu" || owner?.kind !== "Deployment" || !isSafeInCommand(owner.name))
-    return { mend: describeFix(pod.ref), byHand: byHand(`Raise the limit to ${value}`, paste) };
+    return { fix: describeFix(pod.ref), byHand: byHand(`Raise the limit to ${value}`, paste) };
   return {
-    mend: { label: `Scale to ${pods + 1}`, command: `scale ${deploymentAt(pod.ref, owner)} ${pods + 1}` },
+    fix: { label: `Scale to ${pods + 1}`, command: `scale ${deploymentAt(pod.ref, owner)} ${pods + 1}` },
     byHand: byHand(`Add a replica, or raise the limit to ${value}`, paste),
   };
 }

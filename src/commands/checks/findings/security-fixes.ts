@@ -10,16 +10,18 @@ import { byHand, describeFix, isSafeInCommand, patchCommand } from "./fixes.ts";
 /** Returns the kinds of weakness that an object would have. */
 export type Weaknesses = (object: JsonObject) => readonly string[];
 
-export function securityFix(live: Live, weaknesses: Weaknesses): Pick<Problem, "mend" | "byHand"> {
+export function securityFix(live: Live, weaknesses: Weaknesses): Pick<Problem, "fix" | "byHand"> {
   const { ref } = live;
   if (!ref.kind.kind.endsWith("Binding"))
     return {
-      mend: describeFix(ref),
+      fix: describeFix(ref),
       byHand: (ref.kind.kind.endsWith("Role") ? ofRole : ofWorkload)(live, weaknesses),
     };
   const advice = byHand("If somebody needs it, bind a narrower role first", null);
-  const mend = isSafeInCommand(ref.name) ? { label: "Delete it", command: `delete ${typedName(ref)}` } : describeFix(ref);
-  return { mend, byHand: advice };
+  const fix = isSafeInCommand(ref.name)
+    ? { label: "Delete it", command: `delete ${typedName(ref)}` }
+    : describeFix(ref);
+  return { fix, byHand: advice };
 }
 
 function ofRole({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {

@@ -32,9 +32,9 @@ function verdictOf(status: BackupStatus, now: number): Verdict {
     return { unchecked: `${what}: ${system.isWhole ? ageLine(status, now) : "Only a part could be read."}` };
   const says = `${what} is ${state}. ${ageLine(status, now).slice(0, -1)}`;
   const isFailing = state !== "paused";
-  const mend =
+  const fix =
     system.start !== null && isFailing
       ? { label: "Back up now", command: `backup ${typedName(system.start)}` }
       : describeFix(ref);
-  return { key, problem: { says, isFailing, mend, ...(system.isWhole && { how: state }) } };
+  return { key, problem: { says, isFailing, fix, ...(system.isWhole && { how: state }) } };
 }

@@ -3,12 +3,18 @@
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Check, Verdict } from "../../../core/verbs/check.ts";
-import { flagsOf, type ClusterCheckContext, inClusters, mapWithYield } from "../../../kubernetes/live/in-clusters.ts";
+import { type ClusterCheckContext, flagsOf, inClusters, mapWithYield } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
 import { describeFix, shortName, titleOf } from "../findings/fixes.ts";
-import { fixForNode, fixForMissingResources, fixForNearLimit, ownerOf, type ContainerUsage } from "../findings/resource-fixes.ts";
+import {
+  type ContainerUsage,
+  fixForMissingResources,
+  fixForNearLimit,
+  fixForNode,
+  ownerOf,
+} from "../findings/resource-fixes.ts";
 
 const fullFrom = 0.9;
 const overcommittedFrom = 1.5;
@@ -31,7 +37,10 @@ export const capacity: Check = {
     if (!isWhole) return [{ unchecked: "Nodes: their sums need all pods." }, ...ofWorkloads];
     const byNode = Map.groupBy(pods, ({ object }) => textAt(object, "spec", "nodeName"));
     const nodes = await here.list("nodes");
-    return [...(await mapWithYield(nodes.items, (node) => ofNode(node, byNode.get(node.ref.name) ?? []))), ...ofWorkloads];
+    return [
+      ...(await mapWithYield(nodes.items, (node) => ofNode(node, byNode.get(node.ref.name) ?? []))),
+      ...ofWorkloads,
+    ];
   }),
 };
 
@@ -81,7 +90,7 @@ function ofSettings(pod: Live, used: readonly ContainerUsage[]): Verdict {
   const key = workloadOf(pod);
   if (how === "") return { key, problem: null };
   const says = `${key} has a container with ${how}`;
-  return { key, problem: { says, how, mend: describeFix(pod.ref), byHand: fixForMissingResources(pod, used) } };
+  return { key, problem: { says, how, fix: describeFix(pod.ref), byHand: fixForMissingResources(pod, used) } };
 }
 
 /** Returns the usage by pod, or the reason why it is unknown. */

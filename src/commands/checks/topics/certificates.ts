@@ -10,7 +10,12 @@ import type { Live } from "../../../kubernetes/live/live.ts";
 import { certificateCauses } from "../../diagnose/causes/certificate.ts";
 import { diagnose } from "../../diagnose/diagnose.ts";
 import { Gathering } from "../../diagnose/gather/gathering.ts";
-import { type ClusterCertificate, certificateFix, problemOf, readCertificates } from "../../secrets/values/cluster-certificates.ts";
+import {
+  type ClusterCertificate,
+  certificateFix,
+  problemOf,
+  readCertificates,
+} from "../../secrets/values/cluster-certificates.ts";
 import { titleOf } from "../findings/fixes.ts";
 
 const atOnce = 4;
@@ -53,10 +58,14 @@ function joined(ofIngress: Problem | null, held: ClusterCertificate, now: number
   if (ofIngress === null) return problemOf(held, now);
   return held.managed === null || ofIngress.how === "certificate-for-other-host"
     ? ofIngress
-    : { ...ofIngress, mend: certificateFix(held) };
+    : { ...ofIngress, fix: certificateFix(held) };
 }
 
-async function verdictOf({ ports, cluster, now }: ClusterCheckContext, { ref, object }: Live, name: string): Promise<Verdict> {
+async function verdictOf(
+  { ports, cluster, now }: ClusterCheckContext,
+  { ref, object }: Live,
+  name: string,
+): Promise<Verdict> {
   const denied = ports.checks.denies("diagnose", [{ kind: "object", object: ref }]);
   if (denied !== null) return { unchecked: denied };
   const gathering = new Gathering(cluster, ports.clock, eachMs);
@@ -67,9 +76,9 @@ async function verdictOf({ ports, cluster, now }: ClusterCheckContext, { ref, ob
     return { unchecked: `${titleOf(ref)}: ${facts.unread[0] ?? `The Secret ${name} holds no certificate.`}` };
   const { causes, risks } = diagnose({ ...facts, signals: [] }, certificateCauses);
   const [found] = [...causes, ...risks];
-  const mend = { label: "Diagnose", command: `diagnose ${typedName(ref)}` };
+  const fix = { label: "Diagnose", command: `diagnose ${typedName(ref)}` };
   return {
     key: `${titleOf(ref)} ${name}`,
-    problem: found === undefined ? null : { says: found.says, how: found.cause, isFailing: !found.isRisk, mend },
+    problem: found === undefined ? null : { says: found.says, how: found.cause, isFailing: !found.isRisk, fix },
   };
 }

@@ -6,7 +6,7 @@ import type { Check, SuggestedFix, Verdict } from "../../../core/verbs/check.ts"
 import { driftedFields } from "../../../kubernetes/drifted.ts";
 import { inClusters, mapWithYield, workloadKinds } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { type DeclaredManifest, createManifestFinder } from "../findings/declared-manifest.ts";
+import { createManifestFinder, type DeclaredManifest } from "../findings/declared-manifest.ts";
 import { describeFix, titleOf } from "../findings/fixes.ts";
 
 const replicas = "spec.replicas";
@@ -35,7 +35,7 @@ export const drift: Check = {
       if (fields.includes(replicas) && !autoscalers.isWhole)
         return [{ unchecked: `${key} differs, but an autoscaler may have scaled it.` }];
       const says = `${key} differs from ${declared.source} in ${some(fields.map((one) => one.replace("spec.template.spec.", "")))}`;
-      return [{ key, problem: { says, how: fields.toSorted().join(), mend: fixFor(live, declared, fields) } }];
+      return [{ key, problem: { says, how: fields.toSorted().join(), fix: fixFor(live, declared, fields) } }];
     });
     return [
       ...verdicts.flat(),

@@ -41,11 +41,11 @@ function problemOf(grant: Grant, held: number, now: number): Problem | null {
   const { id, role, where, beneficiary, ending, activeAt, endsAt } = grant;
   const what = `The grant of ${role} on ${where} to ${beneficiary.name}`;
   if (now - (ending?.at ?? endsAt ?? now) > graceMs) {
-    const mend = { label: "Show why", command: `grants @${beneficiary.userId}` };
-    return { says: `${what} should have ended, and is not removed yet`, how: "stuck", isFailing: true, mend };
+    const fix = { label: "Show why", command: `grants @${beneficiary.userId}` };
+    return { says: `${what} should have ended, and is not removed yet`, how: "stuck", isFailing: true, fix };
   }
-  const mend = { label: "Revoke", command: `revoke ${id}` };
+  const fix = { label: "Revoke", command: `revoke ${id}` };
   const days = Math.ceil(((endsAt ?? now) - (activeAt ?? now)) / dayMs);
-  if (days > maxDays) return { says: `${what} lasts ${days} days (limit ${maxDays})`, how: "long", mend };
-  return held > maxPerHolder ? { says: `${what} is one of ${held} that they hold at once`, how: "many", mend } : null;
+  if (days > maxDays) return { says: `${what} lasts ${days} days (limit ${maxDays})`, how: "long", fix };
+  return held > maxPerHolder ? { says: `${what} is one of ${held} that they hold at once`, how: "many", fix } : null;
 }

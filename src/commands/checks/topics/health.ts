@@ -59,9 +59,9 @@ function fromOverview({ workloads, troubled }: Overview, cluster: string): reado
   return [...ofWorkloads, ...ofPods];
 }
 
-const failing = (on: Named, says: string, mend: SuggestedFix): Verdict => ({
+const failing = (on: Named, says: string, fix: SuggestedFix): Verdict => ({
   key: keyOf(on),
-  problem: { says: `${on.kind} ${shortName(on)}: ${says}`, isFailing: true, mend },
+  problem: { says: `${on.kind} ${shortName(on)}: ${says}`, isFailing: true, fix },
 });
 
 const diagnoseFix = (on: Named, cluster: string): SuggestedFix => ({

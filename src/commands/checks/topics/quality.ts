@@ -3,7 +3,7 @@
 import { fullName, typedName } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Check, Verdict } from "../../../core/verbs/check.ts";
-import { findDatasets, type DatasetStatus } from "../../../features/quality/model/find.ts";
+import { type DatasetStatus, findDatasets } from "../../../features/quality/model/find.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { shortName } from "../findings/fixes.ts";
 
@@ -23,10 +23,10 @@ function verdictOf({ dataset: { ref }, gate: { state, says } }: DatasetStatus): 
   const key = fullName(ref);
   if (state === "passed") return { key, problem: null };
   if (state === "unknown" || state === "running") return { unchecked: `Dataset ${shortName(ref)}: ${says}` };
-  const mend =
+  const fix =
     state === "stale" || state === "no result"
       ? { label: "Validate", command: `validate ${typedName(ref)}` }
       : { label: "Show", command: `quality ${typedName(ref)}` };
   const sentence = `The gate of the dataset ${shortName(ref)} is closed. ${says.slice(0, -1)}`;
-  return { key, problem: { says: sentence, isFailing: state !== "quarantined", how: state, mend } };
+  return { key, problem: { says: sentence, isFailing: state !== "quarantined", how: state, fix } };
 }

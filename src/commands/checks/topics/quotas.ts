@@ -29,7 +29,7 @@ function problemOf({ ref, object }: Live): Problem | null {
   return {
     says: `Quota ${shortName(ref)} is ${state}: ${name} ${amounts}`,
     how: `${name} ${state}`,
-    mend: describeFix(ref),
+    fix: describeFix(ref),
     byHand: byHand(`Free some, or raise it to ${raised}`, patch),
   };
 }

@@ -56,7 +56,10 @@ export async function listBotChanges(
       return may.every(Boolean) ? [own] : [];
     }),
   );
-  return { requests: shown.flat(), lookedBackTo: listed.length === maxRequests && oldest > query.since ? oldest : null };
+  return {
+    requests: shown.flat(),
+    lookedBackTo: listed.length === maxRequests && oldest > query.since ? oldest : null,
+  };
 }
 
 const objectsIn = (request: Request, cluster: string): readonly ObjectRef[] =>

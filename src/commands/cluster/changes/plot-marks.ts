@@ -47,12 +47,12 @@ export function withMarks(verb: AnyAction, marks: readonly Marks[]): AnyAction {
   return {
     ...verb,
     needs: [...new Set([...verb.needs, ...needs])],
-    async observe(ports: Needed, args: { readonly target?: Target }, asking) {
-      const facts = await verb.observe?.(ports, args, asking);
-      const said = isRefusal(facts) ? facts : verb.answer?.(facts, args, asking);
+    async observe(ports: Needed, args: { readonly target?: Target }, commandContext) {
+      const facts = await verb.observe?.(ports, args, commandContext);
+      const said = isRefusal(facts) ? facts : verb.answer?.(facts, args, commandContext);
       if (said === undefined || isRefusal(said) || args.target?.kind !== "object") return said;
       if (said.attachments.every(({ picture }) => picture === undefined)) return said;
-      const moments = await momentsOf(ports, marks, { object: args.target.object, person: asking.person });
+      const moments = await momentsOf(ports, marks, { object: args.target.object, person: commandContext.person });
       return { ...said, attachments: said.attachments.map((one) => marked(one, moments)) };
     },
     answer: (said: Message) => said,
@@ -69,7 +69,7 @@ async function momentsOf(
   { object, person }: { readonly object: ObjectRef; readonly person: Person },
 ): Promise<Moments> {
   const target = { kind: "object", object } as const;
-  const question = await ports.policy.suppose({ verb: "changes", target, args: {}, gains: null }, person);
+  const question = await ports.policy.simulate({ verb: "changes", target, args: {}, gains: null }, person);
   const decision = isRefusal(question) ? question : await ports.policy.decide(question);
   if (isRefusal(decision) || decision.kind === "deny") return [];
   const over = new AbortController();

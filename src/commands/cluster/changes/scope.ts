@@ -6,8 +6,8 @@ import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import type { ChangedObject } from "../../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
-import { clusterOf, gone } from "../../../kubernetes/live/live.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
+import { clusterOf, gone } from "../../../kubernetes/live/live.ts";
 import { settingsUsedBy } from "../workloads/settings-used.ts";
 
 export interface ChangesScope {

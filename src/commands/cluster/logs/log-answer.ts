@@ -1,7 +1,8 @@
 // Renders the result of a log search: the count, the trend, the most frequent patterns and the newest lines.
-import { formatSparkline } from "../../../core/messages/sparkline.ts";
+
 import { bold, code, type Message, message, type Part, type Text, time } from "../../../core/messages/message.ts";
-import { logLevels, type LogSearchQuery } from "../../../core/ports/log-search.ts";
+import { formatSparkline } from "../../../core/messages/sparkline.ts";
+import { type LogSearchQuery, logLevels } from "../../../core/ports/log-search.ts";
 import { durationText } from "../../../core/verbs/params.ts";
 import type { FoundLogs } from "./found-logs.ts";
 import { burstPlot } from "./log-plot.ts";

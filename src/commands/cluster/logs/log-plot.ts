@@ -18,9 +18,17 @@ export function burstPlot({ perMinute, sought, where, zone }: FoundLogs): readon
   const moments = [{ atMs: fromMs + rise.minute * minuteMs, says: "they rise" }];
   return [
     {
-      ...{ name: "lines.png", title, text: `The plot of ${where} can't be drawn. The answer has its figures.` },
+      name: "lines.png",
+      title,
+      text: `The plot of ${where} can't be drawn. The answer has its figures.`,
       picture: {
-        ...{ title, unit: "", fromMs, untilMs, zone, moments, bounds: [] },
+        title,
+        unit: "",
+        fromMs,
+        untilMs,
+        zone,
+        moments,
+        bounds: [],
         series: [{ name: where, points }],
       },
     },

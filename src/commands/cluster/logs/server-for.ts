@@ -1,6 +1,6 @@
 // Chooses which configured server, such as a log or trace system, a command should ask.
 import type { SystemInstance } from "../../../core/ports/systems.ts";
-import { withFixes, type Refusal, refuse } from "../../../core/refusal.ts";
+import { type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 
 export interface AskedServer {
   readonly cluster: string | null;

@@ -8,7 +8,7 @@ import type { Person } from "../../../core/person.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { podsOf } from "../../../kubernetes/pod-names.ts";
-import { clustersOf, logServerFor, checkLogAccess } from "./log-server.ts";
+import { checkLogAccess, clustersOf, logServerFor } from "./log-server.ts";
 import { recentRange } from "./search-logs.ts";
 
 export interface StoredLog {
@@ -62,15 +62,16 @@ export async function readStoredLog(
   const own = lines.filter(({ pod }) => pod === newest.pod);
   return {
     warnings,
-    ...{ pod: newest.pod, others: new Set(lines.map(({ pod }) => pod)).size - 1, server: server.title },
-    ...{
-      text: own
-        .toReversed()
-        .map(({ text }) => text)
-        .filter((text, at, all) => text !== leftOut || all[at - 1] !== leftOut)
-        .join("\n"),
-      more: lines.length >= most,
-    },
+    pod: newest.pod,
+    others: new Set(lines.map(({ pod }) => pod)).size - 1,
+    server: server.title,
+
+    text: own
+      .toReversed()
+      .map(({ text }) => text)
+      .filter((text, at, all) => text !== leftOut || all[at - 1] !== leftOut)
+      .join("\n"),
+    more: lines.length >= most,
   };
 }
 
@@ -80,7 +81,7 @@ async function isDeniedByPolicy(
   keptIn: string,
   { object, person }: Pick<StoredLogQuery, "object" | "person">,
 ): Promise<boolean> {
-  const asked = await policy.suppose(
+  const asked = await policy.simulate(
     { verb: "logs", target: { kind: "object", object }, args: {}, gains: null },
     person,
   );

@@ -19,7 +19,7 @@ import { type FieldConflict, isRefusal, type Refusal, refuse } from "../../../co
 import { applyManager } from "../../../kubernetes/field-managers.ts";
 import { withoutFields } from "../../../kubernetes/field-path.ts";
 import { neighboursIn, noNeighbours } from "../../../kubernetes/live/neighbours.ts";
-import { normalizeObject, isSameNormalized } from "../../../kubernetes/normalise.ts";
+import { isSameNormalized, normalizeObject } from "../../../kubernetes/normalise.ts";
 import type { Neighbours } from "../../../kubernetes/ownership.ts";
 
 export interface PreparedDocument {
@@ -106,7 +106,11 @@ interface Tried {
   readonly after: KubeObject | null;
 }
 
-async function preview(cluster: Cluster, sent: Sent, way: ConflictMode): Promise<Tried | ConflictingDocument | Refusal> {
+async function preview(
+  cluster: Cluster,
+  sent: Sent,
+  way: ConflictMode,
+): Promise<Tried | ConflictingDocument | Refusal> {
   const after = await cluster.preview(applyChange(sent).call);
   if (!isRefusal(after)) return { sent, after };
   const { conflicts = [] } = after;

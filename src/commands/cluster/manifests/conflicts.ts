@@ -17,7 +17,9 @@ export function conflictRefusal(cluster: Cluster, all: readonly ConflictingDocum
   const told = all.map((one, index) =>
     withValues(one, redactSide(fullName(one.ref), shown.slice(2 * index, 2 * index + 2))),
   );
-  const objects = told.map((conflicts) => `${conflicts[0]?.object ?? ""}: ${conflicts.map(formatConflict).join("; ")}.`);
+  const objects = told.map(
+    (conflicts) => `${conflicts[0]?.object ?? ""}: ${conflicts.map(formatConflict).join("; ")}.`,
+  );
   return {
     ...refuse(
       "field-conflict",
@@ -28,7 +30,10 @@ export function conflictRefusal(cluster: Cluster, all: readonly ConflictingDocum
   };
 }
 
-function withValues({ ref, conflicts }: ConflictingDocument, [live, body]: readonly unknown[]): readonly FieldConflict[] {
+function withValues(
+  { ref, conflicts }: ConflictingDocument,
+  [live, body]: readonly unknown[],
+): readonly FieldConflict[] {
   const object = fullName(ref);
   const isSecret = ref.kind.group === "" && ref.kind.kind === "Secret";
   return conflicts.map((conflict) => {

@@ -44,7 +44,11 @@ export async function prepareAll(
 }
 
 /** Joins the errors and hides secret values again, because one document may name a value that another one holds. */
-async function combinedRefusal(cluster: Cluster, wrong: readonly DocumentError[], written: ParsedManifest): Promise<Refusal> {
+async function combinedRefusal(
+  cluster: Cluster,
+  wrong: readonly DocumentError[],
+  written: ParsedManifest,
+): Promise<Refusal> {
   const messages: string[] = [];
   for (const one of wrong.slice(0, maxErrorsShown)) messages.push(await inDocument(one, written));
   const rest = wrong.length - messages.length;

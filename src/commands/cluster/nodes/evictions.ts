@@ -37,7 +37,8 @@ export function evictionOf(
       guard: "eviction-preconditions",
     },
     before: {
-      ...{ apiVersion: "v1", kind: "Pod" },
+      apiVersion: "v1",
+      kind: "Pod",
       metadata: { name, namespace, labels, ...(fate.isUnmanaged ? {} : { ownerReferences }) },
       spec: { nodeName: textAt(pod, "spec", "nodeName"), ...(volumes.length === 0 ? {} : { volumes }) },
     },
@@ -70,7 +71,9 @@ export function blockedRisks(leaving: readonly PodToEvict[], budgets: readonly K
     .flatMap((budget) => {
       const pods = leaving.filter(({ pod }) => guards(budget, pod)).map(({ pod }) => textAt(pod, "metadata", "name"));
       const says = `PodDisruptionBudget ${namespacedNameOf(budget)} allows no disruption now. It blocks ${pods.join(", ")}.`;
-      return pods.length === 0 ? [] : [{ kind: "pdb-blocks", level: "medium", says, object: namespacedNameOf(budget) } as const];
+      return pods.length === 0
+        ? []
+        : [{ kind: "pdb-blocks", level: "medium", says, object: namespacedNameOf(budget) } as const];
     });
 }
 
@@ -81,7 +84,10 @@ export function guardedLast(leaving: readonly PodToEvict[], budgets: readonly Ku
 }
 
 /** Refuses if two budgets cover one pod, because the API server never evicts such a pod. */
-export function checkOverlappingBudgets(leaving: readonly PodToEvict[], budgets: readonly KubeObject[]): Refusal | null {
+export function checkOverlappingBudgets(
+  leaving: readonly PodToEvict[],
+  budgets: readonly KubeObject[],
+): Refusal | null {
   for (const { pod } of leaving) {
     const [first, second] = budgets.filter((budget) => guards(budget, pod));
     if (first === undefined || second === undefined) continue;

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { type Endpoint, endpointsIn } from "../../../kubernetes/endpoints.ts";
-import { type RelatedObjects, fieldsPart } from "./related.ts";
+import { fieldsPart, type RelatedObjects } from "./related.ts";
 
 function ofSubsets(endpoints: KubeObject): readonly Endpoint[] {
   return listAt(endpoints, "subsets").flatMap((subset) =>
@@ -38,7 +38,8 @@ export function endpointsParts(object: KubeObject): readonly Part[] {
   const isAnyReady = endpoints.some(({ isReady }) => isReady);
   return [
     {
-      ...{ kind: "text", icon: isAnyReady ? "ok" : "stop" },
+      kind: "text",
+      icon: isAnyReady ? "ok" : "stop",
       text: [
         endpoints.length === 0 ? "No endpoints" : `${counted(endpoints.length, "endpoint")}: ${readyText(endpoints)}`,
       ],

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { readyOf } from "./endpoints.ts";
-import { type RelatedObjects, fieldsPart, listRelated } from "./related.ts";
+import { fieldsPart, listRelated, type RelatedObjects } from "./related.ts";
 import { externalOf } from "./service.ts";
 
 export async function ingressPage(cluster: Cluster, ingress: KubeObject): Promise<readonly Part[]> {

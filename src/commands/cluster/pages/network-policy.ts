@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
-import { type RelatedObjects, podsText, listRelated } from "./related.ts";
+import { listRelated, podsText, type RelatedObjects } from "./related.ts";
 
 export async function networkPolicyPage(cluster: Cluster, policy: KubeObject): Promise<readonly Part[]> {
   const labelSelector = selectorText(at(policy, "spec", "podSelector"));

@@ -6,7 +6,7 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isFinished } from "../../../kubernetes/drain.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { cpuMillicores, mebibytes, quantity } from "../../../kubernetes/quantity.ts";
-import { type RelatedObjects, fieldsPart, nameOf, listRelated } from "./related.ts";
+import { fieldsPart, listRelated, nameOf, type RelatedObjects } from "./related.ts";
 
 export async function nodePage(cluster: Cluster, node: KubeObject): Promise<readonly Part[]> {
   const pods = await listRelated(cluster, "Pod", { namespace: null, fieldSelector: `spec.nodeName=${nameOf(node)}` });

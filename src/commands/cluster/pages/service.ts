@@ -6,14 +6,17 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import { endpointsIn } from "../../../kubernetes/endpoints.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 import { endpointRows, readyOf } from "./endpoints.ts";
-import { type RelatedObjects, fieldsPart, nameOf, podsText, listRelated } from "./related.ts";
+import { fieldsPart, listRelated, nameOf, podsText, type RelatedObjects } from "./related.ts";
 
 export async function servicePage(cluster: Cluster, service: KubeObject): Promise<readonly Part[]> {
   const namespace = textAt(service, "metadata", "namespace");
   const labelSelector = selectorText({ matchLabels: mapAt(service, "spec", "selector") });
   const [pods, slices] = await Promise.all([
     labelSelector === "" ? [] : listRelated(cluster, "Pod", { namespace, labelSelector }),
-    listRelated(cluster, "EndpointSlice", { namespace, labelSelector: `kubernetes.io/service-name=${nameOf(service)}` }),
+    listRelated(cluster, "EndpointSlice", {
+      namespace,
+      labelSelector: `kubernetes.io/service-name=${nameOf(service)}`,
+    }),
   ]);
   return serviceParts(service, pods, slices);
 }

@@ -1,7 +1,7 @@
 // Adds a warning to an answer for each component of the bot that is unavailable.
 
-import { bold, type Message, message, type Part, time } from "../../../core/messages/message.ts";
 import { componentCatalog } from "../../../core/components.ts";
+import { bold, type Message, message, type Part, time } from "../../../core/messages/message.ts";
 import type { ComponentHealth } from "../../../core/ports/health.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 

@@ -6,7 +6,7 @@ import { numberAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
 import type { Cluster, Overview, OverviewScope, WorkloadHealth, WorkloadRow } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { rolloutState, formatRolloutState } from "../../../kubernetes/argo-rollout.ts";
+import { formatRolloutState, rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";
 

@@ -9,11 +9,12 @@ import type { World } from "../world.ts";
 import { scaledBy } from "./autoscaler.ts";
 
 export const apiUnavailable: Cause = {
-  ...{ slug: "api-unavailable", layer: "control plane" },
+  slug: "api-unavailable",
+  layer: "control plane",
   means:
     "An API that another server adds to the cluster does not answer. Autoscalers lack metrics, and namespaces can't be deleted.",
   shownBy: "The APIService's condition Available.",
-  mend: "Mend the pods behind its service.",
+  fix: "Mend the pods behind its service.",
   find: (world) =>
     world.all("APIService").flatMap((api) => {
       const available = conditionIn(api, "Available");
@@ -24,7 +25,10 @@ export const apiUnavailable: Cause = {
         service === null ? [] : [{ kind: "run", label: "Diagnose it", verb: "diagnose", on: service }];
       return [
         {
-          ...{ object: nameOf(api), since: available.since, harmed: harmedBy(world, group), next },
+          object: nameOf(api),
+          since: available.since,
+          harmed: harmedBy(world, group),
+          next,
           says: `The API ${group} does not answer${service === null ? "" : `: its server is ${service.namespace}/${service.name}`}`,
           // The finding is certain, but user-facing services may still work.
           evidence: [{ says: `${available.reason}: ${available.message}`, weight: 65 }],

@@ -28,15 +28,17 @@ function metricsFailure(world: World, autoscaler: KubeObject) {
 }
 
 const onScaled = (autoscaler: KubeObject, since: number | null) => ({
-  ...{ object: nameOf(autoscaler), since },
+  object: nameOf(autoscaler),
+  since,
   harmed: [scaledBy(autoscaler)],
 });
 
 const blind: Cause = {
-  ...{ slug: "autoscaler-blind", layer: "workload" },
+  slug: "autoscaler-blind",
+  layer: "workload",
   means: "An autoscaler gets no metrics, so it neither adds nor removes pods.",
   shownBy: "The autoscaler's condition ScalingActive.",
-  mend: "Mend what serves the metrics, or scale by hand until then.",
+  fix: "Mend what serves the metrics, or scale by hand until then.",
   find: (world) =>
     world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
       const active = metricsFailure(world, autoscaler);
@@ -53,10 +55,11 @@ const blind: Cause = {
 };
 
 const needsRequests: Cause = {
-  ...{ slug: "autoscaler-needs-requests", layer: "workload" },
+  slug: "autoscaler-needs-requests",
+  layer: "workload",
   means: "An autoscaler measures usage against what containers request, and one of them requests nothing.",
   shownBy: "The autoscaler's condition ScalingActive, which names the container.",
-  mend: "Declare resources.requests for that container.",
+  fix: "Declare resources.requests for that container.",
   find: (world) =>
     world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
       const active = metricsFailure(world, autoscaler);
@@ -70,7 +73,8 @@ const needsRequests: Cause = {
           evidence: [{ says: active.message, weight: 60 }],
           next: [
             {
-              ...{ kind: "edit", says: "Request what it usually uses, for example:" },
+              kind: "edit",
+              says: "Request what it usually uses, for example:",
               paste: `resources:\n  requests:\n    ${resource}: ${usual}`,
             },
           ],
@@ -80,11 +84,12 @@ const needsRequests: Cause = {
 };
 
 const atMaximum: Cause = {
-  ...{ slug: "autoscaler-at-maximum", layer: "workload" },
+  slug: "autoscaler-at-maximum",
+  layer: "workload",
   means:
     "A workload has as many pods as its autoscaler may give it, and they are busier than they should be. People notice slow answers.",
   shownBy: "The autoscaler's condition ScalingLimited, and its metrics above their target.",
-  mend: "Raise maxReplicas, or find out why the load is higher than usual.",
+  fix: "Raise maxReplicas, or find out why the load is higher than usual.",
   find: (world) =>
     world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
       const limited = conditionIn(autoscaler, "ScalingLimited");
@@ -100,7 +105,8 @@ const atMaximum: Cause = {
           evidence: [{ says: `${load.name} is at ${load.current}; the target is ${load.target}.`, weight: 55 }],
           next: [
             {
-              ...{ kind: "edit", says: `This load needs about ${enough} pods:` },
+              kind: "edit",
+              says: `This load needs about ${enough} pods:`,
               paste: `kubectl patch hpa ${name} --namespace ${namespace} --type merge --patch '{"spec":{"maxReplicas":${enough}}}'`,
             },
           ],
@@ -110,10 +116,12 @@ const atMaximum: Cause = {
 };
 
 const targetMissing: Cause = {
-  ...{ slug: "autoscaler-without-target", layer: "workload", isRisk: true },
+  slug: "autoscaler-without-target",
+  layer: "workload",
+  isRisk: true,
   means: "An autoscaler is for a workload that does not exist.",
   shownBy: "The autoscaler's condition AbleToScale.",
-  mend: "Correct its scaleTargetRef, or delete it.",
+  fix: "Correct its scaleTargetRef, or delete it.",
   find: (world) =>
     world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
       const able = conditionIn(autoscaler, "AbleToScale");
@@ -121,7 +129,10 @@ const targetMissing: Cause = {
       const { kind, name } = scaledBy(autoscaler);
       return [
         {
-          ...{ object: nameOf(autoscaler), since: able.since, harmed: [nameOf(autoscaler)], next: [] },
+          object: nameOf(autoscaler),
+          since: able.since,
+          harmed: [nameOf(autoscaler)],
+          next: [],
           says: `The autoscaler ${nameOf(autoscaler).name} is for the ${kind} ${name}, which does not exist`,
           evidence: [{ says: able.message, weight: 40 }],
         },

@@ -2,10 +2,10 @@
 
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { type Container, containersOf, isFailing } from "../containers.ts";
 import { nameOf } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 import { lackingIn } from "./missing-settings.ts";
@@ -19,7 +19,8 @@ interface StartFailure {
 }
 
 /** Error messages of runc, shells and the kernel. */
-const execErrors = /executable file not found|no such file|not found|permission denied|exec format error|cannot execute/i;
+const execErrors =
+  /executable file not found|no such file|not found|permission denied|exec format error|cannot execute/i;
 
 function command(world: World, pod: KubeObject, container: Container): StartFailure | null {
   const { end, name, waits, waitsBecause } = container;
@@ -30,7 +31,8 @@ function command(world: World, pod: KubeObject, container: Container): StartFail
       .log(pod, name)
       .split("\n")
       .findLast((line) => execErrors.test(line)) ?? "";
-  const said = [end?.message ?? "", waitsBecause, log].find((text) => execErrors.test(text)) ?? end?.message ?? waitsBecause;
+  const said =
+    [end?.message ?? "", waitsBecause, log].find((text) => execErrors.test(text)) ?? end?.message ?? waitsBecause;
   const program =
     /exec: "([^"]+)"|exec (\/\S+):|(?:^|: )([\w./-]+): (?:not found|command not found|permission denied)/i.exec(said);
   const named = program?.[1] ?? program?.[2] ?? program?.[3] ?? "its command";
@@ -71,7 +73,7 @@ function creation(_: World, __: KubeObject, { name, waits, waitsBecause }: Conta
 }
 
 const failing = (
-  cause: Pick<Cause, "slug" | "layer" | "means" | "shownBy" | "mend">,
+  cause: Pick<Cause, "slug" | "layer" | "means" | "shownBy" | "fix">,
   look: (world: World, pod: KubeObject, container: Container) => StartFailure | null,
 ): Cause => ({
   ...cause,
@@ -101,28 +103,31 @@ const failing = (
 export const cannotRun: readonly Cause[] = [
   failing(
     {
-      ...{ slug: "hook-fails", layer: "configuration" },
+      slug: "hook-fails",
+      layer: "configuration",
       means: "A container is ended right after its start, because its postStart hook fails.",
       shownBy: "HookError in the pod's status, or the event FailedPostStartHook.",
-      mend: "Correct lifecycle.postStart in the pod template.",
+      fix: "Correct lifecycle.postStart in the pod template.",
     },
     hook,
   ),
   failing(
     {
-      ...{ slug: "command-cannot-run", layer: "container" },
+      slug: "command-cannot-run",
+      layer: "container",
       means: "A container's command is not in its image, or may not be executed.",
       shownBy: "Exit code 126 or 127, or StartError in the pod's status.",
-      mend: "Correct command and args in the pod template, or the image. If it began with a release, roll back.",
+      fix: "Correct command and args in the pod template, or the image. If it began with a release, roll back.",
     },
     command,
   ),
   failing(
     {
-      ...{ slug: "container-not-created", layer: "container" },
+      slug: "container-not-created",
+      layer: "container",
       means: "The kubelet or the container runtime refuses a container as it is specified.",
       shownBy: "CreateContainerError or CreateContainerConfigError in the pod's status.",
-      mend: "Correct what the message names, often the security context.",
+      fix: "Correct what the message names, often the security context.",
     },
     creation,
   ),

@@ -37,7 +37,9 @@ const servicesFor = (ingress: KubeObject, hosts: readonly string[]): readonly st
         .flatMap((rule) => listAt(rule, "http", "paths").map((path) => textAt(path, "backend", "service", "name")));
 
 const found = (world: World, { ingress, secret, hosts }: Use, says: string, shown: string, weight: number) => ({
-  ...{ object: secret, harmed: reachedBy(world, ingress, servicesFor(ingress, hosts)), says },
+  object: secret,
+  harmed: reachedBy(world, ingress, servicesFor(ingress, hosts)),
+  says,
   evidence: [{ says: shown, weight }],
 });
 
@@ -57,11 +59,13 @@ const ofCertificates = (
   });
 
 const missing: Cause = {
-  ...{ slug: "tls-secret-missing", layer: "network", comesFrom: ["delivery"] },
+  slug: "tls-secret-missing",
+  layer: "network",
+  comesFrom: ["delivery"],
   means:
     "An ingress names a Secret with its certificate, and there is none. People get the controller's own, which is rarely right.",
   shownBy: "The ingress names the Secret, and it was looked for.",
-  mend: "Create it, or see why cert-manager did not.",
+  fix: "Create it, or see why cert-manager did not.",
   find: (world) =>
     usesOf(world)
       .filter(({ secret }) => world.isAbsent(secret))
@@ -77,10 +81,12 @@ const missing: Cause = {
 };
 
 const expired: Cause = {
-  ...{ slug: "certificate-expired", layer: "network", comesFrom: ["delivery"] },
+  slug: "certificate-expired",
+  layer: "network",
+  comesFrom: ["delivery"],
   means: "The certificate of an ingress has expired, or is not valid yet. Browsers and clients refuse it.",
   shownBy: "The dates in the certificate.",
-  mend: "Renew it, and see why it was not renewed by itself.",
+  fix: "Renew it, and see why it was not renewed by itself.",
   find: (world) =>
     ofCertificates(world, (use, { notBefore, notAfter }) => {
       if (notAfter > world.at && notBefore <= world.at) return null;
@@ -93,10 +99,12 @@ const expired: Cause = {
 };
 
 const wrongHost: Cause = {
-  ...{ slug: "certificate-for-other-host", layer: "network", comesFrom: ["delivery"] },
+  slug: "certificate-for-other-host",
+  layer: "network",
+  comesFrom: ["delivery"],
   means: "The certificate of an ingress is for other hosts than the ingress serves. Browsers refuse it.",
   shownBy: "The names in the certificate.",
-  mend: "Renew it with the missing name, or name the right Secret.",
+  fix: "Renew it with the missing name, or name the right Secret.",
   find: (world) =>
     ofCertificates(world, (use, { names }) => {
       const bare = use.hosts.filter((host) => !names.some((name) => isFor(name, host)));
@@ -107,10 +115,12 @@ const wrongHost: Cause = {
 };
 
 const expiresSoon: Cause = {
-  ...{ slug: "certificate-ends-soon", layer: "network", isRisk: true },
+  slug: "certificate-ends-soon",
+  layer: "network",
+  isRisk: true,
   means: "The certificate of an ingress ends within 14 days, and nothing has renewed it.",
   shownBy: "The dates in the certificate.",
-  mend: "Renew it.",
+  fix: "Renew it.",
   find: (world) =>
     ofCertificates(world, (use, { notAfter }) => {
       const left = notAfter - world.at;

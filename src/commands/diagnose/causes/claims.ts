@@ -1,10 +1,10 @@
 // Finds PersistentVolumeClaims that are missing or have no volume.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { isWanted, namedIn } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
 import { type Named, nameOf } from "../named.ts";
+import { isWanted, namedIn } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import { momentAt } from "../times.ts";
 import { lastSeen, type World } from "../world.ts";
@@ -57,8 +57,9 @@ function unbound(world: World, claim: KubeObject): Unbound | null {
   const current = world.get(storageClass) === undefined ? told : told.filter(({ message }) => !noClass.test(message));
   // Between two attempts the newest event only says that the claim waits, so a recent failure still counts.
   const last =
-    current.find(({ reason, at }) => /^(ProvisioningFailed|FailedBinding)$/.test(reason) && world.at - at < maxRetryIntervalMs) ??
-    current[0];
+    current.find(
+      ({ reason, at }) => /^(ProvisioningFailed|FailedBinding)$/.test(reason) && world.at - at < maxRetryIntervalMs,
+    ) ?? current[0];
   if (last === undefined || !/^(ProvisioningFailed|FailedBinding|ExternalProvisioning)$/.test(last.reason)) return null;
   if (noClass.test(last.message) || /no storage class is set/.test(last.message))
     return { why: "class", said: last.message, weight: 90 };
@@ -69,7 +70,7 @@ function unbound(world: World, claim: KubeObject): Unbound | null {
 
 const claimCause = (
   why: Unbound["why"],
-  words: Pick<Cause, "slug" | "means" | "mend">,
+  words: Pick<Cause, "slug" | "means" | "fix">,
   says: (claim: KubeObject) => string,
   next: (claim: KubeObject) => readonly Next[],
 ): Cause => ({
@@ -105,7 +106,7 @@ const missing: Cause = {
   layer: "storage",
   means: "Pods name a PersistentVolumeClaim that does not exist.",
   shownBy: "The scheduler names the claim, and it is not in the cluster.",
-  mend: "Create the claim, or correct its name in the pod template.",
+  fix: "Create the claim, or correct its name in the pod template.",
   find: (world) => {
     const named = world
       .all("Pod")
@@ -116,7 +117,9 @@ const missing: Cause = {
       if (!world.isAbsent(object) || first === undefined) return [];
       return [
         {
-          ...{ object, harmed, since: momentAt(first, "metadata", "creationTimestamp") },
+          object,
+          harmed,
+          since: momentAt(first, "metadata", "creationTimestamp"),
           says: `the PersistentVolumeClaim ${object.name} does not exist`,
           evidence: [{ says: "It was looked for and is not there.", weight: 95 }],
           next: [
@@ -139,7 +142,7 @@ export const claims: readonly Cause[] = [
       slug: "storage-class-missing",
       means:
         "A volume can't be made, because its StorageClass does not exist, or none is named and none is the default.",
-      mend: "Name one that exists: a claim's class can't be changed, so make the claim again.",
+      fix: "Name one that exists: a claim's class can't be changed, so make the claim again.",
     },
     (claim) =>
       classIn(claim) === ""
@@ -161,7 +164,7 @@ export const claims: readonly Cause[] = [
     {
       slug: "volume-not-provisioned",
       means: "The storage system does not make a volume that a claim asks for.",
-      mend: "Read the storage system's words, and see whether its provisioner runs: often a limit, a right or a zone.",
+      fix: "Read the storage system's words, and see whether its provisioner runs: often a limit, a right or a zone.",
     },
     (claim) => `the volume ${nameIn(claim)} is not made by the storage system`,
     events,
@@ -171,7 +174,7 @@ export const claims: readonly Cause[] = [
     {
       slug: "volume-lost",
       means: "A claim's PersistentVolume was deleted, and with it perhaps the data.",
-      mend: "Look for the disk at the storage provider before anything else; restore from a backup if it is gone.",
+      fix: "Look for the disk at the storage provider before anything else; restore from a backup if it is gone.",
     },
     (claim) => `the volume of ${nameIn(claim)} is lost`,
     (claim) => [

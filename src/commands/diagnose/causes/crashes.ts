@@ -1,12 +1,12 @@
 // Finds containers whose program exits with an error.
 
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { type Container, containersOf, firstEndOf, isFailing } from "../containers.ts";
 import type { Evidence } from "../finding.ts";
 import { reasonIn } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { runAgain } from "../run-again.ts";
 import { earliest } from "../times.ts";
@@ -18,7 +18,7 @@ export const crashes: Cause = {
   layer: "container",
   means: "A container's program ends with an error again and again, so Kubernetes waits longer before each new start.",
   shownBy: "The exit code and the number of restarts in the pod's status, and the last lines of its log.",
-  mend: "Read the log. If it began with a release, roll back; otherwise mend what the log names.",
+  fix: "Read the log. If it began with a release, roll back; otherwise mend what the log names.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const { container, why } = group.sign;

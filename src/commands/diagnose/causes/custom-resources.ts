@@ -13,10 +13,11 @@ import type { World } from "../world.ts";
 import { deliveryCauses } from "./delivery.ts";
 
 const degraded: Cause = {
-  ...{ slug: "argo-rollout-degraded", layer: "rollout" },
+  slug: "argo-rollout-degraded",
+  layer: "rollout",
   means: "An Argo Rollout was aborted, is not up within its deadline, or has a spec that its controller refuses.",
   shownBy: "The Rollout's phase Degraded, with its message and its analyses.",
-  mend: "Abort it, or go back to the stable revision. Retry it when the cause is gone.",
+  fix: "Abort it, or go back to the stable revision. Retry it when the cause is gone.",
   find: (world) =>
     world.custom.filter(isArgoRollout).flatMap((rollout) => {
       const { phase, isSeen, isAborted, revision, message } = rolloutState(rollout);
@@ -26,7 +27,9 @@ const degraded: Cause = {
       const since = momentAt(rollout, "status", "abortedAt") ?? conditionIn(rollout, "Progressing")?.since ?? null;
       return [
         {
-          ...{ object: on, since, harmed: [on] },
+          object: on,
+          since,
+          harmed: [on],
           says: `The Rollout ${on.name} is degraded${isAborted ? `: revision ${revision} was aborted` : ""}`,
           evidence: [
             { says: message || "Its phase is Degraded.", weight: 80 },
@@ -54,10 +57,11 @@ function recoverySteps(world: World, rollout: KubeObject): readonly Next[] {
 const usualMs = 10 * 60_000;
 
 const notReady: Cause = {
-  ...{ slug: "custom-resource-not-ready", layer: "workload" },
+  slug: "custom-resource-not-ready",
+  layer: "workload",
   means: "An operator says that its object is not ready, and the object is neither suspended nor finished.",
   shownBy: "The object's condition Ready, false for 10 minutes. A shorter time is a hint, if you ask about the object.",
-  mend: "Read the operator's message and the object's events.",
+  fix: "Read the operator's message and the object's events.",
   find: (world) => {
     const known = new Set(deliveryCauses.flatMap(({ find }) => find(world)).map(({ object }) => keyOf(object)));
     return world.custom.filter(isUnready).flatMap((object) => {
@@ -71,7 +75,9 @@ const notReady: Cause = {
       const said = [ready.reason, ready.message].filter((text) => text !== "").join(": ");
       return [
         {
-          ...{ object: on, since: ready.since, harmed: [on] },
+          object: on,
+          since: ready.since,
+          harmed: [on],
           says: `${on.kind} ${on.name} is not ready${isLasting ? "" : " yet"}`,
           evidence: [{ says: brief(said || "Its condition Ready is false.", 300), weight: isLasting ? 75 : 40 }],
           next: [

@@ -17,10 +17,11 @@ function notReady(world: World, object: KubeObject) {
 }
 
 const notIssued: Cause = {
-  ...{ slug: "certificate-not-issued", layer: "delivery" },
+  slug: "certificate-not-issued",
+  layer: "delivery",
   means: "An issuer gives cert-manager no certificate, so the Secret for it is missing or has an expired one.",
   shownBy: "The Certificate's conditions, in the issuer's words.",
-  mend: "Look at its CertificateRequest, Order and Challenge.",
+  fix: "Look at its CertificateRequest, Order and Challenge.",
   find: (world) =>
     world.all("Certificate").flatMap((certificate) => {
       const ready = notReady(world, certificate);
@@ -34,12 +35,15 @@ const notIssued: Cause = {
       const { namespace, name } = nameOf(certificate);
       return [
         {
-          ...{ object: nameOf(certificate), since: null, harmed: [secret] },
+          object: nameOf(certificate),
+          since: null,
+          harmed: [secret],
           says: `cert-manager gets no certificate for ${hosts.length === 0 ? `the Secret ${secret.name}` : hosts.join(", ")}`,
           evidence: [{ says: said, weight: 90 }],
           next: [
             {
-              ...{ kind: "edit", says: "To see where it is stuck:" },
+              kind: "edit",
+              says: "To see where it is stuck:",
               paste: `kubectl describe certificaterequest,order,challenge --namespace ${namespace}  # of ${name}`,
             },
           ],
@@ -49,10 +53,11 @@ const notIssued: Cause = {
 };
 
 const notSynced: Cause = {
-  ...{ slug: "external-secret-not-synced", layer: "delivery" },
+  slug: "external-secret-not-synced",
+  layer: "delivery",
   means: "External Secrets can't fetch a Secret from where it is kept, so it does not exist in the cluster.",
   shownBy: "The ExternalSecret's condition Ready.",
-  mend: "See whether the entry exists in the store, and whether the store lets the operator read it.",
+  fix: "See whether the entry exists in the store, and whether the store lets the operator read it.",
   find: (world) =>
     world.all("ExternalSecret").flatMap((external) => {
       const ready = notReady(world, external);
@@ -62,7 +67,9 @@ const notSynced: Cause = {
       const store = textAt(external, "spec", "secretStoreRef", "name");
       return [
         {
-          ...{ object: nameOf(external), since: null, harmed: [secret] },
+          object: nameOf(external),
+          since: null,
+          harmed: [secret],
           says: `The Secret ${secret.name} can't be fetched${store === "" ? "" : ` from the store ${store}`}`,
           evidence: [
             { says: `${keyOf(nameOf(external))}: ${ready.message}`, weight: 90 },

@@ -2,10 +2,10 @@
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
-import { isWanted } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
 import { nameOf } from "../named.ts";
+import { isWanted } from "../pod-groups.ts";
 import { templateLabels, type World } from "../world.ts";
 
 const covers = (budget: KubeObject, pod: KubeObject): boolean =>
@@ -23,10 +23,11 @@ const numbers = (budget: KubeObject): string =>
   `It wants ${numberAt(budget, 0, "status", "desiredHealthy")} healthy pods, and there are ${numberAt(budget, 0, "status", "currentHealthy")}.`;
 
 const drainBlocked: Cause = {
-  ...{ slug: "drain-blocked", layer: "node" },
+  slug: "drain-blocked",
+  layer: "node",
   means: "A node is being drained, and a disruption budget allows no eviction of a pod there. The drain never ends.",
   shownBy: "A cordoned node whose pods are covered by a budget that allows no disruption.",
-  mend: "Give the workload another pod, or change the budget.",
+  fix: "Give the workload another pod, or change the budget.",
   find: (world) =>
     world.all("Node").flatMap((node) => {
       const { name } = nameOf(node);
@@ -43,7 +44,8 @@ const drainBlocked: Cause = {
         const workload = nameOf(world.workload(held));
         return [
           {
-            ...{ object: nameOf(budget), since: conditionIn(budget, "DisruptionAllowed")?.since ?? null },
+            object: nameOf(budget),
+            since: conditionIn(budget, "DisruptionAllowed")?.since ?? null,
             // Its pods run; it is the node that can't be emptied.
             harmed: [nameOf(node)],
             says: `It can't be drained: the disruption budget of ${workload.namespace}/${workload.name} allows no eviction`,
@@ -60,16 +62,20 @@ const isDrained = (pod: KubeObject): boolean =>
   isWanted(pod) && !["DaemonSet", "Node"].includes(textAt(pod, "metadata", "ownerReferences", 0, "kind"));
 
 const tooStrict: Cause = {
-  ...{ slug: "budget-allows-nothing", layer: "workload", isRisk: true },
+  slug: "budget-allows-nothing",
+  layer: "workload",
+  isRisk: true,
   means: "A disruption budget wants as many pods as there are, so no node under them can be drained or upgraded.",
   shownBy: "The budget's status.",
-  mend: "Let it do without one pod, or run one more.",
+  fix: "Let it do without one pod, or run one more.",
   find: (world) =>
     world
       .all("PodDisruptionBudget")
       .filter(isTooStrict)
       .map((budget) => ({
-        ...{ object: nameOf(budget), since: null, harmed: workloadsOf(world, budget) },
+        object: nameOf(budget),
+        since: null,
+        harmed: workloadsOf(world, budget),
         says: `The disruption budget ${nameOf(budget).name} allows no eviction, so the nodes of its pods can't be drained`,
         evidence: [{ says: numbers(budget), weight: 40 }],
         next: [
@@ -83,10 +89,12 @@ const tooStrict: Cause = {
 };
 
 const forNothing: Cause = {
-  ...{ slug: "budget-for-nothing", layer: "workload", isRisk: true },
+  slug: "budget-for-nothing",
+  layer: "workload",
+  isRisk: true,
   means: "A disruption budget's selector matches no pods, so it protects none.",
   shownBy: "The budget's status and the labels of the workloads that were read.",
-  mend: "Correct its selector, or delete it.",
+  fix: "Correct its selector, or delete it.",
   find: (world) =>
     world.all("PodDisruptionBudget").flatMap((budget) => {
       // The budget's name suggests the intended workload. Without one, nothing is reported.
@@ -99,7 +107,10 @@ const forNothing: Cause = {
       if (selectorMatches(at(budget, "spec", "selector"), templateLabels(meant))) return [];
       return [
         {
-          ...{ object: nameOf(budget), since: null, harmed: [nameOf(meant)], next: [] },
+          object: nameOf(budget),
+          since: null,
+          harmed: [nameOf(meant)],
+          next: [],
           says: `The disruption budget ${nameOf(budget).name} protects no pod: its selector matches none`,
           evidence: [{ says: "Its labels are not those of the workload with its name.", weight: 30 }],
         },

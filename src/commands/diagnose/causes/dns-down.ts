@@ -1,10 +1,10 @@
 // Detects that no pod of the cluster's DNS is ready.
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
-import { isWanted } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
 import { linesOf, unresolved } from "../logged.ts";
 import { nameOf } from "../named.ts";
+import { isWanted } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 
 /** CoreDNS keeps the label of its predecessor. */
@@ -13,10 +13,11 @@ const isDns = (pod: KubeObject): boolean =>
   nameOf(pod).namespace === "kube-system" && labelsOf(pod)["k8s-app"] === dnsLabel["k8s-app"] && isWanted(pod);
 
 export const dnsDown: Cause = {
-  ...{ slug: "dns-down", layer: "control plane" },
+  slug: "dns-down",
+  layer: "control plane",
   means: "No pod of the cluster's DNS is ready, so programs find no service by name.",
   shownBy: "The pods of CoreDNS, and logs of names that can't be resolved.",
-  mend: "Mend CoreDNS.",
+  fix: "Mend CoreDNS.",
   find: (world) => {
     const pods = world.all("Pod").filter(isDns);
     const [first] = pods;
@@ -27,11 +28,9 @@ export const dnsDown: Cause = {
     const workload = nameOf(world.workload(first));
     return [
       {
-        ...{
-          object: workload,
-          since: changedAt(first, "Ready"),
-          harmed: lost.length === 0 ? [workload] : lost.map(nameOf),
-        },
+        object: workload,
+        since: changedAt(first, "Ready"),
+        harmed: lost.length === 0 ? [workload] : lost.map(nameOf),
         says: "Names can't be resolved: the cluster's DNS is down",
         evidence: [{ says: `None of the ${pods.length} pods of CoreDNS is ready.`, weight: 90 }],
         next: [{ kind: "run", label: "Diagnose it", verb: "diagnose", on: workload }],

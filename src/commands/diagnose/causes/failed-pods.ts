@@ -1,11 +1,11 @@
 // Finds failed pods: evicted, past their deadline, refused by the kubelet or lost with their node.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, type Group, lacksReadyPods, onWorkload } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
 import type { Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
+import { type Group, groupPodsBySymptom, lacksReadyPods, onWorkload } from "../pod-groups.ts";
 import { earliest, momentAt } from "../times.ts";
 import { firstSeen, type World } from "../world.ts";
 
@@ -43,7 +43,7 @@ function matters(world: World, { workload, pods, sign }: Group<Ended>): boolean 
   return lacksReadyPods(workload) && (age < recentMs || (pods.length >= 3 && age < oftenMs));
 }
 
-type FailureCause = Pick<Cause, "slug" | "means" | "mend"> & {
+type FailureCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly isIt: (ended: Ended) => boolean;
   readonly says: (ended: Ended, node: string) => string;
   readonly next?: (group: Group<Ended>) => readonly Next[];
@@ -78,7 +78,7 @@ export const failedPods: readonly Cause[] = [
   ended({
     slug: "disk-limit-exceeded",
     means: "The kubelet ended pods because they wrote more to the node's disk than their limit allows.",
-    mend: "Raise resources.limits.ephemeral-storage or the emptyDir's sizeLimit, or write less.",
+    fix: "Raise resources.limits.ephemeral-storage or the emptyDir's sizeLimit, or write less.",
     isIt: ({ reason, said }) => reason === "Evicted" && /exceed(s|ed)\b.*\blimit/.test(said),
     says: () => "evicted for exceeding the disk limit",
     next: () => [
@@ -88,7 +88,7 @@ export const failedPods: readonly Cause[] = [
   ended({
     slug: "evicted",
     means: "A node was short of memory, disk or process ids, and the kubelet ended pods there.",
-    mend: "Set requests to what the pods use, so that they get nodes with room.",
+    fix: "Set requests to what the pods use, so that they get nodes with room.",
     isIt: ({ reason, said }) => reason === "Evicted" && !/exceed(s|ed)\b.*\blimit/.test(said),
     says: ({ said }, node) =>
       `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${low.exec(said)?.[1] ?? "resources"}`,
@@ -100,7 +100,7 @@ export const failedPods: readonly Cause[] = [
   ended({
     slug: "pod-deadline-exceeded",
     means: "Pods ran longer than their activeDeadlineSeconds, and the kubelet ended them.",
-    mend: "Raise activeDeadlineSeconds, or see why the work takes longer.",
+    fix: "Raise activeDeadlineSeconds, or see why the work takes longer.",
     isIt: ({ reason }) => reason === "DeadlineExceeded",
     says: () => "ended after activeDeadlineSeconds",
     next: () => [{ kind: "edit", says: "Raise activeDeadlineSeconds, or see why the work takes longer." }],
@@ -108,7 +108,7 @@ export const failedPods: readonly Cause[] = [
   ended({
     slug: "node-shut-down",
     means: "A node shut down and ended its pods, and they have no successors yet.",
-    mend: "Wait for the successors, or start pods again that no controller looks after.",
+    fix: "Wait for the successors, or start pods again that no controller looks after.",
     isIt: ({ reason }) => ["Terminated", "NodeShutdown", "NodeLost"].includes(reason),
     says: (_, node) => `ended: ${node || "the node"} shut down or was lost`,
   }),
@@ -116,7 +116,7 @@ export const failedPods: readonly Cause[] = [
     slug: "kubelet-refuses-pods",
     means:
       "The scheduler sent pods to a node whose kubelet refuses them, such as OutOfcpu or UnexpectedAdmissionError.",
-    mend: "Read the kubelet's words: room that something outside Kubernetes uses, a device plugin that restarted, or changed labels.",
+    fix: "Read the kubelet's words: room that something outside Kubernetes uses, a device plugin that restarted, or changed labels.",
     isIt: ({ reason }) =>
       /^OutOf|^Unexpected|^Insufficient|^(NodeAffinity|NodePorts|TopologyAffinityError|AppArmor|Sysctl\w*|PodOS\w*|InvalidNodeInfo|UnknownReason)$/.test(
         reason,

@@ -4,11 +4,13 @@ import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 
 export const helmRelease: Cause = {
-  ...{ slug: "helm-release-unfinished", layer: "delivery", isRisk: true },
+  slug: "helm-release-unfinished",
+  layer: "delivery",
+  isRisk: true,
   means:
     "The last install or upgrade by Helm failed or was broken off. Helm may refuse the next one: “another operation is in progress”.",
   shownBy: "The status that Helm keeps on the release's newest Secret.",
-  mend: "Roll the release back with Helm, or upgrade it again.",
+  fix: "Roll the release back with Helm, or upgrade it again.",
   find: (world) =>
     world.helmReleases.map(({ namespace, name, revision }) => {
       const isFirst = revision <= 1;

@@ -2,10 +2,10 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
-import { groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf } from "../containers.ts";
 import { nameOf } from "../named.ts";
+import { groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { missingPullSecret } from "../pull-secret.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
@@ -37,9 +37,10 @@ function symptomOf(world: World, pod: KubeObject) {
     .events(nameOf(pod))
     .map((event) => textAt(event, "message"))
     .filter((text) => text.includes(image) && /failed to pull|error/i.test(text));
-  const said = [container.waitsBecause, ...told].find((text) => whyIn(text, image) !== null) ?? container.waitsBecause;
+  const said =
+    [container.waitsBecause, ...told].find((text) => reasonOf(text, image) !== null) ?? container.waitsBecause;
   const since = problemSince(world, pod, ["Failed", "BackOff", "InspectFailed"]);
-  const why = whyIn(said, image) ?? (container.waits === "InvalidImageName" ? "missing" : null);
+  const why = reasonOf(said, image) ?? (container.waits === "InvalidImageName" ? "missing" : null);
   const secret = why === "denied" ? missingPullSecret(world, pod) : null;
   return {
     key: image,
@@ -52,12 +53,12 @@ function symptomOf(world: World, pod: KubeObject) {
 }
 
 /** Ignores the image's name and URL, so that the tag 1.0.403 is not read as HTTP 403. */
-function whyIn(text: string, image: string): PullError | null {
+function reasonOf(text: string, image: string): PullError | null {
   const answer = text.replaceAll(/https?:\/\/\S+/g, "").replaceAll(image, "");
   return (Object.keys(pullErrors) as readonly PullError[]).find((why) => pullErrors[why].test(answer)) ?? null;
 }
 
-type ImageCause = Pick<Cause, "slug" | "means" | "mend"> & {
+type ImageCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly why: Why | null;
   readonly says: (image: string, secret: string) => string;
 };
@@ -96,39 +97,45 @@ const imageCause = ({ why, says, ...words }: ImageCause): Cause => ({
 
 export const imageCauses: readonly Cause[] = [
   imageCause({
-    ...{ slug: "image-not-found", why: "missing" },
+    slug: "image-not-found",
+    why: "missing",
     means: "The registry has no image of this name and tag.",
-    mend: "Correct the name or the tag, or push the image. If it began with a release, roll back.",
+    fix: "Correct the name or the tag, or push the image. If it began with a release, roll back.",
     says: (image) => `The registry has no image ${image}`,
   }),
   imageCause({
-    ...{ slug: "image-pull-denied", why: "denied" },
+    slug: "image-pull-denied",
+    why: "denied",
     means: "The registry refuses the image to this cluster: the pull secret is wrong or expired, or none is named.",
-    mend: "Renew the pull secret that the pod or its service account names.",
+    fix: "Renew the pull secret that the pod or its service account names.",
     says: (image) => `The registry refuses the image ${image}: its pull secret is missing or wrong`,
   }),
   imageCause({
-    ...{ slug: "pull-secret-missing", why: "no secret" },
+    slug: "pull-secret-missing",
+    why: "no secret",
     means: "The registry refuses the image, because the Secret with its password does not exist.",
-    mend: "Create the Secret that imagePullSecrets names, in the pod's own namespace.",
+    fix: "Create the Secret that imagePullSecrets names, in the pod's own namespace.",
     says: (image, secret) => `The registry refuses the image ${image}: the pull secret ${secret} does not exist`,
   }),
   imageCause({
-    ...{ slug: "image-pull-limited", why: "limited" },
+    slug: "image-pull-limited",
+    why: "limited",
     means: "The registry allows no more pulls for now.",
-    mend: "Wait, sign in to the registry with a pull secret, or use a mirror.",
+    fix: "Wait, sign in to the registry with a pull secret, or use a mirror.",
     says: (image) => `The registry limits pulls, so the image ${image} can't be fetched now`,
   }),
   imageCause({
-    ...{ slug: "registry-unreachable", why: "unreachable" },
+    slug: "registry-unreachable",
+    why: "unreachable",
     means: "Nodes can't reach the registry.",
-    mend: "See whether the registry is up, and whether its name resolves on the nodes.",
+    fix: "See whether the registry is up, and whether its name resolves on the nodes.",
     says: (image) => `The registry of ${image} does not answer`,
   }),
   imageCause({
-    ...{ slug: "image-not-pulled", why: null },
+    slug: "image-not-pulled",
+    why: null,
     means: "A node can't fetch or read a container's image, for a reason that it does not say.",
-    mend: "Read the pod's events.",
+    fix: "Read the pod's events.",
     says: (image) => `The image ${image} can't be fetched`,
   }),
 ];

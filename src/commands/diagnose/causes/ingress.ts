@@ -9,10 +9,12 @@ import { momentAt } from "../times.ts";
 import { backendsOf, type World } from "../world.ts";
 
 const missingService: Cause = {
-  ...{ slug: "ingress-service-missing", layer: "network", comesFrom: [] },
+  slug: "ingress-service-missing",
+  layer: "network",
+  comesFrom: [],
   means: "An ingress leads to a service that does not exist. People get an error 503.",
   shownBy: "The ingress names the service, and it was looked for.",
-  mend: "Correct the name in the ingress, or create the service.",
+  fix: "Correct the name in the ingress, or create the service.",
   find: (world) =>
     world.all("Ingress").flatMap((ingress) => {
       const { namespace, name } = nameOf(ingress);
@@ -20,7 +22,9 @@ const missingService: Cause = {
         .map((service): Named => ({ kind: "Service", namespace, name: service }))
         .filter(world.isAbsent)
         .map((service) => ({
-          ...{ object: nameOf(ingress), since: null, harmed: [nameOf(ingress), ...meantBy(world, service)] },
+          object: nameOf(ingress),
+          since: null,
+          harmed: [nameOf(ingress), ...meantBy(world, service)],
           says: `The ingress ${name} leads to the service ${service.name}, which does not exist`,
           evidence: [{ says: `The service ${service.name} was looked for in ${namespace}.`, weight: 90 }],
           next: [{ kind: "edit", says: `Correct the service's name in the ingress ${name}, or create it.` }],
@@ -39,10 +43,12 @@ function meantBy(world: World, service: Named): readonly Named[] {
 }
 
 const missingPort: Cause = {
-  ...{ slug: "ingress-port-missing", layer: "network", comesFrom: [] },
+  slug: "ingress-port-missing",
+  layer: "network",
+  comesFrom: [],
   means: "An ingress leads to a port that its service does not have. People get an error 503.",
   shownBy: "The ports of the ingress and of the service.",
-  mend: "Correct the port in the ingress.",
+  fix: "Correct the port in the ingress.",
   find: (world) =>
     world.all("Ingress").flatMap((ingress) =>
       backends(ingress).flatMap(({ service, port }) => {
@@ -54,7 +60,9 @@ const missingPort: Cause = {
         const has = ports.map((one) => [at(one, "port"), at(one, "name")].filter((word) => word).join(" "));
         return [
           {
-            ...{ object: nameOf(ingress), since: null, harmed: reachedBy(world, ingress, [service]) },
+            object: nameOf(ingress),
+            since: null,
+            harmed: reachedBy(world, ingress, [service]),
             says: `The ingress ${nameOf(ingress).name} leads to port ${port} of ${service}, which has only ${has.join(", ")}`,
             evidence: [{ says: `The service ${service} has no port ${port}.`, weight: 90 }],
             next: [{ kind: "edit" as const, says: `Correct the port in the ingress ${nameOf(ingress).name}.` }],
@@ -81,10 +89,12 @@ const pathsOf = (ingress: KubeObject) =>
   );
 
 const unknownClass: Cause = {
-  ...{ slug: "ingress-class-unknown", layer: "network", comesFrom: [] },
+  slug: "ingress-class-unknown",
+  layer: "network",
+  comesFrom: [],
   means: "An ingress is of a class that the cluster does not have, so no controller serves it.",
   shownBy: "The ingress names the class, and it was looked for.",
-  mend: "Correct ingressClassName.",
+  fix: "Correct ingressClassName.",
   find: (world) =>
     world.all("Ingress").flatMap((ingress) => {
       const name = textAt(ingress, "spec", "ingressClassName");
@@ -92,7 +102,9 @@ const unknownClass: Cause = {
       if (name === "" || isServed || !world.isAbsent({ kind: "IngressClass", namespace: "", name })) return [];
       return [
         {
-          ...{ object: nameOf(ingress), since: null, harmed: reachedBy(world, ingress) },
+          object: nameOf(ingress),
+          since: null,
+          harmed: reachedBy(world, ingress),
           says: `Nobody serves the ingress ${nameOf(ingress).name}: its class ${name} does not exist`,
           evidence: [{ says: `The IngressClass ${name} was looked for.`, weight: 90 }],
           next: [{ kind: "edit", says: "To see which there are:", paste: "kubectl get ingressclass" }],
@@ -102,11 +114,13 @@ const unknownClass: Cause = {
 };
 
 const claimedTwice: Cause = {
-  ...{ slug: "ingresses-collide", layer: "network", comesFrom: [] },
+  slug: "ingresses-collide",
+  layer: "network",
+  comesFrom: [],
   means:
     "Two ingresses claim the same host and path for different services. Controllers serve one of them, often the older.",
   shownBy: "The rules of both.",
-  mend: "Take the path out of one of them.",
+  fix: "Take the path out of one of them.",
   find: (world) =>
     world.all("Ingress").flatMap((ingress) => {
       const rival = claims(ingress).flatMap((claim) => {
@@ -117,7 +131,8 @@ const claimedTwice: Cause = {
       const { older, claim } = rival;
       return [
         {
-          ...{ object: nameOf(ingress), since: momentAt(ingress, "metadata", "creationTimestamp") },
+          object: nameOf(ingress),
+          since: momentAt(ingress, "metadata", "creationTimestamp"),
           harmed: reachedBy(world, ingress, [textAt(claim.backend, "service", "name")]),
           says: `${claim.address} is claimed by two ingresses: ${nameOf(older).name} and ${nameOf(ingress).name}`,
           evidence: [

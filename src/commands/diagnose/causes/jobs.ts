@@ -18,7 +18,7 @@ const jobFails: Cause = {
   layer: "job",
   means: "A Job gave up: its pods failed too often, or it ran too long.",
   shownBy: "The condition Failed in the Job's status.",
-  mend: "Read the log of its last pod, mend the reason, then start the Job again.",
+  fix: "Read the log of its last pod, mend the reason, then start the Job again.",
   find: (world) =>
     world.all("Job").flatMap((job) => {
       const failed = conditionOf(job, "Failed");
@@ -30,8 +30,10 @@ const jobFails: Cause = {
       const next = { kind: "run" as const, verb: pod === undefined ? "events" : "logs", on: nameOf(pod ?? job) };
       return [
         {
-          ...{ object: nameOf(job), since, harmed },
-          says: `the Job ${nameOf(job).name} ${whyIn(job, textAt(failed, "reason"))}`,
+          object: nameOf(job),
+          since,
+          harmed,
+          says: `the Job ${nameOf(job).name} ${reasonOf(job, textAt(failed, "reason"))}`,
           evidence: [{ says: `${textAt(failed, "message") || textAt(failed, "reason")}.`, weight: 80 }],
           next: [{ ...next, label: pod === undefined ? "Events" : "Log" }, ...runAgain(world, world.workload(job))],
         },
@@ -40,7 +42,7 @@ const jobFails: Cause = {
 };
 
 /** https://pkg.go.dev/k8s.io/api/batch/v1#pkg-constants */
-function whyIn(job: KubeObject, reason: string): string {
+function reasonOf(job: KubeObject, reason: string): string {
   const failures = numberAt(job, 0, "status", "failed");
   switch (reason) {
     case "BackoffLimitExceeded":
@@ -57,7 +59,7 @@ function whyIn(job: KubeObject, reason: string): string {
   }
 }
 
-type CronCause = Pick<Cause, "slug" | "means" | "shownBy" | "mend"> & {
+type CronCause = Pick<Cause, "slug" | "means" | "shownBy" | "fix"> & {
   readonly reasons: readonly string[];
   /** How often the event must occur: one skipped run is no problem. */
   readonly atLeast: number;
@@ -83,7 +85,8 @@ const cronCause = ({ reasons, atLeast, says, edit, still, ...words }: CronCause)
             firstSeen(event),
             reasons.includes(ACTIVE) ? momentAt(active, "status", "startTime") : null,
           ]),
-          ...{ object: nameOf(cron), harmed: [nameOf(cron)] },
+          object: nameOf(cron),
+          harmed: [nameOf(cron)],
           says: says(cron),
           evidence: [{ says: `${textAt(event, "message")}.`, weight: 85 }],
           next: [
@@ -110,36 +113,35 @@ const isStartedSince = (cron: KubeObject, event: KubeObject): boolean =>
 export const jobs: readonly Cause[] = [
   jobFails,
   cronCause({
-    ...{ slug: "cron-job-still-runs", reasons: [ACTIVE], atLeast: 2 },
+    slug: "cron-job-still-runs",
+    reasons: [ACTIVE],
+    atLeast: 2,
     means: "A CronJob starts no new Job, because an earlier one does not end and concurrencyPolicy is Forbid.",
     shownBy: "Kubernetes' events JobAlreadyActive, and a Job in status.active.",
-    mend: "See why the Job does not end. Delete it, and set activeDeadlineSeconds, so that the next can't hang as long.",
+    fix: "See why the Job does not end. Delete it, and set activeDeadlineSeconds, so that the next can't hang as long.",
     says: (cron) => `the CronJob ${nameOf(cron).name} starts nothing: its last Job still runs`,
     edit: "Set spec.jobTemplate.spec.activeDeadlineSeconds, so that no Job can hang as long.",
     still: (world, cron) => activeOf(world, cron) !== undefined,
   }),
   cronCause({
-    ...{
-      slug: "cron-schedule-missed",
-      reasons: ["MissSchedule", "TooManyMissedTimes", "FailedNeedsStart"],
-      atLeast: 1,
-    },
+    slug: "cron-schedule-missed",
+    reasons: ["MissSchedule", "TooManyMissedTimes", "FailedNeedsStart"],
+    atLeast: 1,
     means: "A CronJob did not start its Job in time.",
     shownBy: "Kubernetes' events MissSchedule or TooManyMissedTimes, and no start since.",
-    mend: "See whether the control plane was down or overloaded, and whether startingDeadlineSeconds is too short.",
+    fix: "See whether the control plane was down or overloaded, and whether startingDeadlineSeconds is too short.",
     says: (cron) => `the CronJob ${nameOf(cron).name} missed its time`,
     edit: "Start a Job by hand if the run is needed, and raise spec.startingDeadlineSeconds.",
     still: (_, cron, event) => !isStartedSince(cron, event),
   }),
   cronCause({
     slug: "cron-schedule-invalid",
-    ...{
-      reasons: ["UnparseableSchedule", "UnParseableCronJobSchedule", "InvalidSchedule", "UnknownTimeZone"],
-      atLeast: 1,
-    },
+
+    reasons: ["UnparseableSchedule", "UnParseableCronJobSchedule", "InvalidSchedule", "UnknownTimeZone"],
+    atLeast: 1,
     means: "A CronJob starts nothing, because Kubernetes can't read its schedule or its time zone.",
     shownBy: "Kubernetes' events UnparseableSchedule, InvalidSchedule or UnknownTimeZone.",
-    mend: "Correct spec.schedule or spec.timeZone.",
+    fix: "Correct spec.schedule or spec.timeZone.",
     says: (cron) => `the CronJob ${nameOf(cron).name} never starts: its schedule or time zone is invalid`,
     edit: "Correct spec.schedule or spec.timeZone.",
     still: (_, cron, event) => !isStartedSince(cron, event),

@@ -1,11 +1,11 @@
 // Finds programs that exit because their service account lacks an RBAC right.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf, isFailing } from "../containers.ts";
 import { reasonIn } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 
@@ -40,10 +40,11 @@ function symptomOf(world: World, pod: KubeObject) {
 }
 
 export const lacksRights: Cause = {
-  ...{ slug: "lacks-rights", layer: "configuration" },
+  slug: "lacks-rights",
+  layer: "configuration",
   means: "A program asks the API server for something that its service account may not do, and ends.",
   shownBy: "The API server's refusal in the container's log.",
-  mend: "Give the service account the right, or another service account to the pods.",
+  fix: "Give the service account the right, or another service account to the pods.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const { account, verb, resource, namespace } = group.sign;

@@ -1,11 +1,11 @@
 // Finds ConfigMaps, Secrets or keys that pods need and that do not exist.
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, formatPodCount, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { recentChangeEvidence } from "../changed.ts";
 import { containersOf } from "../containers.ts";
 import { nameOf } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 
@@ -56,10 +56,7 @@ function symptomOf(world: World, pod: KubeObject) {
 const hasEntry = (object: KubeObject, entry: string): boolean =>
   ["data", "binaryData"].some((part) => at(object, part, entry) !== undefined);
 
-const settingsCause = (
-  words: Pick<Cause, "slug" | "means" | "mend">,
-  wanted: (lacking: Lacking) => boolean,
-): Cause => ({
+const settingsCause = (words: Pick<Cause, "slug" | "means" | "fix">, wanted: (lacking: Lacking) => boolean): Cause => ({
   ...words,
   layer: "configuration",
   shownBy: "The kubelet names what it misses, and it is not in the cluster.",
@@ -109,7 +106,7 @@ export const missingSettings: readonly Cause[] = [
     {
       slug: "missing-configmap",
       means: "Pods need a ConfigMap that does not exist.",
-      mend: "Create it, or roll back the release that asks for it.",
+      fix: "Create it, or roll back the release that asks for it.",
     },
     ({ kind, entry }) => kind === "ConfigMap" && entry === "",
   ),
@@ -117,7 +114,7 @@ export const missingSettings: readonly Cause[] = [
     {
       slug: "missing-secret",
       means: "Pods need a Secret that does not exist.",
-      mend: "Create it, or see why the tool that should make it did not.",
+      fix: "Create it, or see why the tool that should make it did not.",
     },
     ({ kind, entry }) => kind === "Secret" && entry === "",
   ),
@@ -125,7 +122,7 @@ export const missingSettings: readonly Cause[] = [
     {
       slug: "missing-entry",
       means: "Pods need an entry of a ConfigMap or Secret that is not in it.",
-      mend: "Put the entry back, or roll back the release that asks for it.",
+      fix: "Put the entry back, or roll back the release that asks for it.",
     },
     ({ entry }) => entry !== "",
   ),

@@ -19,10 +19,11 @@ const signs = [
 ] as const;
 
 export const namespaceHangs: Cause = {
-  ...{ slug: "namespace-hangs", layer: "namespace" },
+  slug: "namespace-hangs",
+  layer: "namespace",
   means: "A namespace is being deleted and can't end, because something in it stays. Nothing new can be created in it.",
   shownBy: "The namespace's conditions, which name what is left and which finalizers hold it.",
-  mend: "Start the controller that owns the finalizer, so that it can clean up.",
+  fix: "Start the controller that owns the finalizer, so that it can clean up.",
   find: (world) =>
     world.all("Namespace").flatMap((namespace) => {
       const since = momentAt(namespace, "metadata", "deletionTimestamp");
@@ -38,7 +39,9 @@ export const namespaceHangs: Cause = {
         .filter((one) => nameOf(one).namespace === name);
       return [
         {
-          ...{ object: nameOf(namespace), since, harmed: [nameOf(namespace), ...inIt.map(nameOf)] },
+          object: nameOf(namespace),
+          since,
+          harmed: [nameOf(namespace), ...inIt.map(nameOf)],
           says: `The namespace ${name} is being deleted and can't end${leftIn(namespace)}`,
           evidence: evidence.length > 0 ? evidence : [{ says: "Its deletion began and has not ended.", weight: 70 }],
           next: nextSteps(namespace, name),

@@ -2,12 +2,12 @@
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
-import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { inSameNamespace, podsBehind, portsIn } from "../backends.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { linesOf, unresolved } from "../logged.ts";
 import { nameOf } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
@@ -21,7 +21,9 @@ const policiesOn = (world: World, pod: KubeObject, direction: Direction): readon
   world.all("NetworkPolicy").filter((policy) => {
     const types = listAt(policy, "spec", "policyTypes");
     const isOfType = types.length === 0 ? direction === "Ingress" : types.includes(direction);
-    return isOfType && inSameNamespace(policy, pod) && selectorMatches(at(policy, "spec", "podSelector"), labelsOf(pod));
+    return (
+      isOfType && inSameNamespace(policy, pod) && selectorMatches(at(policy, "spec", "podSelector"), labelsOf(pod))
+    );
   });
 
 /** Whether any rule lets anybody use the port. */
@@ -47,10 +49,12 @@ const newest = (policies: readonly KubeObject[]): KubeObject | undefined =>
   policies.toSorted((a, b) => changedIn(b) - changedIn(a))[0];
 
 const blocksAll: Cause = {
-  ...{ slug: "network-policy-blocks", layer: "network", comesFrom: [] },
+  slug: "network-policy-blocks",
+  layer: "network",
+  comesFrom: [],
   means: "A new network policy lets nobody connect to the port that a service leads to.",
   shownBy: "The rules of all policies that select the pods; none allows the port.",
-  mend: "Add a rule for who needs the service.",
+  fix: "Add a rule for who needs the service.",
   find: (world) =>
     world.all("Service").flatMap((service) => {
       const pod = podsBehind(world, service).find(isReady);
@@ -65,7 +69,8 @@ const blocksAll: Cause = {
       const { namespace, name } = nameOf(policy);
       return [
         {
-          ...{ object: nameOf(policy), since: changedIn(policy) },
+          object: nameOf(policy),
+          since: changedIn(policy),
           harmed: [nameOf(world.workload(pod)), nameOf(service)],
           says: `The network policy ${name} lets nobody connect to ${nameOf(service).name}`,
           evidence: [
@@ -95,10 +100,11 @@ function targetOf(pod: KubeObject, port: Json): { readonly port: number; readonl
 }
 
 const blocksNames: Cause = {
-  ...{ slug: "network-policy-blocks-dns", layer: "configuration" },
+  slug: "network-policy-blocks-dns",
+  layer: "configuration",
   means: "Network policies let pods send only to some ports, and port 53 is not among them: no name can be resolved.",
   shownBy: "The rules of all policies that select the pods, and their logs.",
-  mend: "Allow port 53, UDP and TCP, to kube-system.",
+  fix: "Allow port 53, UDP and TCP, to kube-system.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       if (!isWanted(pod)) return null;

@@ -1,10 +1,10 @@
 // Lists the pods that a node's problem affects.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { lacksReadyPods, isWanted } from "../pod-groups.ts";
 import { changedAt, isTrue } from "../conditions.ts";
 import { type Named, nameOf } from "../named.ts";
-import { selectsNode, isUnhealthyNodeTaint, untolerated } from "../node-rules.ts";
+import { isUnhealthyNodeTaint, selectsNode, untolerated } from "../node-rules.ts";
+import { isWanted, lacksReadyPods } from "../pod-groups.ts";
 import { momentAt } from "../times.ts";
 import { unscheduledOf } from "../unscheduled.ts";
 import type { World } from "../world.ts";
@@ -25,7 +25,10 @@ export function harmedBy(world: World, node: KubeObject, since: number | null, s
       if (textAt(pod, "spec", "nodeName") !== name) {
         const taints = untolerated(pod, node);
         return (
-          taints.length > 0 && taints.every(isUnhealthyNodeTaint) && selectsNode(pod, node) && unscheduledOf(world, pod) !== null
+          taints.length > 0 &&
+          taints.every(isUnhealthyNodeTaint) &&
+          selectsNode(pod, node) &&
+          unscheduledOf(world, pod) !== null
         );
       }
       const changed = changedAt(pod, "Ready");

@@ -9,7 +9,7 @@ import { isCordoned } from "../node-rules.ts";
 import { momentAt } from "../times.ts";
 import { harmedBy } from "./node-harm.ts";
 
-type NodeCause = Pick<Cause, "slug" | "means" | "mend"> & {
+type NodeCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly type: string;
   readonly says: (node: string, status: string) => string;
   readonly next: (node: KubeObject) => readonly Next[];
@@ -35,7 +35,8 @@ const conditionCause = ({ type, says, next, ...words }: NodeCause): Cause => ({
       const { name } = nameOf(node);
       return [
         {
-          ...{ object: nameOf(node), since },
+          object: nameOf(node),
+          since,
           harmed: [nameOf(node), ...harmed],
           says: says(name, status),
           evidence: [
@@ -67,7 +68,7 @@ const silent: Cause = {
   layer: "node",
   means: "A node's kubelet stopped reporting, and the node still counts as ready: nobody has noticed yet.",
   shownBy: "An old lease in kube-node-lease, while the node's status says Ready.",
-  mend: "See whether the machine runs, and whether kube-controller-manager does, which should notice.",
+  fix: "See whether the machine runs, and whether kube-controller-manager does, which should notice.",
   find: (world) =>
     world.all("Node").flatMap((node) => {
       const { name } = nameOf(node);
@@ -77,7 +78,9 @@ const silent: Cause = {
       if (world.at - Math.max(since, beat) <= leaseMs) return [];
       return [
         {
-          ...{ object: nameOf(node), since, harmed: [nameOf(node), ...harmedBy(world, node, since, true)] },
+          object: nameOf(node),
+          since,
+          harmed: [nameOf(node), ...harmedBy(world, node, since, true)],
           says: `the kubelet of ${name} stopped reporting`,
           evidence: [{ says: `It last renewed its lease at ${new Date(since).toISOString()}.`, weight: 80 }],
           next: describe(node),
@@ -88,9 +91,10 @@ const silent: Cause = {
 
 export const nodes: readonly Cause[] = [
   conditionCause({
-    ...{ slug: "node-not-ready", type: "Ready" },
+    slug: "node-not-ready",
+    type: "Ready",
     means: "A node's kubelet does not report, or says that it can't run pods.",
-    mend: "See whether the machine, its network and its kubelet run. If it is gone for good, delete the node, so that its pods move.",
+    fix: "See whether the machine, its network and its kubelet run. If it is gone for good, delete the node, so that its pods move.",
     says: (node, status) =>
       status === "Unknown" ? `node ${node} is not ready: its kubelet stopped reporting` : `node ${node} is not ready`,
     next: (node) => [
@@ -102,16 +106,18 @@ export const nodes: readonly Cause[] = [
     ],
   }),
   conditionCause({
-    ...{ slug: "node-network-unavailable", type: "NetworkUnavailable" },
+    slug: "node-network-unavailable",
+    type: "NetworkUnavailable",
     means: "A node's network is not set up, so pods there reach nobody.",
-    mend: "See whether the network plugin's pod on that node runs.",
+    fix: "See whether the network plugin's pod on that node runs.",
     says: (node) => `the network of node ${node} is not set up`,
     next: describe,
   }),
   conditionCause({
-    ...{ slug: "node-memory-pressure", type: "MemoryPressure" },
+    slug: "node-memory-pressure",
+    type: "MemoryPressure",
     means: "A node is short of memory: the kubelet takes no new pods and evicts others.",
-    mend: "Find what uses more memory than it requests, and raise its request.",
+    fix: "Find what uses more memory than it requests, and raise its request.",
     says: (node) => `node ${node} is short of memory`,
     next: (node) => [
       ...describe(node),
@@ -119,9 +125,10 @@ export const nodes: readonly Cause[] = [
     ],
   }),
   conditionCause({
-    ...{ slug: "node-disk-pressure", type: "DiskPressure" },
+    slug: "node-disk-pressure",
+    type: "DiskPressure",
     means: "A node is short of disk: the kubelet removes images, takes no new pods and evicts others.",
-    mend: "Free disk on the node: logs, images, emptyDir volumes.",
+    fix: "Free disk on the node: logs, images, emptyDir volumes.",
     says: (node) => `node ${node} is short of disk`,
     next: (node) => [
       ...describe(node),
@@ -129,9 +136,10 @@ export const nodes: readonly Cause[] = [
     ],
   }),
   conditionCause({
-    ...{ slug: "node-pid-pressure", type: "PIDPressure" },
+    slug: "node-pid-pressure",
+    type: "PIDPressure",
     means: "A node is short of process ids: programs there can't start others.",
-    mend: "Find what starts so many processes, and set podPidsLimit.",
+    fix: "Find what starts so many processes, and set podPidsLimit.",
     says: (node) => `node ${node} is short of process ids`,
     next: (node) => [
       ...describe(node),

@@ -1,12 +1,12 @@
 // Finds scheduled pods that are stuck before their first container starts, on a volume or on the network.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, formatPodCount, type Group, isWanted, onWorkload } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
 import { containersOf } from "../containers.ts";
 import type { Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
+import { formatPodCount, type Group, groupPodsBySymptom, isWanted, onWorkload } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import { firstSeen, type World } from "../world.ts";
 import { lackingIn } from "./missing-settings.ts";
@@ -55,10 +55,13 @@ const isVague = (event: KubeObject): boolean => textAt(event, "message").startsW
 
 const hanging = (
   key: string,
-  words: Pick<Cause, "slug" | "means" | "mend"> & { readonly says: (hangs: Hangs) => string },
+  words: Pick<Cause, "slug" | "means" | "fix"> & { readonly says: (hangs: Hangs) => string },
   next: (world: World, group: Group<Hangs>) => readonly Next[],
 ): Cause => ({
-  ...{ slug: words.slug, means: words.means, mend: words.mend, layer: "pod" },
+  slug: words.slug,
+  means: words.means,
+  fix: words.fix,
+  layer: "pod",
   shownBy: "Kubernetes' events about a pod that stays in ContainerCreating.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
@@ -103,7 +106,7 @@ export const notCreated: readonly Cause[] = [
     {
       slug: "volume-attached-elsewhere",
       means: "A pod's volume can be on one node only, and another node still has it.",
-      mend: "See whether the old pod still runs, or its node is gone. Workloads with such a volume need the strategy Recreate.",
+      fix: "See whether the old pod still runs, or its node is gone. Workloads with such a volume need the strategy Recreate.",
       says: (found) => `another node still has ${volumeText(found)}`,
     },
     holders,
@@ -113,7 +116,7 @@ export const notCreated: readonly Cause[] = [
     {
       slug: "volume-not-attached",
       means: "The storage system can't attach a pod's volume to its node.",
-      mend: "Read the storage system's words in the event.",
+      fix: "Read the storage system's words in the event.",
       says: (found) => `${volumeText(found)} can't be attached to the node`,
     },
     events,
@@ -123,7 +126,7 @@ export const notCreated: readonly Cause[] = [
     {
       slug: "volume-not-mounted",
       means: "The kubelet can't mount a pod's volume.",
-      mend: "Read the kubelet's words in the event: a wrong path or type, a server that does not answer, or a driver that does not run.",
+      fix: "Read the kubelet's words in the event: a wrong path or type, a server that does not answer, or a driver that does not run.",
       says: (found) => `${volumeText(found)} can't be mounted`,
     },
     events,
@@ -133,7 +136,7 @@ export const notCreated: readonly Cause[] = [
     {
       slug: "pod-network-fails",
       means: "A node can't set up the network or the sandbox of new pods.",
-      mend: "See whether the network plugin's pod on that node runs, and whether addresses are left.",
+      fix: "See whether the network plugin's pod on that node runs, and whether addresses are left.",
       says: ({ said }) =>
         /no (?:available )?(?:IP|addresses)|failed to (?:allocate|assign an IP)|exhausted/i.test(said)
           ? "the network plugin has no address left"

@@ -1,9 +1,9 @@
 // Finds pods that no scheduler considers, because of a scheduling gate or a missing scheduler.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { conditionOf } from "../conditions.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload } from "../pod-groups.ts";
 import { momentAt } from "../times.ts";
 import { settlingMs } from "../unscheduled.ts";
 import type { World } from "../world.ts";
@@ -13,7 +13,7 @@ const gated: Cause = {
   layer: "pod",
   means: "Pods wait because a scheduling gate holds them back. Whoever set the gate has to remove it.",
   shownBy: "The reason SchedulingGated in the pod's status, and the names in spec.schedulingGates.",
-  mend: "See why the controller that set the gate, such as a job queue, does not let the pods go.",
+  fix: "See why the controller that set the gate, such as a job queue, does not let the pods go.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       const since = waitsSince(world, pod);
@@ -37,7 +37,7 @@ const noScheduler: Cause = {
   layer: "pod",
   means: "Pods wait because no scheduler looks at them: the one that they name does not run.",
   shownBy: "Pods without a node and without a word of a scheduler in their status.",
-  mend: "See whether the scheduler runs, and whether spec.schedulerName is right.",
+  fix: "See whether the scheduler runs, and whether spec.schedulerName is right.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       const since = waitsSince(world, pod);

@@ -1,10 +1,10 @@
 // Finds containers that the kernel killed for running out of memory.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf, firstEndOf, isFailing } from "../containers.ts";
 import { nameOf } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { earliest } from "../times.ts";
 import type { World } from "../world.ts";
@@ -14,7 +14,7 @@ export const outOfMemory: Cause = {
   layer: "container",
   means: "A container used more memory than its limit allows, and the kernel ended it.",
   shownBy: "OOMKilled in the pod's status.",
-  mend: "Raise the memory limit, or find what grows. If it began with a release, roll back.",
+  fix: "Raise the memory limit, or find what grows. If it began with a release, roll back.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const { name, limit } = group.sign;
@@ -43,7 +43,9 @@ function symptomOf(world: World, pod: KubeObject) {
   const told = problemSince(world, pod, ["BackOff", "OOMKilling"]) ?? container.end?.finishedAt ?? null;
   const since = earliest([told, firstEndOf(pod, container)]);
   return {
-    ...{ key: container.name, since, name: container.name },
+    key: container.name,
+    since,
+    name: container.name,
     limit: textAt(container.spec, "resources", "limits", "memory"),
   };
 }

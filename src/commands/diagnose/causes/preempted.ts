@@ -15,7 +15,7 @@ export const preempted: Cause = {
   layer: "quota",
   means: "Pods were ended to make room for pods of a higher priority, and their successors find no node.",
   shownBy: "Kubernetes' events Preempted, while pods of the workload wait for a node.",
-  mend: "Add a node, or give the workload a higher priorityClassName.",
+  fix: "Add a node, or give the workload a higher priorityClassName.",
   find: (world) => {
     const told = world
       .all("Event")
@@ -43,7 +43,8 @@ export const preempted: Cause = {
         if (event === undefined || waits.length === 0 || ready >= desired) return [];
         return [
           {
-            ...{ object: nameOf(workload), since: earliest(of.map(firstSeen)) },
+            object: nameOf(workload),
+            since: earliest(of.map(firstSeen)),
             harmed: waits.map(nameOf),
             says: `${of.length === 1 ? "a pod" : `${of.length} pods`} had to make room for a higher priority`,
             evidence: [

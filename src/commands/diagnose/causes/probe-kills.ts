@@ -1,10 +1,10 @@
 // Finds containers that the kubelet restarts because a liveness or startup probe fails.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { type Container, containersOf, isFailing } from "../containers.ts";
 import { nameOf } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 
@@ -13,7 +13,7 @@ export const probeKills: Cause = {
   layer: "container",
   means: "The kubelet restarts a container because its liveness or startup probe fails, not because its program ended.",
   shownBy: "Kubernetes' events Killing and Unhealthy about the pod.",
-  mend: "See why the probe's address does not answer in time; if the program only starts slowly, give it a startup probe.",
+  fix: "See why the probe's address does not answer in time; if the program only starts slowly, give it a startup probe.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const { kind, said } = group.sign;

@@ -1,11 +1,11 @@
 // Finds running pods that get no requests because a readiness probe or gate fails.
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, formatPodCount, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt, conditionOf, isTrue } from "../conditions.ts";
 import { type Container, containersOf } from "../containers.ts";
 import { nameOf } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { momentAt } from "../times.ts";
 import { lastSeen, type World } from "../world.ts";
@@ -36,7 +36,7 @@ const probeFails: Cause = {
   layer: "container",
   means: "A container runs, but its readiness probe fails, so it gets no requests.",
   shownBy: "Kubernetes' events Unhealthy about a pod that runs and is not ready.",
-  mend: "See why the probe's address does not answer: often something that the program itself needs. If it began with a release, roll back.",
+  fix: "See why the probe's address does not answer: often something that the program itself needs. If it began with a release, roll back.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       const since = unreadySince(world, pod);
@@ -49,7 +49,7 @@ const probeFails: Cause = {
       const release = releaseBehind(world, group);
       return {
         ...onWorkload(group),
-        says: `the readiness probe of ${formatPodCount(world, group)} fails${whyIn(group.sign.said)}`,
+        says: `the readiness probe of ${formatPodCount(world, group)} fails${reasonOf(group.sign.said)}`,
         evidence: [{ says: group.sign.said, weight: 80 }, ...(release?.evidence ?? [])],
         next: [
           ...rollbackSteps(release, group.workload),
@@ -60,7 +60,7 @@ const probeFails: Cause = {
 };
 
 /** Summarizes the probe's error message. */
-function whyIn(said: string): string {
+function reasonOf(said: string): string {
   const status = /statuscode: (\d+)/.exec(said)?.[1];
   if (status !== undefined) return ` with status ${status}`;
   if (/connection refused/.test(said)) return ": nothing listens on its port";
@@ -72,7 +72,7 @@ const wrongPort: Cause = {
   layer: "configuration",
   means: "A probe asks a port that the container does not have.",
   shownBy: "The connection is refused, and the probe's port is none of the container's ports.",
-  mend: "Correct the probe's port, or the port that the program listens on.",
+  fix: "Correct the probe's port, or the port that the program listens on.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       if (!isWanted(pod) || isTrue(pod, "Ready")) return null;
@@ -115,7 +115,7 @@ const gates: Cause = {
   means:
     "All containers are ready, but a readiness gate holds the pod back from its Services until another system, such as a load balancer, agrees.",
   shownBy: "The conditions that spec.readinessGates names are not True.",
-  mend: "See why the controller that sets the condition does not.",
+  fix: "See why the controller that sets the condition does not.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       const since = unreadySince(world, pod);

@@ -8,7 +8,7 @@ import { rollbackSteps } from "../release.ts";
 import { quotaPatchCommand, quotaText, securityContext } from "./refused-pods-fixes.ts";
 
 /** Sources: k8s.io/apiserver pkg/admission, k8s.io/kubernetes plugin/pkg/admission, k8s.io/pod-security-admission. */
-interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "mend"> {
+interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "fix"> {
   readonly said: RegExp;
   readonly says: (match: RegExpExecArray) => string;
   /** The object to fix, if it is not the workload. */
@@ -19,48 +19,49 @@ interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "mend"> 
 const known: readonly RefusalCause[] = [
   // First: a policy may quote any of the others.
   {
-    ...{
-      slug: "policy-refuses-pods",
-      layer: "configuration",
-      said: /(?:admission webhook|ValidatingAdmissionPolicy) ["']([^"']+)["'](?: with binding '[^']+')? denied (?:the )?request:?\s*(.*)/s,
-    },
+    slug: "policy-refuses-pods",
+    layer: "configuration",
+    said: /(?:admission webhook|ValidatingAdmissionPolicy) ["']([^"']+)["'](?: with binding '[^']+')? denied (?:the )?request:?\s*(.*)/s,
     means: "An admission policy of the cluster, such as Kyverno's or Gatekeeper's, does not allow the pods.",
-    mend: "Change what the policy names, or ask its owner for an exception.",
+    fix: "Change what the policy names, or ask its owner for an exception.",
     says: ([, name = "", why = ""]) => `${name} does not allow them${why.trim() === "" ? "" : `: ${firstLine(why)}`}`,
     next: () => [],
   },
   {
-    ...{
-      slug: "quota-exceeded",
-      layer: "quota",
-      said: /exceeded quota: (\S+), requested: (\S+), used: (\S+), limited: (\S+)/,
-    },
+    slug: "quota-exceeded",
+    layer: "quota",
+    said: /exceeded quota: (\S+), requested: (\S+), used: (\S+), limited: (\S+)/,
     means: "A ResourceQuota of the namespace has no room for more pods.",
-    mend: "Raise the quota, or scale something else in the namespace down.",
+    fix: "Raise the quota, or scale something else in the namespace down.",
     says: ([, name = "", requested = "", used = "", limited = ""]) =>
       `the quota ${name} has no room for ${requested}: ${quotaText(used, limited)} used`,
     object: ([, name = ""]) => ({ kind: "ResourceQuota", name }),
     next: (match, one) => [{ kind: "edit", says: "To make room for them:", paste: quotaPatchCommand(match, one) }],
   },
   {
-    ...{ slug: "quota-needs-requests", layer: "quota", said: /failed quota: (\S+): must specify (.+)/ },
+    slug: "quota-needs-requests",
+    layer: "quota",
+    said: /failed quota: (\S+): must specify (.+)/,
     means: "A ResourceQuota counts an amount that the pods don't declare, so none may be created.",
-    mend: "Declare it for each container, or give the namespace a LimitRange with defaults.",
+    fix: "Declare it for each container, or give the namespace a LimitRange with defaults.",
     says: ([, name = "", what = ""]) => `the quota ${name} wants them to declare ${what}`,
     next: () => [{ kind: "edit", says: "Add the missing resources to the containers, or defaults as a LimitRange." }],
   },
   {
-    ...{ slug: "limit-range-refuses", layer: "quota" },
+    slug: "limit-range-refuses",
+    layer: "quota",
     said: /((?:minimum|maximum) \S+ usage per \w+ is [^,.\]]+(?:, but \w+ is [^,\]]+)?|\S+ max limit to request ratio[^\]]+)/,
     means: "A LimitRange of the namespace does not allow what the containers declare.",
-    mend: "Change the containers' resources, or the LimitRange.",
+    fix: "Change the containers' resources, or the LimitRange.",
     says: ([, what = ""]) => `the namespace's LimitRange does not allow their resources: ${what}`,
     next: () => [{ kind: "edit", says: "Change resources of the containers to stay within the LimitRange." }],
   },
   {
-    ...{ slug: "pod-security-refuses", layer: "configuration", said: /violates PodSecurity "([^":]+)[^"]*": (.+)/ },
+    slug: "pod-security-refuses",
+    layer: "configuration",
+    said: /violates PodSecurity "([^":]+)[^"]*": (.+)/,
     means: "Pod security admission of the namespace does not allow pods with these settings.",
-    mend: "Give the pods the settings that it names, or the namespace another level.",
+    fix: "Give the pods the settings that it names, or the namespace another level.",
     says: ([, level = ""]) => `the namespace's pod security level “${level}” forbids them`,
     next: ([, , what = ""]) => {
       const paste = securityContext(what);
@@ -68,13 +69,11 @@ const known: readonly RefusalCause[] = [
     },
   },
   {
-    ...{
-      slug: "missing-service-account",
-      layer: "configuration",
-      said: /error looking up service account ([^/\s]+)\/([^:\s]+)/,
-    },
+    slug: "missing-service-account",
+    layer: "configuration",
+    said: /error looking up service account ([^/\s]+)\/([^:\s]+)/,
     means: "Pods are to run as a service account that does not exist.",
-    mend: "Create it, or correct serviceAccountName.",
+    fix: "Create it, or correct serviceAccountName.",
     says: ([, , name = ""]) => `the service account ${name} does not exist`,
     object: ([, , name = ""]) => ({ kind: "ServiceAccount", name }),
     next: ([, namespace = "", name = ""]) => [
@@ -97,7 +96,9 @@ const refused = ({ said, says, object, next, ...words }: RefusalCause): Cause =>
       const named = object?.(match);
       return [
         {
-          ...{ object: named === undefined ? on : { ...on, ...named }, since: one.since, harmed: [on] },
+          object: named === undefined ? on : { ...on, ...named },
+          since: one.since,
+          harmed: [on],
           says: `New pods can't be created: ${says(match)}`,
           evidence: [{ says: one.said, weight: 90 }, ...(one.release?.evidence ?? [])],
           next: [...rollbackSteps(one.release, one.workload), ...next(match, one)],
@@ -107,15 +108,18 @@ const refused = ({ said, says, object, next, ...words }: RefusalCause): Cause =>
 });
 
 const unknown: Cause = {
-  ...{ slug: "pods-not-created", layer: "rollout" },
+  slug: "pods-not-created",
+  layer: "rollout",
   means: "The API server refuses a workload's pods for a reason that no other cause names.",
   shownBy: "The API server's own words in the workload's status or events.",
-  mend: "Change what it names.",
+  fix: "Change what it names.",
   find: (world) =>
     uncreated(world)
       .filter(({ said }) => !others.test(said) && !known.some((one) => one.said.test(said)))
       .map((one) => ({
-        ...{ object: nameOf(one.workload), since: one.since, harmed: [nameOf(one.workload)] },
+        object: nameOf(one.workload),
+        since: one.since,
+        harmed: [nameOf(one.workload)],
         says: `New pods can't be created: ${firstLine(one.said.replace(/^pods "[^"]*" is forbidden: /, ""))}`,
         evidence: [{ says: one.said, weight: 80, isSaid: true }, ...(one.release?.evidence ?? [])],
         next: [

@@ -10,10 +10,12 @@ import { fullest } from "../unaffected.ts";
 import { backendsOf, selects, templateLabels, type World } from "../world.ts";
 
 const nearlyFull: Cause = {
-  ...{ slug: "quota-nearly-full", layer: "quota", isRisk: true },
+  slug: "quota-nearly-full",
+  layer: "quota",
+  isRisk: true,
   means: "A ResourceQuota of the namespace is used up, or nearly: the next release may find no room.",
   shownBy: "The quota's status.",
-  mend: "Raise it, or scale something down.",
+  fix: "Raise it, or scale something down.",
   find: (world) =>
     world.all("ResourceQuota").flatMap((quota) => {
       const { name, share } = fullest(quota);
@@ -22,7 +24,10 @@ const nearlyFull: Cause = {
       const [used, hard] = [textAt(quota, "status", "used", name), textAt(quota, "status", "hard", name)];
       return [
         {
-          ...{ object: nameOf(quota), since: null, harmed: workloadsIn(world, quota).map(nameOf), next: [] },
+          object: nameOf(quota),
+          since: null,
+          harmed: workloadsIn(world, quota).map(nameOf),
+          next: [],
           says: `The quota ${nameOf(quota).name} is ${share >= 1 ? "used up" : "nearly used up"}: ${name} ${used} of ${hard}`,
           evidence: [{ says: `${Math.floor(share * 100)} % of ${name} are in use.`, weight: share >= 1 ? 55 : 40 }],
         },
@@ -31,10 +36,12 @@ const nearlyFull: Cause = {
 };
 
 const onlyOne: Cause = {
-  ...{ slug: "single-replica", layer: "workload", isRisk: true },
+  slug: "single-replica",
+  layer: "workload",
+  isRisk: true,
   means: "People reach a workload that has one pod only: each restart, drain and release interrupts it.",
   shownBy: "An ingress that leads to a Deployment with one replica.",
-  mend: "Run at least two.",
+  fix: "Run at least two.",
   find: (world) => {
     const reached = world.all("Ingress").flatMap((ingress) =>
       backendsOf(ingress)
@@ -45,7 +52,9 @@ const onlyOne: Cause = {
     return [...new Set(reached)]
       .filter((one) => one.kind === "Deployment" && numberAt(one, 1, "spec", "replicas") === 1)
       .map((one) => ({
-        ...{ object: nameOf(one), since: null, harmed: [nameOf(one)] },
+        object: nameOf(one),
+        since: null,
+        harmed: [nameOf(one)],
         says: `${nameOf(one).name} has one pod only, so each restart interrupts it`,
         evidence: [{ says: "An ingress leads to it.", weight: 25 }],
         next: [{ kind: "run" as const, label: "Scale to 2", verb: "scale", on: nameOf(one), flags: "2" }],
@@ -54,11 +63,13 @@ const onlyOne: Cause = {
 };
 
 const movingTag: Cause = {
-  ...{ slug: "image-tag-latest", layer: "image", isRisk: true },
+  slug: "image-tag-latest",
+  layer: "image",
+  isRisk: true,
   means:
     "A container's image has the tag latest, or none: a restart may bring another version, and no rollback brings this one back.",
   shownBy: "The workload's images.",
-  mend: "Name a version.",
+  fix: "Name a version.",
   find: (world) =>
     ["Deployment", "StatefulSet", "DaemonSet"].flatMap(world.all).flatMap((workload) => {
       const images = listAt(workload, "spec", "template", "spec", "containers").map((one) => textAt(one, "image"));
@@ -66,7 +77,10 @@ const movingTag: Cause = {
       if (moving === undefined || at(workload, "spec", "replicas") === 0) return [];
       return [
         {
-          ...{ object: nameOf(workload), since: null, harmed: [nameOf(workload)], next: [] },
+          object: nameOf(workload),
+          since: null,
+          harmed: [nameOf(workload)],
+          next: [],
           says: `The image ${shortImage(moving)} of ${nameOf(workload).name} names no version: a restart may bring another`,
           evidence: [{ says: "Its image names no version.", weight: 20 }],
         },
@@ -79,16 +93,20 @@ const isMoving = (image: string): boolean => /^[^:]+(?::latest)?$/.test(image.sp
 
 /** Reported only when the node is the target. Otherwise a cordon matters only if pods wait for the node. */
 const cordoned: Cause = {
-  ...{ slug: "cordoned-node", layer: "node", isRisk: true },
+  slug: "cordoned-node",
+  layer: "node",
+  isRisk: true,
   means: "The node that was asked about is cordoned: pods run on there, and no new ones start.",
   shownBy: "The node's spec.unschedulable.",
-  mend: "Uncordon it when the work on it is over.",
+  fix: "Uncordon it when the work on it is over.",
   find: (world) =>
     world
       .all("Node")
       .filter((node) => world.target?.kind === "Node" && world.target.name === nameOf(node).name && isCordoned(node))
       .map((node) => ({
-        ...{ object: nameOf(node), since: null, harmed: [nameOf(node)] },
+        object: nameOf(node),
+        since: null,
+        harmed: [nameOf(node)],
         says: `${nameOf(node).name} is cordoned: no new pods start on it`,
         evidence: [{ says: "It is marked as unschedulable.", weight: 50 }],
         next: [{ kind: "run" as const, label: "Uncordon", verb: "uncordon", on: nameOf(node) }],
@@ -97,16 +115,20 @@ const cordoned: Cause = {
 
 /** Usually intended, but a person who asks why the workload does not answer needs to know. */
 const atZero: Cause = {
-  ...{ slug: "scaled-to-zero", layer: "workload", isRisk: true },
+  slug: "scaled-to-zero",
+  layer: "workload",
+  isRisk: true,
   means: "The workload that was asked about, or that the service is for, is scaled to 0: no pods run.",
   shownBy: "The workload's replicas.",
-  mend: "Scale it up if it should run.",
+  fix: "Scale it up if it should run.",
   find: (world) =>
     ["Deployment", "StatefulSet"]
       .flatMap(world.all)
       .filter((workload) => at(workload, "spec", "replicas") === 0 && isMeant(world, workload))
       .map((workload) => ({
-        ...{ object: nameOf(workload), since: null, harmed: [nameOf(workload)] },
+        object: nameOf(workload),
+        since: null,
+        harmed: [nameOf(workload)],
         says: `${nameOf(workload).name} is scaled to 0: no pods run`,
         evidence: [{ says: "It asks for no replicas.", weight: 50 }],
         next: [{ kind: "run" as const, label: "Scale to 1", verb: "scale", on: nameOf(workload), flags: "1" }],

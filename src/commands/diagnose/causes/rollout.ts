@@ -11,10 +11,11 @@ import type { World } from "../world.ts";
 const progress = (workload: KubeObject) => conditionIn(workload, "Progressing");
 
 const late: Cause = {
-  ...{ slug: "rollout-late", layer: "rollout" },
+  slug: "rollout-late",
+  layer: "rollout",
   means: "A release is not up within its progressDeadlineSeconds. Pods of the release before it go on.",
   shownBy: "The Deployment's condition Progressing.",
-  mend: "Roll back, then look at the pods of the new release.",
+  fix: "Roll back, then look at the pods of the new release.",
   find: (world) =>
     world.all("Deployment").flatMap((workload) => {
       const progressing = progress(workload);
@@ -23,7 +24,9 @@ const late: Cause = {
       const release = newest === undefined ? null : releaseOf(world, newest, bornAt(newest));
       return [
         {
-          ...{ object: nameOf(workload), since: progressing.since, harmed: [nameOf(workload)] },
+          object: nameOf(workload),
+          since: progressing.since,
+          harmed: [nameOf(workload)],
           says: `${release === null ? "The last release" : `Release ${release.revision}`} does not come up: its pods are not ready in time`,
           evidence: [{ says: progressing.message, weight: 70 }, ...(release?.evidence ?? [])],
           next: [
@@ -47,10 +50,12 @@ const newestSet = (world: World, workload: KubeObject): KubeObject | undefined =
     .toSorted((a, b) => revisionOf(b) - revisionOf(a))[0];
 
 const paused: Cause = {
-  ...{ slug: "rollout-paused", layer: "rollout", isRisk: true },
+  slug: "rollout-paused",
+  layer: "rollout",
+  isRisk: true,
   means: "A rollout is paused, so the last change does not run yet, or only in some pods.",
   shownBy: "The Deployment's spec.paused, and fewer updated pods than pods.",
-  mend: "Resume it, or roll back.",
+  fix: "Resume it, or roll back.",
   find: (world) =>
     world.all("Deployment").flatMap((workload) => {
       const [replicas, updated] = [
@@ -60,7 +65,9 @@ const paused: Cause = {
       if (at(workload, "spec", "paused") !== true || updated >= replicas) return [];
       return [
         {
-          ...{ object: nameOf(workload), since: progress(workload)?.since ?? null, harmed: [nameOf(workload)] },
+          object: nameOf(workload),
+          since: progress(workload)?.since ?? null,
+          harmed: [nameOf(workload)],
           says: `The rollout of ${nameOf(workload).name} is paused: ${updated} of ${replicas} pods run the last change`,
           evidence: [{ says: "Its spec says paused.", weight: 60 }],
           next: [{ kind: "run", label: "Resume", verb: "resume", on: nameOf(workload) }],
@@ -70,17 +77,21 @@ const paused: Cause = {
 };
 
 const misplaced: Cause = {
-  ...{ slug: "daemonset-misplaced", layer: "rollout", isRisk: true },
+  slug: "daemonset-misplaced",
+  layer: "rollout",
+  isRisk: true,
   means: "Pods of a DaemonSet run on nodes that it is not for. It happens when labels or taints of nodes change.",
   shownBy: "The DaemonSet's status, in numberMisscheduled.",
-  mend: "Compare its nodeSelector and tolerations with the nodes.",
+  fix: "Compare its nodeSelector and tolerations with the nodes.",
   find: (world) =>
     world.all("DaemonSet").flatMap((workload) => {
       const count = numberAt(workload, 0, "status", "numberMisscheduled");
       if (count === 0) return [];
       return [
         {
-          ...{ object: nameOf(workload), since: null, harmed: [nameOf(workload)] },
+          object: nameOf(workload),
+          since: null,
+          harmed: [nameOf(workload)],
           says: `${count} ${count === 1 ? "pod" : "pods"} of ${nameOf(workload).name} on nodes that it is not for`,
           evidence: [{ says: `numberMisscheduled is ${count}.`, weight: 30 }],
           next: [],

@@ -5,10 +5,12 @@ import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 
 const missingPort: Cause = {
-  ...{ slug: "service-port-missing", layer: "network", comesFrom: [] },
+  slug: "service-port-missing",
+  layer: "network",
+  comesFrom: [],
   means: "A service leads to a named port that no container of its pods has.",
   shownBy: "The service's targetPort and the ports of the containers.",
-  mend: "Name the container's port so, or give the service the right one.",
+  fix: "Name the container's port so, or give the service the right one.",
   find: (world) =>
     world.all("Service").flatMap((service) => {
       const pods = podsBehind(world, service);
@@ -22,7 +24,9 @@ const missingPort: Cause = {
       const there = [...names].filter((name) => name !== "");
       return [
         {
-          ...{ object: nameOf(service), since: null, harmed: [nameOf(world.workload(pod)), nameOf(service)] },
+          object: nameOf(service),
+          since: null,
+          harmed: [nameOf(world.workload(pod)), nameOf(service)],
           says: `The service ${nameOf(service).name} leads to the port “${textAt(wrong, "targetPort")}”, which no container has`,
           evidence: [
             {
@@ -37,11 +41,13 @@ const missingPort: Cause = {
 };
 
 const otherPort: Cause = {
-  ...{ slug: "service-port-undeclared", layer: "network", isRisk: true },
+  slug: "service-port-undeclared",
+  layer: "network",
+  isRisk: true,
   means:
     "A service leads to a port that its containers don't declare. It may still be right: declaring ports is up to people.",
   shownBy: "The service's targetPort and the ports of the containers.",
-  mend: "See which port the program listens on.",
+  fix: "See which port the program listens on.",
   find: (world) =>
     world.all("Service").flatMap((service) => {
       const [pod] = podsBehind(world, service);
@@ -52,7 +58,10 @@ const otherPort: Cause = {
       if (pod === undefined || declared.length === 0 || wanted.length === 0 || !isOther) return [];
       return [
         {
-          ...{ object: nameOf(service), since: null, harmed: [nameOf(world.workload(pod))], next: [] },
+          object: nameOf(service),
+          since: null,
+          harmed: [nameOf(world.workload(pod))],
+          next: [],
           says: `The service ${nameOf(service).name} leads to port ${wanted.join(", ")}, and the containers declare ${declared.join(", ")}`,
           evidence: [{ says: "No port of the service is one that they declare.", weight: 50 }],
         },

@@ -11,10 +11,12 @@ import { momentAt } from "../times.ts";
 import { selects, templateLabels, type World } from "../world.ts";
 
 export const serviceSelectsNothing: Cause = {
-  ...{ slug: "service-selects-nothing", layer: "network", comesFrom: [] },
+  slug: "service-selects-nothing",
+  layer: "network",
+  comesFrom: [],
   means: "A service's selector matches the labels of no pod, so nobody is behind its address.",
   shownBy: "The service's selector, its empty EndpointSlices, and the labels of the workload that it is for.",
-  mend: "Give the selector the pods' labels. If a release changed them, roll back.",
+  fix: "Give the selector the pods' labels. If a release changed them, roll back.",
   find: (world) =>
     world.all("Service").flatMap((service) => {
       const selector = mapAt(service, "spec", "selector");
@@ -38,13 +40,18 @@ export const serviceSelectsNothing: Cause = {
           ? []
           : [
               {
-                ...{ kind: "run", verb: "rollback", on: nameOf(workload) },
-                ...{ label: `Roll back to ${before}`, flags: `--to ${before}` },
+                kind: "run",
+                verb: "rollback",
+                on: nameOf(workload),
+                label: `Roll back to ${before}`,
+                flags: `--to ${before}`,
               },
             ];
       return [
         {
-          ...{ object: nameOf(service), since, harmed: [nameOf(workload), nameOf(service)] },
+          object: nameOf(service),
+          since,
+          harmed: [nameOf(workload), nameOf(service)],
           says: `The service ${name} finds no pod: it looks for ${wants}, and the pods have ${have.join(", ")}`,
           evidence: [
             { says: `No pod in ${namespace} has the labels that the service ${name} looks for.`, weight: 75 },
@@ -55,7 +62,8 @@ export const serviceSelectsNothing: Cause = {
           next: [
             ...back,
             {
-              ...{ kind: "edit", says: `${before === null ? "Let" : "Or let"} the service look for the pods' labels:` },
+              kind: "edit",
+              says: `${before === null ? "Let" : "Or let"} the service look for the pods' labels:`,
               paste: `kubectl patch service ${name} --namespace ${namespace} --type merge --patch '${patch}'`,
             },
           ],
@@ -81,7 +89,8 @@ function meantBy(world: World, service: KubeObject, workloads: readonly KubeObje
     ).length;
     const isNamed = nameOf(workload).name === nameOf(service).name;
     return {
-      ...{ workload, before: older === undefined ? null : revisionOf(older) },
+      workload,
+      before: older === undefined ? null : revisionOf(older),
       since: older === undefined ? null : momentAt(newest, "metadata", "creationTimestamp"),
       likeness: (older === undefined ? 0 : 100) + (isNamed ? 50 : 0) + equal,
     };

@@ -11,10 +11,11 @@ import { firstSeen } from "../world.ts";
 const startingMs = 2 * 60_000;
 
 const noneReady: Cause = {
-  ...{ slug: "service-without-ready-pods", layer: "network" },
+  slug: "service-without-ready-pods",
+  layer: "network",
   means: "None of the pods behind a service is ready, so it refuses connections. This is what other causes lead to.",
   shownBy: "The pods that the service's selector matches.",
-  mend: "Look at the pods.",
+  fix: "Look at the pods.",
   find: (world) =>
     world.all("Service").flatMap((service) => {
       const pods = podsBehind(world, service);
@@ -22,7 +23,9 @@ const noneReady: Cause = {
       if (pods.length === 0 || pods.some(isReady) || hasReadyEndpoint(world, service) || !isLate) return [];
       return [
         {
-          ...{ object: nameOf(service), since: null, harmed: [nameOf(service)] },
+          object: nameOf(service),
+          since: null,
+          harmed: [nameOf(service)],
           says: `The service ${nameOf(service).name} refuses connections: none of its pods is ready`,
           evidence: [
             {
@@ -37,10 +40,12 @@ const noneReady: Cause = {
 };
 
 const noBalancer: Cause = {
-  ...{ slug: "load-balancer-fails", layer: "network", comesFrom: [] },
+  slug: "load-balancer-fails",
+  layer: "network",
+  comesFrom: [],
   means: "The cloud gives a service no load balancer, so it has no address from outside.",
   shownBy: "The event SyncLoadBalancerFailed, in the cloud's own words.",
-  mend: "Mend what the event names: subnets, quotas, rights or annotations.",
+  fix: "Mend what the event names: subnets, quotas, rights or annotations.",
   find: (world) =>
     world.all("Service").flatMap((service) => {
       const isPending = listAt(service, "status", "loadBalancer", "ingress").length === 0;
@@ -57,7 +62,8 @@ const noBalancer: Cause = {
       const first = before.at(-1) ?? told;
       return [
         {
-          ...{ object: nameOf(service), since: firstSeen(first) },
+          object: nameOf(service),
+          since: firstSeen(first),
           harmed: [nameOf(service), ...(pod === undefined ? [] : [nameOf(world.workload(pod))])],
           says: `The service ${nameOf(service).name} gets no load balancer, so nobody outside reaches it`,
           evidence: [{ says: said, weight: 85 }],

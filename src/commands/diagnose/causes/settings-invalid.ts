@@ -1,12 +1,12 @@
 // Finds programs that exit because they can't parse a file from a ConfigMap or Secret.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, formatPodCount, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { recentChangeEvidence } from "../changed.ts";
 import { type Container, containersOf, isFailing } from "../containers.ts";
 import { reasonIn } from "../log-reason.ts";
 import type { Named } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind } from "../release.ts";
 import type { World } from "../world.ts";
 import { isCrash } from "./crashes.ts";
@@ -21,7 +21,7 @@ export const settingsInvalid: Cause = {
   layer: "configuration",
   means: "A container's program can't read a file that comes from a ConfigMap or Secret, and ends.",
   shownBy: "The last lines of its log name a file of that volume, and what is wrong in it. No release came with it.",
-  mend: "Correct the file in the ConfigMap or Secret, then restart the workload.",
+  fix: "Correct the file in the ConfigMap or Secret, then restart the workload.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => symptomOf(world, pod))
       .filter((group) => releaseBehind(world, group) === null)

@@ -1,9 +1,9 @@
 // Finds workloads with too few ready pods: the effect of most causes, and the fallback if none is found.
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { workloadState } from "../../../kubernetes/health.ts";
-import { isWanted, problemSince } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
+import { isWanted, problemSince } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import { earliest, momentAt } from "../times.ts";
 
@@ -19,7 +19,7 @@ export const shortOfPods: Cause = {
   layer: "workload",
   means: "Fewer pods are ready than wanted. This is what other causes lead to; alone, it says that none was found.",
   shownBy: "The workload's status.",
-  mend: "Look at the pods that are not ready.",
+  fix: "Look at the pods that are not ready.",
   find: (world) =>
     ["Deployment", "StatefulSet", "DaemonSet"].flatMap((kind) =>
       world.all(kind).flatMap((workload) => {
@@ -33,7 +33,9 @@ export const shortOfPods: Cause = {
         const since = earliest(unready.map((pod) => problemSince(world, pod, []) ?? startOf(pod)));
         return [
           {
-            ...{ object: nameOf(workload), since, harmed: [nameOf(workload)] },
+            object: nameOf(workload),
+            since,
+            harmed: [nameOf(workload)],
             says: `${state.ready} of ${state.desired} pods are ready`,
             evidence: [{ says: `${state.says}.`, weight: 40 }],
             next: [{ kind: "run" as const, label: "Events", verb: "events", on: nameOf(workload) }],

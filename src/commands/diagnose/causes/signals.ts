@@ -6,7 +6,7 @@ import type { World } from "../world.ts";
 
 const weights = { alert: 35, symptom: 45 } as const;
 
-const signalCause = (kind: keyof typeof weights, words: Pick<Cause, "slug" | "means" | "shownBy" | "mend">): Cause => ({
+const signalCause = (kind: keyof typeof weights, words: Pick<Cause, "slug" | "means" | "shownBy" | "fix">): Cause => ({
   ...words,
   layer: "signal",
   find: (world) =>
@@ -16,7 +16,10 @@ const signalCause = (kind: keyof typeof weights, words: Pick<Cause, "slug" | "me
         const object = signal.on ?? placeOf(world);
         const harmed = signal.isSilenced === true ? [object] : [object, ...behind(world, object)];
         return {
-          ...{ object, harmed, since: signal.since, says: signal.says },
+          object,
+          harmed,
+          since: signal.since,
+          says: signal.says,
           evidence: [{ says: `${signal.says} (${signal.source}).`, weight: weights[kind], isSaid: true }],
           next: signal.matchers === undefined ? [] : [silence(object, signal.matchers)],
         };
@@ -24,7 +27,11 @@ const signalCause = (kind: keyof typeof weights, words: Pick<Cause, "slug" | "me
 });
 
 const silence = (on: Named, matchers: string): Next => ({
-  ...{ kind: "run", label: "Silence for 1h", verb: "silence", on, words: `${matchers} --for 1h` },
+  kind: "run",
+  label: "Silence for 1h",
+  verb: "silence",
+  on,
+  words: `${matchers} --for 1h`,
 });
 
 /** Alerts name a service more often than the workload behind it, which people ask about. */
@@ -41,12 +48,12 @@ export const signalCauses: readonly Cause[] = [
     slug: "requests-fail",
     means: "People who use it notice: requests fail or are slow.",
     shownBy: "The metrics of its requests.",
-    mend: "Mend what is named above it. Alone, it says that no cause was found in the cluster.",
+    fix: "Mend what is named above it. Alone, it says that no cause was found in the cluster.",
   }),
   signalCause("alert", {
     slug: "alert-fires",
     means: "An alert fires about it.",
     shownBy: "The alert manager.",
-    mend: "Mend what is named above it. Alone, it says that no cause was found in the cluster.",
+    fix: "Mend what is named above it. Alone, it says that no cause was found in the cluster.",
   }),
 ];

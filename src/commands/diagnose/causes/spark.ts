@@ -3,12 +3,12 @@
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { isSuspended, scheduleOf } from "../../../kubernetes/spark/application.ts";
-import { namedIn } from "../pod-groups.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
-import { isRelevantRun } from "../spark/runs.ts";
+import { namedIn } from "../pod-groups.ts";
 import { findSparkProblem } from "../spark/find-problem.ts";
+import { isRelevantRun } from "../spark/runs.ts";
 import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 
@@ -42,30 +42,38 @@ const sparkCause = (words: Omit<Cause, "find">): Cause => ({
 
 const memoryCauses = (["driver", "executor"] as const).flatMap((role) => [
   sparkCause({
-    ...{ slug: `spark-${role}-heap`, layer: "pod", comesFrom: [] },
+    slug: `spark-${role}-heap`,
+    layer: "pod",
+    comesFrom: [],
     means: `The Java heap of a Spark ${role} is full.`,
     shownBy: "Exit code 52, or OutOfMemoryError in the driver's log.",
-    mend: `Re-run with more ${role} memory. More overhead does not help.`,
+    fix: `Re-run with more ${role} memory. More overhead does not help.`,
   }),
   sparkCause({
-    ...{ slug: `spark-${role}-overhead`, layer: "pod", comesFrom: [] },
+    slug: `spark-${role}-overhead`,
+    layer: "pod",
+    comesFrom: [],
     means: `A Spark ${role} used more memory outside its heap than its pod has, and the kernel killed it.`,
     shownBy: "OOMKilled in the pod, the application's status, its events or the driver's log.",
-    mend: `Re-run with more ${role} overhead.`,
+    fix: `Re-run with more ${role} overhead.`,
   }),
 ]);
 
 const invalidSchedule: Cause = {
-  ...{ slug: "spark-schedule-invalid", layer: "job" },
+  slug: "spark-schedule-invalid",
+  layer: "job",
   means: "The Spark Operator can't read a schedule or its time zone, and starts no runs.",
   shownBy: "FailedValidation in the status of the ScheduledSparkApplication.",
-  mend: "Correct it, then delete and apply it: the operator never leaves this state.",
+  fix: "Correct it, then delete and apply it: the operator never leaves this state.",
   find: (world) =>
     world
       .all("ScheduledSparkApplication")
       .filter((one) => textAt(one, "status", "scheduleState") === "FailedValidation" && !isSuspended(one))
       .map((one) => ({
-        ...{ object: nameOf(one), harmed: [nameOf(one)], since: null, says: "The Spark Operator refuses the schedule" },
+        object: nameOf(one),
+        harmed: [nameOf(one)],
+        since: null,
+        says: "The Spark Operator refuses the schedule",
         evidence: [{ says: brief(textAt(one, "status", "reason"), 300), weight: 90 }],
         next: [
           {
@@ -79,41 +87,47 @@ const invalidSchedule: Cause = {
 export const sparkCauses: readonly Cause[] = [
   ...memoryCauses,
   sparkCause({
-    ...{ slug: "spark-image-not-pulled", layer: "pod" },
+    slug: "spark-image-not-pulled",
+    layer: "pod",
     means:
       "The image of a Spark driver or executor can't be pulled. The application waits for ever, and does not fail.",
     shownBy: "The container runtime's words in the pod's status.",
-    mend: "Re-run with the right image, or mend the pull secret.",
+    fix: "Re-run with the right image, or mend the pull secret.",
   }),
   sparkCause({
-    ...{ slug: "spark-quota-exceeded", layer: "quota" },
+    slug: "spark-quota-exceeded",
+    layer: "quota",
     means: "A ResourceQuota refuses the driver of a Spark application, or some of its executors.",
     shownBy: "The application's error message for the driver, and the driver's log for executors.",
-    mend: "Raise the quota, or re-run with fewer executors.",
+    fix: "Raise the quota, or re-run with fewer executors.",
   }),
   sparkCause({
-    ...{ slug: "spark-pending", layer: "delivery" },
+    slug: "spark-pending",
+    layer: "delivery",
     means: "No node has room for the driver or the executors of a Spark application.",
     shownBy: "The scheduler's words in the pod's status, for more than a minute.",
-    mend: "Add nodes, or re-run with fewer or smaller executors.",
+    fix: "Add nodes, or re-run with fewer or smaller executors.",
   }),
   sparkCause({
-    ...{ slug: "spark-driver-failed", layer: "job" },
+    slug: "spark-driver-failed",
+    layer: "job",
     means: "The driver of a Spark application ended with an error.",
     shownBy: "Its exit code, and the last error in its log.",
-    mend: "Read the driver's log, mend what it names, and re-run.",
+    fix: "Read the driver's log, mend what it names, and re-run.",
   }),
   sparkCause({
-    ...{ slug: "spark-run-failed", layer: "job" },
+    slug: "spark-run-failed",
+    layer: "job",
     means: "A Spark application failed without an exit code: spark-submit refused it, or its driver's pod was deleted.",
     shownBy: "The application's error message.",
-    mend: "Mend what the message names, and re-run.",
+    fix: "Mend what the message names, and re-run.",
   }),
   sparkCause({
-    ...{ slug: "spark-not-submitted", layer: "job" },
+    slug: "spark-not-submitted",
+    layer: "job",
     means: "The Spark Operator has not picked up an application.",
     shownBy: "No state after five minutes.",
-    mend: "Check that the operator runs and watches the namespace.",
+    fix: "Check that the operator runs and watches the namespace.",
   }),
   invalidSchedule,
 ];

@@ -1,10 +1,10 @@
 // Finds StatefulSets that are blocked by one broken pod, or that lack their headless service.
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
-import { isWanted } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { linesOf, unresolved } from "../logged.ts";
 import { nameOf } from "../named.ts";
+import { isWanted } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
@@ -34,11 +34,12 @@ const revisionOf = (pod: KubeObject): string => String(labelsOf(pod)["controller
 
 /** https://github.com/kubernetes/kubernetes/issues/67250 */
 const blocksUpdate: Cause = {
-  ...{ slug: "broken-pod-blocks-update", layer: "configuration" },
+  slug: "broken-pod-blocks-update",
+  layer: "configuration",
   means:
     "A StatefulSet was changed, and its broken pod still runs the old release: Kubernetes replaces it only once it is ready, which it never is.",
   shownBy: "A pod that is not ready and has another revision than the StatefulSet wants.",
-  mend: "Delete the broken pod; it comes back with the new release.",
+  fix: "Delete the broken pod; it comes back with the new release.",
   find: (world) =>
     world.all("StatefulSet").flatMap((set) => {
       const pod = blocking(world, set);
@@ -48,7 +49,9 @@ const blocksUpdate: Cause = {
       const { name } = nameOf(pod);
       return [
         {
-          ...{ object: nameOf(pod), since: brokenSince(pod), harmed: [nameOf(pod)] },
+          object: nameOf(pod),
+          since: brokenSince(pod),
+          harmed: [nameOf(pod)],
           says: `${name} is broken and keeps the old release: Kubernetes waits until it is ready before it updates it`,
           evidence: [{ says: `${name} is of ${revisionOf(pod)}, and ${wanted} is wanted.`, weight: 85 }],
           next: [{ kind: "run", label: `Replace ${name}`, verb: "delete", on: nameOf(pod) }],
@@ -58,10 +61,11 @@ const blocksUpdate: Cause = {
 };
 
 const firstBlocks: Cause = {
-  ...{ slug: "broken-pod-blocks-others", layer: "rollout" },
+  slug: "broken-pod-blocks-others",
+  layer: "rollout",
   means: "A StatefulSet starts its pods in order, and one that is not ready keeps all after it from starting.",
   shownBy: "A pod that is not ready, and missing pods after it.",
-  mend: "Mend that pod; the others follow by themselves.",
+  fix: "Mend that pod; the others follow by themselves.",
   find: (world) =>
     world.all("StatefulSet").flatMap((set) => {
       const pod = blocking(world, set);
@@ -70,7 +74,9 @@ const firstBlocks: Cause = {
       if (pod === undefined || missing <= 0) return [];
       return [
         {
-          ...{ object: nameOf(pod), since: brokenSince(pod), harmed: [nameOf(pod), nameOf(set)] },
+          object: nameOf(pod),
+          since: brokenSince(pod),
+          harmed: [nameOf(pod), nameOf(set)],
           says: `${nameOf(pod).name} is not ready, and ${missing} more ${missing === 1 ? "pod waits" : "pods wait"} for it`,
           evidence: [{ says: "Its pods start in order, each when the one before is ready.", weight: 60 }],
           next: [{ kind: "run", label: "Log", verb: "logs", on: nameOf(pod) }],
@@ -80,10 +86,11 @@ const firstBlocks: Cause = {
 };
 
 const missingService: Cause = {
-  ...{ slug: "missing-headless-service", layer: "configuration" },
+  slug: "missing-headless-service",
+  layer: "configuration",
   means: "A StatefulSet names a service that does not exist, so its pods can't find each other by name.",
   shownBy: "The StatefulSet's serviceName, for which there is no service, and logs of names that can't be resolved.",
-  mend: "Create the service, with clusterIP None.",
+  fix: "Create the service, with clusterIP None.",
   find: (world) =>
     world.all("StatefulSet").flatMap((set) => {
       const name = textAt(set, "spec", "serviceName");
@@ -96,7 +103,9 @@ const missingService: Cause = {
         .find((line) => unresolved.test(line) && line.includes(name));
       return [
         {
-          ...{ object: service, since: null, harmed: broken.map(nameOf) },
+          object: service,
+          since: null,
+          harmed: broken.map(nameOf),
           says: `Its pods can't find each other: the service ${name} does not exist`,
           evidence: [
             { says: `The StatefulSet names the service ${name}, and there is none.`, weight: 45 },

@@ -1,9 +1,9 @@
 // Finds pods that are stuck in Terminating.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
+import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 
@@ -22,7 +22,7 @@ export const terminating: Cause = {
   layer: "pod",
   means: "Pods outlive their grace period: a finalizer holds them, or their node does not answer.",
   shownBy: "A deletion timestamp that has passed, and metadata.finalizers.",
-  mend: "See why the controller of the finalizer, or the node, does not answer. End the pod by force only if its program can't run any more.",
+  fix: "See why the controller of the finalizer, or the node, does not answer. End the pod by force only if its program can't run any more.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const { finalizers } = group.sign;

@@ -4,11 +4,11 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Signalled } from "../../../core/ports/signals.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
-import { isWanted } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf, isFailing } from "../containers.ts";
 import type { Finding, Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
+import { isWanted } from "../pod-groups.ts";
 import { lastSeen, type World } from "../world.ts";
 
 /** Two things that begin within this time began together. */
@@ -17,18 +17,21 @@ const timedOut = /deadline exceeded|Client\.Timeout|timed out/;
 
 const throttled: Cause = {
   // Before `container`, so that it explains the probes that fail.
-  ...{ slug: "cpu-throttled", layer: "configuration" },
+  slug: "cpu-throttled",
+  layer: "configuration",
   means: "A container waits at its CPU limit so often that its requests are slow or its probes time out.",
   shownBy: "The kubelet's metrics in Prometheus, with probes that time out or requests that became slow at that time.",
-  mend: "Raise the CPU limit, or add replicas.",
+  fix: "Raise the CPU limit, or add replicas.",
   find: (world) => findings(world).filter(({ evidence }) => evidence.length > 1),
 };
 
 const tight: Cause = {
-  ...{ slug: "cpu-limit-tight", layer: "configuration", isRisk: true },
+  slug: "cpu-limit-tight",
+  layer: "configuration",
+  isRisk: true,
   means: "A container often waits at its CPU limit, and nothing is known to suffer from it.",
   shownBy: "The kubelet's metrics in Prometheus.",
-  mend: "Raise the CPU limit if response times matter.",
+  fix: "Raise the CPU limit if response times matter.",
   find: (world) => findings(world).filter(({ evidence }) => evidence.length === 1),
 };
 
@@ -43,7 +46,10 @@ function findings(world: World): readonly Omit<Finding, "cause">[] {
     const on = nameOf(asked);
     return [
       {
-        ...{ object: on, since: signal.since, harmed: [...late.map(nameOf), on], says: signal.says },
+        object: on,
+        since: signal.since,
+        harmed: [...late.map(nameOf), on],
+        says: signal.says,
         evidence: [
           { says: `${signal.says} (${signal.source}).`, weight: 40, isSaid: true },
           ...(late.length === 0 ? [] : [{ says: `Probes time out in ${late.length} of its pods.`, weight: 45 }]),

@@ -2,11 +2,11 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { cpuMillicores, quantity } from "../../../kubernetes/quantity.ts";
-import { groupPodsBySymptom, formatPodCount, type Group, onWorkload } from "../pod-groups.ts";
 import type { Cause } from "../cause.ts";
 import type { Evidence, Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
-import { selectsNode, isUnhealthyNodeTaint, maxAllocatable, taintText, untolerated } from "../node-rules.ts";
+import { isUnhealthyNodeTaint, maxAllocatable, selectsNode, taintText, untolerated } from "../node-rules.ts";
+import { formatPodCount, type Group, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { cordonedFor, resourceIn, type Unscheduled, unscheduledOf } from "../unscheduled.ts";
 import type { World } from "../world.ts";
@@ -17,7 +17,7 @@ export const unschedulable: readonly Cause[] = barriers.map((barrier) => ({
   layer: "pod",
   means: barrier.means,
   shownBy: "The scheduler's own words in the pod's status, with the number of nodes.",
-  mend: barrier.mend,
+  fix: barrier.fix,
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       const found = unscheduledOf(world, pod);
@@ -84,7 +84,9 @@ function taintsFor(world: World, pod: KubeObject) {
     .all("Node")
     .filter((node) => selectsNode(pod, node))
     .flatMap((node) => untolerated(pod, node));
-  const own = found.filter((taint) => !isUnhealthyNodeTaint(taint) && !/control-plane|master/.test(textAt(taint, "key")));
+  const own = found.filter(
+    (taint) => !isUnhealthyNodeTaint(taint) && !/control-plane|master/.test(textAt(taint, "key")),
+  );
   const chosen = own.length > 0 ? own : found;
   return [...new Map(chosen.map((taint) => [taintText(taint), taint])).values()];
 }

@@ -17,7 +17,7 @@ export const versionSkew: Cause = {
   means:
     "A node's kubelet is more than three minor versions older than the newest one. The API server does not support that.",
   shownBy: "The kubelet versions in the nodes' status.",
-  mend: "Upgrade the node, or replace it.",
+  fix: "Upgrade the node, or replace it.",
   find: (world) => {
     const all = world
       .all("Node")
@@ -29,7 +29,9 @@ export const versionSkew: Cause = {
     return all
       .filter(({ minor }) => most - minor > maxMinorSkew)
       .map(({ node }) => ({
-        ...{ object: nameOf(node), since: null, harmed: [nameOf(node)] },
+        object: nameOf(node),
+        since: null,
+        harmed: [nameOf(node)],
         says: `the kubelet of ${nameOf(node).name} has ${versionOf(node)}, too old for a cluster with ${versionOf(newest)}`,
         evidence: [{ says: `${nameOf(newest).name} has ${versionOf(newest)}.`, weight: 90 }],
         next: [{ kind: "edit", says: `Upgrade ${nameOf(node).name}, or replace it.` }],

@@ -1,12 +1,12 @@
 // Finds volumes that are full, or whose resize is stuck.
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { groupPodsBySymptom, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { conditionOf, isTrue } from "../conditions.ts";
 import { containersOf, isFailing } from "../containers.ts";
 import { nameOf } from "../named.ts";
+import { groupPodsBySymptom, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 
@@ -42,13 +42,14 @@ const full: Cause = {
   layer: "storage",
   means: "A volume is full, and the program that writes to it ends.",
   shownBy: "The program's log says that no space is left, and it has a PersistentVolumeClaim.",
-  mend: "Enlarge the claim if its StorageClass allows it, or remove what is no longer needed.",
+  fix: "Enlarge the claim if its StorageClass allows it, or remove what is no longer needed.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
       const object = namedIn(group.workload, "PersistentVolumeClaim", group.sign.claim);
       const size = textAt(world.get(object), "spec", "resources", "requests", "storage");
       return {
-        ...{ ...onWorkload(group), object },
+        ...onWorkload(group),
+        object,
         says: `the volume ${object.name}${size === "" ? "" : ` (${size})`} is full`,
         evidence: [{ says: `The log says: ${group.sign.said}`, weight: 90 }],
         next: [
@@ -70,7 +71,7 @@ const resize: Cause = {
   isRisk: true,
   means: "A larger volume was asked for, and the pods still have the old size.",
   shownBy: "The claim's conditions, or its allocatedResourceStatuses.",
-  mend: "Restart the pods that use it if the file system waits for that; otherwise read the storage system's words.",
+  fix: "Restart the pods that use it if the file system waits for that; otherwise read the storage system's words.",
   find: (world) =>
     world.all("PersistentVolumeClaim").flatMap((claim) => {
       const waits = isTrue(claim, "FileSystemResizePending");
@@ -91,7 +92,9 @@ const resize: Cause = {
       const said = textAt(condition, "message") || String(refused ?? "");
       return [
         {
-          ...{ object: nameOf(claim), since, harmed: [...(user === undefined ? [] : [nameOf(user)]), nameOf(claim)] },
+          object: nameOf(claim),
+          since,
+          harmed: [...(user === undefined ? [] : [nameOf(user)]), nameOf(claim)],
           says: `the volume ${name} does not grow (${sizes})${waits ? " before its pods restart" : ""}`,
           evidence: [{ says: said || "The claim is still being resized.", weight: 85 }],
           next:

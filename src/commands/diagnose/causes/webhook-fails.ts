@@ -22,11 +22,12 @@ const failureReasons: readonly (readonly [RegExp, string])[] = [
 ];
 
 export const webhookFails: Cause = {
-  ...{ slug: "webhook-fails", layer: "control plane" },
+  slug: "webhook-fails",
+  layer: "control plane",
   means:
     "Kubernetes must ask an admission webhook before it creates or changes something, and the webhook does not answer.",
   shownBy: "Events that say “failed calling webhook”, and the pods behind its service.",
-  mend: "Mend the webhook's pods or certificate. Until then its failurePolicy can be set to Ignore.",
+  fix: "Mend the webhook's pods or certificate. Until then its failurePolicy can be set to Ignore.",
   find: (world) => {
     const told = uncreated(world).flatMap((one) => {
       const match = failedWebhook.exec(one.said);

@@ -14,11 +14,11 @@ import { hasOwnPods, isDeployment, listReferringRollouts, refersTo } from "../..
 import { isTrue } from "../conditions.ts";
 import { isArgoRollout, isUnready } from "../custom.ts";
 import type { Facts } from "../facts.ts";
+import { gatherFurtherFacts } from "./further-facts.ts";
 import { type FactKind, Gathering, isFactKind } from "./gathering.ts";
 import { gatherDegradedRollouts, gatherWarnedResources } from "./of-custom.ts";
 import { gatherPodFacts } from "./of-pods.ts";
 import { podsOf } from "./pods-of.ts";
-import { gatherFurtherFacts } from "./further-facts.ts";
 
 /** A person is waiting. The answer names every read that did not finish in time. */
 const objectMs = 3_000;
@@ -201,7 +201,8 @@ async function eventsOf(gathering: Gathering, { kind, name }: ObjectRef): Promis
 async function gatherOwners(gathering: Gathering, objects: readonly KubeObject[]): Promise<void> {
   const owners = objects.flatMap((object) =>
     listAt(object, "metadata", "ownerReferences").map((one) => ({
-      ...{ kind: textAt(one, "kind"), name: textAt(one, "name") },
+      kind: textAt(one, "kind"),
+      name: textAt(one, "name"),
       namespace: textAt(object, "metadata", "namespace"),
     })),
   );

@@ -67,7 +67,8 @@ async function dns(gathering: Gathering): Promise<void> {
 
 async function headless(gathering: Gathering): Promise<void> {
   const services = gathering.all("StatefulSet").map((set): Named & { readonly kind: "Service" } => ({
-    ...{ kind: "Service", namespace: nameOf(set).namespace },
+    kind: "Service",
+    namespace: nameOf(set).namespace,
     name: textAt(set, "spec", "serviceName"),
   }));
   await Promise.all(services.filter((one) => one.name !== "" && !gathering.has(one)).map((one) => gathering.read(one)));
@@ -92,7 +93,11 @@ async function intendedWorkloads(gathering: Gathering, target: Named | null): Pr
   await Promise.all(namespaces.flatMap((namespace) => kinds.map((kind) => gathering.list({ kind, namespace }))));
 }
 
-async function terminatingNamespaces(gathering: Gathering, messages: readonly string[], target: Named | null): Promise<void> {
+async function terminatingNamespaces(
+  gathering: Gathering,
+  messages: readonly string[],
+  target: Named | null,
+): Promise<void> {
   const said = messages.map((text) => /in namespace (\S+) because it is being terminated/.exec(text)?.[1] ?? "");
   const names = new Set([...said, target?.kind === "Namespace" ? target.name : ""].filter((name) => name !== ""));
   const read = await Promise.all(

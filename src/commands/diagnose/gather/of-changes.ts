@@ -35,7 +35,8 @@ export async function usedChanges(
   return seen.changes.map((change) => ({
     object: change,
     isDeletion: change.what === "deleted",
-    ...{ at: change.at, by: change.request === null ? change.by : `Request ${change.request}` },
+    at: change.at,
+    by: change.request === null ? change.by : `Request ${change.request}`,
     pods: users.get(keyOf(change))?.pods ?? [],
   }));
 }

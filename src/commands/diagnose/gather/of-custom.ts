@@ -10,7 +10,11 @@ import { podsOf } from "./pods-of.ts";
 
 const maxObjects = 10;
 
-export async function gatherDegradedRollouts(gathering: Gathering, namespace: string | null, now: number): Promise<void> {
+export async function gatherDegradedRollouts(
+  gathering: Gathering,
+  namespace: string | null,
+  now: number,
+): Promise<void> {
   const all = await gathering.list({ kind: "Rollout", namespace });
   const degraded = all.filter((one) => rolloutState(one).phase === "Degraded").slice(0, maxObjects);
   await Promise.all(degraded.map(async (one) => gatherPodFacts(gathering, await podsOf(gathering, one), now)));

@@ -11,12 +11,15 @@ const maxReleases = 3;
 export async function gatherHelmReleases(gathering: Gathering): Promise<void> {
   const managed = [...gathering.all("Deployment"), ...gathering.all("StatefulSet"), ...gathering.all("DaemonSet")];
   const releases = managed.map((one) => ({
-    ...{ namespace: nameOf(one).namespace, name: textAt(one, "metadata", "annotations", releaseAnnotation) },
+    namespace: nameOf(one).namespace,
+    name: textAt(one, "metadata", "annotations", releaseAnnotation),
   }));
   const unique = new Map(
     releases.filter(({ name }) => name !== "").map((one) => [`${one.namespace} ${one.name}`, one]),
   );
-  await Promise.all([...unique.values()].slice(0, maxReleases).map((one) => helmRelease(gathering, one.namespace, one.name)));
+  await Promise.all(
+    [...unique.values()].slice(0, maxReleases).map((one) => helmRelease(gathering, one.namespace, one.name)),
+  );
 }
 
 async function helmRelease(gathering: Gathering, namespace: string, name: string): Promise<void> {

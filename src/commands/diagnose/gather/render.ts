@@ -28,7 +28,8 @@ export function render(diagnosis: Diagnosis, told: RenderOptions): Message {
   const headline = `${failing} ${state === "failing" ? "is failing" : "may be failing"}`;
   const parts: Part[] = [
     {
-      ...{ kind: "text", icon: state === "failing" ? "stop" : "warn" },
+      kind: "text",
+      icon: state === "failing" ? "stop" : "warn",
       text: [bold(headline), ...(since === null ? [] : [" since ", time(since), ` (${ago(at - since)})`])],
     },
     ...(state === "unsure" && causes.length > 1 ? [{ kind: "text" as const, text: ["Possible causes:"] }] : []),
@@ -41,7 +42,7 @@ export function render(diagnosis: Diagnosis, told: RenderOptions): Message {
   if (causes.length > maxCausesShown && !told.isWhole)
     parts.push({
       kind: "small",
-      text: [`${causes.length - maxCausesShown} more. All: `, code(`/ops ${whyCommand(diagnosis, told)}`)],
+      text: [`${causes.length - maxCausesShown} more. All: `, code(`/ops ${policyWhyCommand(diagnosis, told)}`)],
     });
   parts.push(...others(diagnosis, told));
   return message(`${headline}${causes[0] === undefined ? "" : `: ${causes[0].says}`}`, parts);
@@ -181,7 +182,7 @@ const shortName = ({ namespace, name }: Named): string => (namespace === "" ? na
 const howIKnow = (diagnosis: Diagnosis, told: RenderOptions): Button => ({
   action: "run-command",
   label: "How I know",
-  value: whyCommand(diagnosis, told),
+  value: policyWhyCommand(diagnosis, told),
 });
 
 const titleOf = ({ target }: Diagnosis, cluster: string): string =>
@@ -191,7 +192,7 @@ const titleOf = ({ target }: Diagnosis, cluster: string): string =>
       ? `${target.name} on ${cluster}`
       : `${target.namespace}/${target.name}`;
 
-function whyCommand({ target }: Diagnosis, { cluster }: RenderOptions): string {
+function policyWhyCommand({ target }: Diagnosis, { cluster }: RenderOptions): string {
   return `diagnose ${target === null ? `${cluster}:` : formatTarget(target, cluster)} --why`;
 }
 

@@ -12,7 +12,7 @@ export async function withoutDeniedLogs(
   target: Target,
   person: Person,
 ): Promise<Clusters> {
-  const question = await policy.suppose({ verb: "logs", target, args: {}, gains: null }, person);
+  const question = await policy.simulate({ verb: "logs", target, args: {}, gains: null }, person);
   const decision = isRefusal(question) ? question : await policy.decide(question);
   // Having no rule for `logs` is no denial: the rule that allowed `diagnose` accepts what it shows.
   if (!isRefusal(decision) && (decision.kind !== "deny" || decision.code === "no-rule")) return clusters;

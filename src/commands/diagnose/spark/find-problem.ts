@@ -21,8 +21,8 @@ import { momentAt } from "../times.ts";
 import { resourceIn, unscheduledOf } from "../unscheduled.ts";
 import type { World } from "../world.ts";
 import { memoryProblem } from "./memory.ts";
+import { type SparkProblem, sparkStep } from "./problem.ts";
 import { isUnsettled, type Run, runOf } from "./runs.ts";
-import { sparkStep, type SparkProblem } from "./problem.ts";
 
 /** spark-submit takes seconds, and a busy operator has a queue. */
 const submitsWithinMs = 5 * 60_000;
@@ -53,7 +53,8 @@ function image(run: Run): SparkProblem | null {
   if (container === undefined) return null;
   const { namespace, name } = nameOf(run.app);
   return {
-    ...{ slug: "spark-image-not-pulled", pods },
+    slug: "spark-image-not-pulled",
+    pods,
     says: `The image ${shortImage(textAt(container.spec, "image"))} of the Spark ${whoOf(run, pods)} can't be pulled`,
     evidence: [{ says: brief(container.waitsBecause || container.waits, 300), weight: 90 }],
     next: [
@@ -74,7 +75,8 @@ function quota({ app, log, pods }: Run): SparkProblem | null {
   const [said, name] = ofDriver ?? (isShort ? quotaError.exec(log) : null) ?? [];
   if (said === undefined) return null;
   return {
-    ...{ slug: "spark-quota-exceeded", pods },
+    slug: "spark-quota-exceeded",
+    pods,
     says: `The quota ${name} has no room for ${ofDriver === null ? "more Spark executors" : "the Spark driver"}`,
     evidence: [{ says: brief(said, 300), weight: 90 }],
     next: [
@@ -90,7 +92,8 @@ function pending(world: World, run: Run): SparkProblem | null {
   const why = pods[0] && unscheduledOf(world, pods[0]);
   if (!why) return null;
   return {
-    ...{ slug: "spark-pending", pods },
+    slug: "spark-pending",
+    pods,
     says: `No node has enough ${resourceIn(why.exclusion)} for the Spark ${whoOf(run, pods)}`,
     evidence: [{ says: why.said, weight: 90 }],
     next: [
@@ -117,7 +120,9 @@ function failed({ app, exit, log, driver }: Run): SparkProblem | null {
     const { misread } = sizeOf(runSpecOf(app));
     const said = reasonIn(errorOf(app)) || brief(errorOf(app), 300) || `Its state is ${stateOf(app)}.`;
     return {
-      ...{ slug: "spark-run-failed", pods, next: [sparkStep(app, "Re-run", "rerun")] },
+      slug: "spark-run-failed",
+      pods,
+      next: [sparkStep(app, "Re-run", "rerun")],
       says: errorOf(app).includes("driver pod not found")
         ? "The Spark driver's pod was deleted while it ran"
         : "The Spark Operator could not run the application",
@@ -126,7 +131,9 @@ function failed({ app, exit, log, driver }: Run): SparkProblem | null {
   }
   const [meaning, reason] = [exitMeanings.get(exit.exitCode), reasonIn(log)];
   return {
-    ...{ slug: "spark-driver-failed", pods, next: [sparkStep(app, "Driver log", "logs"), sparkStep(app, "Re-run", "rerun")] },
+    slug: "spark-driver-failed",
+    pods,
+    next: [sparkStep(app, "Driver log", "logs"), sparkStep(app, "Re-run", "rerun")],
     says: `The Spark driver ended with ${formatExit(exit)}${meaning === undefined ? "" : `: ${meaning}`}`,
     evidence: [
       { says: `Its state is ${stateOf(app)}.`, weight: 75 },
@@ -142,7 +149,9 @@ function unseen(world: World, { app }: Run): SparkProblem | null {
   )
     return null;
   return {
-    ...{ slug: "spark-not-submitted", pods: [], says: "The Spark Operator has not picked up the application" },
+    slug: "spark-not-submitted",
+    pods: [],
+    says: "The Spark Operator has not picked up the application",
     evidence: [{ says: "It has no state after more than five minutes.", weight: 80 }],
     next: [
       {

@@ -1,12 +1,12 @@
 // Detects whether a Spark driver or executor ran out of heap or of overhead memory.
 // More heap does not help a pod that the kernel killed, and more overhead does not help a full heap.
-import { adviceFor, memoryFormula, type MemoryShortage } from "../../../kubernetes/spark/advice.ts";
+import { adviceFor, type MemoryShortage, memoryFormula } from "../../../kubernetes/spark/advice.ts";
 import { hasFailed, type Role, runSpecOf } from "../../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../../kubernetes/spark/memory.ts";
 import { sizeOf } from "../../../kubernetes/spark/size.ts";
 import type { Evidence } from "../finding.ts";
+import { type SparkProblem, sparkStep } from "./problem.ts";
 import type { Run } from "./runs.ts";
-import { sparkStep, type SparkProblem } from "./problem.ts";
 
 /** SparkExitCode.OOM */
 const jvmOutOfMemory = 52;
@@ -69,7 +69,10 @@ function short({ app, pods }: Run, role: Role, part: MemoryShortage, evidence: E
   const what =
     part === "heap" ? `more than ${sparkAmount(size.heap)} of heap` : "more memory outside the heap (overhead)";
   return {
-    ...{ slug: `spark-${role}-${part}`, pods, short: { role, part }, says: `${who} ${what}` },
+    slug: `spark-${role}-${part}`,
+    pods,
+    short: { role, part },
+    says: `${who} ${what}`,
     evidence: [
       evidence,
       { says: `${role === "driver" ? "It" : "Each"} has ${memoryFormula(size)}. ${advice.formula}`, weight: 0 },

@@ -13,6 +13,9 @@ export interface SparkProblem extends Pick<Finding, "says" | "evidence" | "next"
 }
 
 export const sparkStep = (app: KubeObject, label: string, verb: string, flags?: string): Next => ({
-  ...{ kind: "run", label, verb: `spark ${verb}`, on: nameOf(app) },
+  kind: "run",
+  label,
+  verb: `spark ${verb}`,
+  on: nameOf(app),
   ...(flags === undefined ? {} : { flags }),
 });

@@ -15,9 +15,9 @@ import {
   scheduleOf,
   stateOf,
 } from "../../../kubernetes/spark/application.ts";
-import { namedIn } from "../pod-groups.ts";
 import { keyOf, nameOf } from "../named.ts";
 import { isLongOver } from "../past-failures.ts";
+import { namedIn } from "../pod-groups.ts";
 import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 import { executorExit, podExit, sparkContainer } from "./exits.ts";
@@ -64,7 +64,8 @@ export function runOf(world: World, app: KubeObject): Run {
   const driver = pod(driverOf(app));
   const failed = executorsOf(app).filter(({ state }) => state === "FAILED");
   return {
-    ...{ app, driver },
+    app,
+    driver,
     pods: world.all("Pod").filter((one) => nameOf(one).namespace === namespace && labelsOf(one)[appLabel] === name),
     log: driver === undefined ? "" : world.log(driver, sparkContainer(driver)?.name ?? ""),
     exit: podExit(driver) ?? exitIn(errorOf(app)),

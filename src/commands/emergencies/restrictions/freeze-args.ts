@@ -1,6 +1,6 @@
 // Normalises the arguments of `freeze`, such as “production for 2h” or “--until 18:00”.
 
-import { isRefusal, withFixes, type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
 import { momentOf, zonedAt } from "../../../core/time/zone.ts";
 import type { SettleContext } from "../../../core/verbs/action.ts";
 import type { TypedArgs } from "../../../core/verbs/context.ts";

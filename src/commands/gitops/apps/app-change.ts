@@ -72,7 +72,12 @@ export function appPatch(app: App, body: JsonObject, deploys = deployedBy(app.ob
 
 /** An automatic sync that is suspended or resumed meanwhile does not change what one sync deploys. */
 const argoSyncFields = [
-  ...["project", "source", "sources", "sourceHydrator", "destination", "ignoreDifferences"],
+  "project",
+  "source",
+  "sources",
+  "sourceHydrator",
+  "destination",
+  "ignoreDifferences",
   "syncPolicy.managedNamespaceMetadata",
 ].map((field) => `spec.${field}`);
 

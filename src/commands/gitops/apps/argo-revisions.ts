@@ -12,12 +12,16 @@ import type { App } from "./app-change.ts";
 import { syncedRevisions } from "./argo-sync.ts";
 
 /** Refuses a request that waited if somebody synced the app to its revision in the meantime. */
-export function checkSyncedSince({ object, ref }: App, to: string | undefined, asking: CommandContext): Refusal | null {
+export function checkSyncedSince(
+  { object, ref }: App,
+  to: string | undefined,
+  commandContext: CommandContext,
+): Refusal | null {
   const last = listAt(object, "status", "history").at(-1);
   // Argo CD keeps whole seconds.
-  const isNewer = Date.parse(textAt(last, "deployedAt")) + 1_000 > asking.requestedAt;
+  const isNewer = Date.parse(textAt(last, "deployedAt")) + 1_000 > commandContext.requestedAt;
   const [revision, isSettled] = [textAt(last, "revision"), object.operation === undefined];
-  if (asking.approved === undefined || to === undefined || !isNewer || !isSettled || !isMeant(revision, to))
+  if (commandContext.approved === undefined || to === undefined || !isNewer || !isSettled || !isMeant(revision, to))
     return null;
   // An app with automatic sync would leave that revision again, unless this request suspends it.
   if (syncsByItself(object)) return null;

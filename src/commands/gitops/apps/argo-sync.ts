@@ -14,12 +14,12 @@ import { argoSync } from "../../../kubernetes/judges/gitops.ts";
 import {
   type App,
   appPatch,
-  formatApp,
   asApply,
   boundToSource,
   deploysNote,
   endNote,
   fieldPatch,
+  formatApp,
   suspendFor,
 } from "./app-change.ts";
 import { formatWindows, type Windows } from "./windows.ts";
@@ -35,13 +35,17 @@ export const syncedRevisions = (app: JsonObject): readonly string[] =>
     .map((one) => textAt(one, "revision"))
     .filter((one) => one !== "");
 
-export function argoDraft(app: App & { readonly windows: Windows }, wanted: Wanted, asking: CommandContext): Draft | Refusal {
+export function argoDraft(
+  app: App & { readonly windows: Windows },
+  wanted: Wanted,
+  commandContext: CommandContext,
+): Draft | Refusal {
   const { object, ref } = app;
   const name = fullName(ref);
   // The patch would replace a waiting operation.
-  if (isSyncing(object) && asking.isAhead !== true)
+  if (isSyncing(object) && commandContext.isAhead !== true)
     return refuse("already-so", `${appTitle(object)} is already syncing.`, `Follow it: \`/ops apps ${name}\``);
-  if (app.windows.allows === "none" && asking.isAhead !== true)
+  if (app.windows.allows === "none" && commandContext.isAhead !== true)
     return refuse(
       "sync-window",
       `${appTitle(object)} can't sync. ${formatWindows(app.windows)}`,
@@ -51,13 +55,13 @@ export function argoDraft(app: App & { readonly windows: Windows }, wanted: Want
   if (isRefusal(revisions)) return revisions;
   const [revision = ""] = revisions;
   const isOther = wanted.to !== undefined && revision !== textAt(object, "status", "sync", "revision");
-  if (isOther && syncsByItself(object) && wanted.for === undefined && asking.isAhead !== true)
+  if (isOther && syncsByItself(object) && wanted.for === undefined && commandContext.isAhead !== true)
     return wouldSyncForward(app, revision);
   const end = wanted.for === undefined ? null : suspendFor(app, wanted.for);
   if (isRefusal(end)) return end;
-  const token = asking.requestId ?? new Date(asking.requestedAt).toISOString();
+  const token = commandContext.requestId ?? new Date(commandContext.requestedAt).toISOString();
   const body = {
-    operation: operationOf(object, revisions, { token, userId: asking.person.account.userId }),
+    operation: operationOf(object, revisions, { token, userId: commandContext.person.account.userId }),
     ...(end && fieldPatch(end.field, end.during)),
   };
   const isUnseen = isOther && !syncedRevisions(object).includes(revision);
@@ -70,7 +74,12 @@ export function argoDraft(app: App & { readonly windows: Windows }, wanted: Want
     title: `Sync ${formatApp(app)} to ${shortRevision(revisions.join(", "))}${end === null ? "" : ` and suspend it for ${durationText(end.afterMs)}`}`,
     changes: [boundToSource(appPatch(app, body, deployedBy(object, isUnseen ? "anything" : "listed")), app, "sync")],
     goals: [
-      { kind: "status", object: ref, judge: argoSync.name, expected: { token, deploysTo: formatAppDestination(object) } },
+      {
+        kind: "status",
+        object: ref,
+        judge: argoSync.name,
+        expected: { token, deploysTo: formatAppDestination(object) },
+      },
     ],
     undo: undoOf(app, revision),
     notes: [

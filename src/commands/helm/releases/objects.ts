@@ -40,7 +40,10 @@ export async function refOf({ cluster, newest }: FoundRelease, content: KubeObje
   return isRefusal(place) ? place : { ...place, uid: "" };
 }
 
-async function touched({ cluster }: FoundRelease, { object, old, next }: Pair): Promise<TouchedObject | null | Refusal> {
+async function touched(
+  { cluster }: FoundRelease,
+  { object, old, next }: Pair,
+): Promise<TouchedObject | null | Refusal> {
   const live = await cluster.read(object);
   if (isRefusal(live)) return live;
   if (live === null) return next === undefined ? null : { change: changeOf(object, null, next), liveLabels: null };
@@ -80,7 +83,10 @@ const isEmpty = (value: Json): boolean => (typeof value === "object" ? Object.ke
 export function changeOf(object: ObjectRef, before: KubeObject | null, after: KubeObject | null): PreviewedChange {
   const operation = before === null ? "create" : after === null ? "delete" : "update";
   const call: Call = {
-    ...{ path: pathOf(object), query: {}, contentType: "application/json", body: null },
+    path: pathOf(object),
+    query: {},
+    contentType: "application/json",
+    body: null,
     method: after === null ? "DELETE" : "PATCH",
     guard: before === null ? "create" : "body-metadata",
   };

@@ -28,7 +28,10 @@ function whoLeft({ request, requester, manager }: RevisionHead): string {
 }
 
 /** Flux's helm-controller labels every object before Helm stores the manifest. */
-export function checkNotOwnedByFlux({ title, cluster, newest }: FoundRelease, { objects }: ReleaseContent): Refusal | null {
+export function checkNotOwnedByFlux(
+  { title, cluster, newest }: FoundRelease,
+  { objects }: ReleaseContent,
+): Refusal | null {
   const labels = objects.map(labelsOf).find((one) => "helm.toolkit.fluxcd.io/name" in one);
   if (labels === undefined) return null;
   const name = labels["helm.toolkit.fluxcd.io/name"];

@@ -62,7 +62,10 @@ export async function planRelease(found: ChangeableRelease, wanted: Wanted): Pro
   );
   const stored: Goal = { kind: "status", object: secret, judge: "helm-release", expected: { action } };
   return draft({
-    ...{ title, changes: [change], undo: undoOf(change), risks: hooks.map(hookRisk) },
+    title,
+    changes: [change],
+    undo: undoOf(change),
+    risks: hooks.map(hookRisk),
     goals: [stored, ...rollouts.flatMap(({ goals }) => goals)],
     notes: rollouts.flatMap(({ notes }) => notes),
     alsoDecidedAs:
@@ -107,7 +110,14 @@ function releaseChange(
   });
   return {
     kind: "release",
-    ...{ cluster, namespace, name, action, base, set, from: { revision, uid }, fingerprint: next.fingerprint },
+    cluster,
+    namespace,
+    name,
+    action,
+    base,
+    set,
+    from: { revision, uid },
+    fingerprint: next.fingerprint,
     ...(numberTypes === undefined ? {} : { numberTypes }),
     objects: changed.map(({ change }) => withShown(change)),
     hooks: hooks.map(withShown),

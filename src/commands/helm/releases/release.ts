@@ -4,7 +4,7 @@ import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import type { Ports } from "../../../core/ports/index.ts";
-import { releaseSecretName, formatReleaseArgs } from "../../../core/records/helm.ts";
+import { formatReleaseArgs, releaseSecretName } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { type ArgsOf, flag, flagOf, wholeNumber, wordOf } from "../../../core/verbs/params.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";

@@ -98,7 +98,8 @@ function describeVerdict(verdict: Verdict, target: string, { wanted, ready }: Si
     }
     case "too-small":
       return {
-        ...{ icon: "warn", is: "is too small" },
+        icon: "warn",
+        is: "is too small",
         advice: `Suggested: ${counted(verdict.to, "worker")}, since ${verdict.why}. More workers don't help if a resource group limits how many queries run.`,
         button: { ...button(`Resize to ${verdict.to}`, `resize ${target} to ${verdict.to}`), style: "primary" },
       };

@@ -1,6 +1,6 @@
 // Adapts the plans of `pause` and `resume` to an Argo Rollout.
 
-import { goalOf, checkAsApproved } from "../../../changes/drafts/argo-rollout.ts";
+import { checkAsApproved, goalOf } from "../../../changes/drafts/argo-rollout.ts";
 import { mergePatchWhile } from "../../../changes/drafts/change.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { Refusal } from "../../../core/refusal.ts";
@@ -15,10 +15,10 @@ export function pauseRollout(live: Live, usual: Draft): Draft {
   return { ...usual, changes, notes, goals: [goalOf(live, { after: "pause", hash: "" })] };
 }
 
-export function resumeRollout(live: Live, usual: Draft, asking: CommandContext): Draft | Refusal {
+export function resumeRollout(live: Live, usual: Draft, commandContext: CommandContext): Draft | Refusal {
   const { hash, isAborted } = rolloutState(live.object);
   return (
-    checkAsApproved(live, asking) ?? {
+    checkAsApproved(live, commandContext) ?? {
       ...usual,
       changes: [mergePatchWhile(live, { spec: { paused: false } }, ["currentPodHash"])],
       goals: [goalOf(live, { after: isAborted ? "abort" : "resume", hash })],

@@ -4,10 +4,10 @@ import { type KubeObject, typedName } from "../../../core/kube/kube.ts";
 import { type Button, bold, type Message, message, type Part, type Piece } from "../../../core/messages/message.ts";
 import {
   analysisLines,
-  type RolloutState,
-  rolloutState,
   formatRolloutState,
   formatRolloutStep,
+  type RolloutState,
+  rolloutState,
 } from "../../../kubernetes/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
@@ -38,7 +38,9 @@ export function render({ items, gaps }: Found): Message {
   const all = items
     .map((live) => ({ live, state: rolloutState(live.object) }))
     .sort((a, b) => order.indexOf(stateLabel(a.state)) - order.indexOf(stateLabel(b.state)));
-  const counts = [...Map.groupBy(all, ({ state }) => stateLabel(state))].map(([word, some]) => `${some.length} ${word}`);
+  const counts = [...Map.groupBy(all, ({ state }) => stateLabel(state))].map(
+    ([word, some]) => `${some.length} ${word}`,
+  );
   const summary = `Rollouts${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ") || "none found"}`;
   const parts: Part[] = [{ kind: "heading", text: summary }];
   if (gaps.length > 0) parts.push({ kind: "small", text: [`Not read: ${gaps.join(" ")}`] });

@@ -3,7 +3,7 @@
 import { typedName } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { orCommands } from "../../../core/verbs/command-text.ts";
-import { rolloutState, formatRolloutState } from "../../../kubernetes/argo-rollout.ts";
+import { formatRolloutState, rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
 
 export const formatRunBy = ({ ref, rollouts }: WorkloadWithRollouts): string =>

@@ -12,9 +12,9 @@ import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { momentText, reachedAt, zonedAt } from "../../../core/time/zone.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { readDuration } from "../../../core/verbs/params.ts";
-import type { RunbookService, RunbookDryRun } from "../../../features/runbooks/model/port.ts";
-import { maxDays, defaultDays } from "./flags.ts";
-import { withScheduledSuggestions, type ScheduleArgs, formatScheduleCommand } from "./schedule-command.ts";
+import type { RunbookDryRun, RunbookService } from "../../../features/runbooks/model/port.ts";
+import { defaultDays, maxDays } from "./flags.ts";
+import { formatScheduleCommand, type ScheduleArgs, withScheduledSuggestions } from "./schedule-command.ts";
 
 const dayMs = 86_400_000;
 
@@ -24,13 +24,13 @@ export const whenParam = {
 };
 
 export async function dryRunSchedule(
-  procedures: RunbookService,
+  runbookService: RunbookService,
   wanted: ScheduleArgs,
-  asking: CommandContext,
+  commandContext: CommandContext,
 ): Promise<RunbookDryRun | Refusal> {
   const { command, before } = wanted;
-  const now = asking.requestedAt;
-  const here = { zone: before?.timing.zone ?? asking.person.zone, now };
+  const now = commandContext.requestedAt;
+  const here = { zone: before?.timing.zone ?? commandContext.person.zone, now };
   const timing = readTiming(wanted.when, here);
   if (isRefusal(timing)) {
     const meant = withNearestZones(wanted.when);
@@ -44,14 +44,14 @@ export async function dryRunSchedule(
     wanted.ends === undefined ? (before?.endsAt ?? now + defaultDays * dayMs) : readEnd(wanted.ends, timing.zone, now);
   if (isRefusal(endsAt)) return refuse(endsAt.code, endsAt.message, `${endsAt.hint} Type ${longest}`);
   const except = wanted.except ?? before?.except ?? null;
-  const names = procedures.calendars().map(({ name }) => name);
+  const names = runbookService.calendars().map(({ name }) => name);
   if (except !== null && !names.includes(except))
     return refuse(
       "bad-argument",
       `The policy has no calendar “${except}”.`,
       names.length > 0 ? `It has ${names.join(", ")}.` : "The bot's admin can add one under policy.calendars.",
     );
-  const times = nextFiveTimes({ timing, endsAt, except }, procedures.calendars(), now);
+  const times = nextFiveTimes({ timing, endsAt, except }, runbookService.calendars(), now);
   if (times.length === 0)
     return refuse(
       "bad-argument",
@@ -60,8 +60,8 @@ export async function dryRunSchedule(
     );
   const missed = wanted.missed ?? before?.missed ?? "skip";
   const repeat = { command, timing, endsAt, missed, except, times, replaces: before?.id ?? null };
-  const rehearsed = await procedures.dryRunSchedule(repeat, asking);
-  return isRefusal(rehearsed) ? withScheduledSuggestions(rehearsed, wanted) : rehearsed;
+  const dryRunResult = await runbookService.dryRunSchedule(repeat, commandContext);
+  return isRefusal(dryRunResult) ? withScheduledSuggestions(dryRunResult, wanted) : dryRunResult;
 }
 
 function readEnd(text: string, zone: string, now: number): number | Refusal {
@@ -101,7 +101,10 @@ function endOfDay(ms: number, zone: string): number {
   return Math.max(ms + 1, reachedAt(Date.UTC(year, month - 1, day + 1), zone));
 }
 
-export function scheduleDraft({ change, risks }: RunbookDryRun, { requestId = "SCHEDULE" as RequestId }: CommandContext): Draft {
+export function scheduleDraft(
+  { change, risks }: RunbookDryRun,
+  { requestId = "SCHEDULE" as RequestId }: CommandContext,
+): Draft {
   const { command = "", timing, replaces = null } = change.repeat ?? {};
   const when = timing?.words ?? "";
   return draft({

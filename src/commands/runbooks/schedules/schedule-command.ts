@@ -16,10 +16,12 @@ export type ScheduleArgs = ArgsOf<typeof repeatFlags> & {
 };
 
 /** Replaces a text that can't appear inside the command with a placeholder name. */
-const textOrPlaceholder = (text: string, name: string): string => (/["`\n]/.test(text) || text.length > 400 ? name : text);
+const textOrPlaceholder = (text: string, name: string): string =>
+  /["`\n]/.test(text) || text.length > 400 ? name : text;
 
 export function formatScheduleCommand({ command, when, before, ends, missed, except }: ScheduleArgs): string {
-  const start = before === undefined ? `schedule "${textOrPlaceholder(command, "COMMAND")}"` : `reschedule ${before.id}`;
+  const start =
+    before === undefined ? `schedule "${textOrPlaceholder(command, "COMMAND")}"` : `reschedule ${before.id}`;
   const flags = Object.entries({ ends, missed, except }).flatMap(([name, value]) =>
     value === undefined ? [] : [`--${name}`, /^[\w.-]+$/.test(value) ? value : name.toUpperCase()],
   );

@@ -2,7 +2,7 @@
 
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
-import type { SuggestedFix, Problem } from "../../../core/verbs/check.ts";
+import type { Problem, SuggestedFix } from "../../../core/verbs/check.ts";
 import {
   certificateKind,
   formatCondition,
@@ -72,7 +72,7 @@ export function problemOf(held: ClusterCertificate, now: number): Problem | null
   const { ref, managed, content } = held;
   const found = (how: string, says: string): Problem => {
     const isFailing = how !== "ends-soon" && how !== "not-renewed";
-    return { how, says: `${titleOf(ref)} ${says}`, isFailing, mend: certificateFix(held) };
+    return { how, says: `${titleOf(ref)} ${says}`, isFailing, fix: certificateFix(held) };
   };
   if (content === null) return found("unreadable", "has no readable certificate in tls.crt");
   if (at(content, "isChainBroken") === true) return found("unreadable", "has an unreadable certificate in its chain");

@@ -7,7 +7,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { isSynced } from "../../../kubernetes/external-secrets.ts";
 import { listReadable } from "../../../kubernetes/live/in-clusters.ts";
 import { titleOf } from "../../checks/findings/fixes.ts";
-import { isFailing, type SecretInfo, formatSyncState } from "./stored.ts";
+import { formatSyncState, isFailing, type SecretInfo } from "./stored.ts";
 import { gapParts, type Survey, survey } from "./survey.ts";
 import { type SecretUse, useBy } from "./users.ts";
 

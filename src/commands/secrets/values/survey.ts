@@ -3,9 +3,9 @@ import type { Part } from "../../../core/messages/message.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { clusterIn, type Target } from "../../../core/verbs/params.ts";
+import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 import type { ListingContext } from "../../../kubernetes/live/in-clusters.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
-import { scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
 
 export interface Survey<T> {
   readonly items: readonly T[];

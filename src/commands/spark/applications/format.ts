@@ -43,7 +43,8 @@ export function executorStates(app: JsonObject): string {
 }
 
 export const button = (label: string, verb: string, ref: ObjectRef, flags = ""): Button => ({
-  ...{ action: "run-command", label },
+  action: "run-command",
+  label,
   value: `${verb} ${typedName(ref)} ${flags}`.trim(),
 });
 

@@ -44,7 +44,8 @@ function stepProblems(runbook: Runbook, known: RunbookCheckContext): readonly Pr
   const undoOfProblems = (name: string): readonly Problem[] => {
     const undone = earlier.get(name);
     if (undone !== undefined) return problemAt("undoOf", checkBuiltInUndo(name, undone, known));
-    if (!all.some((one) => one.name === name)) return [unknownNameProblem(["undoOf"], "step", name, [...earlier.keys()])];
+    if (!all.some((one) => one.name === name))
+      return [unknownNameProblem(["undoOf"], "step", name, [...earlier.keys()])];
     return problemAt("undoOf", `Step “${name}” has not run at this point. Name an earlier step.`);
   };
   return all.flatMap((step, index) => {
@@ -97,7 +98,10 @@ function taskProblems(task: Task, { config, stepCommand }: RunbookCheckContext):
 }
 
 /** An HTTP step runs as the verb `call`, which validates the path. */
-function callProblems({ endpoint, method, path, body }: Task & { kind: "http" }, known: RunbookCheckContext): readonly Problem[] {
+function callProblems(
+  { endpoint, method, path, body }: Task & { kind: "http" },
+  known: RunbookCheckContext,
+): readonly Problem[] {
   const endpoints = listAt(known.config.file, "endpoints").map((one) => textAt(one, "name") || "endpoints");
   const call = known.stepCommand?.(`call ${method} "${path}"`);
   return [

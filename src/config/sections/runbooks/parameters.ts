@@ -3,7 +3,7 @@
 import * as s from "../../../core/config/settings.ts";
 import { type Json, mapAt } from "../../../core/json/json.ts";
 import { templateKeywords } from "../../../core/runbooks/fill.ts";
-import { checkPatternSyntax, checkParameterValue } from "../../../core/runbooks/parameter.ts";
+import { checkParameterValue, checkPatternSyntax } from "../../../core/runbooks/parameter.ts";
 import type { Parameter, ParameterValue } from "../../../core/runbooks/runbook.ts";
 import { prefixProblemPaths } from "../../checks.ts";
 import { formatConfigValue } from "../../problem.ts";
@@ -31,7 +31,10 @@ export const parameters = s.map("By name. Texts of the steps use them as `{{name
   default: {},
   check: (written: Json) =>
     Object.entries(mapAt(written)).flatMap(([name, one]) =>
-      prefixProblemPaths([name], [...nameProblems(name), ...schemaProblems({ name, ...s.readSetting(parameter, one) })]),
+      prefixProblemPaths(
+        [name],
+        [...nameProblems(name), ...schemaProblems({ name, ...s.readSetting(parameter, one) })],
+      ),
     ),
 });
 
@@ -70,7 +73,9 @@ function schemaProblems(one: Parameter): readonly s.Problem[] {
 function valueProblems(one: Parameter, written: ParameterValue): readonly s.Problem[] {
   const type: string = typeof written;
   const isOfType = type === (one.type === "integer" ? "number" : one.type);
-  const why = isOfType ? checkParameterValue(one, String(written)) : `must be of the type ${one.type}; only strings take quotes`;
+  const why = isOfType
+    ? checkParameterValue(one, String(written))
+    : `must be of the type ${one.type}; only strings take quotes`;
   const came = formatConfigValue(written);
   return why === null ? [] : [{ path: [], says: `${one.name} can't be ${came}. It ${why}.`, came }];
 }

@@ -19,7 +19,8 @@ const runbook = s.object(
   ["name", "title", "version", "account", "steps"],
   {
     name: name("What people type after `run`: at most 30 lower-case letters, digits and dashes.", {
-      ...{ pattern: "^[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?$", examples: ["restore-orders"] },
+      pattern: "^[a-z0-9]([a-z0-9-]{0,28}[a-z0-9])?$",
+      examples: ["restore-orders"],
       check: unlessText((text) => !runKeywords.includes(text), "has another meaning after “run”; rename the runbook."),
     }),
     title: s.text("What people see."),
@@ -27,7 +28,8 @@ const runbook = s.object(
     account: name("The account that runs its steps, from `accounts`.", { examples: ["runbooks"] }),
     cluster: s.text("For steps that name none. It may hold placeholders."),
     namespace: s.text("For steps that name none. It may hold placeholders.", {
-      ...{ pattern: "^([a-z0-9-]|\\{\\{[^{}]+\\}\\})+$", examples: ["shop"] },
+      pattern: "^([a-z0-9-]|\\{\\{[^{}]+\\}\\})+$",
+      examples: ["shop"],
     }),
     objectives: s.optional("What a restore is measured against.", {
       rpo: s.duration("How much data may be lost.", { examples: ["24h"] }),
@@ -36,7 +38,8 @@ const runbook = s.object(
     parameters,
     steps: s.list("What it does, in order.", step, { minItems: 1, maxItems: 1_000 }),
     finally: s.list("Steps that follow however the others ended. They have no `undo`.", step, {
-      ...{ default: [], maxItems: 1_000 },
+      default: [],
+      maxItems: 1_000,
     }),
   },
   { check: placeholderProblems },

@@ -45,8 +45,11 @@ const change = s.object("", [], changes);
 
 const undo = s.kind(
   {
-    ...{ type: ["string", "object"], if: { type: "object" }, else: { enum: ["auto"] } },
-    ...{ additionalProperties: false, properties: changes },
+    type: ["string", "object"],
+    if: { type: "object" },
+    else: { enum: ["auto"] },
+    additionalProperties: false,
+    properties: changes,
     check: (written) => (isJsonObject(written) ? oneTask("An undo", changeKeys)(written) : []),
   },
   (written) => (isJsonObject(written) ? changeOf(s.readSetting(change, written)) : ("auto" as const)),
@@ -115,7 +118,10 @@ export function stepOf(read: s.ValueOf<typeof step>): RunbookStep {
   const task = changeOf(read) ?? otherTask(read);
   const waitsForPeople = task.kind === "confirm" || task.kind === "approval";
   return {
-    ...{ name: read.name, task, onFailure: read.onFailure, permit: read.permit },
+    name: read.name,
+    task,
+    onFailure: read.onFailure,
+    permit: read.permit,
     ...(read.gate === undefined ? {} : { gate: read.gate }),
     undo: read.undo === "auto" ? { kind: "undo-of", step: read.name } : (read.undo ?? null),
     timeoutMs: read.timeoutMs ?? (waitsForPeople ? hourMs : hourMs / 4),

@@ -19,8 +19,14 @@ export function placeholderProblems(runbook: Json): readonly Problem[] {
  * Finds values that YAML probably misread or that JSON can't hold. It runs before the schema, whose error would only
  * say “a map”.
  */
-export function yamlPitfallProblems(value: Json | undefined, path: Path, above: readonly unknown[] = []): readonly Problem[] {
-  const says = above.includes(value) ? "This alias stands inside its own anchor; write the value out." : checkYamlValue(value);
+export function yamlPitfallProblems(
+  value: Json | undefined,
+  path: Path,
+  above: readonly unknown[] = [],
+): readonly Problem[] {
+  const says = above.includes(value)
+    ? "This alias stands inside its own anchor; write the value out."
+    : checkYamlValue(value);
   if (says !== null) return [{ path, says }];
   return partsOf(value).flatMap(([key, part]) => yamlPitfallProblems(part, [...path, key], [...above, value]));
 }

@@ -27,6 +27,6 @@ export interface AccessReviews {
 
 declare module "../../../core/ports/index.ts" {
   interface Ports {
-    readonly campaigns: AccessReviews;
+    readonly accessReviews: AccessReviews;
   }
 }

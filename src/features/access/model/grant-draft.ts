@@ -33,22 +33,37 @@ export interface GrantFacts {
 
 export interface GrantTerms {
   readonly lengthMs: number;
-  readonly asking: CommandContext;
+  readonly commandContext: CommandContext;
   readonly beneficiary: PersonRef;
 }
 
-export function grantDraft(facts: GrantFacts, { lengthMs, asking, beneficiary }: GrantTerms): DraftParts {
+export function grantDraft(facts: GrantFacts, { lengthMs, commandContext, beneficiary }: GrantTerms): DraftParts {
   const { role, credential, cluster, namespace, names, notBefore, gained } = facts;
-  const id = requestIdOfGrant(asking);
+  const id = requestIdOfGrant(commandContext);
   const subject = credential === "token" ? accountNames(id, facts.accountNamespace) : names;
   const changes = grantChanges({
-    ...{ id, cluster: asClusterName(cluster), kinds: facts.kinds, role, credential, namespace, lengthMs },
-    ...{ accountNamespace: facts.accountNamespace, subject: names, reason: reasonOf(asking.person, asking.reason) },
+    id,
+    cluster: asClusterName(cluster),
+    kinds: facts.kinds,
+    role,
+    credential,
+    namespace,
+    lengthMs,
+    accountNamespace: facts.accountNamespace,
+    subject: names,
+    reason: reasonOf(commandContext.person, commandContext.reason),
   });
   const where = whereText(cluster, namespace);
   const probe = gained.accesses[0] === undefined ? null : { cluster, subject, access: gained.accesses[0] };
   const access: PlannedAccess = {
-    ...{ kind: "grant", grant: id, role: role.name, beneficiary, credential, where, lengthMs, probe },
+    kind: "grant",
+    grant: id,
+    role: role.name,
+    beneficiary,
+    credential,
+    where,
+    lengthMs,
+    probe,
     rules: facts.rules,
     gains: gained.lines,
   };
@@ -67,9 +82,10 @@ export function grantDraft(facts: GrantFacts, { lengthMs, asking, beneficiary }:
 export const whereText = (cluster: string, namespace: string | null): string =>
   namespace === null ? `all of ${cluster}` : `${namespace} on ${cluster}`;
 
-export function requestIdOfGrant(asking: CommandContext): RequestId {
-  if (asking.requestId === undefined) throw new Error("a grant is planned for a request, whose id its objects carry");
-  return asking.requestId;
+export function requestIdOfGrant(commandContext: CommandContext): RequestId {
+  if (commandContext.requestId === undefined)
+    throw new Error("a grant is planned for a request, whose id its objects carry");
+  return commandContext.requestId;
 }
 
 export const startText = (notBefore: number | null): string => (notBefore === null ? "" : ` from ${utc(notBefore)}`);

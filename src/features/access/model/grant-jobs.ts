@@ -62,7 +62,9 @@ export function warningDue(grant: Grant, now: number): number | null {
 /** Returns the time of the next warning or poll, or null if the grant ends first. */
 export function nextWarning(grant: Grant, now: number): number | null {
   const endsAt = grant.endsAt ?? 0;
-  const times = [...warningsOf(grant).map((before) => endsAt - before), now + grantPollIntervalMs].filter((at) => at > now);
+  const times = [...warningsOf(grant).map((before) => endsAt - before), now + grantPollIntervalMs].filter(
+    (at) => at > now,
+  );
   const next = Math.min(...times);
   return next < endsAt ? next : null;
 }

@@ -6,7 +6,7 @@ import type { RequestId } from "../../../core/ids.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { type Person, refOf } from "../../../core/person.ts";
-import type { GrantEndCause, Grant } from "../../../core/records/access.ts";
+import type { Grant, GrantEndCause } from "../../../core/records/access.ts";
 import type { AuditCode } from "../../../core/records/audit.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { endJob, type GrantJob, warnJob } from "./grant-jobs.ts";
@@ -77,7 +77,9 @@ function stepOpen(grant: Grant, event: GrantEvent, now: number): Open {
     case "gone":
       return gone(grant, event, now);
     case "never-began":
-      return grant.state === "planned" ? endedWith(grant, { how: "not-begun", says: event.says, now }) : alreadyInStateRefusal(grant);
+      return grant.state === "planned"
+        ? endedWith(grant, { how: "not-begun", says: event.says, now })
+        : alreadyInStateRefusal(grant);
     case "handed-over":
       return handedOver(grant, event, now);
     default:
@@ -96,7 +98,8 @@ function activated(grant: Grant, { objects, activeAt, token }: Of<"activated">):
 }
 
 function extended(grant: Grant, { lengthMs, token }: Of<"extended">): Open {
-  if (grant.state !== "active" || grant.activeAt === null || lengthMs <= grant.lengthMs) return alreadyInStateRefusal(grant);
+  if (grant.state !== "active" || grant.activeAt === null || lengthMs <= grant.lengthMs)
+    return alreadyInStateRefusal(grant);
   const endsAt = endOf(grant.activeAt + lengthMs, token);
   // A token that was handed over keeps its own expiry. The extension gets a new token.
   const next: Grant = { ...grant, lengthMs, endsAt, handedOverAt: null, tokenOf: token?.of ?? null };

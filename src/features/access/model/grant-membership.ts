@@ -8,7 +8,7 @@ import { membershipChange } from "../../../core/records/membership.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { durationText } from "../../../core/verbs/params.ts";
 import { type GrantTerms, requestIdOfGrant, startText } from "./grant-draft.ts";
-import { type OverlappingGrants, refuseAlreadyHeld, isSameMembership } from "./grant-overlap.ts";
+import { isSameMembership, type OverlappingGrants, refuseAlreadyHeld } from "./grant-overlap.ts";
 import type { Grants } from "./port.ts";
 
 export interface MembershipFacts {
@@ -69,13 +69,21 @@ export function membershipDraft(facts: MembershipFacts, wanted: GrantTerms): Dra
   // A membership that comes only from another grant, which ends earlier, is taken over by this grant.
   if (now.isMember && (running.length === 0 || now.otherwise !== ""))
     return refuse("already-so", `${says}.`, "No access is needed.");
-  const { lengthMs, asking, beneficiary } = wanted;
-  const id = requestIdOfGrant(asking);
+  const { lengthMs, commandContext, beneficiary } = wanted;
+  const id = requestIdOfGrant(commandContext);
   const where = target.title;
   const held: HeldMembership = { target: target.name, role: of, member };
   const access: PlannedAccess = {
-    ...{ kind: "grant", grant: id, role: role.name, beneficiary, credential: "membership", where, lengthMs },
-    ...{ rules: [], gains: [`membership of ${of}`], probe: null },
+    kind: "grant",
+    grant: id,
+    role: role.name,
+    beneficiary,
+    credential: "membership",
+    where,
+    lengthMs,
+    rules: [],
+    gains: [`membership of ${of}`],
+    probe: null,
   };
   return {
     title: `Grant ${beneficiary.name} ${role.name} in ${where} for ${durationText(lengthMs)}${startText(notBefore)}`,

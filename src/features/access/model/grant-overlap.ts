@@ -25,13 +25,13 @@ export interface OverlappingGrants {
 export async function findOverlappingGrants(
   grants: Grants,
   grantee: Person,
-  asked: { readonly asking: CommandContext; readonly notBefore: number | null; readonly lengthMs: number },
+  asked: { readonly commandContext: CommandContext; readonly notBefore: number | null; readonly lengthMs: number },
 ): Promise<OverlappingGrants> {
-  const { asking, notBefore, lengthMs } = asked;
+  const { commandContext, notBefore, lengthMs } = asked;
   const { userId } = grantee.account;
   const running = await grants.list({ states: ["active", "ending"], beneficiaryUserId: userId, limit: maxGrants });
-  const isApproved = asking.requestId !== undefined && (await grants.get(asking.requestId)) !== null;
-  const endsAt = (notBefore ?? asking.requestedAt) + lengthMs;
+  const isApproved = commandContext.requestId !== undefined && (await grants.get(commandContext.requestId)) !== null;
+  const endsAt = (notBefore ?? commandContext.requestedAt) + lengthMs;
   const lasts = (grant: Grant) => grant.state === "active" && (grant.endsAt ?? 0) + minGrantMs > endsAt;
   return { running, lasting: isApproved ? [] : running.filter(lasts) };
 }

@@ -20,15 +20,20 @@ export function readPerson(text: string): string | Refusal {
 }
 
 /** Looks the person up on every call, so that a departure or a recent sign-in is seen. */
-export function granteeOf(people: People, typed: string, asking: CommandContext): Promise<Person | Refusal> {
-  return people.person(typed === "me" ? asking.person.account.userId : typed);
+export function granteeOf(people: People, typed: string, commandContext: CommandContext): Promise<Person | Refusal> {
+  return people.person(typed === "me" ? commandContext.person.account.userId : typed);
 }
 
 /** Fails closed: a binding for somebody whose name in the cluster is a guess could be somebody else's. */
-export function granteeClusterNames(grants: Grants, person: Person, cluster: string, asking: CommandContext): ClusterNames | Refusal {
+export function granteeClusterNames(
+  grants: Grants,
+  person: Person,
+  cluster: string,
+  commandContext: CommandContext,
+): ClusterNames | Refusal {
   const names = grants.clusterNamesOf(person, cluster);
   if (names !== null && names.user !== "" && !names.user.startsWith("system:")) return names;
-  const isSelf = person.account.userId === asking.person.account.userId;
+  const isSelf = person.account.userId === commandContext.person.account.userId;
   if (isSelf)
     return refuse(
       "not-linked",

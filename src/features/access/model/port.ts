@@ -5,7 +5,7 @@ import type { ClusterNames } from "../../../core/kube/access.ts";
 import type { Person } from "../../../core/person.ts";
 import type { AccessTargets } from "../../../core/ports/access-targets.ts";
 import type { GrantFilter } from "../../../core/ports/store.ts";
-import type { AccessConfig, GrantEndCause, Grant, TemporaryThing } from "../../../core/records/access.ts";
+import type { AccessConfig, Grant, GrantEndCause, TemporaryThing } from "../../../core/records/access.ts";
 import type { Request } from "../../../core/records/request.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 

@@ -7,7 +7,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { PagedCall } from "./page-cache.ts";
 import { argumentName, readCommand } from "./read-command.ts";
-import { answerResult, pagedCallOf, firstOfPlan, type ToolContext } from "./results.ts";
+import { answerResult, firstOfPlan, pagedCallOf, type ToolContext } from "./results.ts";
 import { scopeOfTool } from "./scopes.ts";
 import { planInputs, type ReadTool } from "./tools.ts";
 

@@ -7,7 +7,7 @@ import { type BodyBudget, bodyBudget, type RequestBody } from "../../../core/htt
 import type { HttpHandler, WebRequest, WebResponse } from "../../../core/http/route.ts";
 import type { Bearer } from "../../../core/ports/agents.ts";
 import { readBody } from "./body.ts";
-import { foreignRefusal, selfReportedName, rejection, sessionHeaders } from "./gate.ts";
+import { foreignRefusal, rejection, selfReportedName, sessionHeaders } from "./gate.ts";
 import type { Protocol, ProtocolSettings } from "./protocol.ts";
 import { scopeOf } from "./scopes.ts";
 
@@ -97,7 +97,10 @@ interface Exchange {
 }
 
 /** Returns an error response to send, or null if it has already answered. */
-async function answerOne(endpoint: EndpointState, { request, response, sent, hungUp }: Exchange): Promise<WebResponse | null> {
+async function answerOne(
+  endpoint: EndpointState,
+  { request, response, sent, hungUp }: Exchange,
+): Promise<WebResponse | null> {
   const headers = new Map(Object.entries(request.headersDistinct).map(([name, values]) => [name, values?.[0] ?? ""]));
   const bearer = await admitted(endpoint, headers, new URL(request.url ?? "", inProcess).searchParams);
   if ("status" in bearer) return bearer;
@@ -139,7 +142,8 @@ async function admitted(
       404,
       "Agents are not let in: the configuration in force has no section “agents”. Ask the bot's admin.",
     );
-  if (endpoint.stopping.aborted) return adding(soon, rejection(503, "The bot is stopping. Try again in a few seconds."));
+  if (endpoint.stopping.aborted)
+    return adding(soon, rejection(503, "The bot is stopping. Try again in a few seconds."));
   return foreignRefusal(headers, baseUrl) ?? endpoint.bearerOf(headers, query);
 }
 

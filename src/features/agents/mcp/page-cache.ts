@@ -20,7 +20,11 @@ export interface PagedCall {
 
 export interface PageCache {
   /** Caches the pages and returns the first. */
-  keep<T>(asked: PagedCall, pages: readonly T[], resultOf: (page: T, place: PagePosition) => CallToolResult): CallToolResult;
+  keep<T>(
+    asked: PagedCall,
+    pages: readonly T[],
+    resultOf: (page: T, place: PagePosition) => CallToolResult,
+  ): CallToolResult;
   page(asked: PagedCall, cursor: string): CallToolResult | Refusal;
 }
 

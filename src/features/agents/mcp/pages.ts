@@ -67,5 +67,7 @@ export function pageNotice({ page, pages, nextCursor }: PagePosition, tool: stri
   if (pages === 1) return [];
   const which = `Page ${page} of ${pages}.`;
   if (nextCursor !== null) return [`${which} For the next page, call ${tool} with cursor "${nextCursor}".`];
-  return [page === pages ? which : `${which} Only ${maxAnswerPages} pages are kept. To see the rest, ask for less at once.`];
+  return [
+    page === pages ? which : `${which} Only ${maxAnswerPages} pages are kept. To see the rest, ask for less at once.`,
+  ];
 }

@@ -77,7 +77,8 @@ export function planPages(plan: PlanView): readonly PlanPage[] {
   };
   const sizeOf = (entry: Partial<PlanPage>): number => Buffer.byteLength(JSON.stringify(entry.diff ?? entry));
   return packed(entries, entriesBytes, sizeOf).map((page) => ({
-    ...{ ...head, needs: short(plan.needs, 300) },
+    ...head,
+    needs: short(plan.needs, 300),
     can_approve: page.flatMap((entry) => entry.can_approve ?? []),
     votes: page.flatMap((entry) => entry.votes ?? []),
     notes: page.flatMap((entry) => entry.notes ?? []),
@@ -89,12 +90,22 @@ export function planPages(plan: PlanView): readonly PlanPage[] {
 
 export const moment = (ms: number): string => new Date(ms).toISOString();
 
-export function planResult(plan: PlanView, page: PlanPage, at: PagePosition & { readonly mark: string }): CallToolResult {
+export function planResult(
+  plan: PlanView,
+  page: PlanPage,
+  at: PagePosition & { readonly mark: string },
+): CallToolResult {
   const [more] = pageNotice(at, "get_plan");
   const structuredContent: z.infer<typeof planSchema> = {
-    ...{ plan_id: plan.id, version: plan.version, digest: plan.digest, state: plan.state, is_over: plan.isOver },
-    ...{ next: meaningOf(plan), times_proposed: plan.timesProposed },
-    ...{ created_at: moment(plan.createdAt), expires_at: moment(plan.expiresAt) },
+    plan_id: plan.id,
+    version: plan.version,
+    digest: plan.digest,
+    state: plan.state,
+    is_over: plan.isOver,
+    next: meaningOf(plan),
+    times_proposed: plan.timesProposed,
+    created_at: moment(plan.createdAt),
+    expires_at: moment(plan.expiresAt),
     ...(plan.endedAt === null ? {} : { ended_at: moment(plan.endedAt) }),
     ...(plan.nextPlan === null ? {} : { next_plan_id: plan.nextPlan }),
     ...(plan.link === null ? {} : { link: plan.link }),
@@ -109,7 +120,8 @@ export function planResult(plan: PlanView, page: PlanPage, at: PagePosition & { 
 export function planText(plan: PlanView, page: PlanPage, mark: string): string {
   const isOpen = plan.state === "planned" || plan.state === "pending";
   const data = [
-    ...[page.title, page.says],
+    page.title,
+    page.says,
     ...(page.needs === "" ? [] : [`Needs: ${page.needs}`]),
     ...(page.can_approve.length === 0 ? [] : [`Can approve: ${page.can_approve.join(", ")}`]),
     ...page.votes.map(({ name, choice, reason }) => `Vote of ${name}: ${choice}${reason ? ` (“${reason}”)` : ""}`),

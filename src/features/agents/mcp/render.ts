@@ -67,8 +67,17 @@ const isCommand = ({ action }: Button): boolean => ["run-command", "undo", "ask-
 
 /** Often the icon alone says that something is wrong. */
 const iconLabels: Readonly<Record<Icon, string>> = {
-  ...{ ok: "[ok] ", wait: "[waiting] ", run: "[running] ", warn: "[warning] ", stop: "[problem] " },
-  ...{ lock: "[locked] ", undo: "", info: "", high: "[high] ", medium: "[medium] ", low: "[low] " },
+  ok: "[ok] ",
+  wait: "[waiting] ",
+  run: "[running] ",
+  warn: "[warning] ",
+  stop: "[problem] ",
+  lock: "[locked] ",
+  undo: "",
+  info: "",
+  high: "[high] ",
+  medium: "[medium] ",
+  low: "[low] ",
 };
 
 const iconWord = (icon: Icon | undefined): string => (icon === undefined ? "" : iconLabels[icon]);

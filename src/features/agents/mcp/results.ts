@@ -6,7 +6,7 @@ import type { AgentCall, AgentService, PlanView } from "../../../core/ports/agen
 import type { Refusal } from "../../../core/refusal.ts";
 import { block, dataLines } from "./data.ts";
 import { ownerOf } from "./gate.ts";
-import type { PagedCall, PageCache } from "./page-cache.ts";
+import type { PageCache, PagedCall } from "./page-cache.ts";
 import { pageNotice, pagesOfLines } from "./pages.ts";
 import { planPages, planResult } from "./plan.ts";
 import { messageLines, refusalLines } from "./render.ts";

@@ -94,19 +94,25 @@ const commonChanges = ["rollback", "restart", "scale", "set image", "pause", "re
 
 const reading = { readOnlyHint: true, destructiveHint: false, idempotentHint: true, openWorldHint: true };
 /** Neither changes a cluster. The same proposal is the same plan while it waits; for good only with a key. */
-const asking = { ...reading, readOnlyHint: false };
+const commandContext = { ...reading, readOnlyHint: false };
 
 export function listedTools(verbs: Verbs, reads: ReadonlyMap<string, ReadTool>): readonly Tool[] {
   const examples = commonChanges.flatMap((name) => verbs.get(name)?.examples.slice(0, 1) ?? []);
   const ofPlans = (name: keyof typeof planInputs, title: string, says: readonly string[]): Tool => ({
-    ...{ name, title, description: says.join(" "), annotations: name === "get_plan" ? reading : asking },
-    ...{ inputSchema: jsonSchemaOf(planInputs[name]), outputSchema: jsonSchemaOf(planSchema) },
+    name,
+    title,
+    description: says.join(" "),
+    annotations: name === "get_plan" ? reading : commandContext,
+    inputSchema: jsonSchemaOf(planInputs[name]),
+    outputSchema: jsonSchemaOf(planSchema),
   });
   return [
     ...[...reads].map(([name, { action, input }]) => ({
-      ...{ name, title: `${name.charAt(0).toUpperCase()}${name.slice(1)}` },
+      name,
+      title: `${name.charAt(0).toUpperCase()}${name.slice(1)}`,
       description: `${action.summary}. ${advice[name] ?? ""}`.trim(),
-      ...{ inputSchema: jsonSchemaOf(input), annotations: reading },
+      inputSchema: jsonSchemaOf(input),
+      annotations: reading,
     })),
     ofPlans("propose_change", "Propose a change", [
       "Ask people to approve a change. It makes a dry run and a plan, posts a card in Slack, and answers at once.",

@@ -9,11 +9,11 @@ import { StoreUnavailable } from "../../../core/ports/store.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { storeUnavailableRefusal } from "../../../core/store-unavailable.ts";
-import { approvalBodyLimits } from "../model/request-body.ts";
 import { keyPaths, type Purpose } from "../model/keys.ts";
+import { approvalBodyLimits } from "../model/request-body.ts";
 import { shown, wrong } from "../model/strict-json.ts";
 import type { ApprovalService } from "../service.ts";
-import { json, refused, approvalStatusOf } from "./answers.ts";
+import { approvalStatusOf, json, refused } from "./answers.ts";
 import { callerOf, callerRate, type KnownCaller, type Rate, unknownCallerResponse } from "./callers.ts";
 
 export interface Served {
@@ -32,14 +32,18 @@ export function approvalRoutes(served: Served): readonly Route[] {
   const polls = callerRate(clock, "polls", ({ requestsPerMinute }) => 10 * requestsPerMinute);
   const tooLarge = wrong(`The body is larger than ${approvalBodyLimits.bodyBytes} bytes.`, "Send fewer parameters.");
   const keys = (purpose: Purpose): Route => ({
-    ...{ method: "GET", path: keyPaths[purpose] },
+    method: "GET",
+    path: keyPaths[purpose],
     answer: () => (callers().length === 0 ? off() : json(200, jwks(purpose), { "cache-control": "max-age=300" })),
   });
   return [
     keys("approval"),
     keys("refusal"),
     {
-      ...{ method: "POST", path: "/approvals", maxBodyBytes: approvalBodyLimits.bodyBytes, tooLarge: refused(tooLarge, 413) },
+      method: "POST",
+      path: "/approvals",
+      maxBodyBytes: approvalBodyLimits.bodyBytes,
+      tooLarge: refused(tooLarge, 413),
       ...forCaller(served, asks, async (caller, { body, headers }) => {
         const taken = await service.take({ caller, body, key: headers.get("idempotency-key") });
         if (isRefusal(taken)) return refused(taken);
@@ -48,14 +52,16 @@ export function approvalRoutes(served: Served): readonly Route[] {
       }),
     },
     {
-      ...{ method: "GET", path: "/approvals/:id" },
+      method: "GET",
+      path: "/approvals/:id",
       ...forCaller(served, polls, async (caller, { id = "", query, signal = AbortSignal.abort() }) => {
         const forMs = waitIn(query);
         return statusResponse(isRefusal(forMs) ? forMs : await service.get(caller, id, { forMs, signal }));
       }),
     },
     {
-      ...{ method: "POST", path: "/approvals/:id/withdraw" },
+      method: "POST",
+      path: "/approvals/:id/withdraw",
       ...forCaller(served, polls, async (caller, { id = "" }) => statusResponse(await service.withdraw(caller, id))),
     },
   ];

@@ -24,9 +24,16 @@ export function claimsOf(request: Request, { input, identity = "" }: EffectChang
   const voters = votes.map(({ voter, at, assurance = "none" }) => ({ ...personOf(voter), assurance, at: seconds(at) }));
   const people: JsonObject = decision === "approved" ? { voters } : { denied_by: voters };
   return {
-    ...{ iss: identity, aud: textAt(input, "caller"), jti: request.id, sub: request.requester.human },
-    ...{ iat: seconds(now), exp: seconds(now + validForMs), decision },
-    ...{ action: textAt(input, "action"), title: textAt(input, "title"), risk: textAt(input, "risk") },
+    iss: identity,
+    aud: textAt(input, "caller"),
+    jti: request.id,
+    sub: request.requester.human,
+    iat: seconds(now),
+    exp: seconds(now + validForMs),
+    decision,
+    action: textAt(input, "action"),
+    title: textAt(input, "title"),
+    risk: textAt(input, "risk"),
     idempotency_key: request.invocation.args.key ?? "",
     digest: textAt(input, "digest"),
     parameters_digest: digestOf(mapAt(input, "parameters")),

@@ -72,8 +72,13 @@ export function readApprovalBody(written: string): ApprovalBody | Refusal {
   return (
     wrongField(body) ??
     tooLarge(parameters) ?? {
-      ...{ body, parameters, action: textAt(body, "action"), title: textAt(body, "title") },
-      ...{ who: textAt(body, "who"), authors: listAt(body, "authors").map(String), risk: textAt(body, "risk") },
+      body,
+      parameters,
+      action: textAt(body, "action"),
+      title: textAt(body, "title"),
+      who: textAt(body, "who"),
+      authors: listAt(body, "authors").map(String),
+      risk: textAt(body, "risk"),
       digest: textAt(body, "digest") || digestOf(parameters),
       reason: textAt(body, "reason") || null,
       callback: textAt(body, "callback") || null,

@@ -37,11 +37,21 @@ const verb = defineChange({
       title: `Caller ${caller} asks: “${title}”`,
       changes: [
         {
-          ...{ kind: "effect", system: callerKey(caller), effect: statementVerb, on: action, before: null },
+          kind: "effect",
+          system: callerKey(caller),
+          effect: statementVerb,
+          on: action,
+          before: null,
           // No statement waits for another one.
-          ...{ turn: digestOfText(key), foundBy: keyName(caller, key) },
+          turn: digestOfText(key),
+          foundBy: keyName(caller, key),
           input: {
-            ...{ caller, action, risk, title, digest, requester: person.account.userId },
+            caller,
+            action,
+            risk,
+            title,
+            digest,
+            requester: person.account.userId,
             parameters: JSON.parse(parameters) as JsonObject,
           },
         },

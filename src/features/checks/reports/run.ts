@@ -9,12 +9,12 @@ import type { Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 import { appendAudit } from "../../../dispatch/append-audit.ts";
+import { plainEvent } from "../../../dispatch/audit-events.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { replyAs } from "../../../dispatch/handle.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { isFirst } from "../../../dispatch/once.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
-import { plainEvent } from "../../../dispatch/audit-events.ts";
 import { rememberIn } from "../remember.ts";
 import { reportJob, timesAround } from "./times.ts";
 

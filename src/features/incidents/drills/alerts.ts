@@ -29,7 +29,9 @@ export async function handOverAlerts(
     const open = (await ongoingIncidents(tx)).filter(({ isPrivate }) => !isPrivate);
     const before = realIncidentOn(open, object) ?? null;
     const declared = {
-      ...{ title: `Alerts of ${object.name} still fire`, service: drill.service, severity: drill.severity },
+      title: `Alerts of ${object.name} still fire`,
+      service: drill.service,
+      severity: drill.severity,
       announcedIn,
     };
     const { incident: real, happened = [] } =
@@ -38,7 +40,9 @@ export async function handOverAlerts(
     const moved = { kind: "alert", text } as const;
     const says = [notice("stop", [text])];
     const incident = {
-      ...{ ...real, alert: real.alert ?? drill.alert, linked: [...new Set([...real.linked, id])] },
+      ...real,
+      alert: real.alert ?? drill.alert,
+      linked: [...new Set([...real.linked, id])],
       alerts: { all: real.alerts.all + drill.alerts.all, firing: real.alerts.firing + drill.alerts.firing },
     };
     await storeIncidentStep(deps, tx, { incident, happened: [...happened, moved], says }, { actor: null, before });

@@ -50,8 +50,13 @@ async function openDrill(deps: Deps, { id, drill, write, ending, channelId }: Te
     const incident: Incident = {
       ...step.incident,
       drill: {
-        ...{ request: id, endsAt: timed.endsAt, targets: occasion.config.drills.targets },
-        ...{ diagnosedAt: null, mendedAt: null, recoveredAt: null, result: null },
+        request: id,
+        endsAt: timed.endsAt,
+        targets: occasion.config.drills.targets,
+        diagnosedAt: null,
+        mendedAt: null,
+        recoveredAt: null,
+        result: null,
       },
     };
     await storeIncidentStep(deps, tx, { ...step, incident }, { actor, before: null });

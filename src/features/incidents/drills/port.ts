@@ -19,7 +19,7 @@ export function drillsPort(deps: Deps): Drills {
   const { store, clock } = deps;
   return {
     config: () => deps.inForce().incidents.drills,
-    async whyNot(object, request) {
+    async checkAllowed(object, request) {
       const real = realIncidentOn(await ongoingIncidents(store), object);
       if (real === undefined) return checkNoTemporaryChange(store.timed, object, request);
       return refuse(
@@ -28,14 +28,14 @@ export function drillsPort(deps: Deps): Drills {
         real.isPrivate ? "Choose another service, or try again later." : `See it: \`/ops incident show ${real.id}\``,
       );
     },
-    async stop(typed, asking) {
-      const found = await drillMeant(deps, typed, asking);
+    async stop(typed, commandContext) {
+      const found = await drillMeant(deps, typed, commandContext);
       if (isRefusal(found)) return found;
       const { id } = found;
       if (!found.isDrill) return refuse("bad-argument", `${id} is a real incident.`, "List the drills: `/ops drills`");
-      return changeIncident(deps, { id, actor: asking.person }, (incident) =>
+      return changeIncident(deps, { id, actor: commandContext.person }, (incident) =>
         isOngoing(incident)
-          ? endedDrill(incident, `${asking.person.name} stopped it.`, clock.now())
+          ? endedDrill(incident, `${commandContext.person.name} stopped it.`, clock.now())
           : refuse("incident-over", `The drill ${id} has already ended.`, "See its results: `/ops drills`"),
       );
     },
@@ -45,8 +45,13 @@ export function drillsPort(deps: Deps): Drills {
 
 const isPublicDrill = ({ isDrill, isPrivate }: Incident): boolean => isDrill && !isPrivate;
 
-async function drillMeant(deps: Deps, typed: string | undefined, asking: CommandContext): Promise<Incident | Refusal> {
-  if (typed !== undefined || asking.incident?.isDrill === true) return findToChange(deps, typed, asking);
+async function drillMeant(
+  deps: Deps,
+  typed: string | undefined,
+  commandContext: CommandContext,
+): Promise<Incident | Refusal> {
+  if (typed !== undefined || commandContext.incident?.isDrill === true)
+    return findToChange(deps, typed, commandContext);
   const running = (await ongoingIncidents(deps.store)).filter(isPublicDrill);
   const [first] = running;
   if (first === undefined) return refuse("no-such-incident", "No drill is running.", "List past drills: `/ops drills`");

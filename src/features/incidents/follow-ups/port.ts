@@ -8,8 +8,8 @@ import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { isMember, mayKnow } from "../../../dispatch/privacy/members.ts";
 import { occasionOf } from "../declare.ts";
-import { actOnFollowUp, addedFollowUp } from "../model/follow-ups/lifecycle.ts";
 import { followUpId } from "../model/follow-ups/format.ts";
+import { actOnFollowUp, addedFollowUp } from "../model/follow-ups/lifecycle.ts";
 import type { FollowUpList, FollowUps } from "../model/follow-ups-port.ts";
 import { findIncident, findToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
@@ -19,30 +19,30 @@ const maxIncidents = 500;
 
 export function followUpsPort(deps: Deps): FollowUps {
   return {
-    async add(id, wanted, asking) {
-      const found = await forOwner(deps, await findToChange(deps, id, asking), wanted.owner);
+    async add(id, wanted, commandContext) {
+      const found = await forOwner(deps, await findToChange(deps, id, commandContext), wanted.owner);
       if (isRefusal(found)) return found;
-      const stored = await changeIncident(deps, { id: found.id, actor: asking.person }, (incident, tx) => {
-        const step = addedFollowUp(incident, wanted, occasionOf(deps, asking.person));
+      const stored = await changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident, tx) => {
+        const step = addedFollowUp(incident, wanted, occasionOf(deps, commandContext.person));
         return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
       });
       return isRefusal(stored) ? stored : followUpIn(stored, stored.followUps?.length ?? 0);
     },
-    async act({ incident: id, number }, act, asking) {
+    async act({ incident: id, number }, act, commandContext) {
       const found = await forOwner(
         deps,
-        await findIncident(deps, id, asking),
+        await findIncident(deps, id, commandContext),
         act.kind === "assign" ? act.owner : null,
       );
       if (isRefusal(found)) return found;
-      const stored = await changeIncident(deps, { id: found.id, actor: asking.person }, (incident, tx) => {
+      const stored = await changeIncident(deps, { id: found.id, actor: commandContext.person }, (incident, tx) => {
         const placed = followUpIn(incident, number);
-        const step = isRefusal(placed) ? placed : actOnFollowUp(placed, act, occasionOf(deps, asking.person));
+        const step = isRefusal(placed) ? placed : actOnFollowUp(placed, act, occasionOf(deps, commandContext.person));
         return isRefusal(step) ? step : asIncidentStep(deps, tx, incident, step);
       });
       return isRefusal(stored) ? stored : followUpIn(stored, number);
     },
-    list: (which, asking) => list(deps, which, asking),
+    list: (which, commandContext) => list(deps, which, commandContext),
   };
 }
 
@@ -57,11 +57,11 @@ async function forOwner(deps: Deps, found: Incident | Refusal, owner: PersonRef 
   );
 }
 
-async function list(deps: Deps, which: string, asking: CommandContext): Promise<FollowUpList | Refusal> {
-  const owner = which === "mine" ? asking.person.account.userId : null;
+async function list(deps: Deps, which: string, commandContext: CommandContext): Promise<FollowUpList | Refusal> {
+  const owner = which === "mine" ? commandContext.person.account.userId : null;
   const isOfOne = which !== "mine" && which !== "open";
   const incidents = isOfOne
-    ? await withMerged(deps, which, asking)
+    ? await withMerged(deps, which, commandContext)
     : await deps.store.incidents.withOpenFollowUps(owner, maxIncidents);
   if (isRefusal(incidents)) return incidents;
   const shown: IncidentFollowUp[] = [];
@@ -71,16 +71,20 @@ async function list(deps: Deps, which: string, asking: CommandContext): Promise<
       .filter((one) => (isOfOne || one.doneAt === null) && (owner === null || one.owner.userId === owner))
       .map((followUp) => ({ incident, followUp }));
     // The list of all asks Slack about no members, so it stays fast.
-    if (which === "open" ? !incident.isPrivate : await mayKnow(deps, incident, asking)) shown.push(...some);
+    if (which === "open" ? !incident.isPrivate : await mayKnow(deps, incident, commandContext)) shown.push(...some);
     // Others must not learn whose they are.
-    else if (owner === null || asking.isShared !== true) hidden.push(...some.map(followUpId));
+    else if (owner === null || commandContext.isShared !== true) hidden.push(...some.map(followUpId));
   }
   shown.sort(({ followUp: a }, { followUp: b }) => (a.doneAt ?? 0) - (b.doneAt ?? 0) || a.dueAt - b.dueAt);
   return { shown, hidden, isCut: incidents.length === maxIncidents };
 }
 
-async function withMerged(deps: Deps, id: string, asking: CommandContext): Promise<readonly Incident[] | Refusal> {
-  const found = await findIncident(deps, id, asking);
+async function withMerged(
+  deps: Deps,
+  id: string,
+  commandContext: CommandContext,
+): Promise<readonly Incident[] | Refusal> {
+  const found = await findIncident(deps, id, commandContext);
   if (isRefusal(found)) return found;
   const merged = await Promise.all(found.merged.map((one) => deps.store.incidents.get(one)));
   return [found, ...merged.filter((one) => one !== null)];

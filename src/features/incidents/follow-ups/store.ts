@@ -10,8 +10,8 @@ import { postTo } from "../../../core/records/outbox.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { nextReminder } from "../model/follow-ups/dates.ts";
-import type { FollowUpStep } from "../model/follow-ups/lifecycle.ts";
 import { ownerMessage } from "../model/follow-ups/format.ts";
+import type { FollowUpStep } from "../model/follow-ups/lifecycle.ts";
 import type { IncidentStep } from "../model/step.ts";
 
 export function followUpIn(incident: Incident, number: number): IncidentFollowUp | Refusal {

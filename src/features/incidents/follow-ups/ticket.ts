@@ -8,8 +8,8 @@ import type { IncidentFollowUp } from "../../../core/records/follow-up-listing.t
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { type FollowUpStep, settleMs } from "../model/follow-ups/lifecycle.ts";
 import { followUpId, ticketDraft } from "../model/follow-ups/format.ts";
+import { type FollowUpStep, settleMs } from "../model/follow-ups/lifecycle.ts";
 import { changeIncident, recordHappening } from "../record/store-step.ts";
 import type { TaskHandler } from "../task-handler.ts";
 import { asIncidentStep, parseFollowUpJob } from "./store.ts";

@@ -9,10 +9,14 @@ import type { ChecklistItem, Incident } from "../../../core/records/incident.ts"
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { escapedText, orCommands } from "../../../core/verbs/command-text.ts";
-import type { IncidentStep, IncidentActionContext } from "./step.ts";
 import { commandButton } from "./message-parts.ts";
+import type { IncidentActionContext, IncidentStep } from "./step.ts";
 
-export function withChecklist(incident: Incident, typed: string, { by, config }: IncidentActionContext): IncidentStep | Refusal {
+export function withChecklist(
+  incident: Incident,
+  typed: string,
+  { by, config }: IncidentActionContext,
+): IncidentStep | Refusal {
   const wanted = typed.toLowerCase().replaceAll(/\s+/g, "-");
   const found = config.checklists.find(({ name }) => name.toLowerCase() === wanted);
   if (found === undefined) {

@@ -9,9 +9,9 @@ import type { CommandContext } from "../../../core/verbs/context.ts";
 export interface Drills {
   config(): DrillsConfig;
   /** Why this request can't start a drill on the object now, or null. */
-  whyNot(object: ObjectRef, request: string | undefined): Promise<Refusal | null>;
+  checkAllowed(object: ObjectRef, request: string | undefined): Promise<Refusal | null>;
   /** Without an id: the drill of the channel, or else the only one that runs. */
-  stop(id: string | undefined, asking: CommandContext): Promise<Incident | Refusal>;
+  stop(id: string | undefined, commandContext: CommandContext): Promise<Incident | Refusal>;
   /** Newest first, without private ones. */
   recent(): Promise<readonly Incident[]>;
 }

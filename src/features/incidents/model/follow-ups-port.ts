@@ -26,10 +26,14 @@ export interface FollowUpList {
 }
 
 export interface FollowUps {
-  add(incident: string | undefined, wanted: NewFollowUp, asking: CommandContext): Promise<IncidentFollowUp | Refusal>;
-  act(id: FollowUpId, act: FollowUpAct, asking: CommandContext): Promise<IncidentFollowUp | Refusal>;
+  add(
+    incident: string | undefined,
+    wanted: NewFollowUp,
+    commandContext: CommandContext,
+  ): Promise<IncidentFollowUp | Refusal>;
+  act(id: FollowUpId, act: FollowUpAct, commandContext: CommandContext): Promise<IncidentFollowUp | Refusal>;
   /** `which` is `mine`, `open` or an incident's id. */
-  list(which: string, asking: CommandContext): Promise<FollowUpList | Refusal>;
+  list(which: string, commandContext: CommandContext): Promise<FollowUpList | Refusal>;
 }
 
 declare module "../../../core/ports/index.ts" {

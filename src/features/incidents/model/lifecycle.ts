@@ -9,12 +9,12 @@ import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { tickedByHand, withChecklist } from "./checklist.ts";
 import { schedulesFor } from "./due.ts";
+import { leadButton, lengthText, updateButton } from "./message-parts.ts";
 import { inNewChannel } from "./open.ts";
 import type { IncidentAct } from "./port.ts";
-import type { NewTimelineEntry, IncidentStep, IncidentActionContext } from "./step.ts";
+import type { IncidentActionContext, IncidentStep, NewTimelineEntry } from "./step.ts";
 import { withPeople } from "./step.ts";
 import { openWork } from "./summary.ts";
-import { leadButton, lengthText, updateButton } from "./message-parts.ts";
 
 export function actOn(incident: Incident, act: IncidentAct, occasion: IncidentActionContext): IncidentStep | Refusal {
   if (incident.isDrill && (act.kind === "service" || (act.kind === "reopen" && !isOngoing(incident))))
@@ -159,8 +159,14 @@ function reopened(incident: Incident, words: string, { by, now }: IncidentAction
   if (incident.state === "mitigated") return news(open, happening, "stop");
   const next: Incident = {
     ...(incident.room.isArchived ? inNewChannel(open, now) : open),
-    ...{ openedAt: now, endedAt: null, roles: {}, severityBy: { kind: "proposed" }, latest: null },
-    ...{ escalation: { steps: 0, at: now }, remindedAt: null, readAs: by.userId },
+    openedAt: now,
+    endedAt: null,
+    roles: {},
+    severityBy: { kind: "proposed" },
+    latest: null,
+    escalation: { steps: 0, at: now },
+    remindedAt: null,
+    readAs: by.userId,
   };
   return {
     incident: next,

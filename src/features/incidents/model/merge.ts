@@ -6,9 +6,9 @@ import { isOngoing, isWorse } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { refuseEndedIncident } from "./lifecycle.ts";
-import type { IncidentStep, IncidentActionContext } from "./step.ts";
-import { withPeople } from "./step.ts";
 import { incidentChannelSpan } from "./message-parts.ts";
+import type { IncidentActionContext, IncidentStep } from "./step.ts";
+import { withPeople } from "./step.ts";
 
 export function mergeSteps(
   from: Incident,

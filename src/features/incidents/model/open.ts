@@ -3,7 +3,7 @@
 import { accountPrefix } from "../../../core/account.ts";
 import type { Incident, IncidentChannel, Service } from "../../../core/records/incident.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import type { IncidentStep, IncidentActionContext } from "./step.ts";
+import type { IncidentActionContext, IncidentStep } from "./step.ts";
 
 export type Declared = Pick<Incident, "title" | "service" | "announcedIn"> &
   Partial<Pick<Incident, "severity" | "severityBy" | "isPrivate" | "isDrill" | "linked">>;
@@ -11,25 +11,46 @@ export type Declared = Pick<Incident, "title" | "service" | "announcedIn"> &
 export const maxIncidentTitleLength = 150;
 
 export function openIncident(id: string, declared: Declared, { by, now, config }: IncidentActionContext): IncidentStep {
-  const named = { id, isPrivate: false, isDrill: false, ...declared, title: oneLine(declared.title, maxIncidentTitleLength) };
+  const named = {
+    id,
+    isPrivate: false,
+    isDrill: false,
+    ...declared,
+    title: oneLine(declared.title, maxIncidentTitleLength),
+  };
   const title = named.title.toLowerCase();
   const checklist =
     config.checklists.find(({ words = [] }) => words.some((word) => title.includes(word.toLowerCase()))) ??
     config.checklists[0];
   const incident: Incident = {
-    ...{
-      revision: 0,
-      state: "open",
-      severity: "P2",
-      severityBy: { kind: "proposed" },
-      declaredBy: by,
-      readAs: by.userId,
-    },
-    ...{ startedAt: now, declaredAt: now, openedAt: now, changedAt: now },
-    ...{ acknowledgedAt: null, mitigatedAt: null, endedAt: null, remindedAt: null, update: null },
-    ...{ roles: {}, people: by.userId.startsWith(accountPrefix) ? [] : [by.userId], escalation: { steps: 0, at: now } },
-    ...{ room: channelFor(named, 1, now), formerChannels: [], linked: [], merged: [], mergedInto: null },
-    ...{ alert: null, alerts: { all: 0, firing: 0 }, impact: null, cause: null, latest: null },
+    revision: 0,
+    state: "open",
+    severity: "P2",
+    severityBy: { kind: "proposed" },
+    declaredBy: by,
+    readAs: by.userId,
+    startedAt: now,
+    declaredAt: now,
+    openedAt: now,
+    changedAt: now,
+    acknowledgedAt: null,
+    mitigatedAt: null,
+    endedAt: null,
+    remindedAt: null,
+    update: null,
+    roles: {},
+    people: by.userId.startsWith(accountPrefix) ? [] : [by.userId],
+    escalation: { steps: 0, at: now },
+    room: channelFor(named, 1, now),
+    formerChannels: [],
+    linked: [],
+    merged: [],
+    mergedInto: null,
+    alert: null,
+    alerts: { all: 0, firing: 0 },
+    impact: null,
+    cause: null,
+    latest: null,
     checklist: checklist === undefined ? null : { name: checklist.name, items: checklist.items },
     ...named,
   };

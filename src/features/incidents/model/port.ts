@@ -34,23 +34,23 @@ export type IncidentAct =
 
 /** `id` is what the person typed; without one it is the incident of the channel. All refuse a private one to those outside it. */
 export interface Incidents {
-  find(id: string | undefined, asking: CommandContext): Promise<Incident | Refusal>;
+  find(id: string | undefined, commandContext: CommandContext): Promise<Incident | Refusal>;
   declare(
     declaration: Declaration,
-    asking: CommandContext,
+    commandContext: CommandContext,
   ): Promise<{ readonly incident: Incident; readonly isNew: boolean } | Refusal>;
-  act(id: string | undefined, act: IncidentAct, asking: CommandContext): Promise<Incident | Refusal>;
-  makePrivate(id: string | undefined, asking: CommandContext): Promise<Incident | Refusal>;
-  serviceOf(target: string, asking: CommandContext): Promise<Service | Refusal>;
-  merge(id: string | undefined, into: string, asking: CommandContext): Promise<Incident | Refusal>;
+  act(id: string | undefined, act: IncidentAct, commandContext: CommandContext): Promise<Incident | Refusal>;
+  makePrivate(id: string | undefined, commandContext: CommandContext): Promise<Incident | Refusal>;
+  serviceOf(target: string, commandContext: CommandContext): Promise<Service | Refusal>;
+  merge(id: string | undefined, into: string, commandContext: CommandContext): Promise<Incident | Refusal>;
   /** Adds the person's words, or the message of this channel with that `ts`, to the timeline. */
   note(
     id: string | undefined,
     what: { readonly text: string } | { readonly ts: string },
-    asking: CommandContext,
+    commandContext: CommandContext,
   ): Promise<Incident | Refusal>;
   /** Returns the channel that the update is sent to. */
-  sendUpdate(id: string | undefined, text: string, asking: CommandContext): Promise<string | Refusal>;
+  sendUpdate(id: string | undefined, text: string, commandContext: CommandContext): Promise<string | Refusal>;
   /** Includes the timelines of the incidents that were merged into it. */
   timeline(incident: Incident, limit: number): Promise<readonly TimelineEntry[]>;
   config(): IncidentsConfig;

@@ -18,11 +18,15 @@ export interface IncidentReports {
    * Without a version, returns the newest. It is drafted again if nobody has edited it and the incident's record has
    * changed.
    */
-  get(id: string | undefined, version: number | undefined, asking: CommandContext): Promise<ShownReport | Refusal>;
-  versions(id: string | undefined, asking: CommandContext): Promise<readonly ReportVersion[] | Refusal>;
+  get(
+    id: string | undefined,
+    version: number | undefined,
+    commandContext: CommandContext,
+  ): Promise<ShownReport | Refusal>;
+  versions(id: string | undefined, commandContext: CommandContext): Promise<readonly ReportVersion[] | Refusal>;
   /** Drafts a new version even if people have edited the report. Their versions stay. */
-  draft(id: string | undefined, asking: CommandContext): Promise<ShownReport | Refusal>;
-  save(id: string | undefined, markdown: string, asking: CommandContext): Promise<ShownReport | Refusal>;
+  draft(id: string | undefined, commandContext: CommandContext): Promise<ShownReport | Refusal>;
+  save(id: string | undefined, markdown: string, commandContext: CommandContext): Promise<ShownReport | Refusal>;
   /** The ongoing ones, and the newest that were declared since then. Private ones are among them: show only their ids. */
   list(since: number, limit: number): Promise<Readonly<Record<"ongoing" | "declared", readonly Incident[]>>>;
 }

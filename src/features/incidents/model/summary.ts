@@ -12,12 +12,12 @@ import {
   commandButton,
   entryText,
   headline,
+  incidentChannelSpan,
   incidentIcon,
   joinButton,
   leadButton,
   leadName,
   lengthText,
-  incidentChannelSpan,
   updateButton,
   zonedText,
 } from "./message-parts.ts";

@@ -6,8 +6,8 @@ import type { Job } from "../../../core/ports/stored-jobs.ts";
 import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
 import { channelOf, isOngoing, serviceText } from "../../../core/records/incident.ts";
 import { escalationDue, reminderDue } from "./due.ts";
-import type { IncidentActionContext } from "./step.ts";
 import { topicOf } from "./message-parts.ts";
+import type { IncidentActionContext } from "./step.ts";
 
 export type IncidentTask =
   | "room"

@@ -20,7 +20,9 @@ export interface AlertListing {
   readonly isComplete: boolean;
 }
 
-export async function listAlerts(deps: Pick<Deps, "systems" | "clock" | "inForce" | "clusters">): Promise<AlertListing> {
+export async function listAlerts(
+  deps: Pick<Deps, "systems" | "clock" | "inForce" | "clusters">,
+): Promise<AlertListing> {
   const askedAt = deps.clock.now();
   const sources = alertSources(deps);
   const answers = await Promise.all(

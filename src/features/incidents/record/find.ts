@@ -24,19 +24,27 @@ export async function incidentIn(
   return isRefusal(channel) || channel.isOurs !== true ? null : store.incidents.inChannel(channelId);
 }
 
-export async function findIncident(deps: Deps, typed: string | undefined, asking: CommandContext): Promise<Incident | Refusal> {
-  const id = typed ?? asking.incident?.id;
-  if (id === undefined) return whichIncident(deps, asking);
+export async function findIncident(
+  deps: Deps,
+  typed: string | undefined,
+  commandContext: CommandContext,
+): Promise<Incident | Refusal> {
+  const id = typed ?? commandContext.incident?.id;
+  if (id === undefined) return whichIncident(deps, commandContext);
   const incident = await deps.store.incidents.get(id);
   if (incident === null) return noSuchIncident(id);
-  if (await mayKnow(deps, incident, asking)) return incident;
+  if (await mayKnow(deps, incident, commandContext)) return incident;
   return refuse("private-incident", `${id} is private.`, "Type this in its channel. A member can invite you.");
 }
 
 /** Finds an incident to change. Refuses in another incident's channel, so that text never lands in the wrong one. */
-export async function findToChange(deps: Deps, typed: string | undefined, asking: CommandContext): Promise<Incident | Refusal> {
-  const here = asking.incident?.id;
-  if (typed === undefined || here === undefined || typed === here) return findIncident(deps, typed, asking);
+export async function findToChange(
+  deps: Deps,
+  typed: string | undefined,
+  commandContext: CommandContext,
+): Promise<Incident | Refusal> {
+  const here = commandContext.incident?.id;
+  if (typed === undefined || here === undefined || typed === here) return findIncident(deps, typed, commandContext);
   return refuse(
     "bad-argument",
     `This is the channel of ${here}, not of ${typed}.`,

@@ -10,7 +10,7 @@ import type { ShownReport } from "../model/reports-port.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { trySaveCanvas } from "./canvas.ts";
 import { reportFacts, wholePlot } from "./gather.ts";
-import { addVersion, newestReport, newestVersion, storedText, checkVersionLimit } from "./versions.ts";
+import { addVersion, checkVersionLimit, newestReport, newestVersion, storedText } from "./versions.ts";
 
 async function stored({ store }: Deps, before: Incident) {
   const incident = (await store.incidents.get(before.id)) ?? before;

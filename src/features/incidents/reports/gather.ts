@@ -4,7 +4,7 @@ import { stateOf } from "../../../changes/render/request.ts";
 import { formatRequester } from "../../../core/records/agent.ts";
 import { type Incident, serviceText, type TimelineEntry } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
-import { isApprovedWithRun, type Request, activeBreakGlassUse, activeVotes } from "../../../core/records/request.ts";
+import { activeBreakGlassUse, activeVotes, isApprovedWithRun, type Request } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
@@ -48,7 +48,10 @@ export async function reportFacts(deps: Deps, incident: Incident): Promise<Repor
   };
 }
 
-async function deedsOf({ store, linkTo }: Deps, entries: readonly TimelineEntry[]): Promise<readonly ReportedRequest[]> {
+async function deedsOf(
+  { store, linkTo }: Deps,
+  entries: readonly TimelineEntry[],
+): Promise<readonly ReportedRequest[]> {
   const deeds: ReportedRequest[] = [];
   for (const [id, { at, text, incident }] of new Map(entries.map((entry) => [entry.request, entry]))) {
     if (id === undefined) continue;
@@ -71,7 +74,9 @@ function formatDeed(request: Request): string {
     return names.length === 0 ? "" : ` ${new Intl.ListFormat("en").format(names)} ${did} it.`;
   };
   const glass = activeBreakGlassUse(request);
-  const unvoted = isApprovedWithRun(request) ? ` It was approved with ${request.under.request}.` : " It needed no approval.";
+  const unvoted = isApprovedWithRun(request)
+    ? ` It was approved with ${request.under.request}.`
+    : " It needed no approval.";
   return [
     `${request.plan.title} ${stateOf(request)}. ${formatRequester(request.requester)} requested it.`,
     request.requirement === null ? unvoted : voted("approve", "approved") || " Nobody approved it.",

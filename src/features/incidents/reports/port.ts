@@ -8,26 +8,26 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
-import type { IncidentReports, ShownReport } from "../model/reports-port.ts";
 import { commandButton } from "../model/message-parts.ts";
+import type { IncidentReports, ShownReport } from "../model/reports-port.ts";
 import { findIncident, findToChange } from "../record/find.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { trySaveCanvas } from "./canvas.ts";
 import { currentReport } from "./draft.ts";
-import { addVersion, newestReport, newestVersion, storedText, checkVersionLimit } from "./versions.ts";
+import { addVersion, checkVersionLimit, newestReport, newestVersion, storedText } from "./versions.ts";
 
 export function incidentReportsPort(handling: CommandDeps): IncidentReports {
   const { deps } = handling;
   return {
-    async get(id, version, asking) {
-      const found = await findIncident(deps, id, asking);
+    async get(id, version, commandContext) {
+      const found = await findIncident(deps, id, commandContext);
       if (isRefusal(found)) return found;
       return version === undefined
         ? (checkNotMerged(found) ?? currentReport(handling, found))
         : versionOf(deps, found, version);
     },
-    async versions(id, asking) {
-      const found = await findIncident(deps, id, asking);
+    async versions(id, commandContext) {
+      const found = await findIncident(deps, id, commandContext);
       if (isRefusal(found)) return found;
       await trySaveCanvas(deps, found);
       const versions = await deps.store.incidents.reports(found.id);
@@ -41,19 +41,19 @@ export function incidentReportsPort(handling: CommandDeps): IncidentReports {
         )
       );
     },
-    async draft(id, asking) {
-      const found = await findToChange(deps, id, asking);
+    async draft(id, commandContext) {
+      const found = await findToChange(deps, id, commandContext);
       return isRefusal(found)
         ? found
-        : (checkNotMerged(found) ?? checkVersionLimit(found) ?? currentReport(handling, found, asking.person));
+        : (checkNotMerged(found) ?? checkVersionLimit(found) ?? currentReport(handling, found, commandContext.person));
     },
-    async save(id, markdown, asking) {
-      const found = await findToChange(deps, id, asking);
+    async save(id, markdown, commandContext) {
+      const found = await findToChange(deps, id, commandContext);
       return isRefusal(found)
         ? found
         : (checkNotMerged(found) ??
             checkReportText(found, markdown) ??
-            save(deps, found, { markdown, actor: asking.person }));
+            save(deps, found, { markdown, actor: commandContext.person }));
     },
     list: async (declaredSince, limit) => ({
       ongoing: await ongoingIncidents(deps.store),

@@ -4,7 +4,7 @@ import { type Person, refOf } from "../../../core/person.ts";
 import type { IncidentReads } from "../../../core/ports/incidents.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { Incident } from "../../../core/records/incident.ts";
-import { type Report, type ReportState, maxReportVersions } from "../../../core/records/incident-report.ts";
+import { maxReportVersions, type Report, type ReportState } from "../../../core/records/incident-report.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import type { Deps } from "../../../dispatch/deps.ts";

@@ -28,7 +28,10 @@ type Reading = Pick<Ports, "clusters" | "datasets" | "clock">;
 const maxDatasets = 100;
 const atOnce = 4;
 
-export async function readDatasetStatus({ datasets, clock }: Omit<Reading, "clusters">, dataset: Dataset): Promise<DatasetStatus> {
+export async function readDatasetStatus(
+  { datasets, clock }: Omit<Reading, "clusters">,
+  dataset: Dataset,
+): Promise<DatasetStatus> {
   const validations = await datasets.validations(dataset);
   const gate = gateOf(dataset, validations, clock.now());
   return { dataset, gate, ended: isRefusal(validations) ? [] : validations.ended };
@@ -54,8 +57,7 @@ export async function findDatasets(ports: Reading, target: Target): Promise<Foun
   );
   const all = lists.flatMap(({ items }) => items);
   const standings = await mapConcurrently(all.slice(0, maxDatasets), atOnce, (one) => readDatasetStatus(ports, one));
-  const over =
-    all.length > maxDatasets ? [`${all.length - maxDatasets} datasets after the first ${maxDatasets}.`] : [];
+  const over = all.length > maxDatasets ? [`${all.length - maxDatasets} datasets after the first ${maxDatasets}.`] : [];
   return { standings: standings.toSorted(worstFirst), gaps: [...lists.flatMap(({ gaps }) => gaps), ...over] };
 }
 

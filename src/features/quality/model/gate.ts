@@ -48,7 +48,8 @@ export function gateOf(dataset: Dataset, validations: Validations | Refusal, now
   if (last === undefined) return { state: "no result", says: "No validation was found." };
   if (hasLostRun(dataset, last))
     return { state: "no result", says: "A later validation was deleted before anybody read its result." };
-  if (!hasPassed(last)) return { state: last.tally === null ? "no result" : "failed", says: formatValidationResult(last) };
+  if (!hasPassed(last))
+    return { state: last.tally === null ? "no result" : "failed", says: formatValidationResult(last) };
   return checkFreshness(dataset, last, now) ?? { state: "passed", says: formatValidationResult(last) };
 }
 

@@ -19,7 +19,7 @@ export interface Reading {
   readonly cluster: Cluster;
   readonly format: Format;
   /** Returns the policy's refusal to read this pod's log, or null. */
-  readonly whyNot: (pod: ObjectRef) => Refusal | null;
+  readonly checkAllowed: (pod: ObjectRef) => Refusal | null;
 }
 
 /** A refusal says nothing about the Job: a later try may read it. */
@@ -32,7 +32,10 @@ export async function readJob(reading: Reading, job: Live): Promise<Validation |
   // Both tools' scripts usually exit with 1 when a check fails: then the checks say it all.
   const isUnexplained = jobStatus(job.object).kind === "failed" && !((result.tally?.failed ?? 0) > 0);
   return {
-    ...{ job: job.ref.name, jobUid: job.ref.uid, pod: pod?.name ?? null, at: createdAt(job.object) },
+    job: job.ref.name,
+    jobUid: job.ref.uid,
+    pod: pod?.name ?? null,
+    at: createdAt(job.object),
     tally: result.tally,
     trouble: isUnexplained ? `The Job failed. ${result.trouble ?? ""}`.trim() : result.trouble,
   };
@@ -53,11 +56,15 @@ async function lastPod(cluster: Cluster, { ref, object }: Live): Promise<ObjectR
   return { ...ref, kind, name: textAt(pod, "metadata", "name"), uid: textAt(pod, "metadata", "uid") };
 }
 
-async function resultOf({ cluster, format, whyNot }: Reading, job: Live, pod: ObjectRef): Promise<Result | Refusal> {
+async function resultOf(
+  { cluster, format, checkAllowed }: Reading,
+  job: Live,
+  pod: ObjectRef,
+): Promise<Result | Refusal> {
   if (["completions", "parallelism"].some((key) => numberAt(job.object, 1, "spec", key) > 1))
     return noResult("The Job runs several pods. A validation must run in one.");
   const query = { namespace: pod.namespace ?? "", pod: pod.name, previous: false, withRows: true, ...limits } as const;
-  const log = whyNot(pod) ?? (await cluster.logs(query));
+  const log = checkAllowed(pod) ?? (await cluster.logs(query));
   if (isRefusal(log)) return log.code === "no-logs" ? noResult("The Job's container never started.") : log;
   // What is missing may have held a result that failed.
   if (log.more) return noResult("The log could not be read whole. The limit is 4 MB and 100,000 lines.");

@@ -12,8 +12,8 @@ import {
 import type { Validation } from "../../../core/records/quality.ts";
 import { age } from "../../../kubernetes/age.ts";
 import { annotationOf, qualityLabel, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
-import type { FoundDatasets, DatasetStatus } from "./find.ts";
-import { hasPassed, percentOf, formatValidationResult } from "./gate.ts";
+import type { DatasetStatus, FoundDatasets } from "./find.ts";
+import { formatValidationResult, hasPassed, percentOf } from "./gate.ts";
 import { heldNames } from "./holds.ts";
 import { plotOf } from "./plot.ts";
 
@@ -97,7 +97,10 @@ function trendOf([last, ...earlier]: readonly Validation[]): string {
 function detailsOf(status: DatasetStatus): readonly Piece[] {
   const { dataset, gate, ended } = status;
   const [last] = ended;
-  const result = last === undefined || gate.says === formatValidationResult(last) ? [] : [`Last result: ${formatValidationResult(last)}`];
+  const result =
+    last === undefined || gate.says === formatValidationResult(last)
+      ? []
+      : [`Last result: ${formatValidationResult(last)}`];
   const { findings = [], failed = 0, warned = 0 } = last?.tally ?? {};
   const others = failed + warned - findings.length;
   const held = heldNames(dataset).join(", ") || "no CronJob";
@@ -118,7 +121,8 @@ function detailsOf(status: DatasetStatus): readonly Piece[] {
 
 function buttonsOf({ dataset, gate }: DatasetStatus): readonly Button[] {
   const button = (label: string, verb: string): Button => ({
-    ...{ action: "run-command", label },
+    action: "run-command",
+    label,
     value: `${verb} ${typedName(dataset.ref)}`,
   });
   return [

@@ -38,7 +38,10 @@ export function chosenRunbook(
   return isRefusal(values) ? values : { runbook, values };
 }
 
-export function checkNoScopeFlags({ cluster, namespace }: Pick<SettleContext, "cluster" | "namespace">): Refusal | null {
+export function checkNoScopeFlags({
+  cluster,
+  namespace,
+}: Pick<SettleContext, "cluster" | "namespace">): Refusal | null {
   if (cluster === null && namespace === null) return null;
   return refuse(
     "unknown-flag",

@@ -5,7 +5,7 @@ import type { Person } from "../../../core/person.ts";
 import type { Calendar } from "../../../core/policy/policy.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { RunReads, ScheduleReads } from "../../../core/ports/runbooks.ts";
-import type { RunbookChange, Repeat } from "../../../core/records/planned-runbook.ts";
+import type { Repeat, RunbookChange } from "../../../core/records/planned-runbook.ts";
 import type { Run, Schedule, StepResult } from "../../../core/records/run.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import type { Runbook } from "../../../core/runbooks/runbook.ts";
@@ -16,13 +16,21 @@ export interface RunbookService {
   runbooks(): readonly Runbook[];
   calendars(): readonly Calendar[];
   /** Dry-runs every step as the runbook's account, to show what it would do now. Changes nothing. */
-  rehearse(runbook: Runbook, values: Readonly<Record<string, string>>, asking: CommandContext): Promise<RunbookDryRun | Refusal>;
+  dryRunSteps(
+    runbook: Runbook,
+    values: Readonly<Record<string, string>>,
+    commandContext: CommandContext,
+  ): Promise<RunbookDryRun | Refusal>;
   /**
    * Dry-runs steps that a verb has put together. The requester must be able to request each. They run as the account of
    * schedules.
    */
-  dryRunCommands(title: string, steps: readonly TypedStep[], asking: CommandContext): Promise<RunbookDryRun | Refusal>;
-  dryRunSchedule(repeat: Repeat, asking: CommandContext): Promise<RunbookDryRun | Refusal>;
+  dryRunCommands(
+    title: string,
+    steps: readonly TypedStep[],
+    commandContext: CommandContext,
+  ): Promise<RunbookDryRun | Refusal>;
+  dryRunSchedule(repeat: Repeat, commandContext: CommandContext): Promise<RunbookDryRun | Refusal>;
   readonly runs: Pick<RunReads, "get" | "list">;
   /** With the output of Jobs only where this person may read logs. */
   results(run: string, person: Person): Promise<readonly StepResult[]>;
@@ -50,6 +58,6 @@ export interface RunbookDryRun {
 
 declare module "../../../core/ports/index.ts" {
   interface Ports {
-    readonly procedures: RunbookService;
+    readonly runbookService: RunbookService;
   }
 }

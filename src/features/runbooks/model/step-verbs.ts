@@ -51,8 +51,12 @@ export const createStep = defineChange({
   decide: ({ body, object }) => {
     const { kind, cluster, namespace } = object;
     const call: Call = {
-      ...{ method: "POST", path: collectionPath(kind, namespace), query: { fieldManager, fieldValidation: "Strict" } },
-      ...{ contentType: "application/json", body, guard: "create" },
+      method: "POST",
+      path: collectionPath(kind, namespace),
+      query: { fieldManager, fieldValidation: "Strict" },
+      contentType: "application/json",
+      body,
+      guard: "create",
     };
     return draft({
       title: `${isJobKind(kind) ? "Run" : "Create"} ${kindTitle(kind)} ${formatObjectInProse(object)}`,

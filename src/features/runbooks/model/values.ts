@@ -60,7 +60,9 @@ function example(parameter: Parameter, typed: string): string {
   const choices = parameter.enum?.map(String) ?? [];
   const usual = parameter.type === "string" ? [] : [1, parameter.minimum, parameter.maximum, false];
   const all = [...nearest(typed, choices, 1), parameter.default, ...choices, ...usual];
-  return String(all.find((one) => one !== undefined && checkParameterValue(parameter, String(one)) === null) ?? "VALUE");
+  return String(
+    all.find((one) => one !== undefined && checkParameterValue(parameter, String(one)) === null) ?? "VALUE",
+  );
 }
 
 function shown(text: string): string {

@@ -2,10 +2,19 @@
 // them.
 import { at, isJsonObject, type JsonObject, textAt } from "../../../core/json/json.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../../system/fake.ts";
-import { hasWorkspace, isName, refText, types } from "../ref.ts";
 import { fakeDataos } from "../fake.ts";
+import { hasWorkspace, isName, refText, types } from "../ref.ts";
 import type { ResourceSettings } from "../system.ts";
-import { type StoredResource, logsOf, advanceResource, nodesOf, type Run, runtimeStatus, steps, wantedReplicas } from "./runs.ts";
+import {
+  advanceResource,
+  logsOf,
+  nodesOf,
+  type Run,
+  runtimeStatus,
+  type StoredResource,
+  steps,
+  wantedReplicas,
+} from "./runs.ts";
 import { seed } from "./seed.ts";
 
 export interface ResourcesState {

@@ -29,7 +29,8 @@ export const wantedReplicas = ({ resource }: Pick<StoredResource, "resource">): 
 export function advanceResource(stored: StoredResource): void {
   if (stored.status === "pending") stored.status = "active";
   stored.replicas +=
-    Math.sign(wantedReplicas(stored) - stored.replicas) * Math.min(4, Math.abs(wantedReplicas(stored) - stored.replicas));
+    Math.sign(wantedReplicas(stored) - stored.replicas) *
+    Math.min(4, Math.abs(wantedReplicas(stored) - stored.replicas));
   if (stored.run?.status !== "running") return;
   stored.run.looksLeft -= 1;
   if (stored.run.looksLeft <= 0) stored.run.status = stored.run.ends;
@@ -42,7 +43,11 @@ export function runtimeStatus({ resource, run, replicas }: StoredResource): stri
 export function nodesOf({ resource, run, replicas }: StoredResource): readonly JsonObject[] {
   const name = textAt(resource, "name");
   const node = (job: string, podName: string, phase: string) => ({
-    ...{ name: podName, appSpecName: job, podName, phase, containers: ["main"] },
+    name: podName,
+    appSpecName: job,
+    podName,
+    phase,
+    containers: ["main"],
     type: `pod-${resource.type}`,
   });
   if (resource.type === "cluster")
@@ -56,7 +61,8 @@ export function nodesOf({ resource, run, replicas }: StoredResource): readonly J
 
 export function logsOf(stored: StoredResource): readonly JsonObject[] {
   return nodesOf(stored).map(({ name = "", phase }) => ({
-    ...{ nodeName: name, containerName: "main" },
+    nodeName: name,
+    containerName: "main",
     logs: phase === "failed" ? failedLog : `INFO  Started\nINFO  The node is ${phase}`,
   }));
 }

@@ -2,7 +2,9 @@
 import type { JsonObject } from "../../../core/json/json.ts";
 
 const job = (name: string, title: string, dependencies: readonly string[] = []): JsonObject => ({
-  ...{ name, title, ...(dependencies.length > 0 && { dependencies }) },
+  name,
+  title,
+  ...(dependencies.length > 0 && { dependencies }),
   spec: {
     stack: "flare:6.0",
     compute: "runnable-default",
@@ -11,7 +13,10 @@ const job = (name: string, title: string, dependencies: readonly string[] = []):
 });
 
 const resource = (type: string, name: string, owner: string, section: JsonObject): JsonObject => ({
-  ...{ name, version: "v1", type, owner },
+  name,
+  version: "v1",
+  type,
+  owner,
   [type]: section,
 });
 

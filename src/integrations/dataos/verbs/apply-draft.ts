@@ -8,7 +8,7 @@ import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
 import { nextText, scalingCronsOf, scheduleOf, zoneIn } from "../cron.ts";
 import { removed, runsAtOnce } from "../effects.ts";
-import { type Ref, refArgs, refFlags, refText, formatRefPhrase } from "../ref.ts";
+import { formatRefPhrase, type Ref, refArgs, refFlags, refText } from "../ref.ts";
 import { definitionOf, fingerprintOf, hidden, leavesOf, replicasPath, withoutSecrets } from "../resource.ts";
 import { alreadySo, byTheBot, risk, sizeRisks } from "./parts.ts";
 
@@ -23,12 +23,14 @@ interface Facts {
 
 const activeWithinMs = 5 * 60_000;
 
-export function applyDraft(facts: Facts, asking: CommandContext): SystemDraft | Refusal {
+export function applyDraft(facts: Facts, commandContext: CommandContext): SystemDraft | Refusal {
   const { ref, live, resource, user } = facts;
   const fields = differences(live, resource);
   const look = `Details: \`/ops dataos details ${refFlags(ref)}\``;
   const same =
-    fields.length === 0 ? alreadySo(asking, `The ${formatRefPhrase(ref)} is as the manifest says already.`, look) : null;
+    fields.length === 0
+      ? alreadySo(commandContext, `The ${formatRefPhrase(ref)} is as the manifest says already.`, look)
+      : null;
   if (same !== null) return same;
   const runs = live === null && runsAtOnce(resource);
   const schedule = scheduleOf(resource);
@@ -41,7 +43,9 @@ export function applyDraft(facts: Facts, asking: CommandContext): SystemDraft | 
   ];
   return {
     title: `${live === null ? "Create" : "Change"} the DataOS ${formatRefPhrase(ref)}`,
-    ...{ effect: "apply", on: refText(ref), unshown: { resource } },
+    effect: "apply",
+    on: refText(ref),
+    unshown: { resource },
     counts: {
       operation: live === null ? "create" : "update",
       replicas: { before: maxPods(live && definitionOf(live)), after: maxPods(resource) },
@@ -55,7 +59,7 @@ export function applyDraft(facts: Facts, asking: CommandContext): SystemDraft | 
       ...(runs ? ["It has no schedule, so it runs at once. The bot follows the run to its end."] : []),
       ...(schedule === undefined
         ? []
-        : [`Next runs (${zoneIn(schedule)}): ${nextText(schedule, asking.requestedAt)}.`]),
+        : [`Next runs (${zoneIn(schedule)}): ${nextText(schedule, commandContext.requestedAt)}.`]),
       user === null ? `${byTheBot} It runs with that key's rights unless it names a runAsUser.` : byTheBot,
     ],
     // The manifest and the values of an undo are erased when the request ends.

@@ -11,7 +11,7 @@ import { errorsIn, placeholdersIn } from "../check.ts";
 import { findResource } from "../poros.ts";
 import { refOf, workspaceParam } from "../ref.ts";
 import { definitionOf, looksSecret } from "../resource.ts";
-import { asPerson, foreignUsers, checkGrantsNoAccess } from "../rights.ts";
+import { asPerson, checkGrantsNoAccess, foreignUsers } from "../rights.ts";
 import { system } from "../system.ts";
 import { applyDraft } from "./apply-draft.ts";
 
@@ -56,7 +56,7 @@ const change = system.change({
     const refusal = (live && checkGrantsNoAccess(live)) ?? wrongManifest(foreignUsers(given, acting));
     return refusal ?? { ref, live, user, longestRunMs, resource: asPerson(given, acting) };
   },
-  decide: (facts, _args, asking) => applyDraft(facts, asking),
+  decide: (facts, _args, commandContext) => applyDraft(facts, commandContext),
 });
 
 export const apply: AnyAction = {

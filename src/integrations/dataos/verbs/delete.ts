@@ -1,6 +1,6 @@
 // `dataos delete`: deletes a resource, unless DataOS finds that another depends on it.
 import { isRefusal } from "../../../core/refusal.ts";
-import { refParams, refText, formatRefPhrase } from "../ref.ts";
+import { formatRefPhrase, refParams, refText } from "../ref.ts";
 import { fingerprintOf, wordAt } from "../resource.ts";
 import { checkGrantsNoAccess } from "../rights.ts";
 import { system } from "../system.ts";
@@ -20,8 +20,8 @@ export const remove = withCanonicalRef(
     summary: "Delete a resource",
     examples: ["dataos delete -t workflow -w public -n churn-features because it is replaced"],
     params: refParams,
-    observe: async (dataos, args, asking) => {
-      const one = await loadResource(dataos, args, asking, wanted);
+    observe: async (dataos, args, commandContext) => {
+      const one = await loadResource(dataos, args, commandContext, wanted);
       return isRefusal(one) ? one : (checkGrantsNoAccess(one.live) ?? one);
     },
     decide: ({ ref, live }) => {
@@ -30,7 +30,10 @@ export const remove = withCanonicalRef(
         ...(withData.includes(ref.type) ? [risk("data-loss", "high", `What the ${ref.type} holds may be lost.`)] : []),
       ];
       return {
-        ...{ title: `Delete the DataOS ${formatRefPhrase(ref)}`, effect: "delete", on: refText(ref), input: {} },
+        title: `Delete the DataOS ${formatRefPhrase(ref)}`,
+        effect: "delete",
+        on: refText(ref),
+        input: {},
         before: { owner: wordAt(live, "owner"), fingerprint: fingerprintOf(live) },
         counts: { operation: "delete" },
         notes: ["DataOS refuses this while another resource depends on it.", byTheBot],

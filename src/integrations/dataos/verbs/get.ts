@@ -5,7 +5,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import { flag, onOff } from "../../../core/verbs/params.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { listResources, readResource } from "../poros.ts";
-import { type Ref, refFlags, refOf, refParams, formatRefPhrase } from "../ref.ts";
+import { formatRefPhrase, type Ref, refFlags, refOf, refParams } from "../ref.ts";
 import { runtimeOf, statusOf, withoutSecrets, wordAt } from "../resource.ts";
 import { system } from "../system.ts";
 import { loadResource, withCanonicalRef } from "./parts.ts";
@@ -84,7 +84,7 @@ export const details = withCanonicalRef(
     summary: "Show a resource as YAML, without the values of secrets",
     examples: ["dataos details -t cluster -n minerva", 'dataos details -i "orders-nightly | v1 | workflow | public"'],
     params: refParams,
-    observe: (dataos, args, asking) => loadResource(dataos, args, asking, { verb: "details" }),
+    observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, { verb: "details" }),
     answer: ({ ref, live }, _args, on) => {
       const summary = `The ${formatRefPhrase(ref)} on ${on.title}`;
       return message(summary, [

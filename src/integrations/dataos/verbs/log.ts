@@ -6,7 +6,7 @@ import { visibleLines } from "../../../core/text/visible.ts";
 import { withoutColours } from "../../../core/text/without-colours.ts";
 import { flag, flagOf, wholeNumber } from "../../../core/verbs/params.ts";
 import { readLogs } from "../poros.ts";
-import { refParams, formatRefPhrase } from "../ref.ts";
+import { formatRefPhrase, refParams } from "../ref.ts";
 import { system } from "../system.ts";
 import { loadResource, withCanonicalRef } from "./parts.ts";
 import { nodeParam, noNode, runnable } from "./runtime.ts";
@@ -28,8 +28,8 @@ export const log = withCanonicalRef(
       container: flag({ usage: "NAME", summary: "-c: only this container" }),
       tailLines: flagOf(lines, wholeNumber(lines)),
     },
-    observe: async (dataos, args, asking) => {
-      const one = await loadResource(dataos, args, asking, wanted);
+    observe: async (dataos, args, commandContext) => {
+      const one = await loadResource(dataos, args, commandContext, wanted);
       if (isRefusal(one)) return one;
       const { node, container, tailLines = 300 } = args;
       const query = { tailLines: String(tailLines), ...(node && { node }), ...(container && { container }) };

@@ -7,7 +7,7 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
 import { readResource } from "../poros.ts";
-import { type Named, type Ref, refArgs, refOf, refText, formatRefPhrase, type Wanted } from "../ref.ts";
+import { formatRefPhrase, type Named, type Ref, refArgs, refOf, refText, type Wanted } from "../ref.ts";
 import { definitionOf, fingerprintOf, maskedPaths } from "../resource.ts";
 import type { Dataos } from "../system.ts";
 

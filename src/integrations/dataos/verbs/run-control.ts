@@ -4,12 +4,12 @@ import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { scheduleOf } from "../cron.ts";
-import { isUnderWay } from "../watch.ts";
 import { type Runtime, readRuntime } from "../poros.ts";
-import { type Ref, refArgs, refFlags, refParams, refText, formatRefPhrase } from "../ref.ts";
+import { formatRefPhrase, type Ref, refArgs, refFlags, refParams, refText } from "../ref.ts";
 import { fingerprintOf } from "../resource.ts";
 import { isPaused, type RunAction, stateOf } from "../run-control.ts";
 import { system } from "../system.ts";
+import { isUnderWay } from "../watch.ts";
 import { byTheBot, type LoadedResource, loadResource, withCanonicalRef } from "./parts.ts";
 
 export const run = runControlVerb("run", "Run a workflow again, and follow the run to its end", "orders-nightly");
@@ -28,16 +28,25 @@ function runControlVerb(verb: RunAction, summary: string, example: string): AnyA
     summary,
     params: refParams,
     examples: [`dataos ${verb} -t workflow -w public -n ${example} because the source has changed`],
-    observe: async (dataos, args, asking) => {
-      const one = await loadResource(dataos, args, asking, wanted);
+    observe: async (dataos, args, commandContext) => {
+      const one = await loadResource(dataos, args, commandContext, wanted);
       if (isRefusal(one)) return one;
       const now = await readRuntime(dataos.api, one.ref);
       if (isRefusal(now)) return now;
-      return (asking.isAhead ? null : checkRunState(verb, one, now)) ?? { ...one, now, longestRunMs: dataos.longestRunMs };
+      return (
+        (commandContext.isAhead ? null : checkRunState(verb, one, now)) ?? {
+          ...one,
+          now,
+          longestRunMs: dataos.longestRunMs,
+        }
+      );
     },
     decide: ({ ref, live, now, longestRunMs }) => ({
       title: `${verb.charAt(0).toUpperCase()}${verb.slice(1)} the DataOS ${formatRefPhrase(ref)}`,
-      ...{ effect: verb, on: refText(ref), input: {}, undo: undoOf(verb, ref) },
+      effect: verb,
+      on: refText(ref),
+      input: {},
+      undo: undoOf(verb, ref),
       before: { ...stateOf(verb, now), fingerprint: fingerprintOf(live) },
       notes: [byTheBot, ...(verb === "run" ? ["The jobs run as the users that the workflow names."] : [])],
       ...(verb === "run" ? { plan: { verifyWithinMs: longestRunMs } } : { turn: "steering" }),

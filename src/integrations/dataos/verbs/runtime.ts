@@ -5,7 +5,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { flag, onOff } from "../../../core/verbs/params.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { type Runtime, readRuntime } from "../poros.ts";
-import { type Ref, refFlags, refParams, formatRefPhrase } from "../ref.ts";
+import { formatRefPhrase, type Ref, refFlags, refParams } from "../ref.ts";
 import { wordAt } from "../resource.ts";
 import { system } from "../system.ts";
 import { loadResource, withCanonicalRef } from "./parts.ts";
@@ -35,8 +35,8 @@ export const runtime = withCanonicalRef(
     summary: "Show the jobs, the last run and the nodes of a resource",
     examples: ["dataos runtime -t workflow -w public -n orders-nightly"],
     params: { ...refParams, node: nodeParam, yaml: onOff("-y: the nodes as YAML"), details: onOff("-d: the same") },
-    observe: async (dataos, args, asking) => {
-      const one = await loadResource(dataos, args, asking, wanted);
+    observe: async (dataos, args, commandContext) => {
+      const one = await loadResource(dataos, args, commandContext, wanted);
       if (isRefusal(one)) return one;
       const now = await readRuntime(dataos.api, one.ref);
       return isRefusal(now) ? now : { ...one, now };
@@ -45,7 +45,9 @@ export const runtime = withCanonicalRef(
       const nodes = now.nodes.filter(({ name }) => node === undefined || name === node);
       if (node !== undefined && nodes.length === 0) return noNode(ref, node);
       const jobs = listAt(live, "workflow", "dag").map((job) => [
-        ...[wordAt(job, "name"), wordAt(mapAt(job, "spec"), "stack"), wordAt(job, "title")],
+        wordAt(job, "name"),
+        wordAt(mapAt(job, "spec"), "stack"),
+        wordAt(job, "title"),
         listAt(job, "dependencies")
           .map((one) => wordAt(one))
           .join(", "),

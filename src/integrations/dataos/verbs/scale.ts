@@ -6,10 +6,10 @@ import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { flagOf, wholeNumber } from "../../../core/verbs/params.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { scalingCronsOf } from "../cron.ts";
-import { replicasText } from "../watch.ts";
-import { refArgs, refFlags, refParams, formatRefPhrase } from "../ref.ts";
+import { formatRefPhrase, refArgs, refFlags, refParams } from "../ref.ts";
 import { replicasPath } from "../resource.ts";
 import { system } from "../system.ts";
+import { replicasText } from "../watch.ts";
 import { alreadySo, byTheBot, draftFieldEdit, loadResource, sizeRisks, withCanonicalRef } from "./parts.ts";
 
 const wanted = { verb: "scale", only: ["cluster"] };
@@ -38,8 +38,8 @@ export const scale = withCanonicalRef(
       currentReplicas: replicasParam("only if it has so many now"),
     },
     isPriced: true,
-    observe: (dataos, args, asking) => loadResource(dataos, args, asking, wanted),
-    decide: (one, { replicas: to, currentReplicas: expected }, asking, prices) => {
+    observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, wanted),
+    decide: (one, { replicas: to, currentReplicas: expected }, commandContext, prices) => {
       const { ref, live } = one;
       const [what, flags, path] = [`The ${formatRefPhrase(ref)}`, refFlags(ref), replicasPath(live)];
       const look = `Details: \`/ops dataos details ${flags}\``;
@@ -52,10 +52,10 @@ export const scale = withCanonicalRef(
           `${has}. The new number is missing.`,
           `Type \`/ops dataos scale ${flags} --replicas N\``,
         );
-      const same = now === to ? alreadySo(asking, `${has} already.`, look) : null;
+      const same = now === to ? alreadySo(commandContext, `${has} already.`, look) : null;
       if (same !== null) return same;
       // The dry run of an undo step happens before the step that it undoes.
-      const from = asking.isAhead ? (expected ?? now) : now;
+      const from = commandContext.isAhead ? (expected ?? now) : now;
       if (from !== (expected ?? from))
         return refuse(
           "stale-object",
@@ -68,11 +68,13 @@ export const scale = withCanonicalRef(
       const crons = scalingCronsOf(live).length === 0 ? [] : ["Its scaling crons override this number when they fire."];
       const cost = costOfPods(requestedIn(mapAt(live, ...path.slice(0, -1), "resources")), [from, to], prices);
       return {
-        ...{ ...edit, effect: "scale", notes: [...crons, byTheBot] },
+        ...edit,
+        effect: "scale",
+        notes: [...crons, byTheBot],
         counts: { operation: "update", replicas: { before: from, after: to } },
         title: `Scale the DataOS ${formatRefPhrase(ref)} from ${from} to ${replicasText(to)}`,
         undo: { kind: "command", invocation: { verb: "dataos scale", args: back }, says: `Scale back to ${from}` },
-        plan: { risks: sizeRisks(ref.name, from, to), verifyWithinMs, highlights: costLines(cost, asking) },
+        plan: { risks: sizeRisks(ref.name, from, to), verifyWithinMs, highlights: costLines(cost, commandContext) },
       };
     },
   }),

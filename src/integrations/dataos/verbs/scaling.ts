@@ -4,10 +4,10 @@ import type { Undo } from "../../../core/records/plan.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { onOff } from "../../../core/verbs/params.ts";
 import { cronParam, nextText, scalingCronsOf, scalingPath, zoneIn, zoneParam } from "../cron.ts";
-import { replicasText } from "../watch.ts";
-import { type Ref, refArgs, refFlags, refParams, formatRefPhrase } from "../ref.ts";
+import { formatRefPhrase, type Ref, refArgs, refFlags, refParams } from "../ref.ts";
 import { replicasPath } from "../resource.ts";
 import { system } from "../system.ts";
+import { replicasText } from "../watch.ts";
 import { alreadySo, byTheBot, draftFieldEdit, loadResource, sizeRisks, withCanonicalRef } from "./parts.ts";
 import { replicasParam } from "./scale.ts";
 
@@ -33,8 +33,8 @@ export const scaling = withCanonicalRef(
       replicas: replicasParam("how many it gets then"),
       remove: onOff("remove this cron"),
     },
-    observe: (dataos, args, asking) => loadResource(dataos, args, asking, wanted),
-    decide: (one, { cron, timezone: zone, replicas, remove }, asking) => {
+    observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, wanted),
+    decide: (one, { cron, timezone: zone, replicas, remove }, commandContext) => {
       const { ref, live } = one;
       if (cron === undefined || remove === (replicas !== undefined))
         return refuse(
@@ -56,15 +56,19 @@ export const scaling = withCanonicalRef(
       const others = old === undefined ? [...all, made] : all.map((entry) => (entry === old ? made : entry));
       const crons = others.filter((entry) => entry !== undefined);
       const same =
-        sizeText(old) === sizeText(made) ? alreadySo(asking, `${ref.name} has this scaling cron already.`, list) : null;
+        sizeText(old) === sizeText(made)
+          ? alreadySo(commandContext, `${ref.name} has this scaling cron already.`, list)
+          : null;
       const shown = [`at ${cron} ${timezone}`, sizeText(old), sizeText(made)] as const;
       const edit = same ?? draftFieldEdit(one, { path: scalingPath, value: crons.length === 0 ? null : crons, shown });
       if (isRefusal(edit)) return edit;
-      const next = `Next times (${timezone}): ${nextText(made, asking.requestedAt)}. The size stays until another cron fires.`;
+      const next = `Next times (${timezone}): ${nextText(made, commandContext.requestedAt)}. The size stays until another cron fires.`;
       const usual = numberAt(live, 0, ...(replicasPath(live) ?? []));
       const asScale = { verb: "dataos scale", args: { ...refArgs(ref), replicas: String(replicas ?? usual) } };
       return {
-        ...{ ...edit, effect: "scaling", notes: [...(remove ? [] : [next]), byTheBot] },
+        ...edit,
+        effect: "scaling",
+        notes: [...(remove ? [] : [next]), byTheBot],
         counts: { operation: "update", replicas: { before: usual, after: replicas ?? usual } },
         title: `${remove ? "Remove" : "Set"} the scaling cron ${cron} of the DataOS ${formatRefPhrase(ref)}`,
         undo: undoOf(ref, { cron, timezone }, old),

@@ -2,7 +2,7 @@
 import { mapAt, textAt } from "../../../core/json/json.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { cronParam, nextText, scheduleOf, schedulePath, zoneIn, zoneParam } from "../cron.ts";
-import { refArgs, refFlags, refParams, formatRefPhrase } from "../ref.ts";
+import { formatRefPhrase, refArgs, refFlags, refParams } from "../ref.ts";
 import { wordAt } from "../resource.ts";
 import { system } from "../system.ts";
 import { alreadySo, byTheBot, draftFieldEdit, loadResource, withCanonicalRef } from "./parts.ts";
@@ -23,8 +23,8 @@ export const schedule = withCanonicalRef(
       'dataos schedule orders-nightly --cron "30 3 * * *" --timezone Europe/Berlin because the export is late',
     ],
     params: { ...refParams, cron: cronParam, timezone: zoneParam },
-    observe: (dataos, args, asking) => loadResource(dataos, args, asking, wanted),
-    decide: (one, args, asking) => {
+    observe: (dataos, args, commandContext) => loadResource(dataos, args, commandContext, wanted),
+    decide: (one, args, commandContext) => {
       const { ref, live } = one;
       const old = scheduleOf(live);
       const was = { cron: wordAt(old ?? null, "cron"), timezone: wordAt(zoneIn(old)) };
@@ -37,14 +37,17 @@ export const schedule = withCanonicalRef(
         );
       const [from, to] = [old === undefined ? "none" : `${was.cron} ${was.timezone}`, `${cron} ${timezone}`];
       const list = `All schedules: \`/ops dataos schedules -w ${ref.workspace}\``;
-      const same = from === to ? alreadySo(asking, `The ${formatRefPhrase(ref)} has this schedule already.`, list) : null;
+      const same =
+        from === to ? alreadySo(commandContext, `The ${formatRefPhrase(ref)} has this schedule already.`, list) : null;
       const value = { ...mapAt(old), cron, timezone };
       const edit = same ?? draftFieldEdit(one, { path: schedulePath, value, shown: ["schedule", from, to] });
       if (isRefusal(edit)) return edit;
       const invocation = { verb: "dataos schedule", args: { ...refArgs(ref), ...was } };
       return {
-        ...{ ...edit, effect: "schedule", title: `Schedule the DataOS ${formatRefPhrase(ref)} at ${to}` },
-        notes: [`Next runs (${timezone}): ${nextText(value, asking.requestedAt)}.`, byTheBot],
+        ...edit,
+        effect: "schedule",
+        title: `Schedule the DataOS ${formatRefPhrase(ref)} at ${to}`,
+        notes: [`Next runs (${timezone}): ${nextText(value, commandContext.requestedAt)}.`, byTheBot],
         undo:
           old === undefined
             ? { kind: "none", because: "It had no schedule. To stop the runs, pause the workflow." }

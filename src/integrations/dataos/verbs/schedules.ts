@@ -28,7 +28,10 @@ export const schedules = {
     answer: ({ all, in: workspace, requestedAt }, _args, on) => {
       const rows = all.flatMap((one) =>
         cronsOf(one).map(([does, entry]) => [
-          ...[wordAt(one, "name"), does, wordAt(entry, "cron"), wordAt(zoneIn(entry))],
+          wordAt(one, "name"),
+          does,
+          wordAt(entry, "cron"),
+          wordAt(zoneIn(entry)),
           /^(paused|suspended)$/.test(runtimeOf(one)) ? "it is paused" : nextText(entry, requestedAt, 2),
         ]),
       );

@@ -10,7 +10,7 @@ import { isRefusal } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
 import { helmReleaseIn } from "../helm-manifest.ts";
 import { fingerprintOf } from "./content.ts";
-import { type HelmReply, type HelmWrite, errorReply } from "./proxy.ts";
+import { errorReply, type HelmReply, type HelmWrite } from "./proxy.ts";
 import { sentObject } from "./sent-object.ts";
 import { historyOf, requesterAnnotation, secretsPath } from "./stored.ts";
 
@@ -24,7 +24,7 @@ export function approvedWrites(approved: Approved): (write: HelmWrite) => Promis
   const { change } = approved;
   const own = releaseSecretName(change.name, revisionAfter(change));
   let isStored = false;
-  let whyNotStored = "the approved revision is not stored";
+  let formatStoreError = "the approved revision is not stored";
   return async (write) => {
     const object = write.method === "DELETE" ? {} : sentObject(write);
     const name = accessOfRead(write.path).name ?? textAt(object, "metadata", "name");
@@ -34,14 +34,16 @@ export function approvedWrites(approved: Approved): (write: HelmWrite) => Promis
     if (!isRevision) {
       // Helm removes the pod of the last test before it records the next.
       const mayWrite = isStored || (change.action === "test" && write.method === "DELETE");
-      const why = mayWrite ? (checkObject(change, write, name) ?? (await approved.checkBeforeSend())) : whyNotStored;
+      const why = mayWrite
+        ? (checkObject(change, write, name) ?? (await approved.checkBeforeSend()))
+        : formatStoreError;
       return why === null ? forward(approved, write) : errorReply(why);
     }
     const sent = asJson(write, name === own ? signed(object, approved) : object);
     // Also during a halt, Helm may record how it ended.
     if (isStored) return write.method === "PUT" ? forward(approved, sent) : errorReply("one revision was approved");
     const why = name === own ? await checkRevision(approved, object) : moved(change);
-    whyNotStored = why ?? whyNotStored;
+    formatStoreError = why ?? formatStoreError;
     const answer = why === null ? await store(approved, sent, own) : errorReply(why);
     isStored = answer.status < 300;
     return answer;
@@ -51,7 +53,10 @@ export function approvedWrites(approved: Approved): (write: HelmWrite) => Promis
 const moved = ({ from }: ReleaseChange): string =>
   `the release changed after it was approved at revision ${from.revision}`;
 
-async function checkRevision({ api, change, key, checkBeforeSend }: Approved, secret: JsonObject): Promise<string | null> {
+async function checkRevision(
+  { api, change, key, checkBeforeSend }: Approved,
+  secret: JsonObject,
+): Promise<string | null> {
   const release = helmReleaseIn(textAt(secret, "data", "release"));
   if (release === null || fingerprintOf(release, key) !== change.fingerprint)
     return "the manifests, hooks or values are not the approved ones";

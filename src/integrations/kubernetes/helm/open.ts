@@ -5,9 +5,9 @@ import { type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import type { Helm, HelmRun, RenderedRelease, RevisionHead } from "../../../core/ports/helm.ts";
 import {
+  formatReleaseArgs,
   type ReleaseChange,
   type ReleaseName,
-  formatReleaseArgs,
   revisionAfter,
   type SetValues,
 } from "../../../core/records/helm.ts";

@@ -60,7 +60,9 @@ function execute(program: string, home: string, { args, values, withinMs }: Helm
 
 function kubeconfigFor(server: string): string {
   return JSON.stringify({
-    ...{ apiVersion: "v1", kind: "Config", "current-context": "bot" },
+    apiVersion: "v1",
+    kind: "Config",
+    "current-context": "bot",
     clusters: [{ name: "bot", cluster: { server } }],
     contexts: [{ name: "bot", context: { cluster: "bot" } }],
   });

@@ -75,8 +75,15 @@ async function serve(
     return reply(response, errorReply("Helm may only read objects"));
   const left = new AbortController();
   response.on("close", () => left.abort());
-  const ask: ApiRequest = { method, path, query, accept: headers.accept ?? "*/*", deadlineMs: 30_000, signal: left.signal };
-  const answer = await (discovery.test(path) ? api.asking(null) : api).open(
+  const ask: ApiRequest = {
+    method,
+    path,
+    query,
+    accept: headers.accept ?? "*/*",
+    deadlineMs: 30_000,
+    signal: left.signal,
+  };
+  const answer = await (discovery.test(path) ? api.commandContext(null) : api).open(
     requestId === undefined ? ask : { ...ask, requestId },
   );
   if (isRefusal(answer)) return reply(response, errorReply(answer.message));

@@ -1,7 +1,7 @@
 // Renders a Helm upgrade so that only the typed values change, using number types that reproduce the manifest.
 
 import type { JsonObject } from "../../../core/json/json.ts";
-import { type NumberTypes, type ReleaseName, formatReleaseArgs, type SetValues } from "../../../core/records/helm.ts";
+import { formatReleaseArgs, type NumberTypes, type ReleaseName, type SetValues } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { fingerprintOf } from "./content.ts";
 import { typingsToTry } from "./integers.ts";

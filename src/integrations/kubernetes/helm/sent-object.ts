@@ -12,7 +12,9 @@ export function sentObject({ contentType, body }: HelmWrite): JsonObject {
   const secret = first(body.subarray(4), 2);
   const metadata = first(secret, 1);
   return {
-    ...{ apiVersion: "v1", kind: "Secret", type: first(secret, 3).toString() },
+    apiVersion: "v1",
+    kind: "Secret",
+    type: first(secret, 3).toString(),
     metadata: { name: first(metadata, 1).toString(), labels: entries(metadata, 11, "utf8") },
     data: entries(secret, 2, "base64"),
   };

@@ -55,7 +55,10 @@ function headIn(secret: Json): readonly RevisionHead[] {
   );
   return [
     {
-      ...{ name, revision, namespace: textAt(metadata, "namespace"), uid: textAt(metadata, "uid") },
+      name,
+      revision,
+      namespace: textAt(metadata, "namespace"),
+      uid: textAt(metadata, "uid"),
       status: textAt(metadata, "labels", "status"),
       createdAt: Date.parse(textAt(metadata, "creationTimestamp")),
       manager: textAt(writers.at(-1), "manager"),

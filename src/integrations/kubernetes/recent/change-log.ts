@@ -1,5 +1,10 @@
 // Keeps a bounded log of the last day's cluster changes: repeats are counted, and the oldest are dropped first.
-import { type ChangesQuery, recentChangesRetentionMs, type RecentChangeKind, type RecentChange } from "../../../core/ports/recent-changes.ts";
+import {
+  type ChangesQuery,
+  type RecentChange,
+  type RecentChangeKind,
+  recentChangesRetentionMs,
+} from "../../../core/ports/recent-changes.ts";
 
 /** Some 1.5 MB for a cluster in which everything changes. */
 const maxChanges = 5_000;
@@ -25,7 +30,9 @@ export class ChangeLog {
   }
 
   get droppedUntil(): number | null {
-    return this.#droppedUntil !== null && this.#droppedUntil > this.#now() - recentChangesRetentionMs ? this.#droppedUntil : null;
+    return this.#droppedUntil !== null && this.#droppedUntil > this.#now() - recentChangesRetentionMs
+      ? this.#droppedUntil
+      : null;
   }
 
   add(once: Once): void {

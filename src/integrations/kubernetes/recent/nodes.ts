@@ -2,7 +2,7 @@
 import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { isNodeReady } from "../../../kubernetes/nodes.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
-import type { ChangeDetector, ObjectSnapshot, DetectedChange } from "./tracker.ts";
+import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 
 interface Node extends ObjectSnapshot {
   readonly isReady: boolean;

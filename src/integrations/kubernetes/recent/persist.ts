@@ -32,7 +32,11 @@ interface PersistParts extends Parts {
 const saveEveryMs = 30_000;
 
 /** Saves periodically until the signal aborts, and once more then. */
-export async function persistChanges(parts: PersistParts, kept: RecentChangesStore, signal: AbortSignal): Promise<void> {
+export async function persistChanges(
+  parts: PersistParts,
+  kept: RecentChangesStore,
+  signal: AbortSignal,
+): Promise<void> {
   const { api, clock, log, recent, cache } = parts;
   let isWarned = false;
   while (true) {

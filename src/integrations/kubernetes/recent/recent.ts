@@ -1,10 +1,15 @@
 // Holds the recent changes of one cluster, from this run's watches and from what an earlier run saved.
 import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
-import { type ChangesQuery, recentChangeKinds, type RecentChange, type SeenChanges } from "../../../core/ports/recent-changes.ts";
+import {
+  type ChangesQuery,
+  type RecentChange,
+  recentChangeKinds,
+  type SeenChanges,
+} from "../../../core/ports/recent-changes.ts";
 import { ChangeLog } from "./change-log.ts";
-import { type ChangeDetector, type ChangeTracker, trackChanges, type ObjectSnapshot } from "./tracker.ts";
 import { nodes } from "./nodes.ts";
 import { settingsOf } from "./settings.ts";
+import { type ChangeDetector, type ChangeTracker, type ObjectSnapshot, trackChanges } from "./tracker.ts";
 import { workloadsOf } from "./workloads.ts";
 
 /** Server times are whole seconds, so an earlier run may have missed part of its last second. */
@@ -94,10 +99,17 @@ function changeIn(value: Json): readonly RecentChange[] {
   const words = (name: "from" | "to") => (typeof value[name] === "string" ? { [name]: value[name] } : {});
   return [
     {
-      ...{ kind: textAt(value, "kind"), namespace: textAt(value, "namespace"), name: textAt(value, "name") },
-      ...{ what, ...words("from"), ...words("to") },
-      ...{ at, firstAt: numberAt(value, at, "firstAt"), times: numberAt(value, 1, "times") },
-      ...{ by: textAt(value, "by") || null, request: textAt(value, "request") || null },
+      kind: textAt(value, "kind"),
+      namespace: textAt(value, "namespace"),
+      name: textAt(value, "name"),
+      what,
+      ...words("from"),
+      ...words("to"),
+      at,
+      firstAt: numberAt(value, at, "firstAt"),
+      times: numberAt(value, 1, "times"),
+      by: textAt(value, "by") || null,
+      request: textAt(value, "request") || null,
     },
   ];
 }

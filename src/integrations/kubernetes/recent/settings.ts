@@ -1,7 +1,7 @@
 // Detects changes of ConfigMaps and Secrets, and of the Helm releases stored in them, from metadata alone.
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
-import type { ChangeDetector, ObjectSnapshot, DetectedChange } from "./tracker.ts";
+import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 
 interface Setting extends ObjectSnapshot {
   /** Differs after every write. */

@@ -1,7 +1,7 @@
 // Detects changes in one watched collection by comparing each object with a small snapshot of it.
 import type { JsonObject } from "../../../core/json/json.ts";
 import { textAt } from "../../../core/json/json.ts";
-import type { RecentChangeKind, RecentChange } from "../../../core/ports/recent-changes.ts";
+import type { RecentChange, RecentChangeKind } from "../../../core/ports/recent-changes.ts";
 import { lastWritten, ownerOf, writerSince } from "../../../kubernetes/writers.ts";
 import type { Sink } from "../reflector.ts";
 
@@ -42,7 +42,11 @@ export interface ChangeTracker extends Sink {
 
 type Add = (change: Omit<RecentChange, "firstAt" | "times">) => void;
 
-export function trackChanges<K extends ObjectSnapshot>(detector: ChangeDetector<K>, add: Add, now: () => number): ChangeTracker {
+export function trackChanges<K extends ObjectSnapshot>(
+  detector: ChangeDetector<K>,
+  add: Add,
+  now: () => number,
+): ChangeTracker {
   const kept = new Map<string, K>();
   let named: Set<string> | null = null;
   let [isFirst, isForbidden, isRefused] = [true, false, false];

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
-import type { ChangeDetector, ObjectSnapshot, DetectedChange } from "./tracker.ts";
+import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 
 interface Workload extends ObjectSnapshot {
   /** Increases with changes of the spec, not of the status. */

@@ -27,8 +27,7 @@ export function openIntrospection(reach: ProviderClient): (token: string) => Ans
     if (known !== undefined && now >= known.at && now - known.at < cacheTtlMs) return known.answer;
     const second = Math.floor(now / 1000);
     calls = { second, count: calls.second === second ? calls.count + 1 : 1 };
-    if (calls.count > maxPerSecond)
-      return unanswered(reach, `is asked about ${maxPerSecond} tokens a second at most`);
+    if (calls.count > maxPerSecond) return unanswered(reach, `is asked about ${maxPerSecond} tokens a second at most`);
     const asked = { answer: introspect(reach, token), at: now };
     kept.delete(key);
     kept.set(key, asked);

@@ -6,7 +6,7 @@ import { tryJson } from "../../../core/json/read-json.ts";
 import { CallError } from "../call.ts";
 import { keyCacheTtlMs } from "../keys.ts";
 import { signingAlgorithms } from "../settings.ts";
-import { invalid, type TokenNotAccepted, otherIssuer, type VerifiedClaims } from "./claims.ts";
+import { invalid, otherIssuer, type TokenNotAccepted, type VerifiedClaims } from "./claims.ts";
 import { type ProviderClient, unanswered } from "./provider-client.ts";
 
 /** Anybody can send a token with a new key id, so keys are fetched at most once in this time, even after a failure. */

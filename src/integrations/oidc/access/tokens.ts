@@ -6,7 +6,10 @@ import type { ProviderClient } from "./provider-client.ts";
 import { openSigned } from "./signed.ts";
 
 /** Makes no call until the first token. The caches of keys and answers belong to the returned object. */
-export function openAccessTokens(idp: ProviderClient, expected: ExpectedClaims & { readonly introspect: boolean }): AccessTokens {
+export function openAccessTokens(
+  idp: ProviderClient,
+  expected: ExpectedClaims & { readonly introspect: boolean },
+): AccessTokens {
   const vouched = expected.introspect ? openIntrospection(idp) : openSigned(idp);
   return {
     async check(token) {

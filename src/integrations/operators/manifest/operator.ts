@@ -14,7 +14,9 @@ import { closed, type Form, fixHint, nameSchema, notValid, readManifest } from "
 const subject = { type: "string", maxLength: 200, pattern: "^[A-Za-z0-9][\\w-]*(\\.[\\w-]+)*$" };
 
 const typeSchema = closed(["name", "specSchema", "natsApi"], {
-  ...{ name: nameSchema, nameJqFilter: { type: "string" }, isRunnable: { type: "boolean" } },
+  name: nameSchema,
+  nameJqFilter: { type: "string" },
+  isRunnable: { type: "boolean" },
   specSchema: closed(["jsonSchema"], { jsonSchema: { type: ["string", "object"] } }),
   natsApi: closed(["command", "query"], {
     command: closed(["stream", "subject"], { stream: { type: "string", pattern: "^[\\w-]{1,100}$" }, subject }),
@@ -27,7 +29,8 @@ const form: Form = {
   versions: ["v1alpha"],
   own: {
     operator: closed(["resources"], {
-      ...{ natsClusterConfig: { type: "object" }, components: { type: "array" } },
+      natsClusterConfig: { type: "object" },
+      components: { type: "array" },
       resources: { type: "array", minItems: 1, maxItems: 10, items: typeSchema },
       enabledWorkspaces: { type: "array", minItems: 1, maxItems: 100, items: nameSchema },
     }),
@@ -72,7 +75,11 @@ export async function readOperator(manifests: Manifests, text: string): Promise<
   if (wrong !== null) return wrong;
   const schemas = Object.fromEntries(found.map((one) => [one.name, one.schema as JsonObject]));
   const types = found.map(({ name: type, isRunnable = true, natsApi: { command, query }, schema }) => ({
-    ...{ name: type, isRunnable, stream: command.stream, command: command.subject, query: query.subject },
+    name: type,
+    isRunnable,
+    stream: command.stream,
+    command: command.subject,
+    query: query.subject,
     schema: digestOf(schema),
   }));
   const workspaces = operator.enabledWorkspaces ?? [];

@@ -8,7 +8,10 @@ import { credentialIn, loadValidation, refusalFor } from "./faults.ts";
 export const nameSchema = { type: "string", maxLength: 48, pattern: "^[a-z0-9]([-a-z0-9]*[a-z0-9])?$" };
 
 export const closed = (required: readonly string[], properties: JsonObject): JsonObject => ({
-  ...{ type: "object", additionalProperties: false, required, properties },
+  type: "object",
+  additionalProperties: false,
+  required,
+  properties,
 });
 
 export interface Meta {
@@ -49,7 +52,10 @@ export async function readManifest<Content>(
     return refuse("manifest-too-large", `There are ${documents.length} manifests. A request takes one.`, hint);
   }
   const schema = closed(["name", "version", "type", type], {
-    ...{ name: nameSchema, version: { enum: versions }, type: { const: type }, layer: { enum: ["user", "system"] } },
+    name: nameSchema,
+    version: { enum: versions },
+    type: { const: type },
+    layer: { enum: ["user", "system"] },
     description: { type: "string", maxLength: 500 },
     owner: { type: "string", minLength: 1, maxLength: 100 },
     tags: { type: "array", maxItems: 20, items: { type: "string", maxLength: 100 } },

@@ -4,8 +4,13 @@ import { at, type Json } from "../../../core/json/json.ts";
 import type { Fault, Path } from "./vet.ts";
 
 const types: Readonly<Record<string, string>> = {
-  ...{ string: "a text", number: "a number", integer: "a whole number", boolean: "true or false" },
-  ...{ object: "a map", array: "a list", null: "null" },
+  string: "a text",
+  number: "a number",
+  integer: "a whole number",
+  boolean: "true or false",
+  object: "a map",
+  array: "a list",
+  null: "null",
 };
 const comparisons: Readonly<Record<string, string>> = { "<=": "at most", ">=": "at least", "<": "below", ">": "above" };
 

@@ -50,8 +50,11 @@ export function formFieldOf({ key, isRequired, schema }: Field, given: string | 
     schema.default === undefined ? "" : `Default: ${shown(schema.default)}`,
   ];
   return textField(`${key}=`, {
-    ...{ label: key, hint: oneLine(hints.filter((one) => one !== "").join(". ") || types.join(" or ") || key, 300) },
-    ...{ kind: choices.length > 0 ? "choice" : "text", choices, optional: !isRequired },
+    label: key,
+    hint: oneLine(hints.filter((one) => one !== "").join(". ") || types.join(" or ") || key, 300),
+    kind: choices.length > 0 ? "choice" : "text",
+    choices,
+    optional: !isRequired,
     initial: given !== undefined && (choices.length === 0 || choices.includes(given)) ? given : "",
   });
 }

@@ -36,7 +36,8 @@ export function vet(schema: JsonObject, budget: PatternBudget): readonly Fault[]
       ? [{ path, says: "is nested too deeply" }]
       : Object.entries(part).flatMap(([key, value]) => {
           const says =
-            checkKeyword({ schema, part, isRoot: path.length === 0 }, key, value) ?? budget.check(patternsAt(key, value));
+            checkKeyword({ schema, part, isRoot: path.length === 0 }, key, value) ??
+            budget.check(patternsAt(key, value));
           return says === null ? [] : [{ path: [...path, key], says }];
         }),
   );

@@ -1,5 +1,5 @@
 // The fake Prometheus's metrics of the sample shop, where a third of checkout's requests fail since its release.
-import type { SampleSeries, Labels } from "./promql.ts";
+import type { Labels, SampleSeries } from "./promql.ts";
 
 /** When checkout was broken; `untilMs` null: it still is. */
 export interface SampleOutage {
@@ -17,7 +17,9 @@ interface Service {
 
 const services: readonly Service[] = [
   {
-    ...{ name: "checkout", perSecond: 40, memory: 1.9e8 },
+    name: "checkout",
+    perSecond: 40,
+    memory: 1.9e8,
     pods: ["checkout-6d5f9c7b8d-x2x4q", "checkout-6d5f9c7b8d-kvt7m", "checkout-7c9d5f6b8b-h5z9w"],
   },
   { name: "payments", perSecond: 22, memory: 1.7e8, pods: ["payments-5f7d8c6b9c-tz6vn", "payments-5f7d8c6b9c-b2mjw"] },

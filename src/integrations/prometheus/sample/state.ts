@@ -3,7 +3,10 @@ import type { SampleOutage } from "./metrics.ts";
 
 const target = (job: string, instance: string, lastError = "") => ({
   labels: { job, instance },
-  ...{ scrapePool: job, scrapeUrl: `http://${instance}/metrics`, lastError, health: lastError === "" ? "up" : "down" },
+  scrapePool: job,
+  scrapeUrl: `http://${instance}/metrics`,
+  lastError,
+  health: lastError === "" ? "up" : "down",
 });
 
 export function targets(nowMs: number): unknown {
@@ -22,7 +25,13 @@ const requests = (more = "") => `sum(rate(http_requests_total{namespace="shop",s
 export function rules({ untilMs }: SampleOutage): unknown {
   const ok = { health: "ok", lastError: "", labels: {}, annotations: {} };
   const alert = (name: string, query: string, severity: string, state: string) => ({
-    ...{ ...ok, type: "alerting", name, query, state, labels: { severity }, duration: 300 },
+    ...ok,
+    type: "alerting",
+    name,
+    query,
+    state,
+    labels: { severity },
+    duration: 300,
   });
   return {
     groups: [
@@ -40,7 +49,10 @@ export function rules({ untilMs }: SampleOutage): unknown {
             "firing",
           ),
           {
-            ...{ ...ok, type: "recording", name: "service:http_requests:rate5m", health: "err" },
+            ...ok,
+            type: "recording",
+            name: "service:http_requests:rate5m",
+            health: "err",
             query: "sum by (service) (rate(http_requests_total[5m])) * on (service) group_left (team) service_team",
             lastError: 'found duplicate series for the match group {service="search"} on the right hand-side',
           },

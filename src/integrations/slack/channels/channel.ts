@@ -10,8 +10,15 @@ const skewMs = 3 * 60_000;
 const invitesPerCall = 100;
 /** These are about one of the invited people, not about the call. */
 const aboutPeople = [
-  ...["already_in_channel", "cant_invite", "cant_invite_self", "user_not_found", "user_is_restricted"],
-  ...["ura_max_channels", "org_user_not_in_team", "invitee_cant_see_channel", "no_external_invite_permission"],
+  "already_in_channel",
+  "cant_invite",
+  "cant_invite_self",
+  "user_not_found",
+  "user_is_restricted",
+  "ura_max_channels",
+  "org_user_not_in_team",
+  "invitee_cant_see_channel",
+  "no_external_invite_permission",
 ];
 
 export async function create(

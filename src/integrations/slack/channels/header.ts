@@ -2,11 +2,11 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Bookmark } from "../../../core/ports/incident-channels.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { sanitizeText } from "../sanitize.ts";
 import { unescapeText } from "../receive/decode-message.ts";
 import { shorten } from "../render/controls.ts";
 import { linkUrl } from "../render/link.ts";
 import { escapeMarkup } from "../render/text.ts";
+import { sanitizeText } from "../sanitize.ts";
 import type { Calls } from "./calls.ts";
 
 /** Source: docs.slack.dev/reference/methods/conversations.setTopic */

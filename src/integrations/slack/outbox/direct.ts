@@ -1,13 +1,17 @@
 // Posts to Slack without the outbox, for the one notice that can't use the store: that the store is down.
 import type { Message } from "../../../core/messages/message.ts";
+import { commandPrefix, messageAs } from "../command-prefix.ts";
 import type { SlackSession } from "../connect.ts";
-import { sanitizeMessage } from "../sanitize.ts";
-import { messageAs, commandPrefix } from "../command-prefix.ts";
 import { sayArguments } from "../post.ts";
 import { fit, messageBudget } from "../render/fit.ts";
+import { sanitizeMessage } from "../sanitize.ts";
 
 /** Posts once; throws Slack's errors. Asked again after a lost answer it may post twice. Attachments are not sent. */
-export async function postDirectly({ clients, settings }: SlackSession, channelId: string, message: Message): Promise<void> {
+export async function postDirectly(
+  { clients, settings }: SlackSession,
+  channelId: string,
+  message: Message,
+): Promise<void> {
   const fitted = fit(sanitizeMessage(messageAs(message, commandPrefix(settings.command, null))), messageBudget);
   await clients.lookup.call("chat.postMessage", { channel: channelId, ...sayArguments(fitted) });
 }

@@ -1,6 +1,6 @@
 // Tracks the outbox messages in flight and the paused channels, and decides which messages may start.
 import type { OutboxRow } from "../../../core/records/outbox.ts";
-import { sendableAt, queueKeyOf, nextMessages, type OutgoingMessage } from "./batch.ts";
+import { nextMessages, type OutgoingMessage, queueKeyOf, sendableAt } from "./batch.ts";
 
 /** More would only wait for the channel's rate limit. */
 const maxPerChannel = 8;

@@ -4,13 +4,13 @@ import { textAt } from "../../../core/json/json.ts";
 import type { Message } from "../../../core/messages/message.ts";
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, SentMessage } from "../../../core/records/outbox.ts";
+import { commandPrefix, messageAs } from "../command-prefix.ts";
 import type { SlackSession } from "../connect.ts";
 import { failureOf } from "../failure.ts";
-import { sanitizeMessage } from "../sanitize.ts";
-import { messageAs, commandPrefix } from "../command-prefix.ts";
 import { sayArguments } from "../post.ts";
 import { checkBlocks } from "../render/check.ts";
 import { type Fitted, fit, messageBudget, privateBudget } from "../render/fit.ts";
+import { sanitizeMessage } from "../sanitize.ts";
 import type { OutgoingMessage } from "./batch.ts";
 import { findPosted, type PostLocation } from "./find-posted.ts";
 import { metadataOf } from "./metadata.ts";
@@ -42,7 +42,9 @@ export async function send(
   const spot = { channelId, threadTs: how.threadTs };
   const ts =
     (before === null ? null : await update(context, sending, fitted, before)) ??
-    (how.mayHaveArrived ? await adoptEarlierPost(context, sending, fitted, { ...spot, otherThan: before?.ts ?? null }) : null) ??
+    (how.mayHaveArrived
+      ? await adoptEarlierPost(context, sending, fitted, { ...spot, otherThan: before?.ts ?? null })
+      : null) ??
     checkDeadline(context, how.goesUntil) ??
     (await post(context, sending, fitted, spot));
   // On a phone nobody opens a thread for the plot.

@@ -7,10 +7,10 @@ import { type Failure, failureOf, failureText, isOutage } from "../failure.ts";
 import { within } from "../within.ts";
 import { afterFailure, backoff } from "./after-failure.ts";
 import type { OutgoingMessage } from "./batch.ts";
-import { type SentCache, makeSentCache } from "./sent-cache.ts";
+import { InFlight } from "./in-flight.ts";
 import { makePace, type Pace, type PaceKey } from "./pace.ts";
 import { MessageOverLimit, send } from "./send.ts";
-import { InFlight } from "./in-flight.ts";
+import { makeSentCache, type SentCache } from "./sent-cache.ts";
 
 /** As many as are gathered into one message, and some more. */
 const rowsOfChannel = 40;

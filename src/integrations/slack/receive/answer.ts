@@ -9,9 +9,9 @@ import type { Fitted } from "../render/fit.ts";
 import { formMemo } from "../render/memo.ts";
 import { refusalMessage } from "../render/refusal.ts";
 import { answerView, formView } from "../render/views.ts";
+import type { SlackContext } from "./context.ts";
 import type { Trigger } from "./incoming.ts";
 import { renderForRequester, sayToAll, sayToRequester } from "./say.ts";
-import type { SlackContext } from "./context.ts";
 
 /** Never throws. A failure is logged, and the reply goes as a direct message where that is possible. */
 export async function answer(talk: SlackContext, reply: Reply, origin: Origin, trigger: Trigger): Promise<void> {
@@ -95,7 +95,12 @@ export async function openView(talk: SlackContext, view: ModalView, trigger: Tri
 }
 
 /** A refusal after a click: as a modal where that is still possible, else as an ephemeral message. */
-export async function showRefusal(talk: SlackContext, refusal: Refusal, origin: Origin, trigger: Trigger): Promise<void> {
+export async function showRefusal(
+  talk: SlackContext,
+  refusal: Refusal,
+  origin: Origin,
+  trigger: Trigger,
+): Promise<void> {
   const opened =
     trigger.triggerId !== "" && (await openView(talk, answerView("Not done", refusalMessage(refusal)), trigger));
   if (!opened) await answer(talk, { kind: "refusal", refusal }, origin, trigger);

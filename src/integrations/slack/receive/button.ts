@@ -6,10 +6,10 @@ import { answerView } from "../render/views.ts";
 import { previousPage, voteView } from "../render/vote-view.ts";
 import { within } from "../within.ts";
 import { answer, openView, showRefusal } from "./answer.ts";
-import { handleHome } from "./home-tab.ts";
-import { askWithTimeout } from "./reply-timeout.ts";
-import type { Incoming } from "./incoming.ts";
 import type { SlackContext } from "./context.ts";
+import { handleHome } from "./home-tab.ts";
+import type { Incoming } from "./incoming.ts";
+import { askWithTimeout } from "./reply-timeout.ts";
 import { turnBack } from "./turn-page.ts";
 
 type ButtonPress = Extract<Incoming, { kind: "button" }>;
@@ -35,7 +35,8 @@ export async function handleButton(talk: SlackContext, press: ButtonPress): Prom
 
 /** A card with replies names itself as its thread. In an incident's channel its answers still belong in the channel. */
 async function replyOrigin(talk: SlackContext, { origin, card }: ButtonPress): Promise<Origin> {
-  const isIncidentChannel = origin.threadTs === card.ts && (await talk.surface.rooms?.isIncidentChannel(origin.channelId)) === true;
+  const isIncidentChannel =
+    origin.threadTs === card.ts && (await talk.surface.rooms?.isIncidentChannel(origin.channelId)) === true;
   return isIncidentChannel ? { ...origin, threadTs: null } : origin;
 }
 

@@ -2,10 +2,10 @@
 import type { CommandInput } from "../../../core/ports/surface.ts";
 import { within } from "../within.ts";
 import { ackBody, answer } from "./answer.ts";
-import { sendFiles } from "./send-files.ts";
-import { askWithTimeout, overloadRefusal } from "./reply-timeout.ts";
-import type { Incoming } from "./incoming.ts";
 import type { Ack, InboundService } from "./context.ts";
+import type { Incoming } from "./incoming.ts";
+import { askWithTimeout, overloadRefusal } from "./reply-timeout.ts";
+import { sendFiles } from "./send-files.ts";
 
 /** Slack waits three seconds for an acknowledgement. This limit keeps every acknowledgement within one. */
 const readyWithinMs = 700;

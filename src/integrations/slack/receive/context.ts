@@ -3,14 +3,14 @@ import type { Picture } from "../../../core/messages/picture.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
 import type { Surface } from "../../../core/ports/surface.ts";
+import type { BackgroundTasks } from "../background-tasks.ts";
 import type { Clients } from "../clients.ts";
 import type { FileAccess } from "../files.ts";
-import type { SlackWorkspace } from "../workspace.ts";
 import type { OwnPosts } from "../own-posts.ts";
 import type { ReplyPriority } from "../priority.ts";
 import type { Responded } from "../respond.ts";
 import type { Seen } from "../seen.ts";
-import type { BackgroundTasks } from "../background-tasks.ts";
+import type { SlackWorkspace } from "../workspace.ts";
 
 export interface SlackContext {
   /** Aborts at shutdown, when slow answers can no longer be sent. The people waiting are notified. */

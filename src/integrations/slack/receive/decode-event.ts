@@ -102,7 +102,8 @@ export function commandIn(
 }
 
 /** `!status` outside of a thread is a command only in an incident's channel. */
-export const needsIncidentChannel = ({ surface, threadTs }: Origin): boolean => surface === "thread" && threadTs === null;
+export const needsIncidentChannel = ({ surface, threadTs }: Origin): boolean =>
+  surface === "thread" && threadTs === null;
 
 function decodeHome(body: Json, event: Json): Incoming {
   if (textAt(event, "tab") !== "" && textAt(event, "tab") !== "home") return ignored("other tab");

@@ -3,8 +3,8 @@
 import type { Json } from "../../../core/json/json.ts";
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { SlackAccount } from "../../../core/person.ts";
-import type { SlackWorkspace } from "../workspace.ts";
 import { actionOf } from "../render/controls.ts";
+import type { SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
 import { decodeEvent } from "./decode-event.ts";
 import { decodeFile, sourceMessage } from "./decode-message.ts";

@@ -1,7 +1,7 @@
 // Converts a submitted Slack form into the equivalent command.
 import type { FormMemo } from "../render/memo.ts";
 import { blockIds } from "../render/views.ts";
-import { asLine, quoted, checkExactValue } from "./form-value.ts";
+import { asLine, checkExactValue, quoted } from "./form-value.ts";
 import type { FileRef, Values } from "./incoming.ts";
 
 export type FormInput =

@@ -6,16 +6,16 @@ import { refuse } from "../../../core/refusal.ts";
 import { ackBody, answer } from "./answer.ts";
 import { handleButton } from "./button.ts";
 import { handleCommand } from "./command.ts";
+import type { Ack, InboundService } from "./context.ts";
 import { decode } from "./decode.ts";
 import { needsIncidentChannel } from "./decode-event.ts";
 import { decodeTimelineEvent } from "./decode-timeline-event.ts";
 import { handleHome } from "./home-tab.ts";
-import { overloadRefusal } from "./reply-timeout.ts";
 import type { Incoming, Trigger } from "./incoming.ts";
 import { handleAboutMessage, handleApplyMessage, handleMessage } from "./message.ts";
 import { openNewRequest } from "./new-request.ts";
+import { overloadRefusal } from "./reply-timeout.ts";
 import { handleSubmission } from "./submission.ts";
-import type { Ack, InboundService } from "./context.ts";
 
 /** Handles one payload. It is always acknowledged, even if its type is unknown. */
 export async function handle(desk: InboundService, body: Json, ack: Ack): Promise<void> {
@@ -44,7 +44,8 @@ export async function handle(desk: InboundService, body: Json, ack: Ack): Promis
         return;
       if (!desk.works.start(incoming.kind, () => handleAfterAck(desk, incoming))) {
         talk.log.warn("too many requests at once: a payload was refused", { kind: incoming.kind });
-        if ("origin" in incoming) await answer(talk, { kind: "refusal", refusal: overloadRefusal }, ...whereTo(incoming));
+        if ("origin" in incoming)
+          await answer(talk, { kind: "refusal", refusal: overloadRefusal }, ...whereTo(incoming));
       }
   }
 }
@@ -98,7 +99,11 @@ function keyOf(incoming: Exclude<Incoming, { kind: "ignored" | "foreign" }>): st
   return "origin" in incoming ? incoming.origin.deliveryKey : incoming.deliveryKey;
 }
 
-async function refuseForeign(desk: InboundService, incoming: Extract<Incoming, { kind: "foreign" }>, ack: Ack): Promise<void> {
+async function refuseForeign(
+  desk: InboundService,
+  incoming: Extract<Incoming, { kind: "foreign" }>,
+  ack: Ack,
+): Promise<void> {
   await ack();
   desk.talk.log.warn("refused a user of another workspace", { user: incoming.userId });
   if (incoming.trigger.responseUrl === "") return;

@@ -1,14 +1,14 @@
 // Publishes a person's App Home tab whenever they open it or press something on it.
 import { isRefusal } from "../../../core/refusal.ts";
 import { failureOf, failureText } from "../failure.ts";
-import { retrySlackCall } from "../retry.ts";
 import { retryOptionsOf } from "../post.ts";
 import { checkView } from "../render/check.ts";
 import { refusalMessage } from "../render/refusal.ts";
 import { homeView } from "../render/views.ts";
+import { retrySlackCall } from "../retry.ts";
 import { within } from "../within.ts";
-import { accountOf } from "./decode.ts";
 import type { SlackContext } from "./context.ts";
+import { accountOf } from "./decode.ts";
 
 /** After this the view is out of date, and the person opens the tab again. */
 const publishMs = 30_000;

@@ -4,10 +4,10 @@ import type { CommandInput, Document } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { authorsOf, readFile } from "../files.ts";
 import { answer } from "./answer.ts";
-import { deliveryOf } from "./decode.ts";
-import { askWithTimeout, withReplyTimeout } from "./reply-timeout.ts";
-import type { FileRef, Incoming } from "./incoming.ts";
 import type { SlackContext } from "./context.ts";
+import { deliveryOf } from "./decode.ts";
+import type { FileRef, Incoming } from "./incoming.ts";
+import { askWithTimeout, withReplyTimeout } from "./reply-timeout.ts";
 
 type Message = Extract<Incoming, { kind: "message" }>;
 

@@ -2,9 +2,9 @@
 import { type Attachment, message } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import type { FileDestination } from "../files.ts";
-import { sanitizeMessage } from "../sanitize.ts";
 import { directMessageRetryMs, postOnce } from "../post.ts";
 import { fit, messageBudget } from "../render/fit.ts";
+import { sanitizeMessage } from "../sanitize.ts";
 import type { SlackContext } from "./context.ts";
 
 export async function sayNotDrawn(

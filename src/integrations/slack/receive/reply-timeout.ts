@@ -3,9 +3,9 @@
 import type { Reply } from "../../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { within } from "../within.ts";
+import type { SlackContext } from "./context.ts";
 import { type Question, sendTransientNotice } from "./say.ts";
 import { namingSlowSources } from "./still-waiting.ts";
-import type { SlackContext } from "./context.ts";
 
 /** Returns the reply, or a refusal after a minute or at shutdown, so that the person always gets an answer. */
 export async function withReplyTimeout(talk: SlackContext, reply: Promise<Reply>): Promise<Reply> {

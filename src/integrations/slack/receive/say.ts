@@ -2,15 +2,15 @@
 import { code, type Message, type Span, type Text } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { failureOf, failureText } from "../failure.ts";
-import { sanitizeMessage } from "../sanitize.ts";
-import { retrySlackCall } from "../retry.ts";
-import { directChannelOf, directMessageRetryMs, retryOptionsOf, postOnce, sayArguments } from "../post.ts";
+import { directChannelOf, directMessageRetryMs, postOnce, retryOptionsOf, sayArguments } from "../post.ts";
 import { checkBlocks } from "../render/check.ts";
 import { type Fitted, fit, messageBudget, privateBudget } from "../render/fit.ts";
+import { retrySlackCall } from "../retry.ts";
+import { sanitizeMessage } from "../sanitize.ts";
 import { within } from "../within.ts";
-import { sendFiles, shareFiles } from "./send-files.ts";
-import type { Trigger } from "./incoming.ts";
 import type { SlackContext } from "./context.ts";
+import type { Trigger } from "./incoming.ts";
+import { sendFiles, shareFiles } from "./send-files.ts";
 
 /** How long an ephemeral answer is retried before it goes as a direct message. */
 const hereMs = 10_000;
@@ -42,7 +42,9 @@ type Said = Fitted | "not" | "unknown";
 /** Throws the last failure if every route failed. */
 export async function sayToRequester(talk: SlackContext, said: Message, question: Question): Promise<void> {
   const { origin } = question;
-  const message = hasPlot(said) ? withNote(said, ["The plot follows in ", await directMessagesLink(talk, origin), "."]) : said;
+  const message = hasPlot(said)
+    ? withNote(said, ["The plot follows in ", await directMessagesLink(talk, origin), "."])
+    : said;
   const byUrl = await sayByUrl(talk, message, question);
   if (typeof byUrl !== "string") return sendFiles(talk, byUrl, origin);
   const here = await sayEphemeral(talk, message, { ...question, mayBeSeen: byUrl === "unknown" });
@@ -102,15 +104,21 @@ async function sayEphemeral(
 async function sayDirectly(talk: SlackContext, message: Message, { account, deliveryKey }: Origin): Promise<Fitted> {
   const channelId = await directChannelOf(talk, account.userId);
   const fitted = renderForRequester(message);
-  await postOnce(talk, fitted, { channelId, threadTs: null, key: `answer:${deliveryKey}`, forMs: directMessageRetryMs });
+  await postOnce(talk, fitted, {
+    channelId,
+    threadTs: null,
+    key: `answer:${deliveryKey}`,
+    forMs: directMessageRetryMs,
+  });
   return fitted;
 }
 
 export async function sayToAll(talk: SlackContext, message: Message, question: Question): Promise<void> {
   const { channelId, threadTs, deliveryKey } = question.origin;
   // In an incident's channel everybody should see the plot without opening a thread.
-  const isInRoom = threadTs === null && hasPlot(message) && (await talk.surface.rooms?.isIncidentChannel(channelId)) === true;
-  const toAll = hasPlot(message) && !isInRoom ? withNote(message, ["The plot follows in this thread."]) : message;
+  const isInChannel =
+    threadTs === null && hasPlot(message) && (await talk.surface.rooms?.isIncidentChannel(channelId)) === true;
+  const toAll = hasPlot(message) && !isInChannel ? withNote(message, ["The plot follows in this thread."]) : message;
   const fitted = checked(fit(sanitizeMessage(toAll), messageBudget));
   let ts: string;
   try {
@@ -126,7 +134,7 @@ export async function sayToAll(talk: SlackContext, message: Message, question: Q
         : ["Only you see this. Slack did not post it for everybody: ", code(failureText(failure)), "."];
     return sayToRequester(talk, withNote(message, why), question);
   }
-  await shareFiles(talk, fitted, { channelId, threadTs: isInRoom ? null : (threadTs ?? ts), deliveryKey });
+  await shareFiles(talk, fitted, { channelId, threadTs: isInChannel ? null : (threadTs ?? ts), deliveryKey });
 }
 
 const hasPlot = ({ attachments }: Message): boolean => attachments.some(({ picture }) => picture !== undefined);

@@ -4,11 +4,11 @@ import type { Attachment } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { failureOf, failureText } from "../failure.ts";
 import { type FileDestination, shareFileOnce, uploadOf } from "../files.ts";
-import { directChannelOf, directMessageRetryMs, retryOptionsOf, postOnce } from "../post.ts";
+import { directChannelOf, directMessageRetryMs, postOnce, retryOptionsOf } from "../post.ts";
 import { fileAsText } from "../render/file-as-text.ts";
 import { type Fitted, fit, messageBudget } from "../render/fit.ts";
-import { sayNotDrawn } from "./not-drawn.ts";
 import type { SlackContext } from "./context.ts";
+import { sayNotDrawn } from "./not-drawn.ts";
 
 /** Somebody is waiting for the file. After this time its text is posted in parts. */
 const fileMs = 20_000;
@@ -16,7 +16,11 @@ const fileMs = 20_000;
 type Place = FileDestination & Pick<Origin, "deliveryKey">;
 
 /** Files of an answer for one person go into the direct messages with that person. */
-export async function sendFiles(talk: SlackContext, fitted: Pick<Fitted, "attachments">, origin: Origin): Promise<void> {
+export async function sendFiles(
+  talk: SlackContext,
+  fitted: Pick<Fitted, "attachments">,
+  origin: Origin,
+): Promise<void> {
   if (fitted.attachments.length === 0) return;
   const { account, deliveryKey } = origin;
   const channelId = await directChannelOf(talk, account.userId);
@@ -32,7 +36,7 @@ export async function shareFiles(talk: SlackContext, fitted: Pick<Fitted, "attac
       continue;
     }
     try {
-      await shareFileOnce(talk.clients.outbox, upload, { ...place, patience: retryOptionsOf(talk, fileMs, "a file") });
+      await shareFileOnce(talk.clients.outbox, upload, { ...place, waitLimit: retryOptionsOf(talk, fileMs, "a file") });
     } catch (error) {
       const why = failureText(failureOf(error));
       talk.log.warn("slack rejected a file: sending its text in parts", { file: file.name, why });
@@ -41,7 +45,11 @@ export async function shareFiles(talk: SlackContext, fitted: Pick<Fitted, "attac
   }
 }
 
-async function sayInParts(talk: SlackContext, file: Attachment, place: Place & { readonly why: string }): Promise<void> {
+async function sayInParts(
+  talk: SlackContext,
+  file: Attachment,
+  place: Place & { readonly why: string },
+): Promise<void> {
   for (const [index, part] of fileAsText(file, place.why).entries()) {
     const key = `answer:${place.deliveryKey}:${file.name}:${index}`;
     await postOnce(talk, fit(part, messageBudget), { ...place, key, forMs: directMessageRetryMs });

@@ -4,17 +4,17 @@ import { message } from "../../../core/messages/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { authorsOf, readFile } from "../files.ts";
-import { sanitizeText } from "../sanitize.ts";
 import { shorten } from "../render/controls.ts";
 import { formMemo, readFormMemo, readVoteMemo } from "../render/memo.ts";
 import { answerView, blockIds, callbacks, formView, refusalView } from "../render/views.ts";
+import { sanitizeText } from "../sanitize.ts";
 import { within } from "../within.ts";
 import { answer } from "./answer.ts";
+import type { Ack, InboundService, SlackContext } from "./context.ts";
 import { accountOf } from "./decode.ts";
 import { type FormInput, formInput } from "./form-input.ts";
-import { withReplyTimeout, overloadRefusal } from "./reply-timeout.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
-import type { Ack, InboundService, SlackContext } from "./context.ts";
+import { overloadRefusal, withReplyTimeout } from "./reply-timeout.ts";
 import { turnForward } from "./turn-page.ts";
 import { ackMs, inProgressView, show } from "./update-view.ts";
 
@@ -185,6 +185,7 @@ function originOf(
   };
 }
 
-const errorText = (refusal: Refusal): string => shorten(sanitizeText(`${refusal.message} ${refusal.hint}`.trim()), 1_000);
+const errorText = (refusal: Refusal): string =>
+  shorten(sanitizeText(`${refusal.message} ${refusal.hint}`.trim()), 1_000);
 
 const taken = message("Taken", [{ kind: "text", icon: "ok", text: ["Done. The answer is in the channel."] }]);

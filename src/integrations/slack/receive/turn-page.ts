@@ -6,9 +6,9 @@ import { readVoteMemo } from "../render/memo.ts";
 import { refusalView } from "../render/views.ts";
 import { voteView } from "../render/vote-view.ts";
 import { within } from "../within.ts";
+import type { Ack, SlackContext } from "./context.ts";
 import { accountOf } from "./decode.ts";
 import type { Incoming } from "./incoming.ts";
-import type { Ack, SlackContext } from "./context.ts";
 import { ackMs, inProgressView, show } from "./update-view.ts";
 
 export async function turnForward(
@@ -22,7 +22,10 @@ export async function turnForward(
   if (early === null) await show(talk, viewId, await view);
 }
 
-export async function turnBack(talk: SlackContext, { origin, view }: Extract<Incoming, { kind: "button" }>): Promise<void> {
+export async function turnBack(
+  talk: SlackContext,
+  { origin, view }: Extract<Incoming, { kind: "button" }>,
+): Promise<void> {
   if (view === undefined) return;
   const turn = { userId: origin.account.userId, metadata: view.metadata, deliveryKey: origin.deliveryKey };
   await show(talk, view.id, await pageView(talk, turn, -1));

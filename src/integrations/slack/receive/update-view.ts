@@ -2,9 +2,9 @@
 import type { ModalView } from "@slack/types";
 import { message } from "../../../core/messages/message.ts";
 import { failureOf, failureText } from "../failure.ts";
-import { retrySlackCall } from "../retry.ts";
 import { retryOptionsOf } from "../post.ts";
 import { answerView } from "../render/views.ts";
+import { retrySlackCall } from "../retry.ts";
 import type { SlackContext } from "./context.ts";
 
 /** Well within Slack's three seconds, so that the person quickly sees that a slow submission was received. */

@@ -118,7 +118,12 @@ function lastResort(message: Message, budget: RenderBudget): Fitted {
     }
   }
   const attachments = [...message.attachments, file];
-  return { text: fallbackText(message.summary), blocks: renderParts([notice], budget.place), attachments, whole: false };
+  return {
+    text: fallbackText(message.summary),
+    blocks: renderParts([notice], budget.place),
+    attachments,
+    whole: false,
+  };
 }
 
 function withoutApproval(part: Part): Part {

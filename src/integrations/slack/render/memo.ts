@@ -38,7 +38,10 @@ export function formMemo(form: Form, place: Pick<FormMemo, "channelId" | "thread
   const { channelId, threadTs, file } = place;
   return {
     kind: "form",
-    ...{ verb: form.verb, text: form.text, channelId, threadTs },
+    verb: form.verb,
+    text: form.text,
+    channelId,
+    threadTs,
     fields: form.fields.map(({ name, kind }) => [name, kind] as const),
     ...(form.token === undefined ? {} : { token: form.token }),
     ...(file === undefined ? {} : { file }),

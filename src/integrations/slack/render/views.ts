@@ -27,7 +27,12 @@ export const blockIds = {
 } as const;
 
 /** The space for a body above the fields. Slack's own limit for a view is far above what people read. */
-export const viewBudget: RenderBudget = { place: "modal", files: "request", blocks: limits.blocksPerView - 30, bytes: 60_000 };
+export const viewBudget: RenderBudget = {
+  place: "modal",
+  files: "request",
+  blocks: limits.blocksPerView - 30,
+  bytes: 60_000,
+};
 
 /** Longer text is hard to edit in a field of one line. */
 const oneLineChars = 80;

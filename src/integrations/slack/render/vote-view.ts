@@ -2,7 +2,7 @@
 // Where Slack refuses files it holds the whole diff, and only its last page takes the vote.
 import type { InputBlock, KnownBlock, ModalView } from "@slack/types";
 import type { VoteForm } from "../../../core/ports/surface.ts";
-import { sanitizeText, sanitizeMessage } from "../sanitize.ts";
+import { sanitizeMessage, sanitizeText } from "../sanitize.ts";
 import { actionId } from "./controls.ts";
 import { filePages } from "./file-pages.ts";
 import { fit } from "./fit.ts";
@@ -15,7 +15,10 @@ export const previousPage = "previous-page";
 /** Shows the stored request. Submitting the last page is the vote; submitting another one turns the page. */
 export function voteView(form: VoteForm, memo: VoteMemo): ModalView {
   const verb = form.choice === "approve" ? "Approve" : "Deny";
-  const shown = fit(sanitizeMessage(form.body), form.showsFiles === true ? { ...viewBudget, files: "form" } : viewBudget);
+  const shown = fit(
+    sanitizeMessage(form.body),
+    form.showsFiles === true ? { ...viewBudget, files: "form" } : viewBudget,
+  );
   const view = {
     type: "modal",
     callback_id: callbacks.vote,

@@ -3,11 +3,11 @@ import { textAt } from "../../../core/json/json.ts";
 import { clientCredentials } from "../common/client-credentials.ts";
 import { defineAdapter } from "../common/define.ts";
 import { askOf } from "../common/platform.ts";
-import { type ReadVariable, requiredVariable, networkOf, originOf } from "../common/variables.ts";
+import { networkOf, originOf, type ReadVariable, requiredVariable } from "../common/variables.ts";
 import { type Azure, factoryOf, guid, runPath, title } from "./factory.ts";
-import { readStatus } from "./status.ts";
 import { specSchema } from "./spec.ts";
 import { start } from "./start.ts";
+import { readStatus } from "./status.ts";
 
 export const azureDataFactory = defineAdapter({
   name: "azure-data-factory",

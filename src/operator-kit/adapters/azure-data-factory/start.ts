@@ -43,7 +43,8 @@ async function rerun(factory: Factory, spec: JsonObject) {
     return refused(`Run ${runId} belongs to pipeline “${its}”, not to ${pipeline}.`);
   const startActivityName = textAt(spec, "startActivityName");
   const query = {
-    ...{ referencePipelineRunId: runId, isRecovery: "true" },
+    referencePipelineRunId: runId,
+    isRecovery: "true",
     ...(startActivityName !== "" && { startActivityName }),
     ...(spec.startFromFailure === true && { startFromFailure: "true" }),
   };

@@ -3,7 +3,7 @@ import { at, textAt } from "../../../core/json/json.ts";
 import { call } from "../../../integrations/https/get.ts";
 import type { Refused } from "../../operator.ts";
 import { refused } from "./answers.ts";
-import { bodyOf, noAnswer, type SignIn, formatHttpStatus } from "./platform.ts";
+import { bodyOf, formatHttpStatus, noAnswer, type SignIn } from "./platform.ts";
 import type { Network } from "./variables.ts";
 
 export interface Client extends Network {
@@ -61,7 +61,10 @@ async function requestToken(client: Client): Promise<{ token: string; lastsMs: n
   const isInForm = client.sentIn === "form";
   const form = { grant_type: "client_credentials", scope, ...(isInForm && { client_id: id, client_secret: secret }) };
   const called = await call(new URL(client.url), {
-    ...{ method: "POST", maxBytes: 100_000, timeoutMs: 8_000, privateAddresses },
+    method: "POST",
+    maxBytes: 100_000,
+    timeoutMs: 8_000,
+    privateAddresses,
     ...(ca === undefined ? {} : { ca }),
     headers: {
       "content-type": "application/x-www-form-urlencoded",

@@ -4,7 +4,7 @@ import type { Adapter } from "../../adapter.ts";
 import type { ApplyCall, Call, Handle, Observed, Operator, Refused, Unknown } from "../../operator.ts";
 import { refused, type Started, unknown } from "./answers.ts";
 import type { Reply } from "./platform.ts";
-import { type ReadVariable, networkVariables } from "./variables.ts";
+import { networkVariables, type ReadVariable } from "./variables.ts";
 
 /** A handle holds all that finds its run: the resource's spec may have changed since the start. */
 export interface Runs {

@@ -2,8 +2,8 @@
 
 import { isJsonObject, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
-import { JsonApi, type JsonRequest } from "../../../integrations/https/json.ts";
 import { serverErrorMessage } from "../../../integrations/https/error-message.ts";
+import { JsonApi, type JsonRequest } from "../../../integrations/https/json.ts";
 import type { Refused, Unknown } from "../../operator.ts";
 import { refused, unknown } from "./answers.ts";
 import type { Network } from "./variables.ts";

@@ -5,7 +5,7 @@ import { noRunId, started } from "../common/answers.ts";
 import { clientCredentials } from "../common/client-credentials.ts";
 import { defineAdapter, specSchemaOf } from "../common/define.ts";
 import { type Ask, askOf, fixedToken, type SignIn } from "../common/platform.ts";
-import { isFirstOf, type ReadVariable, requiredVariable, networkOf, originOf } from "../common/variables.ts";
+import { isFirstOf, networkOf, originOf, type ReadVariable, requiredVariable } from "../common/variables.ts";
 import { readStatus, title } from "./status.ts";
 
 export const databricks = defineAdapter({

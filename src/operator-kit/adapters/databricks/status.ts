@@ -34,8 +34,12 @@ export async function readStatus(workspace: Workspace, handle: Handle): Promise<
   const { state, runtime, message } = runStatusOf(run);
   if (runtime === undefined) return unknownState(title, state);
   const facts = {
-    ...{ runId, state, job: run.run_name, page: `${host}/jobs/${jobId}/runs/${runId}` },
-    ...{ startedAt: timeOf(run, "start_time"), endedAt: timeOf(run, "end_time") },
+    runId,
+    state,
+    job: run.run_name,
+    page: `${host}/jobs/${jobId}/runs/${runId}`,
+    startedAt: timeOf(run, "start_time"),
+    endedAt: timeOf(run, "end_time"),
   };
   if (runtime !== "succeeded" && runtime !== "failed") return observed(runtime, message, facts);
 

@@ -3,9 +3,9 @@ import { textAt } from "../../../core/json/json.ts";
 import { refused } from "../common/answers.ts";
 import { defineAdapter, specSchemaOf } from "../common/define.ts";
 import { askOf, fixedToken } from "../common/platform.ts";
-import { requiredVariable, networkOf, originOf } from "../common/variables.ts";
-import { readStatus, title } from "./status.ts";
+import { networkOf, originOf, requiredVariable } from "../common/variables.ts";
 import { start } from "./start.ts";
+import { readStatus, title } from "./status.ts";
 
 const properties = {
   syncId: {

@@ -2,11 +2,11 @@
 import { textAt } from "../../../core/json/json.ts";
 import { defineAdapter, specSchemaOf } from "../common/define.ts";
 import { askOf, fixedToken } from "../common/platform.ts";
-import { isFirstOf, type ReadVariable, requiredVariable, networkOf, originOf } from "../common/variables.ts";
+import { isFirstOf, networkOf, originOf, type ReadVariable, requiredVariable } from "../common/variables.ts";
 import { keyPair } from "./key-pair.ts";
-import { readStatus } from "./status.ts";
 import { start } from "./start.ts";
 import { statementPath, title } from "./statements.ts";
+import { readStatus } from "./status.ts";
 
 const nameOf = (what: string) => ({
   title: what,
@@ -28,7 +28,10 @@ export const snowflake = defineAdapter({
       minLength: 1,
       maxLength: 100_000,
     },
-    ...{ warehouse: nameOf("Warehouse"), database: nameOf("Database"), schema: nameOf("Schema"), role: nameOf("Role") },
+    warehouse: nameOf("Warehouse"),
+    database: nameOf("Database"),
+    schema: nameOf("Schema"),
+    role: nameOf("Role"),
     bindings: {
       title: "Values",
       description: "A text for each ? in the statement, in order.",

@@ -2,7 +2,7 @@
 // Source: "Authenticating to the server" of the SQL API.
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto";
 import type { SignIn } from "../common/platform.ts";
-import { type ReadVariable, requiredVariable, optionalVariable } from "../common/variables.ts";
+import { optionalVariable, type ReadVariable, requiredVariable } from "../common/variables.ts";
 
 /** Snowflake accepts an hour at most. */
 const lastsSeconds = 30 * 60;

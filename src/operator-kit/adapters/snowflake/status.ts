@@ -32,7 +32,11 @@ export async function readStatus(account: Account, handle: Handle): Promise<Seen
 }
 
 /** `parts`: the statements of a request with several, once that has succeeded. */
-async function readStatement(account: Account, handle: Handle, queryId: string): Promise<{ seen: Seen; parts: string[] }> {
+async function readStatement(
+  account: Account,
+  handle: Handle,
+  queryId: string,
+): Promise<{ seen: Seen; parts: string[] }> {
   const only = (seen: Seen) => ({ seen, parts: [] });
   const reply = await account.ask({ method: "GET", path: statementPath(queryId), signal: account.signal });
   const { status, body } = reply;

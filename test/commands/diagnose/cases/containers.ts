@@ -32,7 +32,8 @@ const pulls = (said: string) => {
   return factsOf([...around, waits, event(waits, "Failed", failed)]);
 };
 const refused = pod("checkout-1-a", {
-  ...{ spec: { imagePullSecrets: [{ name: "registry" }] }, phase: "Pending" },
+  spec: { imagePullSecrets: [{ name: "registry" }] },
+  phase: "Pending",
   status: waiting("ImagePullBackOff", "authorization failed: no basic auth credentials"),
 });
 const lacksPassword = factsOf([...around, refused], {
@@ -55,13 +56,15 @@ export const containerCases: readonly Case[] = [
   { cause: "container-crashes", facts: crashed, near: wellNow(once) },
   { cause: "out-of-memory", facts: killedForMemory, near: wellNow(memoryOnce) },
   {
-    ...{ cause: "liveness-probe-kills", facts: killedByProbe },
+    cause: "liveness-probe-kills",
+    facts: killedByProbe,
     near: without(killedByProbe, ({ reason }) => reason === "Killing"),
   },
   { cause: "image-not-found", facts: pulls("manifest unknown"), near: pulling },
   { cause: "image-pull-denied", facts: pulls("pull access denied"), near: pulling },
   {
-    ...{ cause: "pull-secret-missing", facts: lacksPassword },
+    cause: "pull-secret-missing",
+    facts: lacksPassword,
     near: factsOf([...around, refused, object("v1", "Secret", "registry")]),
   },
   { cause: "image-pull-limited", facts: pulls("toomanyrequests: rate limit"), near: pulling },

@@ -26,7 +26,8 @@ const degraded = [
 
 export const kafka = (ready: JsonObject = {}, spec: JsonObject = {}) =>
   object("kafka.strimzi.io/v1beta2", "Kafka", "events", {
-    ...{ metadata: { generation: 2 }, spec },
+    metadata: { generation: 2 },
+    spec,
     status: {
       conditions: [{ type: "Ready", status: "False", message: "No quorum.", lastTransitionTime: ago(30), ...ready }],
     },
@@ -43,7 +44,9 @@ const unready = [
 const on = { kind: "Deployment", namespace: "shop", name: "checkout" };
 const told = (minutes: number) => ({ on, source: "Metrics", since: Date.parse(ago(minutes)) });
 const throttling = (minutes: number): Signalled => ({
-  ...{ ...told(minutes), kind: "throttling", container: "app" },
+  ...told(minutes),
+  kind: "throttling",
+  container: "app",
   says: "Container app is throttled at its CPU limit 70% of the time",
 });
 const slow: Signalled = { ...told(8), kind: "symptom", isSlow: true, says: "One of 20 requests takes over 2 s" };

@@ -42,7 +42,10 @@ const showing = (certificates: readonly Certificate[], ...more: readonly KubeObj
   factsOf([...around, main, ...more], { certificates });
 
 const condition = (type: string, status: string, reason: string, message: string, minutes = 90): JsonObject => ({
-  ...{ type, status, reason, message },
+  type,
+  status,
+  reason,
+  message,
   lastTransitionTime: ago(minutes),
 });
 /** As cert-manager writes them. */
@@ -70,7 +73,9 @@ const external = (minutes: number) =>
     },
   });
 const waits = pod("checkout-1-a", {
-  ...{ phase: "Pending", minutes: 60, status: waiting("CreateContainerConfigError", 'secret "database" not found') },
+  phase: "Pending",
+  minutes: 60,
+  status: waiting("CreateContainerConfigError", 'secret "database" not found'),
   container: { envFrom: [{ secretRef: { name: "database" } }] },
 });
 const needing = (minutes: number) =>

@@ -15,7 +15,10 @@ const cron = (status: JsonObject, spec: JsonObject = {}) =>
 
 const gaveUp = job([
   {
-    ...{ type: "Failed", status: "True", reason: "BackoffLimitExceeded", lastTransitionTime: ago(30) },
+    type: "Failed",
+    status: "True",
+    reason: "BackoffLimitExceeded",
+    lastTransitionTime: ago(30),
     message: "Job has reached the specified backoff limit",
   },
 ]);

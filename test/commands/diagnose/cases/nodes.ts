@@ -14,7 +14,8 @@ const sick = (type: string, status: string, message: string, minutes = 10) =>
   node("node-1", { conditions: [{ type, status, message, lastTransitionTime: ago(minutes) }] });
 
 const evicted = pod("checkout-1-a", {
-  ...{ minutes: 900, phase: "Failed" },
+  minutes: 900,
+  phase: "Failed",
   conditions: [{ type: "DisruptionTarget", status: "True", lastTransitionTime: ago(8) }],
   podStatus: { reason: "Evicted", message: "The node was low on resource: memory. ", containerStatuses: [] },
 });

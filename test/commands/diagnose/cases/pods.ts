@@ -42,7 +42,9 @@ const gated = (status: string) => {
 const ended = (reason: string, message: string, minutes = 5, ready = 0) => {
   const disrupted = { type: "DisruptionTarget", status: "True", lastTransitionTime: ago(minutes) };
   const failed = pod("checkout-1-b", {
-    ...{ phase: "Failed", minutes: minutes + 100, conditions: [disrupted] },
+    phase: "Failed",
+    minutes: minutes + 100,
+    conditions: [disrupted],
     podStatus: { reason, message, containerStatuses: [] },
   });
   return factsOf([deployment(1, ready), replicaSet(1, 9_000), failed]);

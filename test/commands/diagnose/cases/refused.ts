@@ -9,7 +9,8 @@ const failure = (message: string) => ({
 
 const refusedSet = (message: string): KubeObject => ({
   ...replicaSet(1, 9_000),
-  ...{ spec: { replicas: 1 }, status: { replicas: 0, ...failure(message) } },
+  spec: { replicas: 1 },
+  status: { replicas: 0, ...failure(message) },
 });
 
 const refused = (said: string, more: readonly KubeObject[] = []) =>

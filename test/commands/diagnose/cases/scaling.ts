@@ -13,12 +13,17 @@ const autoscaler = (conditions: readonly JsonObject[], usage = 60, name = "check
   object("autoscaling/v2", "HorizontalPodAutoscaler", "checkout", {
     spec: {
       scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name },
-      ...{ minReplicas: 2, maxReplicas: 2, metrics: [averageCpu(70, "target")] },
+      minReplicas: 2,
+      maxReplicas: 2,
+      metrics: [averageCpu(70, "target")],
     },
     status: { currentReplicas: 2, desiredReplicas: 2, currentMetrics: [averageCpu(usage, "current")], conditions },
   });
 const condition = (type: string, status: string, reason: string, message = ""): JsonObject => ({
-  ...{ type, status, reason, message },
+  type,
+  status,
+  reason,
+  message,
   lastTransitionTime: ago(40),
 });
 const inactive = (said: string) =>

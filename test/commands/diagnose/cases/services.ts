@@ -40,7 +40,8 @@ const ports = (targetPort: string | number, ...declared: readonly JsonObject[]) 
 
 const balanced = (ingress: readonly JsonObject[]): KubeObject => ({
   ...service(),
-  ...{ spec: { type: "LoadBalancer", selector: { app: "checkout" } }, status: { loadBalancer: { ingress } } },
+  spec: { type: "LoadBalancer", selector: { app: "checkout" } },
+  status: { loadBalancer: { ingress } },
 });
 const noSubnet =
   "Error syncing load balancer: failed to ensure load balancer: could not find any suitable subnets for creating the ELB";
@@ -53,7 +54,8 @@ const alone = (minutes: number): KubeObject => ({
 
 const policy = (minutes: number, spec: JsonObject): KubeObject =>
   object("networking.k8s.io/v1", "NetworkPolicy", "default-deny", {
-    ...{ metadata: { creationTimestamp: ago(minutes) }, spec: { podSelector: {}, ...spec } },
+    metadata: { creationTimestamp: ago(minutes) },
+    spec: { podSelector: {}, ...spec },
   });
 const denied = (minutes: number, ...more: readonly KubeObject[]) =>
   factsOf([...around, serving([]), leading(8080), policy(minutes, { policyTypes: ["Ingress"] }), ...more]);

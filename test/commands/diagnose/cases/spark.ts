@@ -18,8 +18,10 @@ const sparkApp = (
     metadata,
     spec: { type: "Scala", driver: { memory: "2g" }, executor: { memory: "4g", instances: 4 } },
     status: {
-      ...{ applicationState: { state, errorMessage }, driverInfo: { podName: "rollup-driver" } },
-      ...{ lastSubmissionAttemptTime: ago(10), ...(state === "FAILED" ? { terminationTime: ago(3) } : {}) },
+      applicationState: { state, errorMessage },
+      driverInfo: { podName: "rollup-driver" },
+      lastSubmissionAttemptTime: ago(10),
+      ...(state === "FAILED" ? { terminationTime: ago(3) } : {}),
       executorState: Object.fromEntries(executors.map((one, index) => [`rollup-b-exec-${index + 1}`, one])),
     },
   });
@@ -30,7 +32,8 @@ function sparkPod(role: string, phase: string, state: JsonObject, more: JsonObje
     role === "driver" ? { kind: "SparkApplication", name: "rollup" } : { kind: "Pod", name: "rollup-driver" };
   return object("v1", "Pod", role === "driver" ? "rollup-driver" : "rollup-b-exec-2", {
     metadata: {
-      ...{ labels: { "sparkoperator.k8s.io/app-name": "rollup" }, creationTimestamp: ago(minutes) },
+      labels: { "sparkoperator.k8s.io/app-name": "rollup" },
+      creationTimestamp: ago(minutes),
       ownerReferences: [{ ...owner, uid: `uid-of-${owner.name}`, controller: true }],
     },
     spec: { restartPolicy: "Never", containers: [container] },

@@ -45,7 +45,9 @@ const writes = (line: string) => {
 
 const growing = (minutes: number) => {
   const waits = {
-    ...{ type: "FileSystemResizePending", status: "True", lastTransitionTime: ago(minutes) },
+    type: "FileSystemResizePending",
+    status: "True",
+    lastTransitionTime: ago(minutes),
     message: "Waiting for user to (re-)start a pod to finish file system resize of volume on node.",
   };
   const runs = pod("checkout-1-a", { spec: volumes });

@@ -15,7 +15,8 @@ const rollout = (condition: JsonObject, spec: JsonObject = {}, status: JsonObjec
 const sets = [replicaSet(1, 9_000), replicaSet(2, 15)];
 const old = [pod("checkout-1-a"), pod("checkout-1-b")];
 const tooLate = {
-  ...{ status: "False", reason: "ProgressDeadlineExceeded" },
+  status: "False",
+  reason: "ProgressDeadlineExceeded",
   message: 'ReplicaSet "checkout-2" has timed out progressing.',
 };
 const onHold = { status: "Unknown", reason: "DeploymentPaused", message: "Deployment is paused" };
@@ -37,7 +38,8 @@ const blocked = factsOf([queue(3), stateful("queue-0", "queue-1", false)]);
 
 const service = { kind: "Service", namespace: "shop", name: "queue" };
 const lost = {
-  ...{ pod: { kind: "Pod", namespace: "shop", name: "queue-0" }, container: "app" },
+  pod: { kind: "Pod", namespace: "shop", name: "queue-0" },
+  container: "app",
   text: "dial tcp: lookup queue-1.queue.shop.svc.cluster.local: no such host\n",
 };
 const named = queue(1, "queue-1", { serviceName: "queue" });

@@ -38,7 +38,9 @@ export const labelOf = (name: string): JsonObject => ({ "app.kubernetes.io/name"
 export function templateOf(name: string, release: Release): JsonObject {
   const http = { path: "/healthz", port: "http" };
   const container: JsonObject = {
-    ...{ name, image: release.image, ports: [{ name: "http", containerPort: 8080 }] },
+    name,
+    image: release.image,
+    ports: [{ name: "http", containerPort: 8080 }],
     resources: { requests: { cpu: "250m", memory: "256Mi" }, limits: { memory: "256Mi" } },
     readinessProbe: { httpGet: http, periodSeconds: 10 },
     livenessProbe: { httpGet: http, initialDelaySeconds: 15, periodSeconds: 10 },
@@ -56,7 +58,9 @@ export function podOf(place: string, template: JsonObject, pod: AppPod, owner: J
   const main = asObjects(spec.containers)[0] ?? {};
   const uid = uidOf("Pod", place);
   const status: JsonObject = {
-    ...{ phase: state.phase, qosClass: "Burstable", conditions: podConditions(state, age) },
+    phase: state.phase,
+    qosClass: "Burstable",
+    conditions: podConditions(state, age),
     ...(state.isScheduled === false ? {} : { startTime: ago(age), hostIP: "172.18.0.2" }),
     ...(state.phase === "Running" ? { podIP: addressOf(place), podIPs: [{ ip: addressOf(place) }] } : {}),
     ...(state.container === undefined
@@ -68,9 +72,14 @@ export function podOf(place: string, template: JsonObject, pod: AppPod, owner: J
     .replaceAll("$container", asString(main.name))
     .replaceAll("$pod_$namespace($uid)", `${name}_${namespace}(${uid})`);
   return {
-    ...{ apiVersion: "v1", kind: "Pod" },
+    apiVersion: "v1",
+    kind: "Pod",
     metadata: {
-      ...{ name, namespace, uid, creationTimestamp: ago(age), ownerReferences: owner },
+      name,
+      namespace,
+      uid,
+      creationTimestamp: ago(age),
+      ownerReferences: owner,
       labels: asObject(asObject(template.metadata).labels),
       ...state.metadata,
     },
@@ -80,7 +89,9 @@ export function podOf(place: string, template: JsonObject, pod: AppPod, owner: J
 }
 
 const statusOf = (container: JsonObject): JsonObject => ({
-  ...{ name: container.name, image: container.image, imageID: "" },
+  name: container.name,
+  image: container.image,
+  imageID: "",
 });
 
 export const addressOf = (place: string): string =>
@@ -106,10 +117,15 @@ export function deployment(app: App): JsonObject[] {
     const ready = own.filter((pod) => pod.state.ready).length;
     const wanted = index === count - 1 && app.rollout?.failure !== undefined ? own.length + 1 : own.length;
     const set: JsonObject = {
-      ...{ apiVersion: "apps/v1", kind: "ReplicaSet" },
+      apiVersion: "apps/v1",
+      kind: "ReplicaSet",
       metadata: {
-        ...{ name: `${name}-${hash}`, namespace, uid: uidOf("ReplicaSet", place), labels },
-        ...{ creationTimestamp: ago(release.age), ownerReferences: ownedBy("apps/v1", "Deployment", app.place) },
+        name: `${name}-${hash}`,
+        namespace,
+        uid: uidOf("ReplicaSet", place),
+        labels,
+        creationTimestamp: ago(release.age),
+        ownerReferences: ownedBy("apps/v1", "Deployment", app.place),
         annotations: { "deployment.kubernetes.io/revision": String(index + 1) },
       },
       spec: {
@@ -127,15 +143,22 @@ export function deployment(app: App): JsonObject[] {
     return { template, objects: [set, ...pods] };
   });
   const made: JsonObject = {
-    ...{ apiVersion: "apps/v1", kind: "Deployment" },
+    apiVersion: "apps/v1",
+    kind: "Deployment",
     metadata: {
-      ...{ name, namespace, uid: uidOf("Deployment", app.place), creationTimestamp: ago(age), labels: labelOf(name) },
+      name,
+      namespace,
+      uid: uidOf("Deployment", app.place),
+      creationTimestamp: ago(age),
+      labels: labelOf(name),
       annotations: { "deployment.kubernetes.io/revision": String(count) },
       managedFields: editedBy("kubectl-client-side-apply", app.releases.at(-1)?.age ?? age),
       ...app.metadata,
     },
     spec: {
-      ...{ replicas: app.replicas, selector: { matchLabels: labelOf(name) }, template: sets.at(-1)?.template },
+      replicas: app.replicas,
+      selector: { matchLabels: labelOf(name) },
+      template: sets.at(-1)?.template,
       ...app.spec,
     },
     status: deploymentStatus(app),

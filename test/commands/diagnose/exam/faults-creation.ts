@@ -3,8 +3,8 @@ import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { deployment } from "./apps.ts";
 import { days, type ExamCase } from "./exam.ts";
 import { missingTag } from "./faults-start.ts";
-import { up } from "./pods.ts";
 import { event, service, thing } from "./objects.ts";
+import { up } from "./pods.ts";
 
 const newestSet = (objects: readonly JsonObject[]): JsonObject =>
   objects.filter((one) => one.kind === "ReplicaSet").at(-1) ?? {};
@@ -18,7 +18,8 @@ function quotaFull(): ExamCase {
     'pods "checkout-7d5f-x2x4p" is forbidden: exceeded quota: market-quota, requested: limits.memory=1Gi, used: limits.memory=3584Mi, limited: limits.memory=4Gi';
   const container = { resources: { requests: { cpu: "250m", memory: "1Gi" }, limits: { memory: "1Gi" } } };
   const checkout = deployment({
-    ...{ place: "market/checkout", replicas: 3 },
+    place: "market/checkout",
+    replicas: 3,
     releases: [
       { image: "acme/checkout:v1.0.0", age: days(3), container },
       { image: "acme/checkout:v1.1.0", age: 40, container },
@@ -27,7 +28,8 @@ function quotaFull(): ExamCase {
     rollout: { state: "stuck", failure: why },
   });
   return {
-    ...{ name: "in one namespace a rollout has no room in the quota, and another has no image", target: "market" },
+    name: "in one namespace a rollout has no room in the quota, and another has no image",
+    target: "market",
     expected: [
       {
         object: ["ResourceQuota market/market-quota"],
@@ -46,7 +48,8 @@ function quotaFull(): ExamCase {
       ...checkout,
       ...missingTag("market/reports", 18),
       thing("v1", "ResourceQuota", "market/market-quota", days(90), {
-        ...{ spec: { hard }, status: { hard, used: { "limits.memory": "3584Mi", pods: "7" } } },
+        spec: { hard },
+        status: { hard, used: { "limits.memory": "3584Mi", pods: "7" } },
       }),
       event(newestSet(checkout), { ...refused, message: `Error creating: ${why}`, first: 40, last: 3, count: 17 }),
     ],
@@ -58,24 +61,31 @@ function webhookCertificateEnded(): ExamCase {
   const why =
     'Internal error occurred: failed calling webhook "pods.guard.acme.io": failed to call webhook: Post "https://guard.guard-system.svc:443/validate?timeout=10s": tls: failed to verify certificate: x509: certificate has expired or is not yet valid: current time $ago 2 is after $ago 37';
   const guard = deployment({
-    ...{ place: "guard-system/guard", replicas: 1, releases: [{ image: "acme/guard:v0.20.1", age: days(365) }] },
+    place: "guard-system/guard",
+    replicas: 1,
+    releases: [{ image: "acme/guard:v0.20.1", age: days(365) }],
     pods: [{ state: up(days(80)) }],
   });
   const app = deployment({
-    ...{ place: "shop/delivery", replicas: 3, releases: [{ image: "acme/delivery:v2.7.0", age: days(11) }] },
+    place: "shop/delivery",
+    replicas: 3,
+    releases: [{ image: "acme/delivery:v2.7.0", age: days(11) }],
     pods: [{ state: up(days(11)) }],
     rollout: { state: "done", unavailableFor: 33, failure: why },
   });
   const webhook = {
-    ...{ name: "pods.guard.acme.io", failurePolicy: "Fail", sideEffects: "None", admissionReviewVersions: ["v1"] },
-    ...{
-      timeoutSeconds: 10,
-      clientConfig: { service: { namespace: "guard-system", name: "guard", path: "/validate", port: 443 } },
-    },
+    name: "pods.guard.acme.io",
+    failurePolicy: "Fail",
+    sideEffects: "None",
+    admissionReviewVersions: ["v1"],
+
+    timeoutSeconds: 10,
+    clientConfig: { service: { namespace: "guard-system", name: "guard", path: "/validate", port: 443 } },
     rules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"], scope: "*" }],
   };
   return {
-    ...{ name: "no new pods, since the certificate of an admission webhook has ended", target: "shop/delivery" },
+    name: "no new pods, since the certificate of an admission webhook has ended",
+    target: "shop/delivery",
     expected: [
       {
         object: ["ValidatingWebhookConfiguration guard", "Service guard-system/guard", "Deployment guard-system/guard"],

@@ -1,15 +1,18 @@
 // Exam faults of Jobs and CronJobs.
 import { deployment } from "./apps.ts";
 import { days, type ExamCase, hours } from "./exam.ts";
+import { event } from "./objects.ts";
 import { ended, up } from "./pods.ts";
 import { cronJob, job } from "./sets.ts";
-import { event } from "./objects.ts";
 
 /** The new release waits in its init container, without an error, for a migration that gave up. */
 function migrationFailed(): ExamCase {
   const wait = { name: "wait-for-schema", image: "acme/schema-wait:v1.0.0" };
   const migration = job({
-    ...{ place: "hr/payroll-migrate-84", image: "acme/payroll:v84", age: 24, end: { type: "Failed", minutes: 17 } },
+    place: "hr/payroll-migrate-84",
+    image: "acme/payroll:v84",
+    age: 24,
+    end: { type: "Failed", minutes: 17 },
     pods: [ended(23, 1), ended(21, 1), ended(17, 1)],
   });
   const waits = {
@@ -30,7 +33,8 @@ function migrationFailed(): ExamCase {
     },
   };
   const app = deployment({
-    ...{ place: "hr/payroll", replicas: 2 },
+    place: "hr/payroll",
+    replicas: 2,
     releases: [
       { image: "acme/payroll:v83", age: days(21), spec: { initContainers: [wait] } },
       { image: "acme/payroll:v84", age: 24, spec: { initContainers: [wait] } },
@@ -48,7 +52,8 @@ function migrationFailed(): ExamCase {
     message: "Job has reached the specified backoff limit",
   };
   return {
-    ...{ name: "a release waits for the schema, and its migration job has given up", target: "hr" },
+    name: "a release waits for the schema, and its migration job has given up",
+    target: "hr",
     expected: [
       {
         object: ["Job hr/payroll-migrate-84"],
@@ -69,14 +74,13 @@ function migrationFailed(): ExamCase {
 function nightlyRunHangs(): ExamCase {
   const last = "finance/invoices-29417880";
   const night = cronJob({
-    ...{
-      place: "finance/invoices",
-      schedule: "0 * * * *",
-      age: days(300),
-      lastScheduled: hours(51),
-      lastSucceeded: hours(52),
-    },
-    ...{ active: last, spec: { concurrencyPolicy: "Forbid" } },
+    place: "finance/invoices",
+    schedule: "0 * * * *",
+    age: days(300),
+    lastScheduled: hours(51),
+    lastSucceeded: hours(52),
+    active: last,
+    spec: { concurrencyPolicy: "Forbid" },
   });
   const run = job({
     place: last,
@@ -87,7 +91,8 @@ function nightlyRunHangs(): ExamCase {
   });
   const message = "Not starting job because prior execution is running and concurrency policy is Forbid";
   return {
-    ...{ name: "hourly invoices have not run for two days: the last run hangs", target: "finance/invoices" },
+    name: "hourly invoices have not run for two days: the last run hangs",
+    target: "finance/invoices",
     expected: [
       {
         object: ["Job finance/invoices-29417880", "CronJob finance/invoices"],

@@ -1,13 +1,14 @@
 // Exam faults in which a probe fails a healthy container.
 import { deployment } from "./apps.ts";
 import { days, type ExamCase } from "./exam.ts";
-import { unready, up } from "./pods.ts";
 import { eventsOf, isUnready, service } from "./objects.ts";
+import { unready, up } from "./pods.ts";
 
 function readinessAsksWrongPort(): ExamCase {
   const http = { httpGet: { path: "/ready", port: 8081 }, periodSeconds: 10, timeoutSeconds: 1 };
   const app = deployment({
-    ...{ place: "shop/recommendations", replicas: 2 },
+    place: "shop/recommendations",
+    replicas: 2,
     releases: [
       { image: "acme/recommendations:v1.8.0", age: days(40) },
       { image: "acme/recommendations:v1.9.0", age: 26, container: { readinessProbe: http } },
@@ -22,7 +23,8 @@ function readinessAsksWrongPort(): ExamCase {
   const message =
     'Readiness probe failed: Get "http://10.244.3.9:8081/ready": dial tcp 10.244.3.9:8081: connect: connection refused';
   return {
-    ...{ name: "a release whose readiness probe asks a port where nothing listens", target: "shop/recommendations" },
+    name: "a release whose readiness probe asks a port where nothing listens",
+    target: "shop/recommendations",
     expected: [
       {
         object: ["Deployment shop/recommendations"],
@@ -50,7 +52,8 @@ function livenessKillsSlowStart(): ExamCase {
   };
   const last = { reason: "Error", exitCode: 137, minutes: 0.5, ran: 0.9 };
   const app = deployment({
-    ...{ place: "shop/catalog", replicas: 2 },
+    place: "shop/catalog",
+    replicas: 2,
     releases: [{ image: "acme/catalog:v7.0.3", age: days(60), container: { livenessProbe: probe } }],
     pods: [
       { state: unready(33, 17, last), age: 34 },
@@ -61,7 +64,8 @@ function livenessKillsSlowStart(): ExamCase {
   const asked = { from: "kubelet", first: 33, last: 0.6 };
   const refused = 'Get "http://10.244.1.9:8080/healthz": dial tcp 10.244.1.9:8080: connect: connection refused';
   return {
-    ...{ name: "a liveness probe that kills a service while it still loads its data", target: "shop/catalog" },
+    name: "a liveness probe that kills a service while it still loads its data",
+    target: "shop/catalog",
     expected: [
       {
         object: ["Deployment shop/catalog"],
@@ -85,7 +89,10 @@ function livenessKillsSlowStart(): ExamCase {
         count: 51,
       }),
       ...eventsOf(app, isUnready, {
-        ...{ ...asked, reason: "Killing", type: "Normal", count: 17 },
+        ...asked,
+        reason: "Killing",
+        type: "Normal",
+        count: 17,
         message: "Container catalog failed liveness probe, will be restarted",
       }),
     ],

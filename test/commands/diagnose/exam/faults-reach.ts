@@ -3,12 +3,14 @@ import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { type App, deployment } from "./apps.ts";
 import { expiredCertificate } from "./certificate.ts";
 import { ago, days, type ExamCase, editedBy } from "./exam.ts";
-import { up } from "./pods.ts";
 import { event, eventsOf, service, thing } from "./objects.ts";
+import { up } from "./pods.ts";
 
 const healthy = (place: string, image: string, more: Partial<App> = {}): JsonObject[] =>
   deployment({
-    ...{ place, replicas: 3, releases: [{ image, age: days(14) }] },
+    place,
+    replicas: 3,
+    releases: [{ image, age: days(14) }],
     pods: ["node-1", "node-2", "node-3"].map((node) => ({ state: up(days(14)), node })),
     ...more,
   });
@@ -34,7 +36,8 @@ function selectorChanged(): ExamCase {
   const metadata = { managedFields: editedBy("helm", 27) };
   const selector = { "app.kubernetes.io/name": "frontend", "app.kubernetes.io/component": "web" };
   return {
-    ...{ name: "a Service whose selector no longer matches its healthy pods", target: "portal/frontend" },
+    name: "a Service whose selector no longer matches its healthy pods",
+    target: "portal/frontend",
     expected: [
       {
         object: ["Service portal/frontend"],
@@ -57,7 +60,8 @@ function certificateEnded(): ExamCase {
   const message = "Readiness probe failed: HTTP probe failed with statuscode: 503";
   const [pod = {}] = app.filter((one) => one.kind === "Pod");
   return {
-    ...{ name: "browsers refuse the shop: the certificate of its Ingress has ended", target: "web/store" },
+    name: "browsers refuse the shop: the certificate of its Ingress has ended",
+    target: "web/store",
     expected: [
       {
         object: ["Secret web/store-tls", "Ingress web/store"],
@@ -70,7 +74,8 @@ function certificateEnded(): ExamCase {
       ...service({ place: "web/store", age: days(400), among: app }),
       ingress("web/store", "store", { name: "http" }, "store-tls"),
       thing("v1", "Secret", "web/store-tls", days(400), {
-        ...{ type: "kubernetes.io/tls", data: { "tls.crt": expiredCertificate, "tls.key": "bm8ga2V5" } },
+        type: "kubernetes.io/tls",
+        data: { "tls.crt": expiredCertificate, "tls.key": "bm8ga2V5" },
       }),
       event(pod, { from: "kubelet", reason: "Unhealthy", message, first: 40, last: 38, count: 3 }),
     ],
@@ -82,7 +87,9 @@ function autoscalerBlind(): ExamCase {
   const place = "shop/pricing";
   const sidecar = { name: "proxy", image: "envoyproxy/envoy:v1.35.0" };
   const main = {
-    ...{ name: "pricing", image: "acme/pricing:v3.1.0", ports: [{ name: "http", containerPort: 8080 }] },
+    name: "pricing",
+    image: "acme/pricing:v3.1.0",
+    ports: [{ name: "http", containerPort: 8080 }],
     resources: { requests: { cpu: "500m", memory: "512Mi" } },
   };
   const app = healthy(place, "acme/pricing:v3.1.0", {
@@ -90,21 +97,25 @@ function autoscalerBlind(): ExamCase {
   });
   const failed = "failed to get cpu utilization: missing request for cpu in container proxy of Pod pricing";
   const condition = (type: string, status: string, reason: string, message: string): JsonObject => ({
-    ...{ type, status, reason, message, lastTransitionTime: ago(type === "ScalingActive" ? 75 : days(14)) },
+    type,
+    status,
+    reason,
+    message,
+    lastTransitionTime: ago(type === "ScalingActive" ? 75 : days(14)),
   });
   const scaler = thing("autoscaling/v2", "HorizontalPodAutoscaler", place, days(300), {
     spec: {
-      ...{
-        minReplicas: 3,
-        maxReplicas: 12,
-        scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "pricing" },
-      },
+      minReplicas: 3,
+      maxReplicas: 12,
+      scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "pricing" },
       metrics: [
         { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 70 } } },
       ],
     },
     status: {
-      ...{ currentReplicas: 3, desiredReplicas: 3, currentMetrics: null },
+      currentReplicas: 3,
+      desiredReplicas: 3,
+      currentMetrics: null,
       conditions: [
         condition(
           "AbleToScale",
@@ -124,7 +135,8 @@ function autoscalerBlind(): ExamCase {
   const told = { from: "horizontal-pod-autoscaler", first: 59, last: 0.2, count: 235 };
   const slow = "Readiness probe failed: context deadline exceeded (Client.Timeout exceeded while awaiting headers)";
   return {
-    ...{ name: "an autoscaler that can't scale, since a sidecar has no CPU request", target: place },
+    name: "an autoscaler that can't scale, since a sidecar has no CPU request",
+    target: place,
     expected: [
       {
         object: ["HorizontalPodAutoscaler shop/pricing", "Deployment shop/pricing"],

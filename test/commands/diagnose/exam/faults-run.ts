@@ -1,11 +1,15 @@
 // Exam faults of containers that start and then fail: memory and configuration.
 import { deployment, labelOf } from "./apps.ts";
 import { days, type ExamCase, editedBy } from "./exam.ts";
-import { crashing, unready, up } from "./pods.ts";
 import { event, eventsOf, isUnready, service, thing } from "./objects.ts";
+import { crashing, unready, up } from "./pods.ts";
 
 const backOff = (container: string, first: number) => ({
-  ...{ from: "kubelet", reason: "BackOff", first, last: 0.4, count: 40 },
+  from: "kubelet",
+  reason: "BackOff",
+  first,
+  last: 0.4,
+  count: 40,
   message: `Back-off restarting failed container ${container} in pod`,
 });
 
@@ -14,7 +18,8 @@ function dnsOutOfMemory(): ExamCase {
   const killed = { reason: "OOMKilled", exitCode: 137, minutes: 1, ran: 2 };
   const limits = { resources: { requests: { cpu: "100m", memory: "70Mi" }, limits: { memory: "170Mi" } } };
   const dns = deployment({
-    ...{ place: "kube-system/coredns", replicas: 2 },
+    place: "kube-system/coredns",
+    replicas: 2,
     releases: [{ image: "registry.k8s.io/coredns/coredns:v1.12.1", age: days(200), container: limits }],
     pods: [
       { state: crashing(16, 7, killed), age: days(12) },
@@ -25,7 +30,9 @@ function dnsOutOfMemory(): ExamCase {
   const apps = ["checkout", "cart", "search"].flatMap((name) => {
     const last = { reason: "Error", exitCode: 1, minutes: 1.5 };
     const own = deployment({
-      ...{ place: `shop/${name}`, replicas: 2, releases: [{ image: `acme/${name}:v5.1.0`, age: days(9) }] },
+      place: `shop/${name}`,
+      replicas: 2,
+      releases: [{ image: `acme/${name}:v5.1.0`, age: days(9) }],
       pods: [1, 2].map(() => ({ state: crashing(12, 6, last), age: days(9) })),
       rollout: { state: "done", unavailableFor: 12 },
     });
@@ -33,11 +40,13 @@ function dnsOutOfMemory(): ExamCase {
   });
   const lookup = "lookup payments.shop.svc.cluster.local on 10.96.0.10:53: read udp 10.244.1.7:41033->10.96.0.10:53";
   const shop = ["checkout", "cart", "search"].map((name) => ({
-    ...{ pods: `shop/${name}-`, container: name },
+    pods: `shop/${name}-`,
+    container: name,
     lines: ["starting", `fatal: cannot reach payments: dial tcp: ${lookup}: i/o timeout`],
   }));
   return {
-    ...{ name: "the cluster's name server runs out of memory, and every application crashes", target: "production:" },
+    name: "the cluster's name server runs out of memory, and every application crashes",
+    target: "production:",
     expected: [
       {
         object: ["Deployment kube-system/coredns"],
@@ -62,7 +71,8 @@ function configurationChanged(): ExamCase {
   const mounts = { volumeMounts: [{ name: "config", mountPath: "/etc/gateway" }] };
   const last = { reason: "Error", exitCode: 1, minutes: 2, ran: 0.1 };
   const app = deployment({
-    ...{ place: "edge/gateway", replicas: 3 },
+    place: "edge/gateway",
+    replicas: 3,
     releases: [{ image: "acme/gateway:v3.9.2", age: days(31), container: mounts, spec: { volumes } }],
     pods: [
       { state: crashing(21, 9, last), age: 22 },
@@ -74,7 +84,8 @@ function configurationChanged(): ExamCase {
   const data = { "gateway.yaml": "listen: 8080\nupstreams:\n  - host: cart\n   port: 80\n" };
   const metadata = { managedFields: editedBy("kubectl-edit", 35) };
   return {
-    ...{ name: "pods that restart crash on a ConfigMap edited half an hour ago", target: "edge/gateway" },
+    name: "pods that restart crash on a ConfigMap edited half an hour ago",
+    target: "edge/gateway",
     expected: [
       {
         object: ["ConfigMap edge/gateway-config"],
@@ -90,7 +101,8 @@ function configurationChanged(): ExamCase {
     ],
     logs: [
       {
-        ...{ pods: "edge/gateway-", container: "gateway" },
+        pods: "edge/gateway-",
+        container: "gateway",
         lines: ["fatal: /etc/gateway/gateway.yaml: yaml: line 4: did not find expected '-' indicator"],
       },
     ],
@@ -101,7 +113,8 @@ function configurationChanged(): ExamCase {
 function releaseOutOfMemory(): ExamCase {
   const killed = { reason: "OOMKilled", exitCode: 137, minutes: 3, ran: 6 };
   const app = deployment({
-    ...{ place: "shop/payments", replicas: 2 },
+    place: "shop/payments",
+    replicas: 2,
     releases: [
       { image: "acme/payments:v4.2.0", age: days(20) },
       { image: "acme/payments:v4.3.0", age: 55 },
@@ -116,10 +129,8 @@ function releaseOutOfMemory(): ExamCase {
     'Liveness probe failed: Get "http://10.244.1.5:8080/healthz": context deadline exceeded (Client.Timeout exceeded while awaiting headers)';
   const [first = {}] = app.filter((one) => one.kind === "Pod");
   return {
-    ...{
-      name: "a release that is killed for its memory every few minutes, with probes that time out before",
-      target: "shop/payments",
-    },
+    name: "a release that is killed for its memory every few minutes, with probes that time out before",
+    target: "shop/payments",
     expected: [
       {
         object: ["Deployment shop/payments"],

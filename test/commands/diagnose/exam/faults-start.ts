@@ -2,8 +2,8 @@
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { deployment } from "./apps.ts";
 import { days, type ExamCase, editedBy } from "./exam.ts";
-import { stuck, up } from "./pods.ts";
 import { eventsOf, isUnready, thing } from "./objects.ts";
+import { stuck, up } from "./pods.ts";
 
 const kubelet = { from: "kubelet", first: 18, last: 0.5, count: 80 };
 
@@ -29,7 +29,8 @@ export function missingTag(place: string, since: number): JsonObject[] {
   const image = `registry.acme.io/${place}:v2.14.0-hotfx`;
   const why = `rpc error: code = NotFound desc = ${unpack(image)}: ${image}: not found`;
   const app = deployment({
-    ...{ place, replicas: 3 },
+    place,
+    replicas: 3,
     releases: [
       { image: `registry.acme.io/${place}:v2.13.4`, age: days(6) },
       { image, age: since },
@@ -49,7 +50,9 @@ function missingPullSecret(): ExamCase {
   const why = `rpc error: code = Unknown desc = ${unpack(image)}: pull access denied, repository does not exist or may require authorization: authorization failed: no basic auth credentials`;
   const spec = { imagePullSecrets: [{ name: "ghcr-pull" }] };
   const app = deployment({
-    ...{ place: "finance/ledger", replicas: 2, releases: [{ image, age: days(80), spec }] },
+    place: "finance/ledger",
+    replicas: 2,
+    releases: [{ image, age: days(80), spec }],
     pods: [
       {
         state: stuck(18, "ImagePullBackOff", `Back-off pulling image "${image}": ErrImagePull: ${why}`),
@@ -62,10 +65,8 @@ function missingPullSecret(): ExamCase {
   const message =
     "Unable to retrieve some image pull secrets (ghcr-pull); attempting to pull the image may not succeed.";
   return {
-    ...{
-      name: "a pod moved to a new node can't pull: the Secret for the registry was deleted",
-      target: "finance/ledger",
-    },
+    name: "a pod moved to a new node can't pull: the Secret for the registry was deleted",
+    target: "finance/ledger",
     expected: [
       {
         object: ["Secret finance/ghcr-pull"],
@@ -87,18 +88,17 @@ function missingSettings(): ExamCase {
   const env = [{ name: "LOG_FORMAT", valueFrom: { configMapKeyRef: { name: "orders-config", key: "LOG_FORMAT" } } }];
   const missing = "couldn't find key LOG_FORMAT in ConfigMap orders/orders-config";
   const orders = deployment({
-    ...{
-      place: "orders/orders",
-      replicas: 2,
-      releases: [{ image: "acme/orders:v8.8.0", age: days(15), container: { env } }],
-    },
+    place: "orders/orders",
+    replicas: 2,
+    releases: [{ image: "acme/orders:v8.8.0", age: days(15), container: { env } }],
     pods: [1, 2].map(() => ({ state: stuck(18, "CreateContainerConfigError", missing) })),
     rollout: { state: "done", unavailableFor: 18 },
   });
   const volumes = [{ name: "tls", secret: { secretName: "invoices-tls" } }];
   const container = { volumeMounts: [{ name: "tls", mountPath: "/tls" }] };
   const invoices = deployment({
-    ...{ place: "orders/invoices", replicas: 1 },
+    place: "orders/invoices",
+    replicas: 1,
     releases: [{ image: "acme/invoices:v1.0.0", age: 45, container, spec: { volumes } }],
     pods: [{ state: stuck(45, "ContainerCreating") }],
     rollout: { state: "stuck", unavailableFor: 45 },
@@ -106,7 +106,8 @@ function missingSettings(): ExamCase {
   const mount = 'MountVolume.SetUp failed for volume "tls" : secret "invoices-tls" not found';
   const metadata = { managedFields: editedBy("argocd-controller", 24) };
   return {
-    ...{ name: "in one namespace a ConfigMap lost a key and a Secret was never made", target: "orders" },
+    name: "in one namespace a ConfigMap lost a key and a Secret was never made",
+    target: "orders",
     expected: [
       {
         object: ["ConfigMap orders/orders-config"],
@@ -133,7 +134,8 @@ function missingSettings(): ExamCase {
 
 /** Nothing is down: only the release does not arrive. */
 const wrongTag = (): ExamCase => ({
-  ...{ name: "a rollout that hangs on a mistyped tag, while the old pods still serve", target: "shop/checkout" },
+  name: "a rollout that hangs on a mistyped tag, while the old pods still serve",
+  target: "shop/checkout",
   expected: [
     {
       object: ["Deployment shop/checkout"],

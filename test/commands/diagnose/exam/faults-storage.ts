@@ -3,9 +3,9 @@ import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { deployment } from "./apps.ts";
 import { days, type ExamCase, uidOf } from "./exam.ts";
 import { noPreemption, pending, unscheduled } from "./faults-scheduling.ts";
+import { event, eventsOf, thing } from "./objects.ts";
 import { stuck, unschedulable, up } from "./pods.ts";
 import { setOf } from "./sets.ts";
-import { event, eventsOf, thing } from "./objects.ts";
 
 const claim = (
   place: string,
@@ -23,13 +23,16 @@ function noSuchStorageClass(): ExamCase {
   const why = `0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims. ${noPreemption}`;
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "data-redis-0" } }];
   const app = setOf("StatefulSet", {
-    ...{ place: "cache/redis", replicas: 1, releases: [{ image: "redis:8.2", age: 70, spec: { volumes } }] },
+    place: "cache/redis",
+    replicas: 1,
+    releases: [{ image: "redis:8.2", age: 70, spec: { volumes } }],
     pods: [{ state: unschedulable(70, why) }],
   });
   const data = claim("cache/data-redis-0", 70, "fast-ssd", { phase: "Pending" });
   const message = 'storageclass.storage.k8s.io "fast-ssd" not found';
   return {
-    ...{ name: "a volume claim of a storage class that this cluster does not have", target: "cache/redis" },
+    name: "a volume claim of a storage class that this cluster does not have",
+    target: "cache/redis",
     expected: [
       {
         object: ["PersistentVolumeClaim cache/data-redis-0", "StorageClass fast-ssd", "StatefulSet cache/redis"],
@@ -62,7 +65,8 @@ function diskHeldByOldPod(): ExamCase {
   const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "wiki-data" } }];
   const volume = `pvc-${uidOf("PersistentVolumeClaim", "docs/wiki-data")}`;
   const app = deployment({
-    ...{ place: "docs/wiki", replicas: 1 },
+    place: "docs/wiki",
+    replicas: 1,
     releases: [
       { image: "acme/wiki:v1.40.0", age: days(100), spec: { volumes } },
       { image: "acme/wiki:v1.41.0", age: 31, spec: { volumes } },
@@ -75,7 +79,8 @@ function diskHeldByOldPod(): ExamCase {
   });
   const message = `Multi-Attach error for volume "${volume}" Volume is already used by pod(s) wiki-old`;
   return {
-    ...{ name: "a rolling update that waits for a disk which the old pod holds", target: "docs/wiki" },
+    name: "a rolling update that waits for a disk which the old pod holds",
+    target: "docs/wiki",
     expected: [
       {
         object: ["Deployment docs/wiki", "PersistentVolumeClaim docs/wiki-data"],

@@ -23,16 +23,26 @@ export function event(about: JsonObject, told: EventOptions): JsonObject {
   const name = `${asString(metadata.name)}.${uidOf("Event", `${placeOf(about)} ${told.reason} ${told.message}`).slice(0, 8)}`;
   const isSeries = told.from === "default-scheduler";
   return {
-    ...{ apiVersion: "v1", kind: "Event", metadata: { name, namespace, creationTimestamp: ago(first) } },
+    apiVersion: "v1",
+    kind: "Event",
+    metadata: { name, namespace, creationTimestamp: ago(first) },
     involvedObject: {
-      ...{ apiVersion: about.apiVersion, kind: about.kind, name: metadata.name, namespace: metadata.namespace },
-      ...{ uid: metadata.uid, ...(told.fieldPath === undefined ? {} : { fieldPath: told.fieldPath }) },
+      apiVersion: about.apiVersion,
+      kind: about.kind,
+      name: metadata.name,
+      namespace: metadata.namespace,
+      uid: metadata.uid,
+      ...(told.fieldPath === undefined ? {} : { fieldPath: told.fieldPath }),
     },
-    ...{ type: told.type ?? "Warning", reason: told.reason, message: told.message },
-    ...{ reportingComponent: told.from, reportingInstance: "" },
+    type: told.type ?? "Warning",
+    reason: told.reason,
+    message: told.message,
+    reportingComponent: told.from,
+    reportingInstance: "",
     ...(isSeries
       ? {
-          ...{ eventTime: microAgo(first), action: "Scheduling" },
+          eventTime: microAgo(first),
+          action: "Scheduling",
           ...(count > 1 ? { series: { count, lastObservedTime: microAgo(last) } } : {}),
         }
       : { source: { component: told.from }, firstTimestamp: ago(first), lastTimestamp: ago(last), count }),
@@ -76,18 +86,24 @@ export function service(of: ServiceOf): JsonObject[] {
   const endpoints = chosen.map((pod) => ({
     addresses: [asString(asObject(pod.status).podIP)],
     conditions: { ready: isReady(pod), serving: isReady(pod), terminating: false },
-    ...{ nodeName: asObject(pod.spec).nodeName, targetRef: { kind: "Pod", ...placed(placeOf(pod)) } },
+    nodeName: asObject(pod.spec).nodeName,
+    targetRef: { kind: "Pod", ...placed(placeOf(pod)) },
   }));
   const metadata = { name, namespace, uid: uidOf("Service", of.place), creationTimestamp: ago(of.age), ...of.metadata };
   return [
     { apiVersion: "v1", kind: "Service", metadata, spec: { selector, ports: [...ports], type: "ClusterIP" } },
     {
-      ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", addressType: "IPv4", endpoints },
+      apiVersion: "discovery.k8s.io/v1",
+      kind: "EndpointSlice",
+      addressType: "IPv4",
+      endpoints,
       metadata: {
-        ...{ name: `${name}-k8x2p`, namespace, creationTimestamp: ago(of.age) },
+        name: `${name}-k8x2p`,
+        namespace,
+        creationTimestamp: ago(of.age),
         managedFields: editedBy("kube-controller-manager", of.changed ?? of.age),
         labels: {
-          ...{ "kubernetes.io/service-name": name },
+          "kubernetes.io/service-name": name,
           "endpointslice.kubernetes.io/managed-by": "endpointslice-controller.k8s.io",
         },
       },
@@ -114,7 +130,8 @@ export interface NodeOf {
 
 /** A node of the sample cluster in another state; what it leaves out stays as it is there. */
 export const node = (of: NodeOf): JsonObject => ({
-  ...{ apiVersion: "v1", kind: "Node" },
+  apiVersion: "v1",
+  kind: "Node",
   metadata: { name: of.name, labels: { "kubernetes.io/hostname": of.name, "kubernetes.io/os": "linux", ...of.labels } },
   spec: { ...of.spec },
   status: { conditions: [...(of.conditions ?? [])] },

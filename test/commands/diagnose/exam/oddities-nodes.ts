@@ -1,7 +1,7 @@
 // Exam cases of healthy nodes and volumes that look broken.
 import { days, type ExamCase, hours } from "./exam.ts";
-import { healthy, healthyCase } from "./oddities-pods.ts";
 import { event, node, thing } from "./objects.ts";
+import { healthy, healthyCase } from "./oddities-pods.ts";
 
 function cordonedNode(): ExamCase {
   const spec = { unschedulable: true, taints: [{ key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" }] };
@@ -43,8 +43,11 @@ function waitsForConsumer(): ExamCase {
 function quietCluster(): ExamCase {
   const volume = thing("v1", "PersistentVolume", "pvc-7d1f", days(90), {
     spec: {
-      ...{ accessModes: ["ReadWriteOnce"], capacity: { storage: "20Gi" }, persistentVolumeReclaimPolicy: "Retain" },
-      ...{ storageClassName: "standard", hostPath: { path: "/data/7d1f" } },
+      accessModes: ["ReadWriteOnce"],
+      capacity: { storage: "20Gi" },
+      persistentVolumeReclaimPolicy: "Retain",
+      storageClassName: "standard",
+      hostPath: { path: "/data/7d1f" },
       claimRef: { kind: "PersistentVolumeClaim", namespace: "old", name: "data-gone-0", uid: "77aa" },
     },
     status: { phase: "Released" },

@@ -2,8 +2,8 @@
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import { type App, type AppPod, deployment } from "./apps.ts";
 import { days, type ExamCase } from "./exam.ts";
-import { evicted, unready, up } from "./pods.ts";
 import { eventsOf, isReady, isUnready, service } from "./objects.ts";
+import { evicted, unready, up } from "./pods.ts";
 
 export const healthyPods = (age: number, count = 3): AppPod[] =>
   Array.from({ length: count }, (_, index) => ({ state: up(age), node: `node-${(index % 3) + 1}` }));
@@ -14,7 +14,10 @@ export function healthy(place: string, more: Partial<App> = {}): JsonObject[] {
 }
 
 export const healthyCase = (name: string, target: string, objects: readonly JsonObject[]): ExamCase => ({
-  ...{ name, target, objects, expected: [] },
+  name,
+  target,
+  objects,
+  expected: [],
 });
 
 function restartedDaysAgo(): ExamCase {

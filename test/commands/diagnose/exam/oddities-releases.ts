@@ -1,9 +1,9 @@
 // Exam cases of healthy releases and their helpers that look stuck or failed.
 import { deployment } from "./apps.ts";
 import { ago, days, type ExamCase, editedBy, hours } from "./exam.ts";
-import { healthy, healthyPods, healthyCase } from "./oddities-pods.ts";
-import { ended, leaving, type PodState, stuck, up } from "./pods.ts";
 import { event, eventsOf, isUnready } from "./objects.ts";
+import { healthy, healthyCase, healthyPods } from "./oddities-pods.ts";
+import { ended, leaving, type PodState, stuck, up } from "./pods.ts";
 
 /** Web sockets may take an hour to end; the preStop hook waits for them. */
 function longGoodbye(): ExamCase {
@@ -96,12 +96,10 @@ function sidecarAmongInits(): ExamCase {
 /** Debugging by hand left a pod behind; it ended with exit code 130 when its shell was closed. */
 function debugPod(): ExamCase {
   const [pod = {}] = deployment({
-    ...{
-      place: "shop/debug",
-      replicas: 1,
-      releases: [{ image: "busybox:1.37", age: days(3) }],
-      pods: [{ state: ended(days(3), 130, 30) }],
-    },
+    place: "shop/debug",
+    replicas: 1,
+    releases: [{ image: "busybox:1.37", age: days(3) }],
+    pods: [{ state: ended(days(3), 130, 30) }],
   }).filter((one) => one.kind === "Pod");
   const metadata = {
     name: "debug-maria",

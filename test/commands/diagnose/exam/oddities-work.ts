@@ -1,10 +1,10 @@
 // Exam cases of workloads and Jobs that look stopped but are as intended.
 import { deployment } from "./apps.ts";
 import { ago, days, type ExamCase, hours } from "./exam.ts";
-import { healthy, healthyPods, healthyCase } from "./oddities-pods.ts";
+import { event, service, thing } from "./objects.ts";
+import { healthy, healthyCase, healthyPods } from "./oddities-pods.ts";
 import { ended, up } from "./pods.ts";
 import { cronJob, job, setOf } from "./sets.ts";
-import { event, service, thing } from "./objects.ts";
 
 function finishedJob(): ExamCase {
   const run = job({
@@ -66,7 +66,9 @@ function suspendedCronJob(): ExamCase {
 function daemonOnSomeNodes(): ExamCase {
   const spec = { nodeSelector: { "acme.io/gpu": "true" } };
   const set = setOf("DaemonSet", {
-    ...{ place: "gpu/driver", replicas: 2, releases: [{ image: "acme/gpu-driver:v570", age: days(80), spec }] },
+    place: "gpu/driver",
+    replicas: 2,
+    releases: [{ image: "acme/gpu-driver:v570", age: days(80), spec }],
     pods: [{ state: up(days(80)) }, { state: up(days(80)), node: "node-2" }],
   });
   return healthyCase("a DaemonSet with two pods on three nodes", "gpu/driver", set);
@@ -83,17 +85,17 @@ function autoscalerAtMinimum(): ExamCase {
   });
   const scaler = thing("autoscaling/v2", "HorizontalPodAutoscaler", "shop/frontend", days(300), {
     spec: {
-      ...{
-        minReplicas: 3,
-        maxReplicas: 20,
-        scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "frontend" },
-      },
+      minReplicas: 3,
+      maxReplicas: 20,
+      scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "frontend" },
       metrics: [
         { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization: 70 } } },
       ],
     },
     status: {
-      ...{ currentReplicas: 3, desiredReplicas: 3, lastScaleTime: ago(hours(5)) },
+      currentReplicas: 3,
+      desiredReplicas: 3,
+      lastScaleTime: ago(hours(5)),
       currentMetrics: [
         { type: "Resource", resource: { name: "cpu", current: { averageUtilization: 9, averageValue: "22m" } } },
       ],

@@ -33,19 +33,26 @@ const run = (since: number, restarts: number, last?: Ended): JsonObject => ({
 });
 
 export const up = (since: number, restarts = 0, last?: Ended): PodState => ({
-  ...{ phase: "Running", ready: true, since },
+  phase: "Running",
+  ready: true,
+  since,
   container: run(since, restarts, last),
 });
 
 export const unready = (since: number, restarts = 0, last?: Ended): PodState => ({
-  ...{ phase: "Running", ready: false, since },
+  phase: "Running",
+  ready: false,
+  since,
   container: run(last?.minutes ?? since, restarts, last),
 });
 
 export const crashing = (since: number, restarts: number, last: Ended): PodState => ({
-  ...{ phase: "Running", ready: false, since },
+  phase: "Running",
+  ready: false,
+  since,
   container: {
-    ...{ restartCount: restarts, started: false },
+    restartCount: restarts,
+    started: false,
     state: {
       waiting: {
         reason: "CrashLoopBackOff",
@@ -58,15 +65,22 @@ export const crashing = (since: number, restarts: number, last: Ended): PodState
 
 /** Scheduled, and its container can't start. */
 export const stuck = (since: number, reason: string, message?: string): PodState => ({
-  ...{ phase: "Pending", ready: false, since },
+  phase: "Pending",
+  ready: false,
+  since,
   container: {
-    ...{ restartCount: 0, started: false, lastState: {} },
+    restartCount: 0,
+    started: false,
+    lastState: {},
     state: { waiting: message === undefined ? { reason } : { reason, message } },
   },
 });
 
 export const unschedulable = (since: number, message: string): PodState => ({
-  ...{ phase: "Pending", ready: false, since, isScheduled: false },
+  phase: "Pending",
+  ready: false,
+  since,
+  isScheduled: false,
   status: {
     conditions: [
       { type: "PodScheduled", status: "False", reason: "Unschedulable", message, lastTransitionTime: ago(since) },
@@ -75,15 +89,21 @@ export const unschedulable = (since: number, message: string): PodState => ({
 });
 
 export const ended = (minutes: number, exitCode = 0, ran = 2): PodState => ({
-  ...{ phase: exitCode === 0 ? "Succeeded" : "Failed", ready: false, since: minutes },
+  phase: exitCode === 0 ? "Succeeded" : "Failed",
+  ready: false,
+  since: minutes,
   container: {
-    ...{ restartCount: 0, started: false, lastState: {} },
+    restartCount: 0,
+    started: false,
+    lastState: {},
     state: terminated({ reason: exitCode === 0 ? "Completed" : "Error", exitCode, minutes, ran }),
   },
 });
 
 export const evicted = (minutes: number, message: string): PodState => ({
-  ...{ phase: "Failed", ready: false, since: minutes },
+  phase: "Failed",
+  ready: false,
+  since: minutes,
   status: { reason: "Evicted", message, containerStatuses: [] },
 });
 
@@ -95,7 +115,9 @@ export const leaving = (state: PodState, minutes: number, graceSeconds: number):
 
 export function podConditions(state: PodState, age: number): JsonObject[] {
   const condition = (type: string, isTrue: boolean, since: number, reason?: string): JsonObject => ({
-    ...{ type, status: isTrue ? "True" : "False", lastTransitionTime: ago(since) },
+    type,
+    status: isTrue ? "True" : "False",
+    lastTransitionTime: ago(since),
     ...(reason === undefined || isTrue ? {} : { reason }),
   });
   const why = state.phase === "Succeeded" ? "PodCompleted" : "ContainersNotReady";

@@ -25,18 +25,24 @@ export function deploymentStatus(app: App): JsonObject {
   }[state];
   return {
     observedGeneration: 1,
-    ...{ replicas: live.length, readyReplicas: ready, availableReplicas: ready },
+    replicas: live.length,
+    readyReplicas: ready,
+    availableReplicas: ready,
     updatedReplicas: live.filter((pod) => (pod.releasesAgo ?? 0) === 0).length,
     ...(ready < app.replicas ? { unavailableReplicas: Math.max(app.replicas, live.length) - ready } : {}),
     conditions: [
       {
-        ...{ type: "Available", status: isAvailable ? "True" : "False" },
+        type: "Available",
+        status: isAvailable ? "True" : "False",
         reason: isAvailable ? "MinimumReplicasAvailable" : "MinimumReplicasUnavailable",
         message: `Deployment ${isAvailable ? "has" : "does not have"} minimum availability.`,
-        ...{ lastUpdateTime: ago(unavailableFor ?? firstUp), lastTransitionTime: ago(unavailableFor ?? firstUp) },
+        lastUpdateTime: ago(unavailableFor ?? firstUp),
+        lastTransitionTime: ago(unavailableFor ?? firstUp),
       },
       {
-        ...{ type: "Progressing", status: progress[0], reason: progress[1] },
+        type: "Progressing",
+        status: progress[0],
+        reason: progress[1],
         message: `ReplicaSet ${progress[2]}`,
         lastUpdateTime: ago(state === "stuck" ? Math.max(0, changed - 10) : Math.max(0, changed - 1)),
         lastTransitionTime: ago(state === "stuck" ? Math.max(0, changed - 10) : firstUp),
@@ -45,8 +51,12 @@ export function deploymentStatus(app: App): JsonObject {
         ? []
         : [
             {
-              ...{ type: "ReplicaFailure", status: "True", reason: "FailedCreate", message: failure },
-              ...{ lastUpdateTime: ago(changed), lastTransitionTime: ago(changed) },
+              type: "ReplicaFailure",
+              status: "True",
+              reason: "FailedCreate",
+              message: failure,
+              lastUpdateTime: ago(changed),
+              lastTransitionTime: ago(changed),
             },
           ]),
     ],

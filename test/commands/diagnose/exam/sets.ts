@@ -20,30 +20,43 @@ export function setOf(kind: "StatefulSet" | "DaemonSet", app: App): JsonObject[]
   const status =
     kind === "StatefulSet"
       ? {
-          ...{ replicas: pods.length, readyReplicas: ready, availableReplicas: ready, currentReplicas: pods.length },
-          ...{ updatedReplicas: pods.length, collisionCount: 0, observedGeneration: 1 },
-          ...{ currentRevision: `${name}-${revision}`, updateRevision: `${name}-${revision}` },
+          replicas: pods.length,
+          readyReplicas: ready,
+          availableReplicas: ready,
+          currentReplicas: pods.length,
+          updatedReplicas: pods.length,
+          collisionCount: 0,
+          observedGeneration: 1,
+          currentRevision: `${name}-${revision}`,
+          updateRevision: `${name}-${revision}`,
         }
       : {
-          ...{ desiredNumberScheduled: app.replicas, currentNumberScheduled: pods.length, numberReady: ready },
-          ...{
-            numberAvailable: ready,
-            updatedNumberScheduled: pods.length,
-            numberMisscheduled: 0,
-            observedGeneration: 1,
-          },
+          desiredNumberScheduled: app.replicas,
+          currentNumberScheduled: pods.length,
+          numberReady: ready,
+
+          numberAvailable: ready,
+          updatedNumberScheduled: pods.length,
+          numberMisscheduled: 0,
+          observedGeneration: 1,
           ...(ready < app.replicas ? { numberUnavailable: app.replicas - ready } : {}),
         };
   return [
     {
-      ...{ apiVersion: "apps/v1", kind },
+      apiVersion: "apps/v1",
+      kind,
       metadata: {
-        ...{ name, namespace, uid: uidOf(kind, app.place), creationTimestamp: ago(app.releases[0]?.age ?? 0) },
+        name,
+        namespace,
+        uid: uidOf(kind, app.place),
+        creationTimestamp: ago(app.releases[0]?.age ?? 0),
         ...app.metadata,
       },
       spec: {
         ...(kind === "StatefulSet" ? { replicas: app.replicas, serviceName: name } : {}),
-        ...{ selector: { matchLabels: labelOf(name) }, template, ...app.spec },
+        selector: { matchLabels: labelOf(name) },
+        template,
+        ...app.spec,
       },
       status,
     },
@@ -72,12 +85,10 @@ export function job(of: JobOf): JsonObject[] {
   const template = { metadata: { labels }, spec: { restartPolicy: "Never", containers: [container] } };
   const count = (phase: string) => of.pods.filter((pod) => pod.phase === phase).length;
   const condition = (type: string, more: JsonObject): JsonObject => ({
-    ...{
-      type,
-      status: "True",
-      lastProbeTime: ago(of.end?.minutes ?? 0),
-      lastTransitionTime: ago(of.end?.minutes ?? 0),
-    },
+    type,
+    status: "True",
+    lastProbeTime: ago(of.end?.minutes ?? 0),
+    lastTransitionTime: ago(of.end?.minutes ?? 0),
     ...more,
   });
   const failed = { reason: "BackoffLimitExceeded", message: "Job has reached the specified backoff limit" };
@@ -93,15 +104,24 @@ export function job(of: JobOf): JsonObject[] {
   }[end?.type ?? "none"];
   return [
     {
-      ...{ apiVersion: "batch/v1", kind: "Job" },
+      apiVersion: "batch/v1",
+      kind: "Job",
       metadata: {
-        ...{ name, namespace, uid: uidOf("Job", of.place), creationTimestamp: ago(of.age) },
+        name,
+        namespace,
+        uid: uidOf("Job", of.place),
+        creationTimestamp: ago(of.age),
         ...(of.cronJob === undefined ? {} : { ownerReferences: ownedBy("batch/v1", "CronJob", of.cronJob) }),
       },
       spec: { backoffLimit: Math.max(1, of.pods.length - 1), completions: 1, parallelism: 1, template },
       status: {
-        ...{ startTime: ago(of.age), active: count("Running") + count("Pending"), ready: count("Running") },
-        ...{ failed: count("Failed"), succeeded: count("Succeeded"), uncountedTerminatedPods: {}, ...ending },
+        startTime: ago(of.age),
+        active: count("Running") + count("Pending"),
+        ready: count("Running"),
+        failed: count("Failed"),
+        succeeded: count("Succeeded"),
+        uncountedTerminatedPods: {},
+        ...ending,
       },
     },
     ...of.pods.map((state, index) =>
@@ -130,11 +150,13 @@ export function cronJob(of: CronJobOf): JsonObject {
   const active = of.active;
   const template = { spec: { restartPolicy: "Never", containers: [{ name: "main", image: `acme/${name}:3.2.0` }] } };
   return {
-    ...{ apiVersion: "batch/v1", kind: "CronJob" },
+    apiVersion: "batch/v1",
+    kind: "CronJob",
     metadata: { name, namespace, uid: uidOf("CronJob", of.place), creationTimestamp: ago(of.age) },
     spec: { schedule: of.schedule, timeZone: "Etc/UTC", jobTemplate: { spec: { template } }, ...asObject(of.spec) },
     status: {
-      ...{ lastScheduleTime: ago(of.lastScheduled), lastSuccessfulTime: ago(of.lastSucceeded) },
+      lastScheduleTime: ago(of.lastScheduled),
+      lastSuccessfulTime: ago(of.lastSucceeded),
       ...(active === undefined
         ? {}
         : {

@@ -3,7 +3,8 @@ import type { Fault } from "./fault.ts";
 import { configMap, deployment, type Fate, type Pods, requesting } from "./manifests.ts";
 
 const fated = (cause: string, says: RegExp, { fates, ...pods }: Pods & { fates: readonly [Fate, Fate] }): Fault => ({
-  ...{ cause, says },
+  cause,
+  says,
   objects: ({ pick }) => [deployment({ ...pods, fate: pick(...fates) })],
 });
 const probe = { httpGet: { path: "/healthz", port: 8080 } };

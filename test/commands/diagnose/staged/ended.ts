@@ -6,7 +6,8 @@ import { configMap, deployment, type Fate, kindOf, namespace, pod, requesting, t
 
 /** Nothing replaces a pod that stands alone. In the near miss the same happens to a Deployment's. */
 const ends = (cause: string, says: RegExp, fate: Fate): Fault => ({
-  ...{ cause, says },
+  cause,
+  says,
   objects: ({ pick }) => [pick(pod, deployment)({})],
   steps: async ({ pick, kubectl, wait }) => {
     await wait(pick("pod/app", "deployment/app"), pick("condition=Ready", "condition=Available"));

@@ -7,7 +7,10 @@ import type { StagingTools } from "./fault.ts";
 export const kindOf =
   (apiVersion: string, kind: string) =>
   (name: string, body: JsonObject = {}, metadata: JsonObject = {}): JsonObject => ({
-    ...{ apiVersion, kind, metadata: { name, ...metadata }, ...body },
+    apiVersion,
+    kind,
+    metadata: { name, ...metadata },
+    ...body,
   });
 
 export const configMap = kindOf("v1", "ConfigMap");

@@ -7,7 +7,8 @@ import { budget, daemonSet, deployment, node, whenReady } from "./manifests.ts";
 
 /** In the near miss the node is as sick, and the question is about a workload that goes on running there. */
 const sick = (cause: string, says: RegExp, fate: keyof typeof nodeFates): Fault => ({
-  ...{ cause, says },
+  cause,
+  says,
   objects: ({ name, pick }) => {
     const both = [node(name), deployment({ node: name })];
     return pick(both, both.toReversed());

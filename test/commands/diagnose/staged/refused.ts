@@ -6,7 +6,9 @@ import { deployment, kindOf, namespace, priority, requesting } from "./manifests
 
 /** Admission learns of a new rule a moment later. Pods that slipped through are deleted until their successors are refused. */
 const refuses = (cause: string, says: RegExp, objects: Fault["objects"]): Fault => ({
-  ...{ cause, says, objects },
+  cause,
+  says,
+  objects,
   steps: async ({ pick, kubectl }) => {
     if (pick(false, true)) return;
     await until({ what: "a refusal", withinMs: 170_000, everyMs: 1_000 }, async () => {
@@ -16,17 +18,20 @@ const refuses = (cause: string, says: RegExp, objects: Fault["objects"]): Fault 
     });
   },
 });
-const asking = (cpu: string): JsonObject => deployment({ container: requesting({ cpu }) });
+const commandContext = (cpu: string): JsonObject => deployment({ container: requesting({ cpu }) });
 const quota = kindOf("v1", "ResourceQuota")("compute", { spec: { hard: { "requests.cpu": "1" } } });
 const admission = (kind: string) => kindOf("admissionregistration.k8s.io/v1", kind);
 const rules = [{ operations: ["CREATE"], apiGroups: [""], apiVersions: ["v1"], resources: ["pods"] }];
 const within = (name: string) => ({ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } });
 
 export const refusedFaults: readonly Fault[] = [
-  refuses("quota-exceeded", /\\"requests.cpu\\":\\"2\\"/, ({ pick }) => [asking(pick("2", "100m")), quota]),
-  refuses("quota-needs-requests", /declare requests.cpu/, ({ pick }) => [pick(deployment(), asking("100m")), quota]),
+  refuses("quota-exceeded", /\\"requests.cpu\\":\\"2\\"/, ({ pick }) => [commandContext(pick("2", "100m")), quota]),
+  refuses("quota-needs-requests", /declare requests.cpu/, ({ pick }) => [
+    pick(deployment(), commandContext("100m")),
+    quota,
+  ]),
   refuses("limit-range-refuses", /maximum cpu usage per Container is 1, but limit is 2/, ({ pick }) => [
-    asking(pick("2", "1")),
+    commandContext(pick("2", "1")),
     kindOf("v1", "LimitRange")("most", { spec: { limits: [{ type: "Container", max: { cpu: "1" } }] } }),
   ]),
   refuses("pod-security-refuses", /runAsNonRoot: true/, ({ name, pick }) => [
@@ -46,7 +51,10 @@ export const refusedFaults: readonly Fault[] = [
     admission("ValidatingWebhookConfiguration")(name, {
       webhooks: [
         {
-          ...{ name: `${name}.example.com`, rules, sideEffects: "None", admissionReviewVersions: ["v1"] },
+          name: `${name}.example.com`,
+          rules,
+          sideEffects: "None",
+          admissionReviewVersions: ["v1"],
           ...within(name),
           clientConfig: { service: { namespace: name, name: "checker" } },
           failurePolicy: pick("Fail", "Ignore"),
@@ -69,6 +77,6 @@ export const refusedFaults: readonly Fault[] = [
   {
     cause: "quota-nearly-full",
     says: /requests.cpu 950m of 1/,
-    objects: ({ pick }) => [asking(pick("950m", "850m")), quota],
+    objects: ({ pick }) => [commandContext(pick("950m", "850m")), quota],
   },
 ];

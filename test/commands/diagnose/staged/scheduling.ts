@@ -17,12 +17,14 @@ import {
 
 /** On a node of its own, with 16 CPUs and 64Gi. */
 const asks = (cause: string, says: RegExp, requests: (twin: Twin) => JsonObject): Fault => ({
-  ...{ cause, says },
+  cause,
+  says,
   objects: (twin) => [deployment({ node: twin.name, container: requesting(requests(twin)) }), node(twin.name)],
 });
 /** One pod for each of the two nodes fits, a third does not. */
 const oneTooMany = (cause: string, says: RegExp, pods: (twin: Twin) => Pods): Fault => ({
-  ...{ cause, says },
+  cause,
+  says,
   objects: (twin) => [deployment(pods(twin), { replicas: twin.pick(3, 2) })],
 });
 const apart = { labelSelector: ours, topologyKey: hostname };

@@ -21,7 +21,10 @@ interface Staging {
 }
 
 /** Resolves when all objects are there, with each twin's steps by its name; these are still under way. */
-export async function stageFaults(bed: RealHarness, all: readonly Staging[]): Promise<ReadonlyMap<string, Promise<unknown>>> {
+export async function stageFaults(
+  bed: RealHarness,
+  all: readonly Staging[],
+): Promise<ReadonlyMap<string, Promise<unknown>>> {
   const objects = all.flatMap(({ fault, twin }) => placed(fault.objects(twin), twin.name));
   const { namespaces = [], around = [], workloads = [] } = Object.groupBy(objects, turnOf);
   await bed.create([...namespaces, ...around]);

@@ -18,7 +18,9 @@ interface Scaled {
 
 /** The near miss is at its maximum too, and uses just what it should. A node of its own is quick to measure. */
 const scaled = (cause: string, says: RegExp, fault: Scaled): Fault => ({
-  ...{ cause, says, laterMs: 6 * 60_000 },
+  cause,
+  says,
+  laterMs: 6 * 60_000,
   objects: ({ name, pick }) => {
     const usual = { metric: memory, target: "app", uses: "50Mi", container: requesting({ memory: "100Mi" }) };
     const { metric, target, uses, container } = pick({ ...usual, ...fault }, usual);
@@ -103,7 +105,10 @@ export const workloadFaults: readonly Fault[] = [
     last: [
       kindOf("apiregistration.k8s.io/v1", "APIService")("v1beta1.external.metrics.k8s.io", {
         spec: {
-          ...{ group: "external.metrics.k8s.io", version: "v1beta1", groupPriorityMinimum: 100, versionPriority: 100 },
+          group: "external.metrics.k8s.io",
+          version: "v1beta1",
+          groupPriorityMinimum: 100,
+          versionPriority: 100,
           service: { namespace: "kube-system", name: "adapter" },
         },
       }),

@@ -32,7 +32,7 @@ const subjects = [{ kind: "User", apiGroup: "rbac.authorization.k8s.io", name: "
 const binding = (id: string, expiresAfter: string, kind = "RoleBinding"): JsonObject =>
   grantObject(kind, id, expiresAfter, { roleRef, subjects });
 
-async function town(t: TestContext, objects: readonly JsonObject[]) {
+async function testEnv(t: TestContext, objects: readonly JsonObject[]) {
   const sample = await startSampleCluster({
     clock: { kind: "stepped", startMs: born },
     tokens: { admin: { user: "admin", groups: ["system:masters"] } },
@@ -60,7 +60,7 @@ async function town(t: TestContext, objects: readonly JsonObject[]) {
 
 test("by the cluster's clock, what is over is removed, and what lives or carries no label stays", async (t) => {
   const other = { ...binding("r-0000009", "1s"), metadata: { name: "not-ours", namespace: "shop" } };
-  const at = await town(t, [binding("r-0000001", "60s"), binding("r-0000002", "3600s"), other]);
+  const at = await testEnv(t, [binding("r-0000001", "60s"), binding("r-0000002", "3600s"), other]);
   assert.deepEqual(await reapOnce(at.settings), { seen: 2, removed: 0, failed: 0 });
   at.sample.advance(60_000);
   assert.deepEqual(await reapOnce(at.settings), { seen: 2, removed: 1, failed: 0 });
@@ -70,7 +70,7 @@ test("by the cluster's clock, what is over is removed, and what lives or carries
 });
 
 test("cluster-wide bindings end as well", async (t) => {
-  const at = await town(t, [binding("r-0000001", "60s", "ClusterRoleBinding")]);
+  const at = await testEnv(t, [binding("r-0000001", "60s", "ClusterRoleBinding")]);
   at.sample.advance(60_000);
   assert.deepEqual(await reapOnce(at.settings), { seen: 1, removed: 1, failed: 0 });
 });
@@ -78,7 +78,7 @@ test("cluster-wide bindings end as well", async (t) => {
 test("a token ends with its Secret, which goes with the service account", async (t) => {
   const account = grantObject("ServiceAccount", "r-0000001", "900s", {});
   const secret = grantObject("Secret", "r-0000001", "900s", { type: "countersign.dev/grant" });
-  const at = await town(t, [account, secret]);
+  const at = await testEnv(t, [account, secret]);
   const { authorization = "" } = await at.connection.headers();
   const asked = await fetch(`${at.sample.url}/api/v1/namespaces/shop/serviceaccounts/${name("r-0000001")}/token`, {
     method: "POST",
@@ -100,7 +100,7 @@ test("a token ends with its Secret, which goes with the service account", async 
 });
 
 test("one object that cannot be removed keeps no other alive, and goes with a later pass", async (t) => {
-  const at = await town(t, [binding("r-0000001", "60s"), binding("r-0000002", "60s")]);
+  const at = await testEnv(t, [binding("r-0000001", "60s"), binding("r-0000002", "60s")]);
   at.sample.advance(60_000);
   at.sample.failNext({ method: "DELETE" }, { status: 500 });
   assert.deepEqual(await reapOnce(at.settings), { seen: 2, removed: 1, failed: 1 });
@@ -109,7 +109,7 @@ test("one object that cannot be removed keeps no other alive, and goes with a la
 });
 
 test("an object that was made anew under the same name is another one, and stays", async (t) => {
-  const at = await town(t, [binding("r-0000001", "60s")]);
+  const at = await testEnv(t, [binding("r-0000001", "60s")]);
   const { objects } = await at.cluster.list();
   const [old] = objects;
   assert.ok(old !== undefined);
@@ -118,7 +118,7 @@ test("an object that was made anew under the same name is another one, and stays
 });
 
 test("a reaper that starts late ends what is overdue with its first pass, and tells when it last did all of its work", async (t) => {
-  const at = await town(t, [binding("r-0000001", "60s")]);
+  const at = await testEnv(t, [binding("r-0000001", "60s")]);
   at.sample.advance(3_600_000);
   const turned = Promise.withResolvers<void>();
   const clock = {
@@ -137,13 +137,13 @@ test("a reaper that starts late ends what is overdue with its first pass, and te
 });
 
 test("while the grants cannot be listed no pass counts as whole", async (t) => {
-  const at = await town(t, [binding("r-0000001", "60s")]);
+  const at = await testEnv(t, [binding("r-0000001", "60s")]);
   for (let each = 0; each < 3; each += 1) at.sample.failNext({ method: "GET" }, { status: 503 });
   await assert.rejects(reapOnce(at.settings), /refused to list rolebindings: 503/);
 });
 
 test("one kind that cannot be listed keeps nothing of the others alive, and no such pass counts as whole", async (t) => {
-  const at = await town(t, [binding("r-0000001", "60s", "ClusterRoleBinding"), binding("r-0000002", "60s")]);
+  const at = await testEnv(t, [binding("r-0000001", "60s", "ClusterRoleBinding"), binding("r-0000002", "60s")]);
   at.sample.advance(60_000);
   at.sample.failNext({ method: "GET" }, { status: 403 });
   assert.deepEqual(await reapOnce(at.settings), { seen: 1, removed: 1, failed: 1 });

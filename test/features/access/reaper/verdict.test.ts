@@ -8,8 +8,13 @@ const day = 86_400_000;
 const born = Date.parse("2026-11-21T10:00:00Z");
 
 const object = (more: Partial<GrantObject> = {}): GrantObject => ({
-  ...{ resource: "rolebindings", namespace: "shop", name: "countersign-grant-r-4k7m2qx", uid: "u", grant: "r-4k7m2qx" },
-  ...{ createdAt: born, expiresAfter: "600s" },
+  resource: "rolebindings",
+  namespace: "shop",
+  name: "countersign-grant-r-4k7m2qx",
+  uid: "u",
+  grant: "r-4k7m2qx",
+  createdAt: born,
+  expiresAfter: "600s",
   ...more,
 });
 

@@ -6,21 +6,21 @@ import { join } from "node:path";
 import { describe, test } from "node:test";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../../src/core/json/json.ts";
 import { sharedAgentTestEnv } from "../../../support/agents.ts";
-import { callTool, textOf } from "../../../support/mcp.ts";
 import { approve } from "../../../support/chat.ts";
+import { callTool, textOf } from "../../../support/mcp.ts";
 import { ana, ben, finn, writesOf } from "../../../support/test-env.ts";
 import { cli, stdioBridge, tokenBridge } from "./bridges.ts";
 import { installSuites } from "./install.ts";
 import { notApplicable, notOnStdio } from "./not-applicable.ts";
 
 const suites = await installSuites();
-const town = await sharedAgentTestEnv();
-const token = town.tokenFor(ana);
-const relayEnv = { COUNTERSIGN_URL: town.baseUrl, COUNTERSIGN_TOKEN: token };
+const testEnv = await sharedAgentTestEnv();
+const token = testEnv.tokenFor(ana);
+const relayEnv = { COUNTERSIGN_URL: testEnv.baseUrl, COUNTERSIGN_TOKEN: token };
 
 /** With a home of its own, so that it reads and writes nobody's settings. */
 function run(script: string, words: readonly string[]): Promise<{ failed: boolean; stdout: string; stderr: string }> {
-  const options = { env: { HOME: town.directory }, cwd: town.directory, maxBuffer: 50_000_000, timeout: 90_000 };
+  const options = { env: { HOME: testEnv.directory }, cwd: testEnv.directory, maxBuffer: 50_000_000, timeout: 90_000 };
   return new Promise((resolve) => {
     execFile(process.execPath, [script, ...words], options, (error, stdout, stderr) =>
       resolve({ failed: error !== null, stdout, stderr }),
@@ -29,7 +29,7 @@ function run(script: string, words: readonly string[]): Promise<{ failed: boolea
 }
 
 async function conformance(url: string, revision: string) {
-  const out = mkdtempSync(join(town.directory, "conformance-"));
+  const out = mkdtempSync(join(testEnv.directory, "conformance-"));
   await run(suites.conformance, ["server", "--url", url, "--requirements", revision, "--output-dir", out]);
   return readdirSync(out).map((folder) => ({
     name: folder.replace(/^server-|-\d{4}-\d\d-\d\dT.*$/g, ""),
@@ -64,9 +64,9 @@ async function conforms(url: string, [transport, revision, numbers]: (typeof exp
   assert.deepEqual({ run: scenarios.length, apply: applying.length, passed: passed.length }, numbers);
 }
 
-const servers = join(town.directory, "inspector.json");
+const servers = join(testEnv.directory, "inspector.json");
 const mcpServers = {
-  HTTP: { type: "http", url: town.mcpUrl, headers: { authorization: `Bearer ${token}` } },
+  HTTP: { type: "http", url: testEnv.mcpUrl, headers: { authorization: `Bearer ${token}` } },
   stdio: { command: process.execPath, args: [cli, "mcp"], env: relayEnv },
 };
 const transports = Object.keys(mcpServers);
@@ -74,13 +74,13 @@ writeFileSync(servers, JSON.stringify({ mcpServers }));
 
 async function inspect(server: string, era: string, words: readonly string[]): Promise<Json> {
   const where = ["--config", servers, "--server", server, "--protocol-era", era, "--stored-auth-only"];
-  const patient = ["--connect-timeout", "60000"];
+  const retryOptions = ["--connect-timeout", "60000"];
   const { failed, stdout, stderr } = await run(suites.inspector, [
     "--cli",
     ...where,
     "--format",
     "json",
-    ...patient,
+    ...retryOptions,
     ...words,
   ]);
   assert.ok(!failed, `${stdout}${stderr}`);
@@ -99,7 +99,7 @@ const calling = (tool: string, args: JsonObject) => [
 describe("MCP's own programs", { concurrency: 4 }, () => {
   // A real wait, beside the others: the listener's timeouts of 5 and 10 seconds must not end it.
   test("get_plan waits for its whole 30 seconds, in both eras", async () => {
-    const own = { url: town.mcpUrl, token };
+    const own = { url: testEnv.mcpUrl, token };
     const proposed = await callTool(own, "propose_change", { command: "restart shop/search", reason: "it is slow" });
     const args = { plan_id: textAt(proposed, "structuredContent", "plan_id"), wait_seconds: 30 };
     const from = performance.now();
@@ -113,8 +113,8 @@ describe("MCP's own programs", { concurrency: 4 }, () => {
   test("the inspector declares tasks, so over both transports it follows its plan until people have approved it", async () => {
     const proposal = { command: "restart shop/payments", reason: "it leaks", idempotency_key: "both" };
     const approved = async (): Promise<void> => {
-      const card = await town.card(({ text }) => /Restart payments.*waits/.test(text));
-      for (const user of [ben, finn]) await approve(town, user, card);
+      const card = await testEnv.card(({ text }) => /Restart payments.*waits/.test(text));
+      for (const user of [ben, finn]) await approve(testEnv, user, card);
     };
     const following = Promise.all(transports.map((one) => inspect(one, "modern", calling("propose_change", proposal))));
     const [ended] = await Promise.all([following, approved()]);
@@ -122,13 +122,13 @@ describe("MCP's own programs", { concurrency: 4 }, () => {
       ended.map((plan) => at(plan, "structuredContent", "state")),
       ["done", "done"],
     );
-    assert.equal(writesOf(town.cluster).length, 1);
+    assert.equal(writesOf(testEnv.cluster).length, 1);
   });
 
   for (const one of expected) {
     const [transport, revision] = one;
     test(`the conformance suite of ${revision} over ${transport}`, async (t) =>
-      conforms(await (transport === "HTTP" ? tokenBridge(t, town.mcpUrl, token) : stdioBridge(t, relayEnv)), one));
+      conforms(await (transport === "HTTP" ? tokenBridge(t, testEnv.mcpUrl, token) : stdioBridge(t, relayEnv)), one));
   }
 
   for (const server of transports)
@@ -145,6 +145,6 @@ describe("MCP's own programs", { concurrency: 4 }, () => {
       const proposal = { command: "rollback checkout", reason: "it crashes" };
       const proposed = await inspect(server, "legacy", calling("propose_change", proposal));
       assert.match(textAt(proposed, "structuredContent", "untrusted", "needs"), /^2 approvals/);
-      assert.deepEqual(town.faults, []);
+      assert.deepEqual(testEnv.faults, []);
     });
 });

@@ -8,7 +8,7 @@ import type { AgentService } from "../../../../src/core/ports/agents.ts";
 import { maxOpenRequests } from "../../../../src/features/agents/mcp/endpoint.ts";
 import { foreignRefusal } from "../../../../src/features/agents/mcp/gate.ts";
 import { callTool, post, rpc, withTasks } from "../../../support/mcp.ts";
-import { startMcpHarness, plan } from "./harness.ts";
+import { plan, startMcpHarness } from "./harness.ts";
 
 /** The answer to a request whose body never ends. */
 async function unfinished(url: string, headers: Record<string, string>, begun = "{"): Promise<number | undefined> {

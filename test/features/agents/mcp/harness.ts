@@ -15,18 +15,40 @@ import type { McpCaller } from "../../../support/mcp.ts";
 import type { Teardown } from "../../../support/test-env.ts";
 
 export const plan: PlanView = {
-  ...{ id: "r-4k7m2qx" as RequestId, version: 1, digest: digestOf("plan"), state: "pending", isOver: false },
-  ...{ title: "Roll back shop/checkout", says: "Waiting for 2 of platform.", needs: "2 of platform" },
-  ...{ agent: { client: "one", title: "Claude Code" }, diff: "- v2\n+ v1\n", canApprove: ["Ben", "Finn"] },
-  ...{ notes: [], risks: [], votes: [], steps: [], timesProposed: 1, link: null, reach: "whole", nextPlan: null },
-  ...{ createdAt: Date.UTC(2026, 0, 1), expiresAt: Date.UTC(2026, 0, 1, 1), endedAt: null },
+  id: "r-4k7m2qx" as RequestId,
+  version: 1,
+  digest: digestOf("plan"),
+  state: "pending",
+  isOver: false,
+  title: "Roll back shop/checkout",
+  says: "Waiting for 2 of platform.",
+  needs: "2 of platform",
+  agent: { client: "one", title: "Claude Code" },
+  diff: "- v2\n+ v1\n",
+  canApprove: ["Ben", "Finn"],
+  notes: [],
+  risks: [],
+  votes: [],
+  steps: [],
+  timesProposed: 1,
+  link: null,
+  reach: "whole",
+  nextPlan: null,
+  createdAt: Date.UTC(2026, 0, 1),
+  expiresAt: Date.UTC(2026, 0, 1, 1),
+  endedAt: null,
 };
 
 export const logOf = (text: string) => message("Log", [{ kind: "code", text }]);
 
 /** A token is `PERSON.CLIENT`, or `PERSON.CLIENT.SCOPE`. */
-export async function startMcpHarness(t: Teardown, answers: Partial<AgentService> = {}, over: Partial<EndpointSettings> = {}) {
-  const asked: { readonly what: keyof AgentService; readonly call: AgentCall; readonly args: readonly unknown[] }[] = [];
+export async function startMcpHarness(
+  t: Teardown,
+  answers: Partial<AgentService> = {},
+  over: Partial<EndpointSettings> = {},
+) {
+  const asked: { readonly what: keyof AgentService; readonly call: AgentCall; readonly args: readonly unknown[] }[] =
+    [];
   const noted =
     <A extends unknown[], R>(what: keyof AgentService, work: (call: AgentCall, ...args: A) => R) =>
     (call: AgentCall, ...args: A): R => {
@@ -45,7 +67,12 @@ export async function startMcpHarness(t: Teardown, answers: Partial<AgentService
   };
   const clock = new HandClock();
   const endpoint = mcpEndpoint({
-    ...{ desk, verbs, clock, version: "1.2.3", log: silent, maxBodyBytes: 100_000 },
+    desk,
+    verbs,
+    clock,
+    version: "1.2.3",
+    log: silent,
+    maxBodyBytes: 100_000,
     newId: () => randomBytes(8).toString("hex"),
     baseUrl: () => "https://ops.example.com",
     lacksScope: (scope) => rejection(403, `lacks ${scope}`),

@@ -5,7 +5,7 @@ import { at, textAt } from "../../../../src/core/json/json.ts";
 import type { PlanView } from "../../../../src/core/ports/agents.ts";
 import { type Refusal, refuse } from "../../../../src/core/refusal.ts";
 import { callTool, resultOf, rpc, withTasks } from "../../../support/mcp.ts";
-import { startMcpHarness, plan } from "./harness.ts";
+import { plan, startMcpHarness } from "./harness.ts";
 
 const proposal = { command: "rollback checkout", reason: "it crashes" };
 const taskId = plan.id;
@@ -57,7 +57,10 @@ test("a task is its plan: only done is a result without an error", async (t) => 
 
 test("a cancellation that comes too late is acknowledged; one that is refused while it could work is an error", async (t) => {
   let now: PlanView | Refusal = { ...plan, state: "executing" };
-  const { ana } = await startMcpHarness(t, { plan: async () => now, withdraw: async () => refuse("busy", "Too many.", "Wait.") });
+  const { ana } = await startMcpHarness(t, {
+    plan: async () => now,
+    withdraw: async () => refuse("busy", "Too many.", "Wait."),
+  });
   const code = async (method: string) =>
     at((await rpc({ ...ana, capabilities: withTasks }, method, { taskId, inputResponses: {} })).json, "error", "code");
   assert.equal(await code("tasks/cancel"), undefined);

@@ -11,7 +11,7 @@ import { escapedText } from "../../../../src/core/verbs/command-text.ts";
 import { parse } from "../../../../src/dispatch/parse/parse.ts";
 import { readCommand } from "../../../../src/features/agents/mcp/read-command.ts";
 import { callTool, refusalOf, resultOf, rpc, textOf } from "../../../support/mcp.ts";
-import { startMcpHarness, plan } from "./harness.ts";
+import { plan, startMcpHarness } from "./harness.ts";
 
 test("Guarantee (agents): there are fourteen tools, and none approves or executes", async (t) => {
   const { ana, asked } = await startMcpHarness(t);

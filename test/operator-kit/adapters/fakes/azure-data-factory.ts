@@ -12,8 +12,13 @@ const pipelines = new Map([
   ["Täglich laden", ["day"]],
 ]);
 const states = {
-  ...{ queued: "Queued", running: "InProgress", succeeded: "Succeeded", "half-done": "Succeeded" },
-  ...{ failed: "Failed", cancelling: "Canceling", cancelled: "Cancelled" },
+  queued: "Queued",
+  running: "InProgress",
+  succeeded: "Succeeded",
+  "half-done": "Succeeded",
+  failed: "Failed",
+  cancelling: "Canceling",
+  cancelled: "Cancelled",
 };
 const no = (status: number, code: string, message: string) => ({ status, body: { error: { code, message } } });
 const iso = (ms: number) => new Date(ms).toISOString();
@@ -79,8 +84,12 @@ function paged(all: readonly unknown[], body: JsonObject): ApiAnswer {
 
 function shown(run: Run) {
   return {
-    ...{ runId: run.id, pipelineName: run.asked.name, parameters: run.asked.parameters, status: states[run.phase] },
-    ...{ runStart: iso(run.at), runEnd: isActive(run) ? null : iso(run.at + 9_000) },
+    runId: run.id,
+    pipelineName: run.asked.name,
+    parameters: run.asked.parameters,
+    status: states[run.phase],
+    runStart: iso(run.at),
+    runEnd: isActive(run) ? null : iso(run.at + 9_000),
     message: run.phase === "failed" ? `Operation on target Load failed: ${run.error}` : "",
   };
 }
@@ -88,7 +97,9 @@ function shown(run: Run) {
 /** Extract succeeds at its second attempt. Load is on the second page, behind a loop. */
 function activitiesOf(run: Run) {
   const one = (activityName: string, status: string, second: number, more = {}) => ({
-    ...{ activityName, status, activityRunStart: iso(run.at + second * 1_000) },
+    activityName,
+    status,
+    activityRunStart: iso(run.at + second * 1_000),
     ...more,
   });
   return [

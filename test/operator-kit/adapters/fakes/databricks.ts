@@ -7,8 +7,13 @@ export const jobId = 1_122_334_455_667;
 const loadTask = 7;
 
 const states = {
-  ...{ queued: ["QUEUED"], running: ["RUNNING"], cancelling: ["TERMINATING"], cancelled: ["TERMINATED", "CANCELED"] },
-  ...{ succeeded: ["TERMINATED", "SUCCESS"], failed: ["TERMINATED", "FAILED"], "half-done": ["TERMINATED", "SUCCESS"] },
+  queued: ["QUEUED"],
+  running: ["RUNNING"],
+  cancelling: ["TERMINATING"],
+  cancelled: ["TERMINATED", "CANCELED"],
+  succeeded: ["TERMINATED", "SUCCESS"],
+  failed: ["TERMINATED", "FAILED"],
+  "half-done": ["TERMINATED", "SUCCESS"],
 };
 const no = (status: number, error_code: string, message: string) => ({ status, body: { error_code, message } });
 const invalid = (message: string) => no(400, "INVALID_PARAMETER_VALUE", message);
@@ -55,8 +60,13 @@ function shown(run: Run, token: string | null) {
   const state_message = run.phase === "failed" ? "Workload failed, see run output for details" : "";
   const { items, next } = pageOf(tasksOf(run), token);
   return {
-    ...{ job_id: jobId, run_id: Number(run.id), run_name: "nightly", tasks: items, next_page_token: next },
-    ...{ start_time: run.at, end_time: isActive(run) ? 0 : run.at + 9_000 },
+    job_id: jobId,
+    run_id: Number(run.id),
+    run_name: "nightly",
+    tasks: items,
+    next_page_token: next,
+    start_time: run.at,
+    end_time: isActive(run) ? 0 : run.at + 9_000,
     state: { life_cycle_state, result_state, state_message },
   };
 }
@@ -64,7 +74,9 @@ function shown(run: Run, token: string | null) {
 /** extract succeeds at its second attempt. load is on the second page. */
 function tasksOf(run: Run) {
   const one = (task_key: string, result_state: string, more = {}) => ({
-    ...{ task_key, attempt_number: 0, state: { life_cycle_state: "TERMINATED", result_state } },
+    task_key,
+    attempt_number: 0,
+    state: { life_cycle_state: "TERMINATED", result_state },
     ...more,
   });
   return [

@@ -4,8 +4,13 @@ import { addRun, bearerOf, bodyOf, isActive, ok, type Run, secret } from "./fake
 
 const sync = { id: "4711", slug: "customers-to-salesforce" };
 const states = {
-  ...{ queued: "queued", running: "processing", succeeded: "success", "half-done": "success" },
-  ...{ failed: "failed", cancelling: "processing", cancelled: "cancelled" },
+  queued: "queued",
+  running: "processing",
+  succeeded: "success",
+  "half-done": "success",
+  failed: "failed",
+  cancelling: "processing",
+  cancelled: "cancelled",
 };
 
 export function fakeHightouch(now: () => number) {
@@ -33,14 +38,14 @@ function shown(run: Run) {
   const rejected = run.phase === "half-done" ? 3 : 0;
   const [createdAt, end] = [run.at, run.at + 9_000].map((ms) => new Date(ms).toISOString());
   return {
-    ...{
-      id: run.id,
-      status: states[run.phase],
-      createdAt,
-      startedAt: createdAt,
-      finishedAt: isActive(run) ? null : end,
-    },
-    ...{ plannedRows: rows(1_000, 200), failedRows: rows(rejected), error: run.phase === "failed" ? run.error : null },
+    id: run.id,
+    status: states[run.phase],
+    createdAt,
+    startedAt: createdAt,
+    finishedAt: isActive(run) ? null : end,
+    plannedRows: rows(1_000, 200),
+    failedRows: rows(rejected),
+    error: run.phase === "failed" ? run.error : null,
     successfulRows: states[run.phase] === "success" ? rows(1_000 - rejected, 200) : rows(0),
   };
 }

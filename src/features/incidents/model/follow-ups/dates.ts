@@ -15,7 +15,11 @@ export const dueText = (ms: number, { timeZone }: IncidentsConfig): string => mo
 const dayOf = (ms: number, config: IncidentsConfig): number => Date.parse(dueText(ms, config));
 
 /** The last minute of the day that was typed. `3d` and `2w` count from `from`. */
-export function readDue(typed: string, { now, config }: Omit<IncidentActionContext, "by">, from = now): number | Refusal {
+export function readDue(
+  typed: string,
+  { now, config }: Omit<IncidentActionContext, "by">,
+  from = now,
+): number | Refusal {
   const today = dayOf(now, config);
   const day = dayNamed(typed.toLowerCase(), today, dayOf(from, config));
   if (day >= today && day <= today + 366 * dayMs) return reachedAt(day + dayMs - 60_000, config.timeZone);

@@ -6,8 +6,8 @@ import type { TicketDraft } from "../../../../core/ports/tracker.ts";
 import type { IncidentFollowUp } from "../../../../core/records/follow-up-listing.ts";
 import type { Incident, IncidentsConfig } from "../../../../core/records/incident.ts";
 import { sentence } from "../../../../core/verbs/command-text.ts";
-import type { IncidentActionContext } from "../step.ts";
 import { commandButton } from "../message-parts.ts";
+import type { IncidentActionContext } from "../step.ts";
 import { dueText } from "./dates.ts";
 
 export const followUpId = ({ incident, followUp }: IncidentFollowUp): string => `${incident.id}.${followUp.number}`;
@@ -29,7 +29,11 @@ export function followUpLine(placed: IncidentFollowUp, { now, config }: Omit<Inc
 }
 
 /** Shows only the id for a private incident, because a direct message outlasts membership of the incident. */
-export function ownerMessage(heading: string, all: readonly IncidentFollowUp[], occasion: Omit<IncidentActionContext, "by">): Message {
+export function ownerMessage(
+  heading: string,
+  all: readonly IncidentFollowUp[],
+  occasion: Omit<IncidentActionContext, "by">,
+): Message {
   const parts = all.slice(0, 10).flatMap((placed): Part[] => {
     const id = followUpId(placed);
     return [

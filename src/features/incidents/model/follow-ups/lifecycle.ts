@@ -48,7 +48,11 @@ export function addedFollowUp(
 const handedOver = (owner: PersonRef, by: PersonRef) =>
   owner.userId === by.userId ? undefined : "You have a new follow-up";
 
-export function actOnFollowUp(placed: IncidentFollowUp, act: FollowUpAct, occasion: IncidentActionContext): FollowUpStep | Refusal {
+export function actOnFollowUp(
+  placed: IncidentFollowUp,
+  act: FollowUpAct,
+  occasion: IncidentActionContext,
+): FollowUpStep | Refusal {
   const { followUp, incident } = placed;
   const { by, now, config } = occasion;
   const id = followUpId(placed);
@@ -79,7 +83,11 @@ export function actOnFollowUp(placed: IncidentFollowUp, act: FollowUpAct, occasi
   }
 }
 
-function filedAgain(followUp: FollowUp, id: string, { by, now, config }: IncidentActionContext): FollowUpStep | Refusal {
+function filedAgain(
+  followUp: FollowUp,
+  id: string,
+  { by, now, config }: IncidentActionContext,
+): FollowUpStep | Refusal {
   const { round = 0, sent = null } = followUp.filing ?? {};
   if (config.tracker === undefined)
     return refuse(

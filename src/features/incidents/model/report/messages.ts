@@ -3,8 +3,8 @@
 import type { Message } from "../../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../../core/messages/message.ts";
 import type { ReportVersion } from "../../../../core/records/incident-report.ts";
-import type { ShownReport } from "../reports-port.ts";
 import { headline } from "../message-parts.ts";
+import type { ShownReport } from "../reports-port.ts";
 import { plotName, plotText } from "./plots.ts";
 
 export function originText({ source, by }: Pick<ReportVersion, "source" | "by">): string {
