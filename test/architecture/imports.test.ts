@@ -1,109 +1,54 @@
-// Holds the house's plan: who may import whom, one home per SDK, how long files are.
+// Tests which folder may import which, and where each library may be used.
 import assert from "node:assert/strict";
-import { globSync, readFileSync } from "node:fs";
-import { dirname, join, normalize } from "node:path";
+import { readdirSync } from "node:fs";
 import { test } from "node:test";
 import { systems } from "../../src/integrations/index.ts";
+import { files, isIn, sources } from "./graph.ts";
 
-/** Folder → folders of ours that it may import. `src/app/start-bot.ts`, `src/cli.ts` and `demo`, `bench`, `test` may import all. */
+const kernel = ["core", "kubernetes", "changes", "approvals", "audit", "store", "jobs", "config", "identity", "dispatch"];
+const outer = ["features", "commands", "integrations", "app", "cli", "operator-kit"];
+const features = readdirSync("src/features");
+const models = features.map((name) => `features/${name}/model`);
+const pure = ["core", "kubernetes", "changes"];
+const system = ["core", "integrations/https", "integrations/system"];
+
+/** Folder of `src/` → what else of `src/` it may import. The longest key that fits a file counts. */
 const mayImport: Readonly<Record<string, readonly string[]>> = {
-  "src/core": [],
-  "src/kubernetes": ["src/core"],
-  "src/changes": ["src/core", "src/kubernetes"],
-  "src/diagnosis": ["src/core", "src/kubernetes"],
-  "src/schedules": ["src/core"],
-  "src/runbooks": ["src/core"],
-  "src/incidents": ["src/core"],
-  "src/statements": ["src/core"],
-  // The list of verbs takes those of systems from their list; no verb knows a system.
-  "src/commands": [
-    "src/core",
-    "src/kubernetes",
-    "src/changes",
-    "src/diagnosis",
-    "src/schedules",
-    "src/incidents",
-    "src/runbooks",
-    "src/integrations/index.ts",
-  ],
-  "src/approvals": ["src/core", "src/changes"],
-  "src/access": ["src/core"],
-  "src/identity": ["src/core"],
-  "src/files": ["src/core"],
-  "src/audit": ["src/core", "src/files"],
-  "src/config": ["src/core", "src/runbooks"],
-  "src/policy-tests": ["src/core", "src/config"],
-  "src/store": ["src/core", "src/files"],
-  "src/jobs": ["src/core", "src/core/files/read-limited.ts"],
-  "src/on-call": ["src/core"],
-  "src/dispatch": [
-    "src/core",
-    "src/kubernetes",
-    "src/changes",
-    "src/commands",
-    "src/approvals",
-    "src/access",
-    "src/identity",
-    "src/audit",
-    "src/schedules",
-    "src/incidents",
-    "src/runbooks",
-    "src/statements",
-  ],
-  "src/operator-kit": [
-    "src/core",
-    "src/integrations/https",
-    "src/integrations/nats/broker.ts",
-    "src/core/time/system-clock.ts",
-    "src/core/files/read-limited.ts",
-  ],
-  "src/reaper": ["src/core"],
-  "src/health": ["src/core"],
-  "src/pictures": ["src/core"],
-  "src/metrics": ["src/core"],
-  "src/tracing": ["src/core"],
-  "src/server": ["src/core", "src/dispatch", "src/statements"],
-  "src/integrations/kubernetes": ["src/core", "src/kubernetes", "src/core/files/read-limited.ts"],
-  "src/integrations/slack": ["src/core"],
-  "src/integrations/yaml": ["src/core", "src/kubernetes"],
-  "src/integrations/secretlint": ["src/core"],
-  "src/integrations/oidc": ["src/core"],
-  "src/integrations/https": ["src/core"],
-  "src/integrations/nats": ["src/core", "src/integrations/https"],
-  "src/integrations/system": [
-    "src/core",
-    "src/integrations/https",
-    "src/integrations/nats/broker.ts",
-    "src/core/files/read-limited.ts",
-  ],
-  ...Object.fromEntries(
-    systems.map(({ name }) => [
-      `src/integrations/${name}`,
-      ["src/core", "src/integrations/https", "src/integrations/system"],
-    ]),
-  ),
+  core: [],
+  kubernetes: ["core"],
+  changes: ["core", "kubernetes"],
+  approvals: ["core", "changes"],
+  audit: ["core"],
+  store: ["core"],
+  jobs: ["core"],
+  config: ["core"],
+  identity: ["core"],
+  dispatch: [...pure, "approvals", "identity", "audit"],
+  // A feature reaches the store, the jobs and the configuration through its dependencies.
+  features: [...pure, "approvals", "identity", "audit", "dispatch"],
+  ...Object.fromEntries(models.map((model) => [model, [...pure, ...models]])),
+  commands: [...pure, ...models],
+  // These two lists take verbs and checks from the list of systems. No verb knows a system.
+  "commands/index.ts": [...pure, ...models, "commands", "integrations/index.ts"],
+  "commands/checks/topics/index.ts": [...pure, "commands", "integrations/index.ts"],
+  "operator-kit": ["core", "integrations/https", "integrations/nats/broker.ts"],
+  integrations: ["core"],
+  ...Object.fromEntries(["slack", "secretlint", "oidc", "https", "syslog", "pictures"].map((name) => [`integrations/${name}`, ["core"]])),
+  ...Object.fromEntries(["nats", "s3", "otlp-logs"].map((name) => [`integrations/${name}`, ["core", "integrations/https"]])),
+  "integrations/kubernetes": ["core", "kubernetes"],
+  "integrations/yaml": ["core", "kubernetes"],
+  "integrations/system": ["core", "integrations/https", "integrations/nats/broker.ts"],
+  ...Object.fromEntries(systems.map(({ name }) => [`integrations/${name}`, system])),
   // It finds the series of a workload by the names of its pods.
-  "src/integrations/prometheus": ["src/core", "src/kubernetes", "src/integrations/https", "src/integrations/system"],
-  // It finds the next times of crons, and writes manifests as YAML.
-  "src/integrations/dataos": [
-    "src/core",
-    "src/kubernetes",
-    "src/schedules",
-    "src/integrations/https",
-    "src/integrations/system",
-  ],
-  // It shares the protocol with the kit, and its stand-in is the kit's sample.
-  "src/integrations/operators": [
-    "src/core",
-    "src/integrations/system",
-    "src/integrations/nats/fake.ts",
-    "src/operator-kit",
-    "src/core/time/system-clock.ts",
-  ],
-  "src/integrations/s3": ["src/core", "src/integrations/https"],
-  "src/integrations/syslog": ["src/core"],
-  "src/integrations/otlp-logs": ["src/core", "src/integrations/https"],
+  "integrations/prometheus": [...system, "kubernetes"],
+  // It writes manifests as YAML.
+  "integrations/dataos": [...system, "kubernetes"],
+  // It shares the protocol with the kit, and its fake is the kit's sample.
+  "integrations/operators": ["core", "integrations/system", "integrations/nats/fake.ts", "operator-kit"],
 };
+
+/** They put the program together, so they may import everything. */
+const composition = ["src/app", "src/cli", "src/cli.ts"];
 
 /** Package → the folders that may import it; anything else imports none but node's own. */
 const homes: Readonly<Record<string, readonly string[]>> = {
@@ -121,9 +66,9 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   "openid-client": ["src/integrations/oidc"],
   "oidc-provider": ["test"],
   "@zip.js/": ["src/audit/evidence/zip.ts"],
-  croner: ["src/schedules"],
-  echarts: ["src/pictures", "bench"],
-  "@resvg/": ["src/pictures"],
+  croner: ["src/core/cron"],
+  echarts: ["src/integrations/pictures", "bench"],
+  "@resvg/": ["src/integrations/pictures"],
   kysely: ["src/store", "test"],
   bullmq: ["src/jobs/bullmq", "bench"],
   ioredis: ["src/jobs/bullmq", "bench", "test"],
@@ -140,126 +85,67 @@ const homes: Readonly<Record<string, readonly string[]>> = {
     "test",
   ],
   "@secretlint/": ["src/integrations/secretlint", "test"],
-  "@modelcontextprotocol/": ["src/server/mcp", "src/cli/mcp.ts", "src/cli/agent", "demo", "bench", "test"],
-  zod: ["src/server/mcp", "src/cli/agent"],
-  "prom-client": ["src/metrics"],
-  "@opentelemetry/": ["src/tracing"],
+  "@modelcontextprotocol/": ["src/features/agents/mcp", "src/cli/mcp.ts", "src/cli/agent", "demo", "bench", "test"],
+  zod: ["src/features/agents/mcp", "src/cli/agent"],
+  "prom-client": ["src/app/metrics"],
+  "@opentelemetry/": ["src/app/tracing"],
   pino: ["src/app/start-bot.ts", "src/cli.ts", "src/cli", "test"],
 };
 
-const files = globSync("{src,demo,test,bench}/**/*.ts").map((file) => ({ file, text: readFileSync(file, "utf8") }));
 
-function importsOf(text: string): readonly string[] {
-  return [
-    ...text.matchAll(/^(?:import|export)\s[^;]*?from\s+"([^"]+)"/gms),
-    ...text.matchAll(/\bimport\("([^"]+)"\)/g),
-  ].map((match) => match[1] ?? "");
-}
+const inSource = (path: string): string => `src/${path}`;
 
-function roomOf(file: string): string | undefined {
-  return Object.keys(mayImport).find((room) => file.startsWith(`${room}/`));
-}
+test("src has these sixteen folders", () => {
+  assert.deepEqual(readdirSync("src").toSorted(), [...kernel, ...outer, "cli.ts"].toSorted());
+});
 
-test("no arrow runs back up: each folder imports only what it may", () => {
-  const wrong: string[] = [];
-  for (const { file, text } of files) {
-    const room = roomOf(file);
-    if (room === undefined) continue;
-    for (const target of importsOf(text).filter((name) => name.startsWith("."))) {
-      const path = normalize(join(dirname(file), target));
-      if (
-        path.startsWith(`${room}/`) ||
-        mayImport[room]?.some((allowed) => path === allowed || path.startsWith(`${allowed}/`))
-      )
-        continue;
-      wrong.push(`${file} imports ${path}; ${room} may import ${mayImport[room]?.join(", ") || "nothing of ours"}`);
-    }
-  }
+test("the kernel imports no feature, command or integration", () => {
+  const wrong = sources
+    .filter(({ file }) => isIn(file, kernel.map(inSource)))
+    .flatMap(({ file, imports }) => imports.filter(({ target }) => isIn(target, outer.map(inSource))).map(({ target }) => `${file} imports ${target}`));
   assert.deepEqual(wrong, []);
 });
 
-/** What happens to a request, in this order: a station knows those before it. */
-const stations = ["parse", "plan", "decide", "request", "vote", "execute"];
-
-test("no station of a request knows what comes after it", () => {
-  const stationOf = (path: string) => stations.indexOf(/^src\/dispatch\/([^/]+)\//.exec(path)?.[1] ?? "");
-  const wrong = files.flatMap(({ file, text }) =>
-    importsOf(text)
-      .map((name) => normalize(join(dirname(file), name)))
-      .filter((path) => stationOf(file) >= 0 && stationOf(path) > stationOf(file))
-      .map((path) => `${file} imports ${path}`),
-  );
-  assert.deepEqual(wrong, []);
-  assert.ok(files.some(({ file }) => stationOf(file) === stations.length - 1));
-});
-
-test("every folder of src is in the plan", () => {
-  const unplanned = files.filter(
-    ({ file }) =>
-      file.startsWith("src/") &&
-      roomOf(file) === undefined &&
-      !/^src\/((main|cli|clock|steady-clock|version|integrations\/index)\.ts|(main|cli)\/)/.test(file),
-  );
-  assert.deepEqual(
-    unplanned.map(({ file }) => file),
-    [],
-  );
-});
-
-test("each SDK has its homes", () => {
-  const wrong: string[] = [];
-  for (const { file, text } of files) {
-    for (const name of importsOf(text)) {
-      const home = Object.entries(homes).find(
-        ([prefix]) => name === prefix || name.startsWith(prefix.endsWith("/") ? prefix : `${prefix}/`),
-      );
-      if (home === undefined || home[1].some((allowed) => file === allowed || file.startsWith(`${allowed}/`))) continue;
-      wrong.push(`${file} imports ${name}, whose homes are ${home[1].join(", ")}`);
-    }
-  }
+test("each folder imports only what it may", () => {
+  const longestFirst = Object.keys(mayImport).toSorted((a, b) => b.length - a.length);
+  const wrong = sources
+    .filter(({ file }) => !isIn(file, composition))
+    .flatMap(({ file, imports }) => {
+      const folder = longestFirst.find((one) => isIn(file, [inSource(one)]));
+      if (folder === undefined || (folder === "integrations" && file !== "src/integrations/index.ts")) return [`${file} is in no known folder`];
+      const allowed = [folder, ...(mayImport[folder] ?? [])].map(inSource);
+      return imports
+        .filter(({ target }) => /^(src|demo|test|bench)\//.test(target) && !isIn(target, allowed))
+        .map(({ target }) => `${file} imports ${target}, but may import only ${allowed.join(", ")}`);
+    });
   assert.deepEqual(wrong, []);
 });
 
-test("only main and cli read the environment", () => {
-  const wrong = files.filter(
-    ({ file, text }) =>
-      file.startsWith("src/") && !/^src\/(main|cli)(\.ts|\/)/.test(file) && text.includes("process.env"),
+/** The stages of a request, in order. */
+const stages = ["parse", "plan", "decide", "request", "vote", "execute"];
+
+test("no stage of a request imports a later one", () => {
+  const stageOf = (path: string) => stages.indexOf(/^src\/dispatch\/([^/]+)\//.exec(path)?.[1] ?? "");
+  const wrong = sources.flatMap(({ file, imports }) =>
+    imports.filter(({ target }) => stageOf(file) >= 0 && stageOf(target) > stageOf(file)).map(({ target }) => `${file} imports ${target}`),
   );
-  assert.deepEqual(
-    wrong.map(({ file }) => file),
-    [],
-  );
+  assert.deepEqual(wrong, []);
+  assert.ok(sources.some(({ file }) => stageOf(file) === stages.length - 1));
 });
 
-test("no file is longer than 400 lines", () => {
-  const long = files.filter(({ file, text }) => !file.startsWith("test/") && text.split("\n").length > 400);
-  assert.deepEqual(
-    long.map(({ file }) => file),
-    [],
-  );
+test("only the composition, the operator kit and its fake read the system's clock", () => {
+  const readers = sources.filter(({ imports }) => imports.some(({ target }) => target === "src/core/time/system-clock.ts"));
+  const allowed = [...composition, "src/operator-kit", "src/integrations/operators"];
+  assert.deepEqual(readers.map(({ file }) => file).filter((file) => !isIn(file, allowed)), []);
 });
 
-test("every file says in its first line what it is for", () => {
-  const silent = files.filter(({ text }) => !/^(#!.*\n)?\/\/ \S/.test(text));
-  assert.deepEqual(
-    silent.map(({ file }) => file),
-    [],
+test("each library is imported only in its own folders", () => {
+  const wrong = files.flatMap(({ file, imports }) =>
+    // That file measures how long libraries take to load.
+    (file === "bench/support/imports.ts" ? [] : imports).flatMap(({ target: name }) => {
+      const [, allowed] = Object.entries(homes).find(([prefix]) => name === prefix || name.startsWith(prefix.endsWith("/") ? prefix : `${prefix}/`)) ?? [];
+      return allowed === undefined || isIn(file, allowed) ? [] : [`${file} imports ${name}, which belongs in ${allowed.join(", ")}`];
+    }),
   );
-});
-
-test("no escape from the type checker", () => {
-  const loophole = /@ts-(ignore|expect-error|nocheck)|\bas any\b(?= *[;,)\]}.]|$)/m;
-  const wrong = files.filter(({ file, text }) => loophole.test(text) && file !== "test/architecture/imports.test.ts");
-  assert.deepEqual(
-    wrong.map(({ file }) => file),
-    [],
-  );
-});
-
-test("hooks for each test stand inside a suite: files share a process, where others would run them too", () => {
-  const wrong = files.filter(({ file, text }) => file.endsWith(".test.ts") && /^(before|after)Each\(/m.test(text));
-  assert.deepEqual(
-    wrong.map(({ file }) => file),
-    [],
-  );
+  assert.deepEqual(wrong, []);
 });

@@ -6,7 +6,7 @@ import { test } from "node:test";
 /** They read what the bot itself has stored, or what a person checks with the command line. */
 const ownRecords = ["src/store/", "src/audit/"];
 /** Fakes of outside systems, which only the demo and the tests load. */
-const fakes = /\/stand-in[^/]*\.ts$|\/sample\//;
+const fakes = /\/fake[^/]*\.ts$|\/sample\//;
 
 /** File → how many calls it has, by why their text needs no limit. */
 const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {

@@ -1,7 +1,7 @@
 // Tests that the bot's clock is monotonic, tolerates a suspended machine and notices a changed system clock.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { steadyClock } from "../src/app/steady-clock.ts";
+import { steadyClock } from "../../src/app/steady-clock.ts";
 
 function machine() {
   const at = { wall: 1_800_000_000_000, monotonic: 5_000, uptime: 90_000 };

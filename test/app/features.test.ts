@@ -1,0 +1,73 @@
+// Tests that the list of features is complete, and that the kernel fails closed where a feature is missing.
+import assert from "node:assert/strict";
+import { readdirSync } from "node:fs";
+import { type TestContext, test } from "node:test";
+import { accountOf, openBenchDispatch } from "../../bench/support/dispatch.ts";
+import { makeDispatch } from "../../src/app/dispatch.ts";
+import { features } from "../../src/app/features.ts";
+import { verbs } from "../../src/commands/index.ts";
+import { allJobKinds } from "../../src/core/ports/stored-jobs.ts";
+import { refuse } from "../../src/core/refusal.ts";
+import { checkStart, confirmResult, executeInFeature, goalWatcher, verbOf } from "../../src/dispatch/hooks.ts";
+import { temporaryDirectory } from "../store/samples.ts";
+
+async function dispatchWith(t: TestContext, chosen = features) {
+  const { deps, close } = await openBenchDispatch(temporaryDirectory(t));
+  t.after(close);
+  return makeDispatch({ ...deps, features: chosen }, { credentialsIn: async () => [] });
+}
+
+const { signal } = new AbortController();
+const job = (kind) => ({ id: `${kind}:r-0000000`, kind, request: "r-0000000", dueAt: 0 });
+
+test("each folder of src/features is in the list once, under its own name", () => {
+  assert.deepEqual(features.map(({ name }) => name).toSorted(), readdirSync("src/features").toSorted());
+});
+
+test("each port that a verb needs is given by the kernel or a feature", async (t) => {
+  const { handling } = await dispatchWith(t);
+  const person = await handling.deps.people.person(accountOf("U0BENCH01").userId);
+  const missing = [...verbs.values()].flatMap((verb) =>
+    verb.needs.filter((port) => handling.portsFor(person, verb)[port] === undefined).map((port) => `${verb.name}: ${port}`),
+  );
+  assert.deepEqual(missing, []);
+});
+
+test("each kind of job has exactly one handler: the kernel's, or one feature's", async (t) => {
+  const { jobs } = await dispatchWith(t, []);
+  const withoutHandler = [];
+  // The composition adds the handler of `prune`.
+  for (const kind of allJobKinds.filter((one) => one !== "prune"))
+    await jobs[kind](job(kind), signal).catch((error) => {
+      if (error.message === `no feature handles “${kind}” jobs`) withoutHandler.push(kind);
+    });
+  assert.deepEqual(withoutHandler.toSorted(), features.flatMap((one) => Object.keys(one.jobs ?? {})).toSorted());
+});
+
+test("no two features handle the same kind of change or goal", () => {
+  const kinds = features.flatMap(({ changes = {}, goals = {} }) => [
+    ...Object.keys(changes).map((kind) => `change ${kind}`),
+    ...Object.keys(goals).map((kind) => `goal ${kind}`),
+  ]);
+  assert.deepEqual(kinds, [...new Set(kinds)]);
+});
+
+test("Guarantee (execution): A change or result whose feature is missing fails, and is never reported as done", async () => {
+  const deps = { features: [], verbs };
+  const change = await executeInFeature({ deps }, {}, { change: { kind: "procedure" } });
+  assert.deepEqual([change.kind, change.outcome], ["stopped", "failed"]);
+  for (const kind of ["procedure", "canary", "access", "validation"])
+    assert.equal((await goalWatcher(deps, kind)({ deps }, {}, { signal })).kind, "aborted");
+  assert.equal(verbOf(deps, "runbook create"), undefined);
+  assert.equal(verbOf({ features, verbs }, "runbook create")?.name, "runbook create");
+});
+
+test("one feature's refusal stands, whatever the others say", async () => {
+  const no = refuse("busy", "No.", "");
+  const agrees = { name: "agrees", checkStart: async () => null, confirm: async () => async () => null };
+  const refuses = { name: "refuses", checkStart: async () => no, confirm: async () => no };
+  const rollsBack = { name: "rolls back", confirm: async () => async () => no };
+  assert.equal(await checkStart({ features: [agrees, refuses, agrees] }, {}), no);
+  assert.equal(await confirmResult({ features: [agrees, refuses, agrees] }, {}), no);
+  assert.equal(await (await confirmResult({ features: [agrees, rollsBack, agrees] }, {}))({}, {}), no);
+});

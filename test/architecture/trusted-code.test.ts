@@ -1,0 +1,60 @@
+// Holds the list of files that an auditor must read, in docs/develop/design.md, to the code.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { byPath, sources } from "./graph.ts";
+
+const page = readFileSync("docs/develop/design.md", "utf8");
+const listed = new Map(
+  [...page.matchAll(/^\| `(src\/[^`]+)` \| (\d+) \|/gm)].map(([, file = "", lines]) => [file, Number(lines)]),
+);
+const stated = (pattern: RegExp): number => Number(pattern.exec(page)?.[1]?.replace(",", ""));
+const isNear = (said: number, real: number): boolean => Math.abs(said - real) <= Math.max(10, real / 10);
+const callersOf = (call: RegExp) => sources.filter(({ text }) => call.test(text)).map(({ file }) => file);
+
+test("each listed file exists, and has about the stated size", () => {
+  const wrong = [...listed].filter(([file, lines]) => !byPath.has(file) || !isNear(lines, byPath.get(file)?.lines ?? 0));
+  assert.deepEqual(
+    wrong.map(([file]) => `${file} has ${byPath.get(file)?.lines ?? "no"} lines`),
+    [],
+  );
+  const total = [...listed.keys()].reduce((sum, file) => sum + (byPath.get(file)?.lines ?? 0), 0);
+  assert.ok(isNear(stated(/about ([\d,]+) lines together/), total), `they have ${total} lines together`);
+});
+
+test("only these files write to a cluster, and the auditor's list has them all", () => {
+  const callers = callersOf(/\bcluster\??\.write\(/);
+  assert.deepEqual(callers, [
+    // It only wraps the call in a span.
+    "src/app/tracing/traced.ts",
+    "src/dispatch/execute/unknown-outcome.ts",
+    "src/dispatch/execute/write-change.ts",
+    "src/dispatch/syncs/stop.ts",
+    "src/dispatch/temporary/undo.ts",
+    "src/features/access/remove.ts",
+    "src/features/canary/advance.ts",
+  ]);
+  assert.deepEqual(
+    callers.filter((file) => !listed.has(file)),
+    [],
+  );
+});
+
+test("only these files replace a stored request", () => {
+  assert.deepEqual(callersOf(/\brequests\.replace\(/), [
+    "src/dispatch/execute/follow-up.ts",
+    "src/dispatch/request/direct-cards.ts",
+    "src/dispatch/request/proposals.ts",
+    "src/dispatch/request/transition.ts",
+    "src/features/approval-service/issue.ts",
+  ]);
+});
+
+test("the executor loads a bounded part of the kernel", () => {
+  const loaded = new Set(["src/dispatch/execute/execute.ts"]);
+  for (const file of loaded)
+    for (const { target, kind } of byPath.get(file)?.imports ?? [])
+      if (kind === "static" && byPath.has(target)) loaded.add(target);
+  const lines = [...loaded].reduce((sum, file) => sum + (byPath.get(file)?.lines ?? 0), 0);
+  assert.ok(lines <= stated(/loads at most ([\d,]+) lines/), `execute.ts loads ${lines} lines`);
+});
