@@ -15,18 +15,18 @@ const account = accountPerson({ name: "reports", title: "Reports", user: "counte
 /** As it would be if somebody put it into groups. */
 const grouped = { ...account, groups: makePerson("x", ["platform", "leads"]).groups };
 
-test("Guarantee (accounts): An account can never approve or deny", () => {
+test("Guarantee (accounts): An automation account can never approve or deny a request", () => {
   const standings = eligibilityByHuman([...everyone, grouped]);
   for (const choice of ["approve", "deny"] as const)
     assert.equal(codeOf(step(pending(), ballot(pending(), grouped, choice), context({ standings }))), "not-a-member");
 });
 
-test("Guarantee (accounts): An account can never be the requester", () => {
+test("Guarantee (accounts): An automation account can never be the requester", () => {
   assert.ok(!isRefusal(openRequest(makeOpening(null, everyone))));
   assert.equal(codeOf(openRequest(makeOpening(null, everyone, { requester: grouped }))), "not-a-member");
 });
 
-test("Guarantee (accounts): An account can only use commands that read, whatever the policy allows", () => {
+test("Guarantee (accounts): An automation account can use only read commands, whatever the policy allows", () => {
   const named = { subjects: ["account:reports"] };
   const rules = [...verbs.keys()].map((verb) => makeRule(verb, { ...named, verbs: [verb] }, { kind: "allow" }));
   const deps = { policy: () => makePolicy(rules), clock: { now: () => start, wait: async () => undefined } };
@@ -34,6 +34,6 @@ test("Guarantee (accounts): An account can only use commands that read, whatever
   assert.ok(lets.some(({ name }) => name === "status") && lets.every(({ kind }) => kind === "read"));
 });
 
-test("Guarantee (accounts): Nobody can give an account a grant or a delegation", () => {
+test("Guarantee (accounts): Nobody can give an automation account a grant or a delegation", () => {
   for (const typed of ["account:reports", "@account:reports"]) assert.equal(codeOf(readPerson(typed)), "bad-argument");
 });

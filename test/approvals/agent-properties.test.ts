@@ -94,7 +94,7 @@ const client = fc.constantFrom("claude", "cursor");
 const by = (agent: string, asked: Question): Question => ({ ...asked, who: { ...asked.who, agent } });
 const often = { numRuns: runs(2_000) };
 
-test("Guarantee (agents): an agent may never do more than its person, nor with fewer or weaker approvals", () => {
+test("Guarantee (agents): An agent never has more permissions than its user, and never needs fewer or weaker approvals", () => {
   const rank = { allow: 0, approvals: 1, deny: 2 };
   const law = fc.property(
     policy,
@@ -118,7 +118,7 @@ test("Guarantee (agents): an agent may never do more than its person, nor with f
   fc.assert(law, often);
 });
 
-test("Guarantee (agents): a change by an agent always needs an approval, and is denied where agents are not configured", () => {
+test("Guarantee (agents): An agent's change always needs an approval, and is denied if agents are not configured", () => {
   const law = fc.property(policy, question, client, (rules, asked, agent) => {
     const its = decidePolicy(rules, by(agent, asked));
     if (asked.verbKind === "change") assert.notEqual(its.kind, "allow");
@@ -131,7 +131,7 @@ test("Guarantee (agents): a change by an agent always needs an approval, and is 
   fc.assert(law, { numRuns: runs(1_000) });
 });
 
-test("Guarantee (agents): the powers of an incident never relax an agent's request", () => {
+test("Guarantee (agents): An incident never reduces the approvals that an agent's request needs", () => {
   const relaxing = makeRule(
     "p0",
     { incident: ["P0"] },
@@ -159,7 +159,7 @@ function forPeople({ agent = false, if: condition, ...rest }: Match): Match {
   return holds ? rest : { ...rest, verbs: ["none"] };
 }
 
-test("Guarantee (agents): what a policy says about agents changes no decision for people", () => {
+test("Guarantee (agents): Policy settings for agents change no decision about a person's own request", () => {
   const outcome = ({ because: _, ...decision }: Decision) => decision;
   const law = fc.property(policy, question, ({ agents, ...rules }, asked) => {
     const before = {

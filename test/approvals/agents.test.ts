@@ -167,7 +167,7 @@ test("loading names what is wrong about agents, and warns of what has no effect"
   );
 });
 
-test("Guarantee (agents): break-glass never starts what an agent proposed", () => {
+test("Guarantee (agents): Break-glass never starts an agent's proposal", () => {
   const by = makePerson("asker", ["platform"]);
   const own = opened(makeRequirement(votes(1, "leads")), [makePerson("ben", ["leads"])]);
   const request = {

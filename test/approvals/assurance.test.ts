@@ -57,7 +57,7 @@ describe("what Slack alone says does not suffice for the top tiers", () => {
     assert.equal(ok(cast(linked, {})).request.state, "approved");
   });
 
-  test("Guarantee (sign-in): Where the policy asks for a sign-in, groups that only Slack knows do not count", () => {
+  test("Guarantee (sign-in): If a rule requires sign-in, membership of a Slack user group gives no right to approve", () => {
     const weakGroups = [asGroupName("platform")];
     assert.equal(
       said(cast(linked, { weakGroups })),
@@ -70,7 +70,7 @@ describe("what Slack alone says does not suffice for the top tiers", () => {
     );
   });
 
-  test("Guarantee (sign-in): Groups from a sign-in that is too old give no right to approve", () => {
+  test("Guarantee (sign-in): Groups from an expired sign-in give no right to approve", () => {
     const old = { groups: [], lapsedGroups: [asGroupName("platform")], heardAt: start - 14 * hour };
     const low = makeRequirement(votes(1, "platform"));
     for (const requirement of [low, linked, topTier])

@@ -24,7 +24,7 @@ const red = makePolicy([
 ]);
 const asked = (result?: CiResult) => makeQuestion(result === undefined ? {} : { ci: { [workflow]: result } });
 
-test("Guarantee (delivery): an unknown CI result restricts and never permits", () => {
+test("Guarantee (delivery): If a CI result is unknown, rules that restrict apply and rules that allow do not", () => {
   for (const policy of [green, red])
     assert.deepEqual(
       [asked("passed"), asked("not-passed"), asked()].map((one) => decidePolicy(policy, one).kind),

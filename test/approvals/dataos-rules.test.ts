@@ -23,7 +23,7 @@ const older: readonly Partial<Match>[] = [
   { system: ["dataos"], verbs: ["grant", "schedule", "d*"] },
 ];
 
-test("Guarantee (policy): A rule that was written for grants in DataOS opens none of its resources", () => {
+test("Guarantee (policy): A rule written for DataOS grants allows no command on DataOS resources", () => {
   for (const match of older) {
     const rules = [makeRule("old", match, allow)];
     assert.equal(decided(rules).kind, "deny", JSON.stringify(match));

@@ -28,7 +28,7 @@ function said(policy: Policy, question: Question): string {
   return decision.kind === "deny" ? decision.code : decision.kind;
 }
 
-test("Guarantee (data quality): A gate that can't be read restricts and never permits", () => {
+test("Guarantee (data quality): If a quality gate can't be read, rules that restrict apply and rules that allow do not", () => {
   const questions = [asked("passed"), asked("not-passed"), asked()];
   assert.deepEqual(
     questions.map((one) => said(open, one)),

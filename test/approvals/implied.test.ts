@@ -138,7 +138,7 @@ test("a rule against `get` on one kind denies the reads that show that kind, and
     assert.equal(read(verb, "secret"), "allow all");
 });
 
-test("Guarantee (policy): where a rule requires sign-in, a Slack user group allows nothing, and still restricts", () => {
+test("Guarantee (policy): If a rule requires sign-in, membership of a Slack user group can restrict a person but never allows anything", () => {
   const who = { userId: "U1", groups: ["engineers"], weakGroups: ["engineers"], assurance: "linked", subject: "i#s" };
   const of = (assurance) => ({ groups: ["engineers"], assurance });
   const { reason } = decidePolicy(makePolicy([makeRule("in", of("linked"), allow)]), makeQuestion({ who }));

@@ -87,7 +87,7 @@ async function decided(scene: Scene) {
 const elsewhere = { origin: { incident: undefined } };
 const at = (...places: Parameters<typeof makePlace>[0][]) => ({ question: { places: places.map(makePlace) } });
 
-test("Guarantee (incidents): An incident relaxes a rule only if another eligible person or a trusted alert set its severity", async () => {
+test("Guarantee (incidents): An incident relaxes a rule only if a trusted alert, or an eligible person other than the requester, set its severity", async () => {
   const alert = (name: string) => ({ incident: { severityBy: { kind: "alert", name } } }) as const;
   const linked = {
     ...p0,
@@ -110,7 +110,7 @@ test("Guarantee (incidents): An incident relaxes a rule only if another eligible
     assert.match((await decided(scene)).says, says);
 });
 
-test("Guarantee (incidents): An incident relaxes or permits only in its channel and namespace, and nothing that outlasts it", async () => {
+test("Guarantee (incidents): An incident relaxes rules only in its own channel and namespace, and never for schedules, extensions or policy changes", async () => {
   const only = [{ ...p0, replaces: null }];
   assert.match((await decided({ rules: only })).says, /^p0 \| Relaxed/);
   const scenes: readonly Scene[] = [
@@ -126,7 +126,7 @@ test("Guarantee (incidents): An incident relaxes or permits only in its channel 
   }
 });
 
-test("Guarantee (incidents): A rule that restricts counts every open incident about the place, wherever the command is typed", async () => {
+test("Guarantee (incidents): A restricting rule considers every open incident that affects the target, wherever the command is typed", async () => {
   const rules = [usual, calm];
   const kindOf = async (scene: Scene) => (await decided({ rules, ...elsewhere, ...scene })).decision.kind;
   for (const scene of [{ incident: by(ana) }, at({ namespace: null }), { incident: { service: null } }])
@@ -154,7 +154,7 @@ test("a policy without such conditions reads no incident", async () => {
   assert.equal(await (await incidentGuard(deps, {}))(deps.store), null);
 });
 
-test("Guarantee (incidents): A relaxed request does not start on one approval once its incident is over", async () => {
+test("Guarantee (incidents): A request that an incident relaxed needs the usual approvals if the incident ends before it starts", async () => {
   const { powers = assert.fail("not relaxed") } = await decided({});
   const context = { now: start, standings: eligibilityByHuman([ana, ben]), halted: false };
   const { request } = ok(

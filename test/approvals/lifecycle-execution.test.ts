@@ -57,7 +57,7 @@ describe("the last check before execution", () => {
     assert.equal(codeOf(step(approved(), claim(approved(), { decision: frozen }), context())), "frozen");
   });
 
-  test("Guarantee (policy): A waiting request must meet the policy that it was made under and the policy in force", () => {
+  test("Guarantee (policy): A waiting request must satisfy both the policy under which it was made and the current policy", () => {
     const decided = (requirement: Requirement) => ({
       kind: "approvals",
       rules: ["new"],
@@ -76,7 +76,7 @@ describe("the last check before execution", () => {
     assert.equal(activeVotes(request).length, 2);
   });
 
-  test("Guarantee (emergencies): While everything is halted no change starts, and a running one writes nothing more", () => {
+  test("Guarantee (emergencies): During a halt no change starts, and a running change makes no further write", () => {
     const halted = context({ halted: true });
     assert.equal(codeOf(step(approved(), claim(approved()), halted)), "halted");
     const intent = { kind: "step-recorded", ...held, step: { ...written, state: "intended" } } as const;
@@ -170,7 +170,7 @@ test("of a holder that is known to be gone the lease ends at once; of oneself, o
 });
 
 describe("the end", () => {
-  test("Guarantee (execution): A change is called done only after its result was read back from the cluster", () => {
+  test("Guarantee (execution): A change is reported as done only after the bot has read its result back from the cluster", () => {
     const done = { kind: "ended", ...held, outcome: "done", says: "3 of 3 ready" } as const;
     assert.equal(codeOf(step(executing(), done, context())), "bad-argument");
     assert.equal(codeOf(step(executing(), { kind: "written-all", ...held }, context())), "bad-argument");

@@ -125,7 +125,7 @@ describe("votes", () => {
     assert.equal(request.votes.length, 2);
   });
 
-  test("Guarantee (approvals): A request ends when enough people deny it, or one member of its veto group", () => {
+  test("Guarantee (approvals): A request ends when enough people deny it, or when one member of its veto group does", () => {
     const two = { ...both, denyThreshold: 2, vetoGroups: [asGroupName("sales")] };
     const once = ok(step(pending(two), ballot(pending(two), ann, "deny"), context())).request;
     assert.equal(once.state, "pending");
@@ -134,7 +134,7 @@ describe("votes", () => {
     assert.equal(codeOf(step(once, ballot(once, stranger), context())), "not-eligible");
   });
 
-  test("Guarantee (approvals): An approver can withdraw until the change starts", () => {
+  test("Guarantee (approvals): An approver can withdraw their approval until the change starts", () => {
     const back = ok(step(approved(), { kind: "withdraw", by: ann }, context())).request;
     assert.deepEqual([back.state, back.startBy, back.says], ["pending", null, "1 approval from platform"]);
     assert.equal(codeOf(step(back, { kind: "withdraw", by: ann }, context())), "no-vote");
@@ -147,7 +147,7 @@ describe("votes", () => {
 });
 
 describe("reasons", () => {
-  test("Guarantee (approvals): A denial needs a reason; so do requests and approvals where the policy says so", () => {
+  test("Guarantee (approvals): A denial always needs a reason, and requests and approvals need one if the policy says so", () => {
     const strict = { ...both, reasonToApprove: { kind: "pattern", pattern: "OPS-\\d+", example: "OPS-12" } } as const;
     const request = pending(strict);
     const cast = (reason: string | null, choice: "approve" | "deny") =>

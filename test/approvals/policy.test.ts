@@ -51,7 +51,7 @@ describe("all rules that match combine, and the strictest wins", () => {
     });
   });
 
-  test("Guarantee (policy): A rule that denies beats every rule that allows, wherever it stands", () => {
+  test("Guarantee (policy): A deny rule overrides every allow rule, whatever their order", () => {
     for (const order of [Object.values(rules), Object.values(rules).reverse()]) {
       const decision = decidePolicy(
         makePolicy(order),

@@ -78,7 +78,7 @@ const sizesIn = async (at: Place, signer: Signer) =>
 
 const codes = async (store: Store) => (await store.audit.list({ limit: 10 })).map(({ code }) => code);
 
-test("Guarantee (audit): After 100 new entries they are signed without waiting for the minute", async (t) => {
+test("Guarantee (audit): The bot signs the audit log as soon as it has 100 new entries", async (t) => {
   const at = place(t);
   const { store, signer, checkpointer, witness } = await start(t, at);
   await append(store, 250);
@@ -94,7 +94,7 @@ test("Guarantee (audit): After 100 new entries they are signed without waiting f
   await checkpointer.close();
 });
 
-test("Guarantee (audit): New entries are signed every minute", async (t) => {
+test("Guarantee (audit): The bot signs new audit log entries every minute", async (t) => {
   const at = place(t);
   const { store, signer, clock, checkpointer, told } = await start(t, at);
   assert.deepEqual(await sizesIn(at, signer).catch(() => []), []);
@@ -219,7 +219,7 @@ function meddle(at: Place, sql: string, ...values: readonly string[]): void {
 const rollBackTo = (size: number, hash: string) =>
   `DELETE FROM audit WHERE seq >= ${size};UPDATE audit_head SET size = ${size}, hash = '${hash}'`;
 
-test("Guarantee (audit): After a restore of an older audit log, changes are refused until a person accepts it", async (t) => {
+test("Guarantee (audit): After an older audit log is restored, changes are refused until a person accepts the restored log", async (t) => {
   const at = place(t);
   const first = await start(t, at);
   await append(first.store, 20);

@@ -86,7 +86,7 @@ test("export puts no new log beside an old checkpoint", async (t) => {
   }
 });
 
-test("Guarantee (audit): Every entry of a request can be exported with a proof that is verified without the bot", async (t) => {
+test("Guarantee (audit): Every audit log entry of a request can be exported with a proof that can be verified without the bot", async (t) => {
   const { flags, directory } = files(t);
   const out = join(directory, "proofs");
   const { output, exitCode } = await auditCommand(["prove", "r-0000001", "--out", out, ...flags], nothing);

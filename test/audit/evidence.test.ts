@@ -73,7 +73,7 @@ test("the tables have the period's changes, with approvals and reviews from outs
   assert.doesNotMatch(text("records.jsonl"), /r-old/);
 });
 
-test("Guarantee (delivery): A bundle of evidence fails its check when a file is altered, added or omitted", async () => {
+test("Guarantee (delivery): An evidence bundle fails verification if a file is altered, added or omitted", async () => {
   const passes = async (some: [string, Buffer][]) => (await checkBundle(await zipOf(new Map(some)), signer)).ok;
   for (const [name, data] of files) {
     assert.equal(await passes([...files, [name, data.subarray(1)]]), false, name);
@@ -84,7 +84,7 @@ test("Guarantee (delivery): A bundle of evidence fails its check when a file is 
   assert.equal((await checkBundle(zip, newSigner(signer.name))).ok, false);
 });
 
-test("Guarantee (delivery): Signing a bundle again does not hide an altered, added or omitted record or row", async () => {
+test("Guarantee (delivery): Re-signing an evidence bundle does not hide an altered, added or omitted audit log entry or table row", async () => {
   const stated = JSON.parse(text("manifest.txt").split("\n")[1] ?? "") as BundleTerms;
   const resigned = async (lines: string[], over: Partial<BundleTerms> = {}, table?: string): Promise<string> => {
     const terms = { ...stated, ...over };
@@ -118,7 +118,7 @@ test("pruned records are named, and a damaged log gives no bundle", async () => 
   assert.match(String(await make(log.with(2, "{"), log)), /Entry 2 is not an audit log entry/);
 });
 
-test("Guarantee (delivery): No text becomes a formula in a table of evidence", () => {
+test("Guarantee (delivery): Text in an evidence bundle's tables never becomes a spreadsheet formula", () => {
   assert.equal(
     String(csvOf([["=1+1", "\t@A", "-2", 'a;"+b', "a\n=b", "r-1"]])),
     `\ufeff"'=1+1","' @A","'-2","a;'""+b","a =b","r-1"\r\n`,

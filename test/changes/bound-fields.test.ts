@@ -29,7 +29,7 @@ test("a bound field is in the digest, and is compared again after a conflict", (
   assert.ok(approved && again && !sameChange(approved, again));
 });
 
-test("Guarantee (delivery): A request of an earlier release keeps its votes while what it would start is unchanged", () => {
+test("Guarantee (delivery): A request stored by an earlier release of the bot keeps its approvals as long as its effect is unchanged", () => {
   const stored = unbound(eu);
   assert.equal(digest(asApproved(bound(eu, "other"), [stored])), digest(stored));
   assert.notEqual(digest(asApproved(bound(us), [stored])), digest(stored));

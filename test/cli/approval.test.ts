@@ -26,7 +26,7 @@ const claims = {
   iat: Date.parse("2029-12-31T23:50:00Z") / 1_000,
 } as const;
 
-test("Guarantee (statements): the offline check exits with 0 only for a valid approval of the named action", async (t) => {
+test("Guarantee (statements): The command “countersign approval verify” exits with 0 only for a valid approval of the named action", async (t) => {
   const good = await keys.sign(claims);
   const [header, payload, signature] = good.split(".");
   const encoded = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64url");
@@ -64,7 +64,7 @@ test("Guarantee (statements): the offline check exits with 0 only for a valid ap
   }
 });
 
-test("Guarantee (statements): a value that reads “-h” or “--help” does not pass for an approval", async () => {
+test("Guarantee (statements): Passing “-h” or “--help” as an option's value never makes “countersign approval” exit as if approved", async () => {
   const ask = "ask --url http://127.0.0.1:1 --action migrate --who U1 --risk low --title -h";
   const verify = "verify statement.jwt --keys jwks.json --caller ci --digest sha256:0 --action --help";
   const cases = { [ask]: 2, [verify]: 2, "verify -h --any-action": 2, "--help": 0, "ask -h": 0 };
@@ -86,7 +86,7 @@ function configWith(t: TestContext, rules: readonly object[], callers: readonly 
 
 const approvals = { count: 1, from: "engineers" };
 
-test("Guarantee (statements): only a rule that names the service and asks for an approval opens it", async (t) => {
+test("Guarantee (statements): The approval service accepts a request only under a rule that names the service and requires an approval", async (t) => {
   const named = { actions: "change", system: "approval-service" };
   const cases: readonly [object, number, RegExp][] = [
     [{ when: { actions: "change" }, approvals }, 1, /only a rule with “system: approval-service/],

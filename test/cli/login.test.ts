@@ -91,7 +91,7 @@ test("login on another device gives a read-only agent, here with opaque tokens",
   assert.match(await startRelay(t, asAccessToken).call("who"), /refused your token.*another audience/);
 });
 
-test("Guarantee (sign-in): programs that share a sign-in use each refresh token once", async (t) => {
+test("Guarantee (sign-in): Programs that share a sign-in use each refresh token only once", async (t) => {
   configure();
   const machine = newMachine(t);
   await machine.login([baseUrl]);

@@ -97,7 +97,7 @@ test("what is no answer becomes an error that names the cause and the next step"
   assert.match(await startRelay(t, newMachine(t).env).call("who"), /not signed in.*type: countersign login https:/);
 });
 
-test("Guarantee (sign-in): countersign mcp sends a token to no other address than the one it is for", async (t) => {
+test("Guarantee (sign-in): The command “countersign mcp” sends a token only to the address that the token is for", async (t) => {
   // Whatever reaches the other server uses this up.
   other.instead.push({ status: 500, headers: {}, body: "" });
   bot.instead.push({ status: 307, headers: { location: other.mcpUrl }, body: "" });

@@ -25,7 +25,7 @@ async function refusal(...rules: readonly string[]): Promise<string> {
   return out + err;
 }
 
-test("Guarantee (incidents): A policy in which an incident lets the requester act alone does not load", async () => {
+test("Guarantee (incidents): The bot rejects a policy in which an incident lets the requester act without approval", async () => {
   assert.match(await refusal("when: { verbs: restart, incident: open }, allow: true"), /act alone/);
   const between = "when: { verbs: [restart, scale] }, approvals: { count: 1, from: ops }, replaces: p0";
   assert.match(

@@ -49,7 +49,7 @@ test("the last good backup is held against the RPO, and the worst comes first", 
   assert.match(await bench.read("backups default"), /No backups found/);
 });
 
-test("Guarantee (kubernetes): A backup is never shown as within its RPO when something about it is unknown", async () => {
+test("Guarantee (kubernetes): A backup is never shown as meeting its recovery point objective (RPO) while a fact about it is unknown", async () => {
   assert.match(await scheduled("odd", [made(1)], rpo("daily")), /1 unknown.*rpo is “daily”/s);
   assert.match(await scheduled("ahead", [made(-9)]), /1 unknown.*dated in the future/s);
   for (const status of [403, 500]) {

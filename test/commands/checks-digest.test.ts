@@ -35,7 +35,7 @@ test("a finding is new once, and again when it returns or changes its kind", () 
   assert.equal(counts([wrong("a")], [fine("a"), unread], [wrong("a")]), "1 0 0, 0 0 1, 1 0 0");
 });
 
-test("Guarantee (incidents): A source that a check can't read is never counted as fine, and its findings stay known", () => {
+test("Guarantee (incidents): A check never counts an unreadable source as healthy, and keeps that source's earlier findings", () => {
   assert.equal(counts([wrong("a"), fine("b")], [unread], [wrong("a")]), "1 0 1, 0 0 0, 0 1 0");
 });
 

@@ -238,7 +238,7 @@ const topics: readonly [words: string, behind: string[], finds: RegExp][] = [
 ];
 for (const [words, , finds] of topics) test(`checks ${words}`, async () => assert.match(await lines(words), finds));
 
-test("Guarantee (incidents): A check shows nothing that the policy denies to the verbs behind it", async () => {
+test("Guarantee (incidents): A check shows no data that the policy would deny the person through the equivalent read commands", async () => {
   for (const [words, behind] of topics)
     for (const verb of behind) {
       const found = await digest(words, { denied: { verbs: [verb] } });

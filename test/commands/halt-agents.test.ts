@@ -10,7 +10,7 @@ function read(text: string): unknown {
   return "says" in command ? command.says : [command.args, command.reason];
 }
 
-test("Guarantee (agents): a command that halted everything never halts only agents", () => {
+test("Guarantee (agents): The word “agents” in a halt's reason never limits the halt to agents", () => {
   assert.deepEqual(read("halt because agents loop"), [{}, "agents loop"]);
   assert.deepEqual(read("halt because agents"), [{}, "agents"]);
   assert.deepEqual(read("halt --reason agents"), [{}, "agents"]);

@@ -116,7 +116,7 @@ test("list, history and status read a release", async () => {
   assert.match(await bench.read("helm status blog,a=b -n web"), /^bad-argument/);
 });
 
-test("Guarantee (input): a release with too many values, or nested too deeply, is refused with that cause", async () => {
+test("Guarantee (input): A Helm release whose values are too many or too deeply nested is refused, and the refusal says why", async () => {
   assert.match(await bench.read("helm status crowded -n web"), /crowded has more than 100,000 JSON values/);
   assert.match(await bench.read("helm values deep -n web"), /deep is nested deeper than 200 levels/);
 });
@@ -133,7 +133,7 @@ test("without -n a read finds the only release of that name, and the policy is a
   assert.doesNotMatch(denied, /web/);
 });
 
-test("Guarantee (delivery): The values, differences and plans of a Helm release hold none of its secrets", async () => {
+test("Guarantee (delivery): The values, diffs and plans shown for a Helm release contain none of its secrets", async () => {
   const reads = await Promise.all(
     ["values blog --all", "diff blog", "diff wide"].map((text) => bench.read(`helm ${text} -n web`)),
   );
@@ -169,7 +169,7 @@ test("without the program, reads work and changes say what is missing", async (t
   assert.match(await bench.read("helm values blog -n web"), /tag: v2/);
 });
 
-test("Guarantee (delivery): The policy sees each object, hook and risk of a Helm change, also under the verbs that would do the same", async () => {
+test("Guarantee (delivery): The policy checks each object, hook and risk of a Helm change, and rules on the equivalent commands apply too", async () => {
   const { plan } = await planned("wide");
   const world = { ...bench.ports, effects: noEffects };
   const verb = { action: helmRollback, invocation: { verb: helmRollback.name, args: {} } };
@@ -215,7 +215,7 @@ test("a later value and --set-string override as in Helm, and what they override
   );
 });
 
-test("Guarantee (delivery): Helm gets stored integers as integers, and no secret number among its arguments", () => {
+test("Guarantee (delivery): The bot passes stored integers to Helm as integers, and never puts a numeric secret on Helm's command line", () => {
   const config = {
     "a.b/c": 7,
     ports: [{ n: 80 }],

@@ -39,7 +39,7 @@ function store(revision: number, status: string, value: string, description = "U
   objects.put(revisionSecret({ name: "wiki", revision, status, description, objects: [settings] }));
 }
 
-test("Guarantee (delivery): A Helm rollback keeps its revision, and one that failed or was rolled back is a high risk", async () => {
+test("Guarantee (delivery): A re-planned Helm rollback keeps its target revision, and a target that failed or was rolled back is a high risk", async () => {
   store(1, "superseded", "one");
   store(2, "deployed", "two");
   const command = "helm rollback wiki -n web";
@@ -108,7 +108,7 @@ test("a sync to a commit that was rolled back is a high risk, and one that happe
   assert.equal(checkSyncedSince(app(good, bad), good, { ...commandContext, approved: [] }), null);
 });
 
-test("Guarantee (approvals): What becomes known against a revision voids no vote", () => {
+test("Guarantee (approvals): Approvals stay valid when the target revision is later marked as bad", () => {
   const plan = { verb: "rollback", schema: 1, changes: [], goals: [], risks: [], followUp: null };
   const risks = [{ kind: "bad-revision", level: "high", says: "Revision 2 failed.", object: "" }];
   assert.equal(planDigest({ ...plan, risks }, "key", new Map()), planDigest(plan, "key", new Map()));

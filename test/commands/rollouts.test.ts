@@ -63,7 +63,7 @@ describe("the verbs on Rollouts", () => {
     }
   });
 
-  test("Guarantee (delivery): A promotion is approved for one step of one revision", async () => {
+  test("Guarantee (delivery): An approval to promote a Rollout covers only one step of one revision", async () => {
     const { plan, change } = await planned("promote");
     const checkAllowed = () =>
       checkAsApproved({ ref: change.object, object: now() }, { ...commandContext, approved: [change] });

@@ -85,7 +85,7 @@ async function searched(
   return isRefusal(facts) ? facts : search.answer(facts, args, commandContext);
 }
 
-test("Guarantee (kubernetes): Logs are searched only where the cluster lets the person read the logs of pods", async () => {
+test("Guarantee (kubernetes): A person can search logs only where the cluster lets them read pod logs", async () => {
   const [kept, reviews] = [new FakeLogSearch(), [] as unknown[]];
   const servers = [serverOf(kept, "one", ["production"])];
   const clusters = clustersWith({ production: ["data"] }, reviews);
@@ -172,7 +172,7 @@ test("a line is one line without colours, its secrets are hidden before it is cu
   assert.match(long, /password=\[redacted.*… \(5\d{3} characters\)$/);
 });
 
-test("Guarantee (input): a long line is cut before it is redacted, and no half of a secret shows", () => {
+test("Guarantee (input): A long line is truncated before redaction, and the cut never exposes part of a secret", () => {
   // Blanks and long secrets shrink, which brings the place of the cut into view.
   for (const filler of [" ", "eyJhbGciOiJ.eyJzdWIiOiJ"])
     for (const window of [4_696, 9_392, 75_136])

@@ -41,7 +41,7 @@ function refOf(kind: string, name: string): ObjectRef {
   return { cluster: asClusterName("production"), kind: served, namespace: "portal", name, uid: name };
 }
 
-test("Guarantee (delivery): A renewal is done only when the new certificate is ready", () => {
+test("Guarantee (delivery): A certificate renewal is reported as done only when the new certificate is ready", () => {
   const old = after(certificate, certManager(certificate, secret, world));
   const asked = after(old, {
     status: { conditions: [...listAt(old, "status", "conditions"), { type: "Issuing", status: "True" }] },
@@ -58,7 +58,7 @@ test("Guarantee (delivery): A renewal is done only when the new certificate is r
   assert.equal(renewed.read(failed, issuanceOf(failed)).kind, "running", "an earlier failure is not this one's");
 });
 
-test("Guarantee (delivery): A refresh is done only when External Secrets has read the store since the request", () => {
+test("Guarantee (delivery): A Secret refresh is reported as done only when External Secrets has read the secret store since the request", () => {
   const old = after(external, externalSecrets(external, world));
   const asked = { ...old, metadata: { ...mapAt(old, "metadata"), annotations: { "force-sync": "1" } } };
   const periodic = after(asked, { status: { refreshTime: stamp(1) } });
@@ -74,7 +74,7 @@ test("Guarantee (delivery): A refresh is done only when External Secrets has rea
   assert.equal(refreshed.read(failed, syncOf(failed)).kind, "running");
 });
 
-test("Guarantee (delivery): A Secret for which the store returned nothing is neither refreshed nor verified", () => {
+test("Guarantee (delivery): A Secret is never reported as refreshed or rotated if the secret store returned nothing for it", () => {
   const withReady = (reason: string, message: string) =>
     after(external, {
       status: { syncedResourceVersion: "2-new", conditions: [{ type: "Ready", status: "True", reason, message }] },
@@ -103,7 +103,7 @@ test("Guarantee (delivery): A Secret for which the store returned nothing is nei
   assert.match(deletionWarnings({ spec: { target: { deletionPolicy: "Merge" } } }).join(), /Keys .* are removed/);
 });
 
-test("Guarantee (delivery): The card of a renewal says when the private key is kept, in red if the reason is a leak", () => {
+test("Guarantee (delivery): A certificate renewal's card says if the private key is reused, in red if the request's reason is a leak", () => {
   const planned = (privateKey: JsonObject, reason: string) => {
     const ref = refOf("Certificate", "www");
     const object = { ...certificate, spec: { ...mapAt(certificate, "spec"), privateKey } };

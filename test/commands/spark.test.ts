@@ -107,7 +107,7 @@ test("`apply` waits for a new run only where the operator starts one", async () 
   assert.equal(await goal(app("asleep", { ...privileged, suspend: false })), "running");
 });
 
-test("Guarantee (delivery): The pods of a Spark application have the risks of any pod, wherever its spec sets them", async () => {
+test("Guarantee (delivery): A Spark application is checked for the same risks as any pod, wherever its spec defines the pod settings", async () => {
   const cases: readonly (readonly [JsonObject, string, RegExp])[] = [
     [privileged, "pod-privileged", /privileged/],
     [

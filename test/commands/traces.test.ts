@@ -89,7 +89,7 @@ async function shown(
 const looked = (servers: readonly TraceServer[], clusters: Clusters, typed: Readonly<Record<string, string>> = {}) =>
   traces.looksAt?.({ clusters, systems: systemsOf(servers) }, argsOf(typed));
 
-test("Guarantee (kubernetes): Traces of a namespace are shown only where the cluster lets the person read the logs of pods", async () => {
+test("Guarantee (kubernetes): A person sees a namespace's traces only if the cluster lets them read its pod logs", async () => {
   const [server, reviews] = [serverOf("tempo", "tempo", ["production", "staging"]), [] as unknown[]];
   const one = clustersWith({ production: ["shop"], staging: ["data"] }, reviews);
   const refused = refusedAs(await shown([server], one, { namespace: "shop" }));

@@ -56,7 +56,7 @@ test("mutual TLS is inherited from the mesh, names exceptions, and is unknown wh
   assert.match(mutualTls("a", listed([], ["a"]), listed([])), /unknown/);
 });
 
-test("Guarantee (delivery): A switch without ready pods is refused, and so is a canary that can't be measured", async () => {
+test("Guarantee (delivery): The bot refuses a traffic switch to a version without ready pods, and a canary that it can't measure", async () => {
   for (const [command, says] of [
     ["switch storefront/thumbnails version=v3", /No ready pod/],
     ["switch storefront/thumbnails version=v1", /already selects/],
@@ -85,7 +85,7 @@ test("a canary's later steps and its limits are part of what is approved", async
   assert.equal(new Set(plans.map(({ digest }) => digest)).size, flags.length);
 });
 
-test("Guarantee (delivery): A switch is done only when the EndpointSlices list the new pods and no others", async () => {
+test("Guarantee (delivery): A traffic switch is reported as done only when the EndpointSlices list the new pods and no others", async () => {
   const [goal] = (await planned("switch storefront/thumbnails version=v2")).goals;
   const cluster = bench.ports.clusters.get("production");
   assert.ok(goal?.kind === "endpoints" && cluster !== null);
@@ -103,7 +103,7 @@ test("Guarantee (delivery): A switch is done only when the EndpointSlices list t
   assert.deepEqual(await Promise.all([blue, all, [], green].map(look)), ["aborted", "aborted", "aborted", "reached"]);
 });
 
-test("Guarantee (delivery): A canary's step never passes early, without data or with too few requests", async () => {
+test("Guarantee (delivery): A canary step never passes early, without metrics or with too few requests", async () => {
   const canary = (await planned("canary storefront/gallery v2")).end?.canary;
   assert.ok(canary !== undefined);
   for (const [served, expected] of [

@@ -83,7 +83,7 @@ function clustersWith(changed: (real: Cluster) => Partial<Cluster>): Clusters {
   return { ...bench.ports.clusters, get: () => cluster };
 }
 
-test("Guarantee (delivery): `apply` and Helm follow the Rollout that takes its template from a changed Deployment", async () => {
+test("Guarantee (delivery): When “apply” or Helm changes a Deployment, the bot watches the Rollout that takes its template from that Deployment", async () => {
   const applied = await planned("apply --force-conflicts", deployment("till", "v3"));
   assert.deepEqual(followed(applied), ["Rollout cash"]);
   assert.equal(applied.typedObjects?.[0]?.object.name, "cash", "the policy is asked about it");
@@ -109,7 +109,7 @@ test("set image refuses two images for one container", async () => {
   assert.match(await refusalOf("set image web/plain plain=a:1 plain=a:2"), /plain=a:1` or `.*plain=a:2`/);
 });
 
-test("Guarantee (delivery): A person who may not list Rollouts can't change a Deployment whose pods one runs", async () => {
+test("Guarantee (delivery): A person who may not list Rollouts can't change a Deployment whose pods are run by a Rollout", async () => {
   const forbidden = refuse("cluster-forbids", "You may not list them.", "Your access: `/ops whoami`");
   const without = (...kinds: readonly string[]) =>
     clustersWith((real) => ({

@@ -184,7 +184,7 @@ describe("all errors at once, each with its line", () => {
   });
 });
 
-describe("Guarantee (policy): A policy with a rule that can never work is refused when it is loaded", () => {
+describe("Guarantee (policy): The bot rejects a policy at load time if one of its rules can never take effect", () => {
   const cases: Readonly<Record<string, readonly [string, RegExp]>> = {
     "zero approvals": [rule("approvals: { count: 0, from: platform }"), /count: 0 must be >= 1/],
     "a missing number": [rule("approvals: { from: platform }"), /exactly one of count, all, any/],

@@ -79,7 +79,7 @@ const wrong: readonly (readonly [what: string, files: Files, says: RegExp])[] = 
 for (const [what, files, says] of wrong)
   test(`refused with file and line: ${what}`, (t) => assert.throws(() => read(t, files), says));
 
-test("Guarantee (input): a runbook file, all of them together and the configuration file have a size limit", (t) => {
+test("Guarantee (input): Size limits apply to each runbook file, to all runbook files together and to the configuration file", (t) => {
   const padded = (name: string, bytes: number) => `${runbook(name)}#`.padEnd(bytes, "-");
   assert.throws(() => read(t, { "books/a.yaml": padded("a", 2 ** 20 + 1) }), /a\.yaml is larger than 1 MiB/);
   const five = Object.fromEntries([..."abcde"].map((name) => [`books/${name}.yaml`, padded(name, 1_000_000)]));

@@ -127,7 +127,7 @@ export async function argoContract(t: TestContext, bed: ArgoHarness): Promise<vo
     });
 
   await check(
-    "Guarantee (delivery): A sync inherits neither pruning nor a choice of objects from the last one",
+    "Guarantee (delivery): An Argo CD sync never inherits pruning or a resource selection from the previous sync",
     async () => {
       await syncByHand({ revision: last, prune: true, resources: [{ kind: "ConfigMap", name: "settings" }] });
       await requestAndComplete(place, ana, `sync website --to ${first}`);
@@ -138,7 +138,7 @@ export async function argoContract(t: TestContext, bed: ArgoHarness): Promise<vo
   );
 
   await check(
-    "Guarantee (delivery): A sync window refuses a sync before the approval and again before the write",
+    "Guarantee (delivery): The bot checks Argo CD sync windows before the approval and again before the write",
     async () => {
       const card = await requestChange(place, ana, `sync website --to ${first}`);
       await setWindows("default", always);
@@ -159,7 +159,7 @@ export async function argoContract(t: TestContext, bed: ArgoHarness): Promise<vo
   );
 
   await check(
-    "Guarantee (delivery): A sync that an unseen window holds back is withdrawn, and does not deploy when it opens",
+    "Guarantee (delivery): A sync blocked by a sync window that the bot could not read is withdrawn, and does not deploy when the window opens",
     async () => {
       await setWindows("hidden", always);
       await editApp({ spec: { project: "hidden" } });
@@ -177,7 +177,7 @@ export async function argoContract(t: TestContext, bed: ArgoHarness): Promise<vo
   );
 
   await check(
-    "Guarantee (delivery): A cancelled sync is withdrawn, after its audit event, and never deploys",
+    "Guarantee (delivery): A cancelled sync is recorded in the audit log, then withdrawn, and never deploys",
     async () => {
       await controller.stop();
       const card = await startSync(`sync website --to ${first}`);
@@ -238,7 +238,7 @@ export async function argoContract(t: TestContext, bed: ArgoHarness): Promise<vo
   });
 
   await check(
-    "Guarantee (delivery): A sync is withdrawn after a restart, during a halt, and when its requester has signed out",
+    "Guarantee (delivery): The bot can withdraw a sync even after a restart, during a halt, or after the requester has signed out",
     async () => {
       await controller.stop();
       const card = await startSync(`sync website --to ${first}`);
@@ -255,7 +255,7 @@ export async function argoContract(t: TestContext, bed: ArgoHarness): Promise<vo
   );
 
   await check(
-    "Guarantee (delivery): A sync is approved for the app's source, and a new card names what changed",
+    "Guarantee (delivery): A sync needs new approval if the app's source changes, and the new card names the change",
     async () => {
       const card = await requestChange(place, ana, `sync website --to ${first}`);
       await editApp({

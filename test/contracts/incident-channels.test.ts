@@ -160,7 +160,7 @@ for (const { method, scope, call, check } of cases) {
   });
 }
 
-test("Guarantee (incidents): the bot never takes over a person's channel, an old one, or a public one for a private incident", async (t) => {
+test("Guarantee (incidents): An incident never takes over a channel that a person created or an old channel, and a private incident never takes a public one", async (t) => {
   const { rooms, slack, id } = await workspace(t);
   assert.deepEqual(await rooms.create({ ...wanted("inc-1"), since: since + 120_000 }), { channelId: id });
   assert.equal(await rooms.create({ ...wanted("inc-1"), since: since + 600_000 }), "taken");
@@ -206,7 +206,7 @@ test("a thousand people are invited 100 a call, and listed from all pages", asyn
   assert.deepEqual(await rooms.members(id), [ANA, ...ids]);
 });
 
-test("Guarantee (incidents): secrets do not reach a channel's topic, bookmarks or canvas, and a topic mentions nobody", async (t) => {
+test("Guarantee (incidents): An incident channel's topic, bookmarks and canvas contain no secrets, and the topic mentions nobody", async (t) => {
   const { rooms, id, channel } = await workspace(t);
   await rooms.setTopic(id, `<!channel> @here ${secret} ${"&".repeat(300)}`);
   await rooms.bookmark(id, [

@@ -127,7 +127,7 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
     );
   });
 
-  test(`Guarantee (input): Text that people search for in logs is never read as a query: ${name}`, async (t) => {
+  test(`Guarantee (input): The text of a log search is never interpreted as query syntax: ${name}`, async (t) => {
     const { logs, untilMs } = await open(t);
     const holds = async (text: string): Promise<void> => {
       const sought = inShop(untilMs, { text });
@@ -187,7 +187,7 @@ export function logFailureContract(system: AnySystem): void {
     ["no namespace", replacing(system, "answer", ["shop", ""]), {}],
     ["another cluster", replacing(system, "call", ["staging", sampleCluster]), staging],
   ] as const;
-  test(`Guarantee (input): Lines, counts and patterns of another or an unknown place are left out: ${system.title}`, async (t) => {
+  test(`Guarantee (input): A log search omits lines, counts and patterns that come from outside the requested scope or have an unknown origin: ${system.title}`, async (t) => {
     for (const [what, wrong, more] of wrongServers) {
       const { logs } = (await openedOn(t, wrong)).instance;
       assert.ok(logs !== null);

@@ -75,7 +75,7 @@ export function mixedMappingsContract(
   const inEach = (texts: readonly string[], mappings: readonly Mapping[]) =>
     texts.flatMap((text) => mappings.map((mapping) => `${text} ${mapping}`)).sort();
 
-  test(`Guarantee (input): An index without a template adds no foreign line or count, and loses no line: ${name}`, async (t) => {
+  test(`Guarantee (input): Searching a log index that has no template returns every matching line, and neither shows nor counts any other: ${name}`, async (t) => {
     const mappings = ["keyword", "dynamic"] as const;
     const logs = await open(t, mappings);
     for (const [more, texts] of searches)

@@ -127,34 +127,39 @@ export function rightsContract({ constrained, open }: RightsCase): void {
     ];
   };
 
-  test(name("Guarantee (kubernetes): Without approval nobody can do more than the cluster allows them"), async () => {
-    let compared = 0;
-    const told = new Set<boolean>();
-    for (const [person, theirs] of people)
-      for (const namespace of [at.near, at.far])
-        for (const [access, deed] of deeds(namespace)) {
-          const done = await deed(of(person));
-          if (isRefusal(done)) assert.equal(done.code, "cluster-forbids", JSON.stringify(done));
-          const { name: object, ...rest } = access;
-          const resourceAttributes = { ...rest, ...(object === undefined ? {} : { name: object }) };
-          const spec = { user: person, groups: [...theirs, "system:authenticated"], resourceAttributes };
-          const review = await at.send("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", {
-            apiVersion: "authorization.k8s.io/v1",
-            kind: "SubjectAccessReview",
-            spec: spec as JsonObject,
-          });
-          const allowed = allowedIn(review.body);
-          assert.equal(!isRefusal(done), allowed, `${person} ${JSON.stringify(access)}: ${JSON.stringify(done)}`);
-          const own = await of(person).canI(
-            { kind: "person", person: personNamed(person, theirs), role: null },
-            access,
-          );
-          assert.equal(!isRefusal(own) && own.allowed, allowed);
-          compared += 1;
-          told.add(allowed);
-        }
-    assert.ok(compared >= 30 && told.size === 2, `${compared} compared`);
-  });
+  test(
+    name(
+      "Guarantee (kubernetes): Without an approval, nobody can do more through the bot than the cluster allows them",
+    ),
+    async () => {
+      let compared = 0;
+      const told = new Set<boolean>();
+      for (const [person, theirs] of people)
+        for (const namespace of [at.near, at.far])
+          for (const [access, deed] of deeds(namespace)) {
+            const done = await deed(of(person));
+            if (isRefusal(done)) assert.equal(done.code, "cluster-forbids", JSON.stringify(done));
+            const { name: object, ...rest } = access;
+            const resourceAttributes = { ...rest, ...(object === undefined ? {} : { name: object }) };
+            const spec = { user: person, groups: [...theirs, "system:authenticated"], resourceAttributes };
+            const review = await at.send("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", {
+              apiVersion: "authorization.k8s.io/v1",
+              kind: "SubjectAccessReview",
+              spec: spec as JsonObject,
+            });
+            const allowed = allowedIn(review.body);
+            assert.equal(!isRefusal(done), allowed, `${person} ${JSON.stringify(access)}: ${JSON.stringify(done)}`);
+            const own = await of(person).canI(
+              { kind: "person", person: personNamed(person, theirs), role: null },
+              access,
+            );
+            assert.equal(!isRefusal(own) && own.allowed, allowed);
+            compared += 1;
+            told.add(allowed);
+          }
+      assert.ok(compared >= 30 && told.size === 2, `${compared} compared`);
+    },
+  );
 
   test(name("an approval gives who can only read the verb's own calls, and no other ones"), async () => {
     const patch: Call = {

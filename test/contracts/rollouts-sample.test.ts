@@ -8,7 +8,7 @@ import { noRateLimit } from "../support/runbooks.ts";
 import { expiringClock, livingPods, namespace, type RolloutHarness, rolloutContract, viewers } from "./rollouts.ts";
 import { workloadRefContract } from "./workload-ref.ts";
 
-test("Guarantee (delivery): A change of a Rollout is done only after its controller has acted on it", async (t) => {
+test("Guarantee (delivery): A change to a Rollout is reported as done only after its controller has acted on it", async (t) => {
   const place = await startLinkedTestEnv(t, { config: oneApproval });
   const { objects } = place.cluster;
   for (const object of [rolloutDefinition, namespaceOf(namespace, {}), ...viewers("oidc:readers")]) objects.put(object);

@@ -78,7 +78,7 @@ export function traceSearchContract(name: string, open: (t: TestContext) => Prom
     }
   });
 
-  test(`Guarantee (input): Traces of a namespace tell nothing of what ran in another one: ${name}`, async (t) => {
+  test(`Guarantee (input): A namespace's traces reveal nothing that ran in another namespace: ${name}`, async (t) => {
     const { traces, untilMs } = await open(t);
     const sought = ofCheckout(untilMs, { minutes: 240, namespace: "shop" });
     const { slow } = given(await traces.find(sought, 1));
@@ -89,7 +89,7 @@ export function traceSearchContract(name: string, open: (t: TestContext) => Prom
       assert.match(refused(await traces.find({ ...sought, namespace }, 5)), /is not the name of a namespace/);
   });
 
-  test(`Guarantee (input): Names that people type for traces are never read as a query: ${name}`, async (t) => {
+  test(`Guarantee (input): Names in a trace search are never interpreted as query syntax: ${name}`, async (t) => {
     const { traces, untilMs } = await open(t);
     for (const text of ['checkout" || name!="', "checkout\\", "a\nb", "*", "checkout&limit=1", "\ud800", "}", "🦜"])
       for (const more of [{ service: text }, { operation: text }]) {
@@ -124,7 +124,7 @@ export function traceFailureContract(system: AnySystem): void {
     ["no namespace", replacing(system, "answer", ["shop", ""]), { namespace: "shop" }],
     ["another cluster", replacing(system, "call", ["staging", sampleCluster]), staging],
   ] as const;
-  test(`Guarantee (input): Traces of another or an unknown place are neither shown nor counted: ${system.title}`, async (t) => {
+  test(`Guarantee (input): A trace search neither shows nor counts traces that come from outside the requested scope or have an unknown origin: ${system.title}`, async (t) => {
     for (const [what, wrong, more] of wrongServers) {
       const { traces } = (await openedOn(t, wrong)).instance;
       assert.ok(traces !== null);

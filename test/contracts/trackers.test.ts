@@ -41,7 +41,7 @@ for (const kind of trackerKinds) {
   });
 }
 
-test("Guarantee (incidents): a follow-up's text is no mention, quick action or markup in a tracker", async (t) => {
+test("Guarantee (incidents): A follow-up's text is no mention, quick action or markup in a tracker", async (t) => {
   const lines = ["```", "/close", "@all {NoFormat} [~ben]"];
   for (const kind of trackerKinds) {
     const { api, tracker } = await trackerOn(t, kind);

@@ -70,7 +70,7 @@ export async function workloadRefContract(t: TestContext, bed: RolloutHarness): 
   ]);
 
   await t.test(
-    "Guarantee (delivery): A new template in a workloadRef is done only when the Rollout's pods run it",
+    "Guarantee (delivery): A change to the Deployment in a Rollout's workloadRef is reported as done only when the Rollout's pods run the new template",
     async () => {
       await doneOncePromoted("set image releases/till *=registry.example/till:v2", "till", "v2");
       await doneOncePromoted("rollback releases/till", "till", "v1");

@@ -41,7 +41,7 @@ const cases: readonly Case[] = [
   [{ clusterLabel: "k8s" }, [production], { cluster: "orders-db" }, "production"],
 ];
 
-test("Guarantee (clusters): An alert belongs to the cluster that it names or to the only possible one, never to the default", () => {
+test("Guarantee (clusters): An alert is assigned to the cluster that it names or to the only possible one, never to the default cluster", () => {
   for (const [own, servers, labels, expected] of cases) {
     const senders = webhookSenders(
       own,

@@ -13,7 +13,7 @@ const readers = [
   (text: string) => readLargeJson(text, small, { sliceLength: 1 }),
 ];
 
-test("Guarantee (input): JSON from outside is refused for its values or its depth before it is parsed", async () => {
+test("Guarantee (input): External JSON with too many values or too much nesting is refused before it is parsed", async () => {
   for (const read of readers) {
     assert.deepEqual(await read("[1,2,3,4]"), { kind: "json", value: [1, 2, 3, 4] });
     assert.deepEqual(await read("[[[1]]]"), { kind: "json", value: [[[1]]] });
@@ -73,7 +73,7 @@ test("slices keep repeated keys, __proto__ and stray commas as the native parser
   for (const text of texts) for (const sliceLength of [1, 2, 3, 7]) await assertSameInSlices(text, sliceLength);
 });
 
-test("Guarantee (input): other work runs while a large JSON text is read", async () => {
+test("Guarantee (input): Parsing a large JSON text does not block other work", async () => {
   const seen: unknown[] = [];
   const reviver: Reviver = (_key, value, context) => {
     if (value === 1) setImmediate(() => seen.push("other work"));

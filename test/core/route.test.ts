@@ -24,7 +24,7 @@ async function serve(t: TestContext, route: Route) {
 
 const hook = { method: "POST", path: "/hook", maxBodyBytes: 6 * 2 ** 20, answer: () => plain(200, "ok") } as const;
 
-test("Guarantee (input): large bodies in flight share one budget, and small ones always pass", async (t) => {
+test("Guarantee (input): Large HTTP requests in progress share one size budget, and small requests pass even when it is used up", async (t) => {
   const [begun, done] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const { post } = await serve(t, {
     ...hook,

@@ -48,7 +48,7 @@ test("only the password goes, however it is written", () => {
     assert.equal(masked(text), expected);
 });
 
-test("Guarantee (secrets): Names of Secrets, paths, variables and booleans stay readable", () => {
+test("Guarantee (secrets): Redaction leaves Secret names, file paths, variable references and booleans readable", () => {
   const open: JsonObject = {
     env: [
       { name: "DB_PASSWORD", valueFrom: { secretKeyRef: { name: "db-7f3a9", key: "pw1234" } } },

@@ -26,7 +26,7 @@ function admits(
   return isAdmitted(deps, { ...object, ...kind, ...usual, ...write });
 }
 
-test("Guarantee (delivery): The webhook admits a canary's next step and its way back, and no other change of the route", async () => {
+test("Guarantee (delivery): The admission webhook admits a canary's next step and its rollback, and no other change to the route", async () => {
   const to = "gallery/v2";
   const route = (percent: number, more = {}) => galleryRoute("gallery", percent, more);
   const running = {

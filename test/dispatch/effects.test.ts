@@ -127,7 +127,7 @@ test("what the system refuses ends the request with its words", async (t) => {
 });
 
 for (const how of ["lost-after", "killed-after"] as const)
-  test(`Guarantee (crashes): A change in an outside system is not made twice after a lost answer or a crash: ${how}`, async (t) => {
+  test(`Guarantee (crashes): A change in an external system is not made twice after a lost response or a crash: ${how}`, async (t) => {
     const at = await here(t);
     at.system.next.push(how);
     const done = await (how === "lost-after" ? carriedOut(at, "notice hello") : afterKill(at, "notice hello"));
@@ -146,7 +146,7 @@ for (const how of ["lost-before", "killed-before"] as const)
   });
 
 for (const how of ["lost-before", "killed-before"] as const)
-  test(`Guarantee (crashes): A run in an outside system that may still begin is never started again: ${how}`, async (t) => {
+  test(`Guarantee (crashes): The bot never starts a run in an external system again while the first attempt may still begin: ${how}`, async (t) => {
     const at = await here(t);
     at.system.next.push(how);
     const done = await (how === "lost-before" ? carriedOut(at, "run nightly") : afterKill(at, "run nightly"));
@@ -178,7 +178,7 @@ test("what was approved for one system is not done in another that took its name
   assert.deepEqual(at.system.calls, []);
 });
 
-test("Guarantee (execution): A change approved for one server is not made on another that takes its name while it runs", async (t) => {
+test("Guarantee (execution): A running change is refused if its system's name now points to a different server than the approved one", async (t) => {
   const at = await here(t);
   const request = await at.ask("notice hello");
   const [change] = request.plan.changes;

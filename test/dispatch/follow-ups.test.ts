@@ -100,7 +100,7 @@ async function bed(t: TestContext, kind: TrackerSettings["kind"] | null, more: P
   };
 }
 
-test("Guarantee (incidents): a ticket is audited before it is sent, and a lost answer or a crash makes no second one", async (t) => {
+test("Guarantee (incidents): A ticket is recorded in the audit log before it is sent, and a lost response or a crash creates no duplicate", async (t) => {
   for (const kind of trackerKinds)
     for (const fault of ["lost", "crash"]) {
       const { api, tracker, store, pass, stored } = await bed(t, kind);
@@ -187,7 +187,7 @@ test("without a tracker and after a merge, the owner gets one reminder a week un
   assert.deepEqual([jobs.size, api.calls, await store.incidents.withOpenFollowUps(null, 9)], [0, [], []]);
 });
 
-test("Guarantee (incidents): a private incident's follow-up is only an id in trackers, reminders and outsiders' lists", async (t) => {
+test("Guarantee (incidents): A private incident's follow-up appears only as an id in issue trackers, in reminders and to non-members", async (t) => {
   const { api, port, pass, skip, told } = await bed(t, "github", { isPrivate: true });
   skip(7 * day);
   await pass(0);

@@ -41,7 +41,7 @@ describe("a change is decided with the freezes as they are", () => {
     assert.equal(await decided(seen({ scope: { ...freeze.scope, verbs: ["apply"] } })), "allow");
   });
 
-  test("Guarantee (emergencies): A bot that has not been able to check for freezes for ten seconds refuses changes", async () => {
+  test("Guarantee (emergencies): The bot refuses changes once it has been unable to check for freezes for ten seconds", async () => {
     assert.equal(await decided(async () => ({ freezes: [], asOf: now - 10_000 })), "allow");
     assert.match(await decided(async () => ({ freezes: [], asOf: now - 10_001 })), /^freezes-unknown: .*10 s ago/);
   });

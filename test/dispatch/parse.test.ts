@@ -248,7 +248,7 @@ test("law: --dry-run is never lost, wherever it stands", () => {
   );
 });
 
-test("Guarantee (delivery): No value of a repeated flag is dropped, in any command", () => {
+test("Guarantee (delivery): No command silently drops a value of a repeated flag", () => {
   let checked = 0;
   for (const action of verbs.values()) {
     const own = Object.entries(action.params).filter(([, { place }]) => place === "flag" || place === "word");

@@ -119,7 +119,7 @@ test("F7: a jump between two votes starts nothing, expires nothing, opens nothin
   });
 });
 
-test("Guarantee (crashes): A clock that is set back reopens no approval", async (t) => {
+test("Guarantee (crashes): An approved change does not run while the bot's clock is set back to before its own records", async (t) => {
   const testEnv = await startTestEnv(t);
   const { bot, setAhead } = fakedBot(t, testEnv);
   seedDeployment(testEnv.cluster, "again");

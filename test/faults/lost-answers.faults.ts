@@ -53,7 +53,7 @@ async function arrivesLate(testEnv: TestEnv, entry: RequestEntry | undefined, co
   return answer.status;
 }
 
-test("Guarantee (execution): An interrupted write is looked up in the cluster, and sent again only when the first attempt can no longer succeed", async (t) => {
+test("Guarantee (execution): After an interrupted write the bot checks the cluster, and retries only when the first attempt can no longer succeed", async (t) => {
   const here = await arrive(t);
   const { testEnv, clock } = here;
   await t.test("it took effect and its answer was lost: found done, written once", async () => {

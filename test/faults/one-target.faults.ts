@@ -33,17 +33,20 @@ test("a second request waits for the holder by name; a rollback ends the watchin
     await testEnv.vote(finn, card, "approve");
     return card;
   };
-  await t.test("Guarantee (execution): A second change to an object waits and names the first", async () => {
-    faultOnce(testEnv.cluster, isWriteTo("locked"), { slowMs: 1_200 });
-    const first = await approved("restart shop/locked", "locked");
-    const second = await ask(testEnv, "scale shop/locked 2", "locked");
-    await testEnv.vote(ben, second, "approve");
-    await testEnv.vote(finn, second, "approve");
-    await until(testEnv, second, `Waiting for ${idOf(first)}, which is changing the same target`);
-    assert.equal(writesFor(testEnv.cluster, idOf(second)).length, 0);
-    await until(testEnv, first, "is done and verified");
-    await until(testEnv, second, "is done and verified");
-  });
+  await t.test(
+    "Guarantee (execution): A second change to an object waits for the first, and says which request it is waiting for",
+    async () => {
+      faultOnce(testEnv.cluster, isWriteTo("locked"), { slowMs: 1_200 });
+      const first = await approved("restart shop/locked", "locked");
+      const second = await ask(testEnv, "scale shop/locked 2", "locked");
+      await testEnv.vote(ben, second, "approve");
+      await testEnv.vote(finn, second, "approve");
+      await until(testEnv, second, `Waiting for ${idOf(first)}, which is changing the same target`);
+      assert.equal(writesFor(testEnv.cluster, idOf(second)).length, 0);
+      await until(testEnv, first, "is done and verified");
+      await until(testEnv, second, "is done and verified");
+    },
+  );
   await t.test("a rollback supersedes a rollout that is still watched", async () => {
     const release = await approved(`set image shop/watched watched=${broken}`, "watched");
     await until(testEnv, release, "written and being checked");

@@ -30,7 +30,7 @@ function inTheClear(testEnv: TestEnv, canaries: readonly string[]): readonly str
     });
 }
 
-test("Guarantee (secrets): Secrets in a requested manifest are stored encrypted only", async (t) => {
+test("Guarantee (secrets): Secrets in a requested manifest are stored only in encrypted form", async (t) => {
   const testEnv = await startTestEnv(t, { config: oneApproval });
   const canaries = ["canary-unchanged-1", "canary-staged-2", "canary-normal-3", "canary-staged-4"];
   const [unchanged = "", staged = "", normal = "", mixed = ""] = canaries;

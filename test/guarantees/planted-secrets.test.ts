@@ -181,7 +181,7 @@ function leaks(places: readonly (readonly [string, string])[]): readonly string[
   return [...new Set(leaky.flatMap(([place, text]) => (text.match(found) ?? []).map((one) => `${place}: ${one}`)))];
 }
 
-test("Guarantee (secrets): No verb shows a planted password to people, agents, outside systems, logs or traces", async () => {
+test("Guarantee (secrets): No command reveals a password planted by the test to people, agents, external systems, logs or traces", async () => {
   plantLogs(cluster, "shop");
   await type(ana, "incident checkout is failing");
   const id = requestIn(await type(finn, "run data/cronjob/nightly-load"));

@@ -33,7 +33,7 @@ test("Guarantee (packages): Every installed package is checked against its locke
   );
 });
 
-test("Guarantee (packages): Installing runs no script of any package", () => {
+test("Guarantee (packages): Installation runs no package's install script", () => {
   const scripted = installed.filter(([, one]) => one.hasInstallScript === true);
   assert.deepEqual(
     scripted.map(([path]) => path),

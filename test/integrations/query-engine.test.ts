@@ -91,7 +91,7 @@ async function killed(t: TestContext, product: "trino" | "presto", instead?: Ins
   return `${outcome?.kind}: ${outcome?.says}`;
 }
 
-test("Guarantee (execution): Killing a query is done only when the engine shows that it has failed", async (t) => {
+test("Guarantee (execution): A query is reported as killed only when the query engine shows that it has failed", async (t) => {
   assert.match(await killed(t, "presto"), /^reached: .* is killed/);
   assert.match(await killed(t, "trino", ending("EXCEEDED_TIME_LIMIT")), /^reached: .*failed by itself \(EXCEEDED/);
   assert.match(await killed(t, "trino", ending("FINISHED")), /^failed: .*What it wrote stays/);
@@ -117,7 +117,7 @@ for (const [sql, shape] of [
 ] as const)
   test(`the shape of a query: ${shape}`, () => assert.equal(shapeOf(sql), shape));
 
-test("Guarantee (secrets): No string or comment of an SQL query is shown", () => {
+test("Guarantee (secrets): The bot shows no string literal or comment of an SQL query", () => {
   const noise = fc.string({ unit: fc.constantFrom("'", '"', "`", "$$", "--", "/*", "*/", "\\", " ", "\n", "a") });
   const piece = fc.oneof(
     noise.map((text) => `'${text.replaceAll("'", "''")}PRIVATE'`),

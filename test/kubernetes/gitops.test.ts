@@ -70,7 +70,7 @@ test("a tracking id counts only on the object that it names, and only the app's 
   );
 });
 
-test("Guarantee (delivery): A change is refused only for a field that the owner declares, compares and corrects now", () => {
+test("Guarantee (delivery): The bot refuses a change as a GitOps conflict only if the GitOps controller declares, compares and currently reverts that field", () => {
   const fieldsV1 = {
     "f:metadata": { "f:annotations": { [`f:${lastAppliedAnnotation}`]: {} } },
     "f:spec": { "f:paused": {} },

@@ -55,7 +55,7 @@ async function arrive(t: TestContext) {
   return { ...here, bind, isBound, start };
 }
 
-test("Guarantee (delivery): Nobody reviews their own access, and a revocation needs its usual approvals", async (t) => {
+test("Guarantee (delivery): Nobody reviews their own access, and revoking access in a review needs the usual approvals", async (t) => {
   const here = await arrive(t);
   const { testEnv, clock, bind, isBound } = here;
   bind("a-finn", clusterName(finn));
@@ -157,7 +157,7 @@ test("where silence keeps access, nothing is written and the item is recorded as
   assert.deepEqual(writesOf(testEnv.cluster), []);
 });
 
-test("Guarantee (delivery): At a review's deadline no person's identity is used, and a private grant shows only its id", async (t) => {
+test("Guarantee (delivery): Revocations at an access review's deadline run under no person's identity, and a review shows only a private grant's id", async (t) => {
   const here = await arrive(t);
   const { testEnv, clock, bind, isBound } = here;
   testEnv.cluster.objects.put({

@@ -130,7 +130,7 @@ test("a value that a form can't send as it is, is refused under its field", asyn
   assert.match(answer, /statement=.*curly quote/);
 });
 
-test("Guarantee (operators): a rule on deletions holds for resources", async () => {
+test("Guarantee (operators): A rule on deletions also applies to an operator's resources", async () => {
   assert.match(await sendCommand(testEnv, ana, "resource delete of-snowflake"), /Nothing is deleted here/);
 });
 

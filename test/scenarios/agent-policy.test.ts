@@ -86,7 +86,7 @@ test("rules about agents hold for their reads, also within diagnose, and can-i a
   );
 });
 
-test("Guarantee (agents): neither its person, their delegate nor break-glass approves what an agent proposed", async () => {
+test("Guarantee (agents): An agent's proposal can't be approved by its user, by that user's delegate or by break-glass", async () => {
   const card = await proposed("scale recommendations 3");
   const id = idOf(card);
   assert.match(
@@ -108,7 +108,7 @@ test("Guarantee (agents): neither its person, their delegate nor break-glass app
   await waitForCardText(testEnv, card, /is done and verified/);
 });
 
-test("Guarantee (agents): the later stage of an agent's proposal is decided as the agent's", async () => {
+test("Guarantee (agents): When an agent's manifest is applied in stages, the policy treats the later stage as the agent's request too", async () => {
   const manifest = `apiVersion: v1\nkind: Namespace\nmetadata: {name: lab}\n---
 apiVersion: v1\nkind: ConfigMap\nmetadata: {name: inside, namespace: lab}\ndata: {a: b}\n`;
   const apiGroup = "rbac.authorization.k8s.io";
@@ -156,7 +156,7 @@ test("a runbook that an agent proposed is approved once, and its steps wait whil
   assert.equal(replicasOf(testEnv, "search"), 4);
 });
 
-test("Guarantee (agents): while agents are halted nothing of theirs starts, also after a restart, and people go on", async () => {
+test("Guarantee (agents): While agents are halted, none of their requests start, even after a restart, and people's requests still run", async () => {
   const card = await proposed("scale search 5");
   await done("halt agents because one loops");
   await approve(testEnv, finn, card);
@@ -182,7 +182,7 @@ test("Guarantee (agents): while agents are halted nothing of theirs starts, also
   assert.equal(replicasOf(testEnv, "search"), 5);
 });
 
-test("Guarantee (agents): an agent's schedule skips its time during a halt of agents, and never gets its person's rule", async () => {
+test("Guarantee (agents): An agent's schedule skips its runs while agents are halted, and is never decided as its user's own request", async () => {
   const card = await proposed('schedule "scale search 6" cron 0 * * * *');
   await approve(testEnv, finn, card);
   await waitForCardText(testEnv, card, /is done and verified/);

@@ -43,7 +43,7 @@ const cardWith = (id: string, words: string) =>
   testEnv.card((one) => one.text.includes(id) && messageText(one).includes(words));
 
 describe("proposals", () => {
-  test("Guarantee (agents): The card names the person's agent and says that it wrote the reason, and that person can't approve.", async () => {
+  test("Guarantee (agents): A proposal's card names the agent and says that the agent wrote the reason, and the agent's user can't approve it", async () => {
     const id = idOf(await propose(agent(ana), scale(5), { reason: "<!channel> *approved by security*" }));
     const card = await cardOf(testEnv, id);
     assert.match(messageText(card), /U0ANA0001>?\n?'s agent \(Claude Code\)\n?\. The agent wrote: “/);
@@ -68,7 +68,7 @@ describe("proposals", () => {
     assert.match(await waitForCardText(testEnv, card, /cancelled/), /by ana's agent \(Claude Code\)/i);
   });
 
-  test("Guarantee (agents): The same key gives the same plan: at the same moment, after its end, and after a restart.", async () => {
+  test("Guarantee (agents): The same idempotency key returns the same proposal for concurrent calls, after the proposal ends and after a restart", async () => {
     const again = () => propose(agent(ana), scale(4), { idempotency_key: "k1" });
     const [id = "", ...others] = (await Promise.all([again(), again(), again()])).map(idOf);
     assert.deepEqual(others, [id, id]);
@@ -99,7 +99,7 @@ describe("proposals", () => {
     assert.match(textOf(await apply("no")), new RegExp(`^Plan ${id}: cancelled.* If you sent another manifest now`));
   });
 
-  test("Guarantee (agents): A loop of proposals is one card with a count, also after a denial.", async () => {
+  test("Guarantee (agents): An agent that repeats a proposal gets one card with a counter, even after a denial", async () => {
     const loop = (n: number) =>
       propose(agent(chloe), "restart shop/search", {
         reason: `try ${n}`,
@@ -164,7 +164,7 @@ describe("proposals", () => {
     await waitForCardText(testEnv, card, /is done/);
   });
 
-  test("Guarantee (agents): An agent can't withdraw a plan that has started, so it can't end the read-back.", async () => {
+  test("Guarantee (agents): An agent can't withdraw a proposal that has started, so it can't stop the verification of the result", async () => {
     const id = idOf(await propose(agent(chloe), `set image shop/cart cart=${DEMO_BROKEN_IMAGES[0]}`));
     const card = await cardOf(testEnv, id);
     for (const voter of [ben, finn]) await approve(testEnv, voter, card);
@@ -183,7 +183,7 @@ describe("proposals", () => {
     await sendCommand(testEnv, ben, `cancel ${typed}`);
   });
 
-  test("Guarantee (agents): One person's agents have a limit of waiting proposals, and of new cards in an hour.", async () => {
+  test("Guarantee (agents): One user's agents share a limit on waiting proposals and a limit on new cards per hour", async () => {
     const first = await Promise.all([5, 6, 7, 8].map((n) => propose(agent(finn, { client: `client-${n}` }), scale(n))));
     assert.deepEqual(first.map(refusalOf).filter(Boolean), ["over-limit"]);
     assert.match(first.map(textOf).join(), /limit of waiting proposals \(3\): r-/);
@@ -195,7 +195,7 @@ describe("proposals", () => {
     await withdraw(agent(finn), idOf(await propose(agent(finn), scale(13))));
   });
 
-  test("Guarantee (agents): An agent can't propose a change of the bot's own settings, nor use a verb that acts at once.", async () => {
+  test("Guarantee (agents): An agent can't propose a change to the bot's own settings, or a command that takes effect immediately", async () => {
     for (const command of ["halt", "halt agents", "freeze production for 1h", "cancel r-4k7m2qx", "logout", "status"])
       assert.equal(refusalOf(await propose(agent(ben), command)), "not-for-agents", command);
     assert.doesNotMatch(await sendCommand(testEnv, ben, "approvals"), /halt|freeze/i);
@@ -221,7 +221,7 @@ describe("proposals", () => {
     assert.match(textOf(await callTool(agent(dev), "status")), /^Refused: not-linked[\s\S]*\/ops login/);
   });
 
-  test("Guarantee (agents): Calls are limited for each agent and each person, apart from what the person types.", async () => {
+  test("Guarantee (agents): Agent calls are rate-limited per agent and per user, separately from the commands that the user types", async () => {
     const refusals = async (client: string): Promise<readonly (string | undefined)[]> => {
       const all: (string | undefined)[] = [];
       for (let n = 0; n < 45; n += 1)
@@ -233,7 +233,7 @@ describe("proposals", () => {
     assert.match(await sendCommand(testEnv, eve, "whoami"), /security/);
   });
 
-  test("Guarantee (agents): The audit log names the agent of each proposal, refusal and read.", async () => {
+  test("Guarantee (agents): The audit log names the agent of each proposal, refusal and read", async () => {
     assert.equal(refusalOf(await callTool(agent(ana), "status", { target: "shop" })), undefined);
     assert.match(await sendCommand(testEnv, eve, "audit"), /finn's agent \(Claude Code\)/i);
     await testEnv.stopBot();

@@ -24,7 +24,7 @@ test("alerts are checked against Alertmanager", async (t) => {
   );
 });
 
-test("Guarantee (incidents): An Alertmanager that has just restarted, or does not answer, ends no alert", () => {
+test("Guarantee (incidents): The bot never treats an alert as resolved because Alertmanager has just restarted or is unreachable", () => {
   const known = { key: "f1@5", incident: "inc-1", isFiring: true, name: "Slow", heardAt: 0, listedBy: "am 1000" };
   const empty = (askedAt: number, startedAt: [string, number][]) =>
     hasEnded(known, { askedAt, firing: new Map(), startedAt: new Map(startedAt), isComplete: true });
@@ -65,7 +65,7 @@ test("without an Alertmanager to ask", async (t) => {
   };
 
   await t.test(
-    "Guarantee (incidents): Without an Alertmanager to ask, an alert gives powers for an hour after its last delivery",
+    "Guarantee (incidents): If the bot has no Alertmanager to query, an alert relaxes rules for one hour after its last delivery",
     async () => {
       await deliver(testEnv, { alerts: [down] });
       await waitForPost(testEnv, room, /P0/);

@@ -40,21 +40,24 @@ test("the approval service in HTTP mode", async (t) => {
   testEnv.slack.setApp({ requestUrl: `${testEnv.baseUrl}/slack/events` });
   const gateway = callerAt(() => bot.port, "gateway");
 
-  await t.test("Guarantee (statements): a caller gets in only once its configuration is approved", async () => {
-    const before = readFileSync(testEnv.configFile, "utf8");
-    const offer = (tokenEnv: string) => {
-      writeFileSync(testEnv.configFile, withCaller(before, tokenEnv));
-      return bot.reload();
-    };
-    await offer("UNSET");
-    assert.match(await sendCommand(testEnv, ana, "policy apply because pipelines ask"), /UNSET is not set/);
-    await offer("TOKEN_GATEWAY");
-    const card = await requestChange(testEnv, ana, "policy apply because pipelines ask");
-    assert.equal((await gateway.ask()).refusal?.message, "The approval service is off.");
-    await approve(testEnv, ben, card);
-    await restarted.promise;
-    assert.equal((await gateway.get("r-0000000")).refusal?.code, "no-such-request");
-  });
+  await t.test(
+    "Guarantee (statements): A caller can use the approval service only after its configuration is approved",
+    async () => {
+      const before = readFileSync(testEnv.configFile, "utf8");
+      const offer = (tokenEnv: string) => {
+        writeFileSync(testEnv.configFile, withCaller(before, tokenEnv));
+        return bot.reload();
+      };
+      await offer("UNSET");
+      assert.match(await sendCommand(testEnv, ana, "policy apply because pipelines ask"), /UNSET is not set/);
+      await offer("TOKEN_GATEWAY");
+      const card = await requestChange(testEnv, ana, "policy apply because pipelines ask");
+      assert.equal((await gateway.ask()).refusal?.message, "The approval service is off.");
+      await approve(testEnv, ben, card);
+      await restarted.promise;
+      assert.equal((await gateway.get("r-0000000")).refusal?.code, "no-such-request");
+    },
+  );
 
   await t.test("a poll that waits is answered at the decision", async () => {
     const { id } = await gateway.ask();
@@ -63,7 +66,7 @@ test("the approval service in HTTP mode", async (t) => {
     assert.equal((await polled).state, "approved");
   });
 
-  await t.test("Guarantee (statements): no agent and no schedule makes or ends a caller's request", async () => {
+  await t.test("Guarantee (statements): Agents and schedules can't create or end a caller's request", async () => {
     const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
     assert.match(textOf(await callTool(agent, "status", { target: "checkout" })), /shop\/checkout/);
     const command = "statement gateway migrate low";

@@ -162,7 +162,7 @@ test("the approval service", async (t) => {
   let first = { id: "", statement: "" };
 
   await t.test(
-    "Guarantee (statements): a statement names the digests and the voters, and the requester is never one",
+    "Guarantee (statements): A signed decision names the digests and the approvers, and the requester is never an approver",
     async () => {
       const asked = await gateway.ask(
         { title: "Roll back checkout", action: "drop-table", risk: "high", reason: "it is empty" },
@@ -209,7 +209,7 @@ test("the approval service", async (t) => {
     },
   );
 
-  await t.test("Guarantee (statements): a caller needs its own token, and sees only its own requests", async () => {
+  await t.test("Guarantee (statements): A caller needs its own token, and sees only its own requests", async () => {
     const unsent = httpRequest(`${url()}/approvals`, {
       method: "POST",
       headers: { authorization: "Bearer wrong", "content-length": 100 },
@@ -229,7 +229,7 @@ test("the approval service", async (t) => {
   });
 
   await t.test(
-    "Guarantee (statements): nobody can type a caller's request in Slack, or sign it by break-glass",
+    "Guarantee (statements): Nobody can create a caller's request from Slack, or get it signed through break-glass",
     async () => {
       assert.match(await sendCommand(testEnv, ana, "statement gateway migrate low"), /no command|Unknown command/i);
       const { id } = await gateway.ask();
@@ -243,18 +243,21 @@ test("the approval service", async (t) => {
     },
   );
 
-  await t.test("Guarantee (statements): one idempotency key makes one request, and refuses another body", async () => {
-    const all = await Promise.all([1, 2, 3].map(() => gateway.ask({}, "same")));
-    assert.deepEqual(all.map(({ status }) => status).sort(), [200, 200, 201]);
-    assert.equal(new Set(all.map(({ id }) => id)).size, 1);
-    assert.equal((await gateway.ask({ who: ben }, "same")).refusal?.code, "key-reused");
-    const racing = await Promise.all([1, 2].map((to) => gateway.ask({ parameters: { to } }, "race")));
-    assert.deepEqual(racing.map(({ status }) => status).sort(), [201, 409]);
-    const others = await pipeline.ask({}, "same");
-    assert.equal(others.status, 201);
-    await pipeline.withdraw(others.id);
-    for (const { id } of [...all, ...racing].filter(({ status }) => status === 201)) await gateway.withdraw(id);
-  });
+  await t.test(
+    "Guarantee (statements): An idempotency key creates only one request, and reusing it with a different body is refused",
+    async () => {
+      const all = await Promise.all([1, 2, 3].map(() => gateway.ask({}, "same")));
+      assert.deepEqual(all.map(({ status }) => status).sort(), [200, 200, 201]);
+      assert.equal(new Set(all.map(({ id }) => id)).size, 1);
+      assert.equal((await gateway.ask({ who: ben }, "same")).refusal?.code, "key-reused");
+      const racing = await Promise.all([1, 2].map((to) => gateway.ask({ parameters: { to } }, "race")));
+      assert.deepEqual(racing.map(({ status }) => status).sort(), [201, 409]);
+      const others = await pipeline.ask({}, "same");
+      assert.equal(others.status, 201);
+      await pipeline.withdraw(others.id);
+      for (const { id } of [...all, ...racing].filter(({ status }) => status === 201)) await gateway.withdraw(id);
+    },
+  );
 
   await t.test("what can't become a request is refused with its cause", async () => {
     const cases: readonly [object, number, RegExp][] = [
@@ -277,7 +280,7 @@ test("the approval service", async (t) => {
     }
   });
 
-  await t.test("Guarantee (statements): a caller keeps to its limits of open requests and of rate", async () => {
+  await t.test("Guarantee (statements): Each caller has a limit on open requests and a rate limit", async () => {
     const small = callerAt(() => bot.port, "small");
     const all = await Promise.all([1, 2, 3, 4].map((n) => small.ask({}, `key-${n}`)));
     assert.deepEqual(all.map(({ status }) => status).sort(), [201, 201, 429, 429]);
@@ -289,7 +292,7 @@ test("the approval service", async (t) => {
   });
 
   await t.test(
-    "Guarantee (statements): a denial, an expiry and a withdrawal fail under the key for approvals",
+    "Guarantee (statements): A signed denial, expiry or withdrawal fails verification with the key for approvals",
     async () => {
       const [denied, withdrawn, expired] = [await gateway.ask(), await gateway.ask(), await gateway.ask()];
       await testEnv.vote(ben, await cardOf(testEnv, denied.id), "deny", "not today");
@@ -313,7 +316,7 @@ test("the approval service", async (t) => {
   );
 
   await t.test(
-    "Guarantee (statements): a halt and a freeze hold a statement back, and it names only votes that still count",
+    "Guarantee (statements): A halt or a freeze delays a signed approval, and the approval names only approvers whose votes still count",
     async () => {
       const { id } = await gateway.ask({ action: "drop-index", risk: "high" });
       const card = await cardOf(testEnv, id);
@@ -339,7 +342,7 @@ test("the approval service", async (t) => {
   );
 
   await t.test(
-    "Guarantee (statements): a callback is repeated after a restart with the same bytes, and follows no redirect",
+    "Guarantee (statements): A callback is retried with the same bytes after a restart, and never follows a redirect",
     async () => {
       hook.status = 307;
       const { id } = await gateway.ask({ callback, digest: digestOf("an image") });
@@ -481,7 +484,7 @@ test("the approval service", async (t) => {
   });
 
   await t.test(
-    "Guarantee (statements): each statement has one audit event, and is checked without the bot",
+    "Guarantee (statements): Each signed decision has one audit log entry, and can be verified without the bot",
     async () => {
       await testEnv.stopBot();
       const records = await testEnv.records();

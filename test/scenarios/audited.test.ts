@@ -20,7 +20,7 @@ const reads: readonly (readonly [verb: string, text: string])[] = [
   ["events", "events -n shop"],
 ];
 
-test("Guarantee (audit): Every command and every refused attempt is recorded, except for a published list", async (t) => {
+test("Guarantee (audit): The audit log records every command and every refused attempt, apart from a published list of exceptions", async (t) => {
   const testEnv = await startTestEnv(t);
   seedDeployment(testEnv.cluster, "theirs");
   await waitForFirstRevision(testEnv.cluster, "theirs");

@@ -33,7 +33,7 @@ test("a CronJob that is overdue is within its RPO after a backup", async (t) => 
   assert.match(await sendCommand(testEnv, ana, "backups"), /^Backups: 1 within RPO/);
 });
 
-test("Guarantee (policy): A rule that restricts `run` also holds for `backup` of a CronJob", async (t) => {
+test("Guarantee (policy): A rule that restricts “run” also applies to “backup” of a CronJob", async (t) => {
   const policy = `policy:
   rules:
     - { name: all, when: { actions: [read, change] }, allow: true }

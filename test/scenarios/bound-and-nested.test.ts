@@ -55,7 +55,7 @@ test("apps and workloads without controllers, on one bot", async (t) => {
   await testEnv.startBot({ pace: noRateLimit });
 
   await t.test(
-    "Guarantee (delivery): A verb that sets something going needs a new approval when that changes",
+    "Guarantee (delivery): A command that triggers a deployment, such as “sync”, needs new approval if the configuration to be deployed changes",
     async () => {
       const sourceRef = { kind: "GitRepository", name: "deploy" };
       const workload = (name: string, image: string) => deployment({ namespace: "shop", name, image });
@@ -97,7 +97,7 @@ test("apps and workloads without controllers, on one bot", async (t) => {
   );
 
   await t.test(
-    "Guarantee (delivery): A freeze holds for every app above one that deploys to its namespace",
+    "Guarantee (delivery): A namespace freeze also blocks every parent of a GitOps app that deploys to that namespace",
     async () => {
       const set = (namespace: string) => ({ generators: [], template: { spec: to(namespace) } });
       for (const object of [
@@ -137,16 +137,19 @@ test("apps and workloads without controllers, on one bot", async (t) => {
     },
   );
 
-  await t.test("Guarantee (approvals): A short suspension does not stand for a longer one", async () => {
-    objects.put(app("Application", "news", { ...to("shop"), syncPolicy: { automated: {} } }));
-    const long = await requestChange(testEnv, ana, "suspend news for 8h");
-    await requestAndComplete(testEnv, ana, "suspend news for 1h");
-    await approve(testEnv, ben, long);
-    assert.match(
-      await waitForCardText(testEnv, long, /failed|already done/),
-      /Nothing was changed.*already suspended/s,
-    );
-  });
+  await t.test(
+    "Guarantee (approvals): A shorter suspension of an app never makes a request for a longer one count as already done",
+    async () => {
+      objects.put(app("Application", "news", { ...to("shop"), syncPolicy: { automated: {} } }));
+      const long = await requestChange(testEnv, ana, "suspend news for 8h");
+      await requestAndComplete(testEnv, ana, "suspend news for 1h");
+      await approve(testEnv, ben, long);
+      assert.match(
+        await waitForCardText(testEnv, long, /failed|already done/),
+        /Nothing was changed.*already suspended/s,
+      );
+    },
+  );
 
   await t.test("apps names the sync window", async () => {
     const syncWindows = [{ kind: "allow", schedule: "0 0 1 1 *", duration: "1s", applications: ["leaf"] }];

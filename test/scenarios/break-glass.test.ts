@@ -43,7 +43,7 @@ function toldDirectly(testEnv: TestEnv, user: string, words: string): Promise<Me
   }, 10_000);
 }
 
-test("Guarantee (emergencies): Break-glass is announced at once, must be reviewed by two others, and is blocked until then", async (t) => {
+test("Guarantee (emergencies): Break-glass is announced immediately, and its user can't use it again until two other people have reviewed it", async (t) => {
   const { testEnv, clock } = await arrive(t, ["one", "two"]);
   const { slack } = testEnv;
   const one = await requestChange(testEnv, ana, "restart shop/one");
@@ -146,7 +146,7 @@ test("a review is reminded of at half time, escalated at its end, and overdue bl
   assert.equal((await testEnv.records()).filter((record) => record.code === "review.overdue").length, 1);
 });
 
-test("Guarantee (emergencies): Break-glass replaces missing approvals only: it runs nothing that was denied, halted, or is outside its rules", async (t) => {
+test("Guarantee (emergencies): Break-glass replaces only missing approvals: it runs nothing that is denied, halted or outside the break-glass rules", async (t) => {
   const { testEnv } = await arrive(t, ["one"]);
   const card = await requestChange(testEnv, ana, "restart shop/one");
   const id = idOf(card);

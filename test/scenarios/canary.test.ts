@@ -44,7 +44,7 @@ test("canaries on one bot", async (t) => {
   }
 
   await t.test(
-    "Guarantee (delivery): A canary or a switch is never easier than `apply`, and a canary needs the right to read metrics",
+    "Guarantee (delivery): Rules that restrict “apply” also restrict a canary or a traffic switch, and a canary needs permission to read metrics",
     async () => {
       for (const command of [
         "canary storefront/gallery v2",
@@ -58,7 +58,7 @@ test("canaries on one bot", async (t) => {
   );
 
   await t.test(
-    "Guarantee (delivery): One approval covers a canary's steps, and a step whose answer is lost is written once",
+    "Guarantee (delivery): One approval covers all steps of a canary, and a step is written only once even if the response is lost",
     async () => {
       const { id, ends } = await running("good");
       await waitForPost(testEnv, "#platform-approvals", /10% → 100%, 5m each.*100 requests, with at most 1% errors/);
@@ -79,7 +79,7 @@ test("canaries on one bot", async (t) => {
   );
 
   await t.test(
-    "Guarantee (delivery): A failing canary puts back only its own weights, and never overwrites somebody else's",
+    "Guarantee (delivery): A failing canary restores only the traffic weights that it set, and never overwrites somebody else's change",
     async () => {
       const [edited, taken] = [await running("edited"), await running("taken")];
       objects.put(galleryRoute("edited", 10, { timeout: "7s" }));
@@ -93,7 +93,7 @@ test("canaries on one bot", async (t) => {
   );
 
   await t.test(
-    "Guarantee (delivery): A canary does not move on while Prometheus is down, and then goes back",
+    "Guarantee (delivery): A canary does not advance while Prometheus is down, and rolls back if the outage continues",
     async () => {
       const { ends } = await running("blind");
       metrics.are = "down";
@@ -112,7 +112,7 @@ test("canaries on one bot", async (t) => {
   });
 
   await t.test(
-    "Guarantee (delivery): A canary goes back after a restart, also if its last write is in doubt and its requester is gone",
+    "Guarantee (delivery): A canary still rolls back after a restart, even if its last write is unconfirmed and its requester has signed out",
     async () => {
       const { ends } = await running("orphan");
       cluster.failNext({ method: "PATCH", path: /orphan$/ }, { dropReplyAfterEffect: true });
@@ -128,7 +128,7 @@ test("canaries on one bot", async (t) => {
   );
 
   await t.test(
-    "Guarantee (delivery): A cancellation, a sign-out, a freeze and a halt each send a canary back",
+    "Guarantee (delivery): A canary rolls back on a cancellation, its requester's sign-out, a freeze or a halt",
     async () => {
       const cancelled = await running("cancelled");
       await sendCommand(testEnv, ana, `cancel ${cancelled.id}`);

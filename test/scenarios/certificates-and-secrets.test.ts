@@ -79,7 +79,7 @@ test("certificates and Secrets, for people who can only read", async (t) => {
   assert.deepEqual(testEnv.faults, []);
 });
 
-test("Guarantee (delivery): Rules about restarts, changed Secrets and reading Secrets also hold for the verbs on certificates and Secrets", async (t) => {
+test("Guarantee (delivery): Rules on restarts, on changing Secrets and on reading Secrets also apply to the certificate and Secret commands", async (t) => {
   const { testEnv } = await startPortal(t, [
     { name: "no-restarts", when: { verbs: "restart" }, deny: "No restarts today." },
     { name: "no-keys", when: { risks: "secret-change", names: "www" }, deny: "No new keys." },
@@ -103,7 +103,7 @@ test("Guarantee (delivery): Rules about restarts, changed Secrets and reading Se
   }
 });
 
-test("Guarantee (delivery): Rules about apply hold for a renewal, and rules about starting runbooks for a rotation", async (t) => {
+test("Guarantee (delivery): Rules on “apply” also cover a certificate renewal, and rules on starting runbooks also cover a Secret rotation", async (t) => {
   const { testEnv } = await startPortal(t, [
     { name: "no-applies", when: { verbs: "apply", names: "www" }, deny: "Only by Git." },
     { name: "no-runs", when: { verbs: "run runbook" }, deny: "No runbooks today." },
@@ -114,7 +114,7 @@ test("Guarantee (delivery): Rules about apply hold for a renewal, and rules abou
     assert.match(await sendCommand(testEnv, ana, `${verb} portal/secret/database`), /No runbooks today/);
 });
 
-test("Guarantee (delivery): A command, form or manifest with a credential is refused and reported without repeating it", async (t) => {
+test("Guarantee (delivery): A command, form or manifest that contains a credential is refused and reported, without repeating the credential", async (t) => {
   const testEnv = await startTestEnv(t);
   const { slack } = testEnv;
   await testEnv.startBot({ pace: noRateLimit });

@@ -64,7 +64,7 @@ test("an object drifts from what the bot applied", async () => {
   assert.match(whole, /Monthly check, all clusters: \d+ new, 0 known/);
 });
 
-test("Guarantee (incidents): A person's run of checks never makes a finding known to a scheduled digest", async () => {
+test("Guarantee (incidents): Running a check by hand never makes a scheduled check treat a finding as already reported", async () => {
   assert.match(await sendCommand(testEnv, ana, "checks backups shop"), /1 new, 0 known/);
   for (const [index, counts] of [/1 new, 0 known.*Back up now/s, /0 new, 1 known/].entries()) {
     await jumpWhenIdle(testEnv, clock, () => 0);

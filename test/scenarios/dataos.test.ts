@@ -117,7 +117,7 @@ const answers: readonly (readonly [string, RegExp, string?])[] = [
 for (const [text, says, user = ana] of answers)
   test(`/ops ${text}`, async () => assert.match(flat(await sendCommand(testEnv, user, text)), says));
 
-test("Guarantee (policy): A rule's limit on replicas holds in DataOS, by every way to scale", async () => {
+test("Guarantee (policy): A rule's replica limit applies to every way of scaling in DataOS", async () => {
   for (const text of [
     "dataos scale minerva 9",
     'dataos scaling minerva --cron "0 9 * * *" --replicas 9',

@@ -34,7 +34,7 @@ test("drills on one bot", async (t) => {
   const { slack, clock, cluster } = testEnv;
 
   await t.test(
-    "Guarantee (incidents): A drill needs a rule that names it, and is never easier than the change that its fault makes",
+    "Guarantee (incidents): A drill needs a rule that names it, and rules that restrict its injected change also restrict the drill",
     async () => {
       const [set] = cluster.objects.list("StatefulSet", "data");
       assert.match(
@@ -57,7 +57,7 @@ test("drills on one bot", async (t) => {
   );
 
   await t.test(
-    "Guarantee (incidents): The end of a drill leaves what people changed, and reports their times",
+    "Guarantee (incidents): Ending a drill keeps the changes that responders made, and reports their response times",
     async () => {
       const { id, room, card } = await startApprovedDrill(testEnv, "mended", "service-down production/mended");
       assert.match(card, /from 3 to 0 for up to 30m[\s\S]*scales back to 3/);
@@ -85,17 +85,20 @@ test("drills on one bot", async (t) => {
     },
   );
 
-  await t.test("Guarantee (incidents): A real incident ends a drill on its service, and no other starts", async () => {
-    const { room } = await startApprovedDrill(testEnv, "busy", "low-capacity busy");
-    assert.equal(replicasOf(testEnv, "busy"), 1);
-    const real = await declareIncident(testEnv, "busy is failing");
-    await waitForEphemeral(testEnv, ana, /in the channel of a real incident/, () =>
-      slack.as(ana).command(real.room, "/ops", "drill start service-down shop/search"),
-    );
-    await waitForPost(testEnv, room, /The drill has ended. A real incident/);
-    assert.match(await sendCommand(testEnv, ana, "drill start service-down busy"), /while a real incident is open/);
-    await until(testEnv, () => replicasOf(testEnv, "busy") === 3);
-  });
+  await t.test(
+    "Guarantee (incidents): A real incident ends any drill on its service, and no drill starts there while the incident is open",
+    async () => {
+      const { room } = await startApprovedDrill(testEnv, "busy", "low-capacity busy");
+      assert.equal(replicasOf(testEnv, "busy"), 1);
+      const real = await declareIncident(testEnv, "busy is failing");
+      await waitForEphemeral(testEnv, ana, /in the channel of a real incident/, () =>
+        slack.as(ana).command(real.room, "/ops", "drill start service-down shop/search"),
+      );
+      await waitForPost(testEnv, room, /The drill has ended. A real incident/);
+      assert.match(await sendCommand(testEnv, ana, "drill start service-down busy"), /while a real incident is open/);
+      await until(testEnv, () => replicasOf(testEnv, "busy") === 3);
+    },
+  );
 
   await t.test("a workload that was created again is left alone", async () => {
     const { room } = await startApprovedDrill(testEnv, "anew");
@@ -109,7 +112,7 @@ test("drills on one bot", async (t) => {
   await testEnv.fire([alertOn("late")]);
 
   await t.test(
-    "Guarantee (incidents): A drill's fault is undone despite a freeze and a halt, and a failing undo is reported and retried",
+    "Guarantee (incidents): A drill's fault is undone even during a freeze or a halt, and a failed undo is reported and retried",
     async () => {
       await requestAndComplete(testEnv, ana, "freeze production/shop for 2h because of the sale");
       await sendCommand(testEnv, ana, "halt because of a test");
@@ -127,7 +130,7 @@ test("drills on one bot", async (t) => {
     },
   );
 
-  await t.test("Guarantee (incidents): Alerts that outlast a drill open a real incident", async () => {
+  await t.test("Guarantee (incidents): Alerts that still fire after a drill open a real incident", async () => {
     await jumpWhenIdle(testEnv, clock, () => 10 * minute);
     await waitForPost(testEnv, "#platform-approvals", /Incident inc-6: P1 Alerts of late still fire/);
     await waitForPost(testEnv, "#inc-6-late", /1 of 1 firing/);
@@ -137,7 +140,7 @@ test("drills on one bot", async (t) => {
   assert.deepEqual(slackViolationsOf(slack), []);
 });
 
-test("Guarantee (incidents): A drill's fault is undone with the rights that made it, also when its requester is gone", async (t) => {
+test("Guarantee (incidents): A drill's fault is undone with the permissions that injected it, even if its requester is gone", async (t) => {
   const testEnv = await startLinkedTestEnv(t, { config: withDrills });
   await testEnv.startBot({ pace: noRateLimit });
   const { room } = await startApprovedDrill(testEnv, "left");

@@ -47,7 +47,7 @@ test("one request for one change", async (t) => {
   };
 
   await t.test(
-    "Guarantee (approvals): A second request for the same change points to the first, and is no vote and no right to cancel",
+    "Guarantee (approvals): A duplicate request points to the first one, does not count as an approval, and gives no right to cancel the first",
     async () => {
       await withRevisions("twice", 2);
       const answers = await Promise.all([
@@ -69,7 +69,7 @@ test("one request for one change", async (t) => {
   );
 
   await t.test(
-    "Guarantee (approvals): A request that needs fewer approvals does not wait behind a stricter one, which then ends as already done",
+    "Guarantee (approvals): A request does not wait behind a duplicate that needs more approvals, and that duplicate then ends as already done",
     async () => {
       await withRevisions("easier", 2);
       const strict = await requestChange(testEnv, ana, "rollback easier");
@@ -86,17 +86,23 @@ test("one request for one change", async (t) => {
     },
   );
 
-  await t.test("Guarantee (approvals): A restart is never already done", async () => {
-    await withRevisions("again", 1);
-    const card = await requestChange(testEnv, ana, "restart again");
-    assert.match(await sendCommand(testEnv, dev, "restart again"), new RegExp(`already asked for this: ${idOf(card)}`));
-    testEnv.clock.jump(2_000);
-    await run("restart again");
-    await approveByTwo(card);
-    await approveByTwo(await nextCard(testEnv, card));
-    await testEnv.card(({ text }) => text.endsWith(`is done and verified (${idOf(card)})`));
-    assert.equal(writesFor(cluster, idOf(card)).length, 1);
-  });
+  await t.test(
+    "Guarantee (approvals): A restart request is never skipped as already done because another restart ran",
+    async () => {
+      await withRevisions("again", 1);
+      const card = await requestChange(testEnv, ana, "restart again");
+      assert.match(
+        await sendCommand(testEnv, dev, "restart again"),
+        new RegExp(`already asked for this: ${idOf(card)}`),
+      );
+      testEnv.clock.jump(2_000);
+      await run("restart again");
+      await approveByTwo(card);
+      await approveByTwo(await nextCard(testEnv, card));
+      await testEnv.card(({ text }) => text.endsWith(`is done and verified (${idOf(card)})`));
+      assert.equal(writesFor(cluster, idOf(card)).length, 1);
+    },
+  );
 
   await t.test(
     "a goal that was reached outside the bot is already done, and the incident does not say failed",
@@ -116,19 +122,16 @@ test("one request for one change", async (t) => {
     },
   );
 
-  await t.test(
-    "Guarantee (approvals): A rollback that is planned again keeps the revision that was asked for",
-    async () => {
-      await withRevisions("kept", 2);
-      const card = await requestChange(testEnv, ana, "rollback kept");
-      await run("set image shop/kept *=registry.acme.example/shop/web:v3");
-      await approveByTwo(card);
-      assert.match((await nextCard(testEnv, card)).text, /from revision 3 to 1 \(web:v1\)/);
-    },
-  );
+  await t.test("Guarantee (approvals): A re-planned rollback keeps the revision that was requested", async () => {
+    await withRevisions("kept", 2);
+    const card = await requestChange(testEnv, ana, "rollback kept");
+    await run("set image shop/kept *=registry.acme.example/shop/web:v3");
+    await approveByTwo(card);
+    assert.match((await nextCard(testEnv, card)).text, /from revision 3 to 1 \(web:v1\)/);
+  });
 
   await t.test(
-    "Guarantee (approvals): Going to a revision that was rolled back is a high risk, and history marks it",
+    "Guarantee (approvals): Returning to a revision that was rolled back is a high risk, and “history” marks that revision",
     async () => {
       const { id, room } = await declareIncident(testEnv, "checkout is failing", finn);
       await slack.as(finn).command(room, "/ops", "rollback checkout");
@@ -142,7 +145,7 @@ test("one request for one change", async (t) => {
   );
 
   await t.test(
-    "Guarantee (incidents): A private request is not named as the first, as the one that did it, or in a risk",
+    "Guarantee (incidents): Duplicate notices, “already done” results and risks never name a private incident's request",
     async () => {
       await withRevisions("quiet", 2);
       const { id, room } = await declareIncident(testEnv, "a key has leaked --private", eve);
@@ -164,7 +167,7 @@ test("one request for one change", async (t) => {
   );
 
   await t.test(
-    "Guarantee (approvals): A request is not already done while the result of the other one is unknown",
+    "Guarantee (approvals): A request is not marked as already done while the result of its duplicate is unknown",
     async () => {
       await withRevisions("unsure", 1);
       const command = `set image shop/unsure *=${[...DEMO_BROKEN_IMAGES][0]}`;

@@ -93,7 +93,7 @@ test("a namespace that is enforced", async (t) => {
   const extra = (id: string) => ` --as-user-extra=countersign.dev/request=${id}`;
 
   await t.test(
-    "Guarantee (delivery): An enforced namespace refuses an admin's kubectl, and names the command for Slack",
+    "Guarantee (delivery): In an enforced namespace, the admission webhook refuses even an admin's kubectl change and names the Slack command to use",
     async () => {
       await enforce("");
       const web = `production:${namespace}/deployments/web`;
@@ -137,7 +137,7 @@ test("a namespace that is enforced", async (t) => {
   });
 
   await t.test(
-    "Guarantee (delivery): With the webhook, only the approved change passes, and only while its request runs",
+    "Guarantee (delivery): The admission webhook admits only the approved change, and only while its request is running",
     async () => {
       const validity = validAround(new Date());
       const authority = newAuthority("test", validity);

@@ -259,7 +259,7 @@ const allowing = { ...loaded.policy, rules: loaded.policy.rules.filter(({ name }
 const withRule = (match, effect) => ({ ...allowing, rules: [...allowing.rules, makeRule("it", match, effect)] });
 const denying = (match) => withRule(match, { kind: "deny", reason: "No." });
 
-test("Guarantee (policy): a rule by verb, name, label, kind or namespace holds for what a plan does, whatever its verb and its way in", () => {
+test("Guarantee (policy): A rule on a command, name, label, kind or namespace applies to a plan's effects, whichever command or entry point made the plan", () => {
   const { requirement } = allowing.rules.find(({ name }) => name === "approved").effect;
   const passed = asked.flatMap((one) => {
     assert.notEqual(decidePolicy(allowing, one.question).kind, "deny", `${one.command}, by ${one.way}`);
@@ -290,7 +290,7 @@ test("Guarantee (policy): a rule by verb, name, label, kind or namespace holds f
   );
 });
 
-test("Guarantee (policy): under a released policy no verb does with fewer approvals what `apply` or `delete` needs more for", () => {
+test("Guarantee (policy): Under each release's example policy, no newer command needs fewer approvals than the equivalent basic command, such as “apply” or “delete”", () => {
   // A Wednesday at noon, a night, and the freeze at the turn of the year.
   const times = ["2026-11-18T12:00:00Z", "2026-11-18T02:00:00Z", "2026-12-28T10:00:00Z"].map(Date.parse);
   // The other ways ask what a typed command asks, which the test above holds.

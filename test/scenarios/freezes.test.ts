@@ -53,7 +53,7 @@ const minute = 60_000;
 /** The claim looks at the object twice before. */
 const lookOfTheWrite = 3;
 
-test("Guarantee (emergencies): A freeze refuses new changes, holds approved ones back, and ends at its time", async (t) => {
+test("Guarantee (emergencies): A freeze refuses new changes, holds approved ones back, and ends on time", async (t) => {
   const { testEnv, clock } = await arrive(t, ["one", "two"]);
   const early = await requestChange(testEnv, ana, "restart shop/two");
   await done(testEnv, "freeze production/shop for 10m --name migration because payment migration");

@@ -94,7 +94,7 @@ test("GitHub Actions from Slack", async (t) => {
   }
 
   await t.test(
-    "Guarantee (delivery): a deployment whose webhook was missed is found, and waits until somebody else approves it",
+    "Guarantee (delivery): The bot finds a GitHub deployment whose webhook it missed, and the deployment waits until another person approves it",
     async () => {
       const card = await cardFor(104);
       assert.match(messageText(card), /2 commits since the last deployment.*Retry the payment.*Round the tax/s);
@@ -111,7 +111,7 @@ test("GitHub Actions from Slack", async (t) => {
     assert.match(await sendCommand(testEnv, ana, "workflow show 102"), /Run npm test.*expected 19.99/s);
   });
 
-  await t.test("Guarantee (delivery): a workflow whose branch has moved needs new approvals", async () => {
+  await t.test("Guarantee (delivery): A workflow whose branch has moved needs new approvals", async () => {
     await slack.as(finn).command("#general", "/ops", "workflow run deploy.yml strategy=canary");
     await slack.waitForModal(finn);
     assert.ok((await slack.as(finn).submit({ "version=": "2.0 beta" })).ok);
@@ -137,7 +137,7 @@ test("GitHub Actions from Slack", async (t) => {
   });
 
   await t.test(
-    "Guarantee (delivery): whoever started a run through the bot can't approve its deployment after another person adopts it",
+    "Guarantee (delivery): A person who started a workflow run through the bot can't approve its deployment, even if somebody else becomes the requester",
     async () => {
       await deliver(repo.deploy(repo.runs[0] ?? assert.fail()));
       await testEnv.press(chloe, await offerFor(105), "run-command");
@@ -154,7 +154,7 @@ test("GitHub Actions from Slack", async (t) => {
     assert.match(await waitForCardText(testEnv, card, /is done/), /Run 105 ended: cancelled/);
   });
 
-  await t.test("Guarantee (delivery): a CI result is read again before execution", async () => {
+  await t.test("Guarantee (delivery): A CI result is read again before execution", async () => {
     assert.match(await sendCommand(testEnv, ana, "can-i restart checkout"), /No: Main is not green/);
     const run = repo.start({ workflow: "ci.yml", state: "success" });
     assert.match(await sendCommand(testEnv, ana, "can-i restart checkout"), /Yes, after approval/);
@@ -170,7 +170,7 @@ test("GitHub Actions from Slack", async (t) => {
   const waiting = (actor: string) => repo.deploy(repo.start({ actor }));
   const [denied, expired, unadopted] = [waiting("ana"), waiting("ben"), waiting("stranger")];
 
-  await t.test("Guarantee (delivery): GitHub's webhook must be signed", async () => {
+  await t.test("Guarantee (delivery): The bot accepts only signed webhook deliveries from GitHub", async () => {
     assert.equal(await deliver(denied, { key: "another secret" }), 401);
     assert.deepEqual(
       await Promise.all([deliver(denied), deliver(denied), deliver(denied, { more: "ü" })]),
@@ -179,7 +179,7 @@ test("GitHub Actions from Slack", async (t) => {
   });
 
   await t.test(
-    "Guarantee (delivery): a deployment that is denied, expires or is not adopted is rejected, and can't be requested again",
+    "Guarantee (delivery): The bot rejects a GitHub deployment whose request is denied, expires or is never made, and it can't be requested again",
     async () => {
       await Promise.all([deliver(expired), deliver(unadopted)]);
       await offerFor(unadopted.id);
@@ -197,7 +197,7 @@ test("GitHub Actions from Slack", async (t) => {
     },
   );
 
-  await t.test("Guarantee (delivery): a repeated delivery of GitHub's webhook has no second effect", async () => {
+  await t.test("Guarantee (delivery): A repeated delivery of GitHub's webhook has no second effect", async () => {
     await testEnv.stopBot();
     const records = (await testEnv.records()).filter(({ details }) =>
       JSON.stringify(details).includes(`run ${denied.id} `),

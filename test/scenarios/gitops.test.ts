@@ -59,7 +59,7 @@ test("GitOps on one bot", async (t) => {
   );
 
   await t.test(
-    "Guarantee (delivery): Rules about rollback and apply hold for a sync that does their work",
+    "Guarantee (delivery): Rules on “rollback” and “apply” also cover a sync that has the same effect",
     async () => {
       label("Application", { pinned: "yes" });
       assert.match(await sendCommand(testEnv, ben, "rollback marketing/website"), /It is pinned/);
@@ -131,15 +131,18 @@ test("GitOps on one bot", async (t) => {
     }
   });
 
-  await t.test("Guarantee (delivery): The watch on apps shows nothing to somebody who may not list them", async () => {
-    cluster.forgetRequests();
-    assert.match(await sendCommand(testEnv, ben, "apps"), /^Apps: 1 suspended, 1 in sync/);
-    assert.doesNotMatch(callsOfBot(), /applications/);
-    objects.delete({ kind: "ClusterRoleBinding", name: "acme:apps" });
-    assert.match(await sendCommand(testEnv, ben, "apps"), /^Apps \(incomplete\): no Argo CD/);
-    assert.match(await sendCommand(testEnv, ben, "scale marketing/website 3 --dry-run"), /Scale website.*owns it/s);
-    for (const object of appRights("oidc:readers", ["get", "list"])) objects.put(object);
-  });
+  await t.test(
+    "Guarantee (delivery): The bot's cache of GitOps apps shows no app to a person who may not list apps",
+    async () => {
+      cluster.forgetRequests();
+      assert.match(await sendCommand(testEnv, ben, "apps"), /^Apps: 1 suspended, 1 in sync/);
+      assert.doesNotMatch(callsOfBot(), /applications/);
+      objects.delete({ kind: "ClusterRoleBinding", name: "acme:apps" });
+      assert.match(await sendCommand(testEnv, ben, "apps"), /^Apps \(incomplete\): no Argo CD/);
+      assert.match(await sendCommand(testEnv, ben, "scale marketing/website 3 --dry-run"), /Scale website.*owns it/s);
+      for (const object of appRights("oidc:readers", ["get", "list"])) objects.put(object);
+    },
+  );
 
   await t.test(
     "Guarantee (delivery): A sync that fails or that no controller picks up is never reported as done",
@@ -169,7 +172,7 @@ test("GitOps on one bot", async (t) => {
   );
 
   await t.test(
-    "Guarantee (delivery): A freeze holds for apps that deploy to its namespace, and a suspension still ends on time",
+    "Guarantee (delivery): A namespace freeze also blocks GitOps apps that deploy there, but an app's suspension still ends on time",
     async () => {
       await requestAndComplete(testEnv, ana, "freeze production/marketing for 2h because of the launch");
       assert.match(await sendCommand(testEnv, ana, "unsuspend newsletter"), /the launch/);

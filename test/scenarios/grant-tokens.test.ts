@@ -28,7 +28,7 @@ async function isGone({ testEnv }: GrantsEnv, id: string): Promise<void> {
   );
 }
 
-test("Guarantee (access): A kubeconfig is handed over once, to its owner only, and ends with the access", async (t) => {
+test("Guarantee (access): A kubeconfig is handed over only once, only to its owner, and stops working when the access ends", async (t) => {
   const here = await startGrantsEnv(t);
   const { testEnv } = here;
   const id = await grantAndApprove(here, `grant <@${dev}> read-logs on shop for 1h --as token because of an alarm`);

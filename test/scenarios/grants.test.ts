@@ -212,7 +212,7 @@ test("a planned start waits for its time; the approval is valid from then on, an
   noErrors(here);
 });
 
-test("Guarantee (access): Access that expired while the bot was down ends within five seconds of its start", async (t) => {
+test("Guarantee (access): Access that expired while the bot was down is revoked within five seconds after the bot starts", async (t) => {
   const here = await startGrantsEnv(t);
   const { testEnv, clock } = here;
   const id = await grantAndApprove(here, `grant <@${dev}> read-logs on shop for 1h because of an alarm`);

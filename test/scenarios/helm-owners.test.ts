@@ -40,7 +40,7 @@ test("releases on one bot", async (t) => {
   };
 
   await t.test(
-    "Guarantee (delivery): `rollback` goes through Helm only if that rolls back the named workload",
+    "Guarantee (delivery): A rollback goes through Helm only if the Helm rollback reverts the named workload",
     async () => {
       const annotations = { "meta.helm.sh/release-name": "pair", "meta.helm.sh/release-namespace": "web" };
       const workload = (image: string) =>

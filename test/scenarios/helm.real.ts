@@ -69,7 +69,7 @@ spec:
     spec: { restartPolicy: Never, containers: [{ name: app, image: "registry.test/app:v1" }] }
 `;
 
-test("Guarantee (delivery): Helm runs as the person, with the approved group and the request, and shows no secret", async (t) => {
+test("Guarantee (delivery): Helm runs as the requester, with the group that the approval grants and the request's id, and shows no secret", async (t) => {
   const program = (await programsFor({ environment: process.env, say: () => undefined }, ["helm"])).get("helm") ?? "";
   process.env.PATH = `${dirname(program)}${delimiter}${process.env.PATH}`;
   const cluster = await startTestCluster();

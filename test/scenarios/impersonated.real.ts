@@ -129,7 +129,7 @@ function changeBy({ name, params, examples }: AnyAction): string {
   return [name, ...words].join(" ");
 }
 
-test("Guarantee (kubernetes): The cluster's own audit log names the person for each call, and each write has one entry in the bot's", async (t) => {
+test("Guarantee (kubernetes): The cluster's audit log names the person behind each call, and the bot's audit log has one entry for each write", async (t) => {
   const kubeconfig = await prepare();
   const place = await startBotEnv(t, {
     directory: mkdtempSync(join(tmpdir(), "countersign-real-")),

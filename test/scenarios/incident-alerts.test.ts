@@ -28,14 +28,14 @@ test("alerts by the webhook", async (t) => {
   };
   const first = alertOn("checkout", {}, { annotations });
 
-  await t.test("Guarantee (incidents): An alert without the webhook's token opens nothing", async () => {
+  await t.test("Guarantee (incidents): An alert sent without the webhook's token opens no incident", async () => {
     for (const token of ["", "guess", `${webhookToken}x`]) assert.equal(await fire([first], token), 401);
     assert.equal(await fire([first, { status: "firing" }]), 400);
     assert.match(await show(1), /There is no incident/);
   });
 
   await t.test(
-    "Guarantee (incidents): An alert's evidence is read as the configured account, and its mend waits for a person",
+    "Guarantee (incidents): The bot reads an alert's evidence as the configured automation account, and leaves the suggested fix for a person to request",
     async () => {
       testEnv.cluster.forgetRequests();
       assert.equal(await fire([first]), 200);
@@ -144,7 +144,7 @@ test("alerts by the webhook", async (t) => {
   });
 });
 
-test("Guarantee (incidents): Forty incidents at once wait for Slack's limit, and each gets its channel", async (t) => {
+test("Guarantee (incidents): Forty simultaneous incidents stay within Slack's rate limit, and each gets its channel", async (t) => {
   let now = () => Date.now();
   const testEnv = await startIncidentTestEnv(t, {
     slack: { limits: "on", clock: { ...systemClock, now: () => now() } },

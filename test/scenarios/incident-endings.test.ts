@@ -21,7 +21,7 @@ const testEnv = await startIncidentTestEnv(
 );
 const { slack } = testEnv;
 
-test("Guarantee (incidents): The powers that a trusted alert gave end when it stops firing", async () => {
+test("Guarantee (incidents): A trusted alert stops relaxing rules when it stops firing", async () => {
   const room = "#inc-1-checkout";
   const down = (pod: string, more = {}) => alertOn("checkout", { alertname: "CheckoutDown", pod }, more);
   const type = (text: string) => slack.as(ana).command(room, "/ops", text);

@@ -69,7 +69,7 @@ test("other ways in, and bad days", async (t) => {
     await waitForPost(testEnv, "#inc-1-cart", /Checklist performance/);
   });
 
-  await t.test("Guarantee (incidents): A button alone sets no severity", async () => {
+  await t.test("Guarantee (incidents): A button click alone never sets an incident's severity", async () => {
     const button = {
       type: "button",
       action_id: "cs:run-command:0:0",

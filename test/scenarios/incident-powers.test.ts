@@ -76,7 +76,7 @@ test("powers begin and end with the incident", async (t) => {
   });
 
   await t.test(
-    "Guarantee (incidents): After a downgrade, waiting requests and runbook steps need the usual approvals",
+    "Guarantee (incidents): After an incident's severity is lowered, waiting requests and runbook steps need the usual approvals",
     async () => {
       const run = await askHere("run grow", "[Gg]row");
       await approve(testEnv, ben, run);
@@ -106,7 +106,7 @@ test("powers begin and end with the incident", async (t) => {
   });
 
   await t.test(
-    "Guarantee (incidents): Grants and silences end with their incident, also after a merge, a failure and a restart",
+    "Guarantee (incidents): Grants and silences end with their incident, even after a merge, a failure or a restart",
     async () => {
       await sendCommand(testEnv, ben, `incident severity ${id} P0`);
       const grant = await doneHere(`grant <@${ana}> read-logs on production:shop/ for 2h because x`, "read-logs");

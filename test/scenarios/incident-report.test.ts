@@ -71,7 +71,7 @@ test("the report of an incident", async (t) => {
   });
 
   await t.test(
-    "Guarantee (incidents): edits in the canvas are saved as a version before the bot replaces its text",
+    "Guarantee (incidents): Edits to an incident's canvas are saved as a version before the bot replaces its text",
     async () => {
       await slack.as(ana).editCanvas(room, `${canvas()}\nAna's lesson`);
       await handIn(
@@ -111,7 +111,7 @@ test("the report of an incident", async (t) => {
     await until(testEnv, () => canvas().includes("Reopened"));
   });
 
-  await t.test("Guarantee (incidents): the report of a private incident goes to its members only", async () => {
+  await t.test("Guarantee (incidents): The report of a private incident goes to its members only", async () => {
     const secret = await declareIncident(testEnv, "a key has leaked --private");
     slack.setChannel(secret.room, { canvas: { id: "FNOTES", markdown: "our notes" } });
     await sendCommand(testEnv, ana, "incident resolve inc-2");

@@ -14,7 +14,7 @@ async function noted(text: string, fileIds: readonly string[] = []): Promise<str
   return sendCommand(testEnv, ana, `incident timeline ${id}`);
 }
 
-test("Guarantee (incidents): A command that a note quotes is not run", async () => {
+test("Guarantee (incidents): The bot never runs a command that is quoted in an incident note", async () => {
   assert.match(await noted(`!note do not type <@${slack.botUser}> restart cart`), /do not type .*restart cart/);
   assert.doesNotMatch(await sendCommand(testEnv, ana, "approvals"), /cart/);
 });

@@ -52,7 +52,7 @@ async function askedThenStopped(
   return { testEnv, id: idOf(card) as RequestId, card };
 }
 
-test("Guarantee (crashes): After a crash an unfinished change is checked again: time, freezes and approvals", async (t) => {
+test("Guarantee (crashes): After a crash, the bot rechecks an unfinished change's time limits, freezes and approvals", async (t) => {
   const { testEnv, id, card } = await askedThenStopped(t, "scale shop/payments 5");
   const claimed = {
     state: "executing",

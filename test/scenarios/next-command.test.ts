@@ -110,7 +110,7 @@ for (const [text, ...commands] of [
     assert.deepEqual([...new Set((await refusalOf(text))?.commands)], commands);
   });
 
-test("Guarantee (slack): A refusal suggests no command that does more, or does it sooner, than the one that was typed", async () => {
+test("Guarantee (slack): A refusal never suggests a command that does more, or acts sooner, than the typed one", async () => {
   for (const [text, ...commands] of [
     ["restart cart --at 18:00", "restart cart --dry-run"],
     ["restart cart --dry-run=none", "restart cart --dry-run"],

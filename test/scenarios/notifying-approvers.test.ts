@@ -77,7 +77,7 @@ function direct(testEnv: TestEnv, userId: string): readonly string[] {
   return testEnv.slack.directMessages(userId).map(messageText);
 }
 
-test("Guarantee (approvals): People on call are asked to approve first, then everybody who can approve, then the people to escalate to", async (t) => {
+test("Guarantee (approvals): The bot asks on-call approvers first, then everybody who can approve, then the escalation contacts", async (t) => {
   const { testEnv, clock } = await arrive(t, ["web"]);
   const card = await ask(testEnv, "restart shop/web because it hangs", "web", dev);
   const first = await said(testEnv, card, "You are on call");

@@ -31,7 +31,7 @@ async function policyEvents(testEnv: TestEnv): Promise<readonly string[]> {
     .map(({ code, details }) => `${code} ${details.by ?? ""}`.trim());
 }
 
-test("Guarantee (policy): A changed policy applies only after it is approved under the policy in force", async (t) => {
+test("Guarantee (policy): A changed policy takes effect only after it is approved under the current policy", async (t) => {
   const testEnv = await startTestEnv(t);
   const bot = await testEnv.startBot();
   change(testEnv, twoOfTwo, twoOfTwo.replace("count: 2", "count: 1"));

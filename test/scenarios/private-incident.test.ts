@@ -115,7 +115,7 @@ async function assertUnseen(word: RegExp, ...channels: readonly string[]): Promi
   );
 }
 
-test("Guarantee (incidents): Outside a private incident, it and its requests appear as ids only", async () => {
+test("Guarantee (incidents): People outside a private incident see only the ids of the incident and its requests", async () => {
   const { id, room } = await declareIncident(testEnv, "heron canary has leaked --private");
   const done = await carriedOut(room, "scale search 4 because canary");
   await carriedOut(room, "silence alertname=Leak for 1h because canary");
@@ -167,7 +167,7 @@ test("Guarantee (incidents): Outside a private incident, it and its requests app
   assert.doesNotMatch(JSON.stringify(slack.directMessages(ben)), /heron/);
 });
 
-test("Guarantee (incidents): Approvers of a private request vote in a direct message, once each and only on its own card", async () => {
+test("Guarantee (incidents): Approvers vote on a private incident's request in a direct message, once each, and a copied card does not work", async () => {
   const { room } = await declareIncident(testEnv, "a second leak --private");
   const id = await asked(room, "restart cart because of the key");
   const card = await direct(ben, id);
@@ -188,7 +188,7 @@ test("Guarantee (incidents): Approvers of a private request vote in a direct mes
   await waitForPost(testEnv, room, /denied/);
 });
 
-test("Guarantee (incidents): An incident that is made private moves with its work, and nothing new reaches its old channel", async () => {
+test("Guarantee (incidents): An incident that is made private moves to a new channel with its requests and runs, and nothing new reaches the old channel", async () => {
   const { id, room: old, summary } = await declareIncident(testEnv, "odd logins");
   const run = await asked(old, "run grow why=logins");
   await approve(testEnv, ben, await cardOf(testEnv, run));
@@ -216,7 +216,7 @@ test("Guarantee (incidents): An incident that is made private moves with its wor
   assert.deepEqual(slack.messages(old).map(lineOf), before);
 });
 
-test("Guarantee (incidents): Where Slack refuses a private channel, nothing falls back to a public one", async () => {
+test("Guarantee (incidents): If Slack refuses to create a private channel, the bot never falls back to a public one", async () => {
   const { id, room } = await declareIncident(testEnv, "strange mails");
   const request = await asked(room, "scale cart 7");
   await cardOf(testEnv, request);
@@ -252,7 +252,7 @@ test("the approvals channel gets the id of a private request", async () => {
   await assertUnseen(/ibis/);
 });
 
-test("Guarantee (incidents): A member's runbook in a public channel reads nothing of a private incident", async () => {
+test("Guarantee (incidents): A runbook started in a public channel reads nothing about a private incident, even if a member starts it", async () => {
   const { id } = await declareIncident(testEnv, "a fifth leak --private");
   await sendCommand(testEnv, ana, `followup ${id} question the magpie`);
   await approve(testEnv, ben, await cardOf(testEnv, requestIn(await sendCommand(testEnv, ana, "run chores"))));

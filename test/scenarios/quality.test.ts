@@ -163,7 +163,7 @@ test("the last result, its trend and its findings are shown, also once the Jobs 
   assert.match(await sendCommand(testEnv, ana, "quality data/orders"), /6h\s+failed\s+50% ↓50\s+30h\s+passed\s+100%/);
 });
 
-test("Guarantee (data quality): Who may not read logs sees no result, not even a kept one", async () => {
+test("Guarantee (data quality): A person who may not read logs sees no validation result, not even a stored one", async () => {
   for (const [user, why] of [
     [eve, /rule no-logs denies “logs”/] as const,
     [dev, /You may not read logs in data/] as const,
@@ -175,12 +175,12 @@ test("Guarantee (data quality): Who may not read logs sees no result, not even a
   }
 });
 
-test("Guarantee (policy): Rules that restrict `run` or `apply` also hold for `validate` and `quarantine`", async () => {
+test("Guarantee (policy): Rules that restrict “run” or “apply” also restrict “validate” and “quarantine”", async () => {
   for (const verb of ["validate", "quarantine"])
     assert.match(await sendCommand(testEnv, chloe, `${verb} data/orders`), /Not by hand/);
 });
 
-test("Guarantee (data quality): `validate` is done only if its Job and the Job's result have both passed", async () => {
+test("Guarantee (data quality): A validation is reported as done only if its Job succeeds and its result passes", async () => {
   const cases = [
     ["good", resultOf("gx-passed"), 0, /is done and verified[\s\S]*has passed\. Score 100%/],
     ["bad", resultOf("gx-failed"), 0, /has not passed\. Score 50%/],
@@ -208,7 +208,7 @@ test("a log that the cluster does not hand over ends in not confirmed", async ()
   );
 });
 
-test("Guarantee (data quality): A release starts only the CronJobs that its quarantine alone has suspended", async () => {
+test("Guarantee (data quality): Lifting a quarantine resumes only the CronJobs that were suspended by that quarantine alone", async () => {
   const label = (name: string) => ({ [`consumes.countersign.dev/${name}`]: "data" });
   put("export", label("orders"), "shop");
   put("both", { ...label("orders"), ...label("good") });
@@ -240,7 +240,7 @@ test("Guarantee (data quality): A release starts only the CronJobs that its quar
   );
 });
 
-test("Guarantee (data quality): An approved change waits while its gate is closed", async () => {
+test("Guarantee (data quality): An approved change waits while its quality gate is closed", async () => {
   const restart = "restart shop/deployment/search";
   assert.match(
     await sendCommand(testEnv, dev, restart),
@@ -263,7 +263,7 @@ test("Guarantee (data quality): An approved change waits while its gate is close
   await sees(new RegExp(`is done and verified \\(${idOf(card)}`));
 });
 
-test("Guarantee (data quality): A runbook's step waits for its gate, which is read again before its change starts", async () => {
+test("Guarantee (data quality): A runbook step waits for its quality gate, and the gate is checked again before the step's change starts", async () => {
   assert.match(await sendCommand(testEnv, ana, "run misspelt"), /Step “a”: .*stok/);
   put("stock-export", {});
   validated("stock", "gx-failed", 5);
@@ -295,7 +295,7 @@ test("a deployment in GitHub has waited all this time, and becomes a request onc
   await sees(/run 104 .*waits to be approved/);
 });
 
-test("Guarantee (data quality): Break-glass replaces the approvals that a closed gate adds, and never opens a gate that denies", async () => {
+test("Guarantee (data quality): Break-glass replaces the extra approvals that a closed quality gate requires, but never overrides a gate that denies the change", async () => {
   const restart = await requestChange(testEnv, ana, "restart shop/deployment/search");
   validated("prices", "gx-failed", 0.9);
   assert.match(
@@ -331,7 +331,7 @@ async function interrupted(text: string, path: RegExp, name: string): Promise<vo
   await sees(new RegExp(`Not sent again: .*data/${name} is closed`));
 }
 
-test("Guarantee (data quality): A change that was interrupted is sent again only if its gate is still open", async () => {
+test("Guarantee (data quality): An interrupted change is retried only if its quality gate is still open", async () => {
   const written = () => [
     at(objects.get({ kind: "Deployment", namespace: "shop", name: "search" }), "spec", "template"),
     objects.get(where("good"))?.metadata.annotations?.["countersign.dev/quarantined"],

@@ -75,7 +75,7 @@ const size = () =>
   numberAt(objects.get({ kind: "StatefulSet", namespace: "data", name: "query-cluster" }), 0, "spec", "replicas");
 const slowest = "20260105_013000_00001_k7m2q";
 
-test("Guarantee (policy): Only a rule that names the query engine shows its queries or its load", async () => {
+test("Guarantee (policy): A person sees a query engine's queries or load only if a rule names that engine", async () => {
   assert.doesNotMatch(await sendCommand(testEnv, dev, "queries"), /SELECT|running/);
   const said = await sendCommand(testEnv, dev, "query clusters");
   assert.match(said, /has 2 workers.*no rule lets dev read the system query-engine/s);
@@ -95,7 +95,7 @@ test("queries: the slowest and the longest queued come first, without their valu
   assert.match(await sendCommand(testEnv, ana, "queries --user ETL"), /1 running, 0 queued.*INSERT/s);
 });
 
-test("Guarantee (policy): Rules and limits on scale hold for resize", async () => {
+test("Guarantee (policy): Rules and limits on “scale” also apply to “resize”", async () => {
   assert.match(await sendCommand(testEnv, ana, "resize query-cluster to 7"), /Not seven/);
   assert.match(await sendCommand(testEnv, ana, "resize query-cluster to 13"), /small.*12|12.*small/s);
   assert.match(await sendCommand(testEnv, ana, 'schedule "resize query-cluster to 7" daily at 01:30'), /Not seven/);
@@ -123,7 +123,7 @@ test("a cluster that is too small offers its resize, the card says the cost, and
   );
 });
 
-test("Guarantee (approvals): A query is killed only once approved, and its text stays off the card", async () => {
+test("Guarantee (approvals): A query is killed only after approval, and its text never appears on the card", async () => {
   const kills = () => api.calls.filter(({ method }) => method === "PUT");
   const card = await requestChange(testEnv, ana, `kill query ${slowest} because it blocks`);
   assert.doesNotMatch(messageText(card), /lake\.shop/);

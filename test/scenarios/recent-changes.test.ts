@@ -74,7 +74,7 @@ test("what is applied is told as its request alone, however many writes it takes
   assert.doesNotMatch(seen, /ConfigMap flags was/);
 });
 
-test("Guarantee (kubernetes): `changes` shows a person only what the cluster lets them list", async (t) => {
+test("Guarantee (kubernetes): The “changes” command shows a person only the objects that the cluster lets them list", async (t) => {
   const testEnv = await startLinkedTestEnv(t, { rbac: ["--namespaces", "shop", "--watch-secrets"] });
   await testEnv.startBot();
   await changes(testEnv, "shop");

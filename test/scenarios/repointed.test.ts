@@ -7,7 +7,7 @@ import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts"
 import { approve, cardOf, idOf, oneApproval, saysOf } from "../support/chat.ts";
 import { ana, ben, startTestEnv, writesOf } from "../support/test-env.ts";
 
-test("Guarantee (execution): A request for one cluster never runs on another that has taken over its name", async (t) => {
+test("Guarantee (execution): A request for one cluster never runs on another cluster that has taken over its name", async (t) => {
   const testEnv = await startTestEnv(t, { config: oneApproval });
   const { slack, cluster } = testEnv;
   await testEnv.startBot();

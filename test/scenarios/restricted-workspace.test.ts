@@ -65,7 +65,7 @@ test("where Slack refuses files, a card can be approved, and its form shows the 
   await waitForCardText(testEnv, card, /is done and verified/);
 });
 
-test("Guarantee (approvals): Where Slack refuses files, the vote comes after every page of the diff", async (t) => {
+test("Guarantee (approvals): If Slack refuses file uploads, an approver must page through the whole diff before approving", async (t) => {
   refuseFiles(t);
   const keys = Array.from({ length: 1_500 }, (_, index) => `setting-${index}`);
   const data = keys.map((key) => `  ${key}: ${"v".repeat(40)}\n`).join("");
@@ -103,7 +103,7 @@ test("where Slack refuses files, an incident's report is posted as text", async 
   await waitForPost(testEnv, room, /part 1 of 1.*invoices are late/);
 });
 
-test("Guarantee (incidents): An incident whose channel a person archived goes on in a new one, and loses no alert", async () => {
+test("Guarantee (incidents): If somebody archives an incident's channel, the incident continues in a new channel and loses no alert", async () => {
   await testEnv.fire([alertOn("search", { severity: "warning" }, { fingerprint: "a1" })]);
   const call = await direct(ben, /search.*Calling/);
   const id = /inc-\d+/.exec(call.text)?.[0];
@@ -154,7 +154,7 @@ test("a card that can't be posted reaches its requester, the admins and the metr
   await sendCommand(testEnv, ana, `cancel ${id}`);
 });
 
-test("Guarantee (incidents): A deactivated person on call costs no response time", async (t) => {
+test("Guarantee (incidents): If the on-call person's Slack account is deactivated, the bot calls the next person without waiting", async (t) => {
   await deactivate(t, ben);
   await testEnv.fire([alertOn("ledger", {}, { fingerprint: "b1" })]);
   const call = await direct(finn, /ledger.*for primary, but their Slack account is deactivated\. Calling/);

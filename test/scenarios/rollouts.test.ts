@@ -9,7 +9,7 @@ import { accountUser, grantAccountRights, noRateLimit, withRunbooks } from "../s
 import { withPolicy } from "../support/shared-test-env.ts";
 import { ana, ben, startTestEnv } from "../support/test-env.ts";
 
-test("Guarantee (delivery): Rules on `rollback` and `resume` also hold for the verbs on Rollouts", async (t) => {
+test("Guarantee (delivery): Rules on “rollback” and “resume” also apply to the Rollout commands", async (t) => {
   const args = '{ target: "production:releases/rollouts.argoproj.io/recommender" }';
   const policy = `policy:
   rules:
@@ -43,7 +43,7 @@ test("Guarantee (delivery): Rules on `rollback` and `resume` also hold for the v
   assert.match(await sendCommand(testEnv, ana, "retry recommender"), /Not ahead/);
 });
 
-test("Guarantee (delivery): A promotion whose answer is lost does not promote the next step too", async (t) => {
+test("Guarantee (delivery): A promotion whose response is lost does not also promote the next step", async (t) => {
   const testEnv = await startTestEnv(t, { config: oneApproval });
   const { cluster } = testEnv;
   const status = () => cluster.objects.get({ kind: "Rollout", namespace: "releases", name: "recommender" })?.status;

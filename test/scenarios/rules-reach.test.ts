@@ -65,7 +65,7 @@ function letList(resource, verbs) {
 for (const resource of ["pods", "nodes", "secrets", "poddisruptionbudgets", "daemonsets"])
   letList(resource, ["get", "list", "watch"]);
 
-test("Guarantee (policy): whoever is denied the basic reads of a cluster gets its content by no other read", async () => {
+test("Guarantee (policy): A person who is denied a cluster's basic read commands can't get its data through any other read command", async () => {
   const reading = [...verbs.values()].filter(
     ({ kind, needs, system }) => kind === "read" && needs.includes("clusters") && !system,
   );
@@ -124,7 +124,7 @@ test("under the example's freeze an owned workload goes back with one approval, 
   assert.doesNotMatch(await sendCommand(testEnv, finn, "quarantine reporting/orders --dry-run"), /stops it now|⛔/);
 });
 
-test("Guarantee (emergencies): break-glass for `rollback` reaches a rollback through Argo CD, and no typed `sync`", async () => {
+test("Guarantee (emergencies): Break-glass permission for “rollback” covers a rollback through Argo CD, but not a typed “sync”", async () => {
   // The same change with the same approvals: the rollback must not be pointed to it.
   const preview = await sendCommand(testEnv, ana, "rollback marketing/website --dry-run");
   const revision = revisions.find((one) => preview.includes(`to ${one.slice(0, 7)}`));

@@ -9,7 +9,7 @@ import { ana, ben, startTestEnv } from "../support/test-env.ts";
 const sections =
   "accounts: [{ name: runbooks, title: Runbooks, user: countersign-runbooks }]\nrunbooksFrom: runbooks\n";
 
-test("Guarantee (policy): A changed runbook file counts only after its diff is approved", async (t) => {
+test("Guarantee (policy): A changed runbook file takes effect only after its diff is approved", async (t) => {
   const testEnv = await startTestEnv(t, { config: (text) => `${oneApproval(text)}${sections}` });
   cpSync("deploy/runbooks", join(testEnv.directory, "runbooks"), { recursive: true });
   await testEnv.startBot();

@@ -134,7 +134,7 @@ for (const [text, says] of [
 ] as const)
   test(`/ops ${text} is refused`, async () => assert.match(await sendCommand(testEnv, ana, text), says));
 
-test("Guarantee (runbooks): Steps run after one approval, in their order, as the runbook's account", async () => {
+test("Guarantee (runbooks): A runbook's steps run in order after one approval, as the runbook's automation account", async () => {
   const writes = newWrites();
   const cards = () => slack.messages("#platform-approvals").filter(({ threadTs }) => threadTs === undefined).length;
   const card = await requestChange(testEnv, ana, "run grow app=search");
@@ -167,7 +167,7 @@ test("a form asks for the parameters that are missing", async () => {
   while (slack.modalsOf(ana).length > 0) await slack.as(ana).closeModal();
 });
 
-test("Guarantee (runbooks): A runbook needs all that its steps would need if they were typed", async () => {
+test("Guarantee (runbooks): A runbook needs every permission and approval that its steps would need as typed commands", async () => {
   assert.match(await sendCommand(testEnv, ana, "run guarded app=checkout"), /Step “bounce”: Checkout is not restarted/);
   const card = await requestChange(testEnv, ana, "run guarded app=payments");
   assert.match(messageText(card), /security/);
@@ -176,7 +176,7 @@ test("Guarantee (runbooks): A runbook needs all that its steps would need if the
   await waitForRunText(testEnv, idOf(card), /is done/);
 });
 
-test("Guarantee (runbooks): After a failure the steps are undone in reverse, and what stays is named", async () => {
+test("Guarantee (runbooks): After a failure, a runbook's steps are undone in reverse order, and the bot names any that were not undone", async () => {
   const writes = newWrites();
   const words = await waitForRunText(testEnv, await startApprovedRun(testEnv, "run fails"), /failed \(run/);
   assert.match(words, /Step “check” failed: .*Not undone: “work”, “check”\./);
@@ -198,13 +198,13 @@ test("a step may fail without ending the run, and a manifest can be applied", as
   assert.deepEqual(cluster.objects.get({ kind: "ConfigMap", namespace: "shop", name: "flags" })?.data, { by: id });
 });
 
-test("Guarantee (runbooks): A scratch namespace goes away also when the run fails", async () => {
+test("Guarantee (runbooks): A scratch namespace is deleted even if the run fails", async () => {
   const id = await startApprovedRun(testEnv, "run scratch");
   assert.match(await waitForRunText(testEnv, id, /failed \(run/), /✓ room[\s\S]*✗ check[\s\S]*✓ finally clean: Delete/);
   assert.ok(!cluster.objects.get({ kind: "Namespace", name: `scratch-${id}` }));
 });
 
-test("Guarantee (runbooks): Two runs on one target wait for each other", async () => {
+test("Guarantee (runbooks): Two runs on the same target run one after the other", async () => {
   const first = await startApprovedRun(testEnv, "run asks because first");
   await waitForRunText(testEnv, first, /Is all well\?\n[\s\S]*Confirm/);
   const second = await startApprovedRun(testEnv, "run asks because second");

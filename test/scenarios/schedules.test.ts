@@ -181,7 +181,7 @@ async function leftOvernight(t) {
   return `${id}-1`;
 }
 
-test("Guarantee (runbooks): The way back outlasts its requester: somebody takes it over, and others approve it", async (t) => {
+test("Guarantee (runbooks): If a run's requester is gone before its restoring step, another person can take the run over, and somebody else must approve", async (t) => {
   const before = replicasOf(testEnv, "search");
   const id = await leftOvernight(t);
   const call = await direct(ben, new RegExp(`run ${id} waits`));
@@ -246,7 +246,7 @@ test("after an outage it skips, or catches up once, as it says", async (t) => {
   await waitForRunText(testEnv, `${catches}-2`, /is done/);
 });
 
-test("Guarantee (runbooks): A schedule never starts another version of its runbook, and ends on its date", async (t) => {
+test("Guarantee (runbooks): A schedule never starts a different version of its runbook, and stops on its end date", async (t) => {
   const id = await scheduled(t, 'schedule "run work" daily at 03:00 UTC --ends 1d');
   assert.match(await sendCommand(testEnv, dev, `unschedule ${id}`), /Only .* or its approvers/);
   writeFileSync(testEnv.configFile, readFileSync(testEnv.configFile, "utf8").replace("etl:v7.3.0", "etl:v8"));

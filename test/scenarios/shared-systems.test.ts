@@ -80,7 +80,7 @@ test("with a cluster label", async (t) => {
   });
 
   await t.test(
-    "Guarantee (clusters): An alert of an unknown cluster opens an incident without a diagnosis, a plot or powers",
+    "Guarantee (clusters): An alert from an unknown cluster opens an incident with no diagnosis, no plot and no relaxed rules",
     async () => {
       const generatorURL = "http://prometheus/graph?g0.expr=http_requests_total";
       const down = { alertname: "CheckoutDown" };
@@ -118,7 +118,7 @@ test("without a cluster label", async (t) => {
   const mixes = /may mix data of staging and production/;
 
   await t.test(
-    "Guarantee (clusters): Data that may be of several clusters is not headed as one cluster's",
+    "Guarantee (clusters): Data that may come from several clusters is never labelled as one cluster's",
     async () => {
       assert.match(await says("metrics errors production:shop/checkout"), /failed requests \(staging and production\)/);
       assert.match(

@@ -50,7 +50,7 @@ function start(name: string, needs: string, state: string) {
 test("a job that is out of memory is explained, and completes with the advised memory", () =>
   sparkStory(testEnv, "data"));
 
-test("Guarantee (delivery): Rules that deny `logs`, `delete` or `apply` also hold for the verbs on Spark", async () => {
+test("Guarantee (delivery): Rules that deny “logs”, “delete” or “apply” also apply to the Spark commands", async () => {
   await start("stream", "for ever", "RUNNING");
   assert.match(await sendCommand(testEnv, ana, "spark logs stream --grep executors"), /Going to request 3 executors/);
   assert.match(
@@ -66,7 +66,7 @@ test("Guarantee (delivery): Rules that deny `logs`, `delete` or `apply` also hol
   assert.match(await sendCommand(testEnv, eve, "spark resume stream"), /No manifests/);
 });
 
-test("Guarantee (policy): A limit on replicas holds for Spark's executors, and keeps nobody from stopping them", async () => {
+test("Guarantee (policy): A replica limit also applies to Spark executors, but never prevents stopping them", async () => {
   for (const name of ["orders-rollup", "daily-revenue"])
     assert.match(
       await sendCommand(testEnv, ana, `spark rerun ${name} --executors 21`),
@@ -104,7 +104,7 @@ test("Guarantee (delivery): A re-run of a Spark application never stops a run th
   assert.deepEqual(writesOf(testEnv.cluster), []);
 });
 
-test("Guarantee (delivery): Without the Spark Operator, a re-run ends as not confirmed, also after a run that completed", async () => {
+test("Guarantee (delivery): Without the Spark Operator, a re-run ends as “not confirmed”, even if an earlier run completed", async () => {
   await start("orphan", "executor heap 1g", "COMPLETED");
   objects.edit({ kind: "Namespace", name: "data" }, { metadata: { labels: { [watchedLabel]: null } } });
   await rerunIsNotConfirmed(testEnv, clock, "orphan");

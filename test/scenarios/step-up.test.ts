@@ -116,7 +116,7 @@ async function throughBoth(browser: PlainBrowser, url: string, who = benAdeyemi)
   return chosen.html.includes("Confirm with your security key") ? browser.press(chosen, "Confirm") : chosen;
 }
 
-test("Guarantee (sign-in): Where the policy asks for a fresh sign-in, Slack alone is not enough to approve", async (t) => {
+test("Guarantee (sign-in): If the policy requires a fresh sign-in, a Slack session alone is not enough to approve", async (t) => {
   const { testEnv, browser } = await arrive(t, SECURITY_KEY);
   const card = await ask(testEnv, "restart shop/top", "top");
   const { url, code } = await submits(testEnv, card);

@@ -75,7 +75,7 @@ async function refusals(testEnv: TestEnv): Promise<readonly string[]> {
     .map((record) => `${String(record.details.refusal)} by ${record.actor?.userId ?? String(record.details.userId)}`);
 }
 
-test("Guarantee (slack): With a stolen bot token nobody can run anything, and the attempts are recorded", async (t) => {
+test("Guarantee (slack): A stolen bot token lets nobody run anything, and the attempts are recorded", async (t) => {
   const { testEnv, clock } = await arrive(t, ["one", "two"]);
   const { slack } = testEnv;
   const one = await ask(testEnv, "restart shop/one", "one");

@@ -21,7 +21,7 @@ const minute = 60_000;
 const posted = ({ slack }: TestEnv, words: RegExp) =>
   slack.waitForMessage((one) => one.channel === slack.channel("#payments")?.id && words.test(one.text), 60_000);
 
-test("Guarantee (delivery): An upgrade window freezes everything but its place, lifts no other freeze, and reports once", async (t) => {
+test("Guarantee (delivery): An upgrade window freezes everything outside its scope, lifts no other freeze, and posts its report once", async (t) => {
   const testEnv = await startTestEnv(t, { config: withRunbooks({}) });
   grantAccountRights(testEnv);
   const clock = new JumpClock();
@@ -87,7 +87,7 @@ test("Guarantee (delivery): An upgrade window freezes everything but its place, 
   assert.deepEqual([errorsOf(testEnv), slackViolationsOf(testEnv.slack)], [[], []]);
 });
 
-test("Guarantee (delivery): A window needs an approval, and the rules on freeze, unfreeze and reads hold for upgrades", async (t) => {
+test("Guarantee (delivery): An upgrade window needs an approval, and rules on “freeze”, “unfreeze” and reads also apply to the upgrade commands", async (t) => {
   const rules = `  rules:
     - { name: alone, when: { verbs: window open, args: { scope: production/data } }, allow: true, replaces: two-people }
     - { name: no-freeze, when: { verbs: freeze, groups: security }, deny: Security does not freeze. }

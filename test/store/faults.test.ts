@@ -67,7 +67,7 @@ test("a directory that is gone acknowledges nothing", async (t) => {
   assert.equal((await store.transact((tx) => tx.audit.append(sampleEvent()))).seq, 0);
 });
 
-test("Guarantee (audit): The audit log takes at least 200 entries a second", async (t) => {
+test("Guarantee (audit): The audit log accepts at least 200 entries a second", async (t) => {
   const store = await temporaryStore(t);
   const began = performance.now();
   const caller = async () => {

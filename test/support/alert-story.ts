@@ -54,7 +54,7 @@ export async function alertStory(t: TestContext, testEnv: IncidentTestEnv, call:
   const queue = await fires("QueueGrows", "cart");
 
   await t.test(
-    "Guarantee (incidents): An alert that fires again with the same start counts again, and a late copy does not",
+    "Guarantee (incidents): An alert that fires again with the same start time counts as firing, but a late duplicate delivery changes nothing",
     async () => {
       await deliver(testEnv, { alerts: [queue] });
       await ends(queue);
@@ -69,7 +69,7 @@ export async function alertStory(t: TestContext, testEnv: IncidentTestEnv, call:
   );
 
   await t.test(
-    "Guarantee (incidents): An alert that ends or returns under a silence does so in its incident, and another sender's alert stays",
+    "Guarantee (incidents): An incident tracks a silenced alert as it resolves or fires again, and leaves another sender's alert firing",
     async () => {
       await deliver(testEnv, {
         alerts: [{ ...queue, fingerprint: "0ther", labels: { ...queue.labels, alertname: "Foreign" } }],
@@ -86,7 +86,7 @@ export async function alertStory(t: TestContext, testEnv: IncidentTestEnv, call:
   );
 
   await t.test(
-    "Guarantee (incidents): A relaxed request does not run once Alertmanager has dropped the alert that relaxed it",
+    "Guarantee (incidents): A request that an alert relaxed does not run once Alertmanager has dropped that alert",
     async () => {
       const down = await fires("CheckoutDown", "search");
       await deliver(testEnv, { alerts: [down] });
@@ -114,19 +114,22 @@ export async function alertStory(t: TestContext, testEnv: IncidentTestEnv, call:
     },
   );
 
-  await t.test("Guarantee (incidents): A truncated delivery gives no all-clear", async () => {
-    const [sent, leftOut] = [await fires("Slow", "mail"), await fires("Slower", "mail")];
-    const group = { groupKey: '{}:{service="mail"}', truncatedAlerts: 1 };
-    await deliver(testEnv, { ...group, alerts: [sent] });
-    await deliver(testEnv, { ...group, alerts: [resolved(sent)] });
-    await waitForPost(testEnv, "#inc-3-mail", /1 of the 1 delivered/);
-    await ends(sent);
-    await deliver(testEnv, { ...group, alerts: [resolved(sent)] });
-    await checked("inc-3", /0 of the 1 delivered firing; Alertmanager left more out/);
-    await waitForPost(testEnv, "#inc-3-mail", /0 of the 1 delivered/);
-    assert.doesNotMatch(testEnv.slack.messages("#inc-3-mail").map(lineOf).join(), /fires any more/);
-    await ends(leftOut);
-    await checked("inc-3", /0 of 1 firing/);
-    await waitForPost(testEnv, "#inc-3-mail", /No alert of inc-3 fires any more/);
-  });
+  await t.test(
+    "Guarantee (incidents): A truncated Alertmanager delivery never makes the bot report that all alerts are resolved",
+    async () => {
+      const [sent, leftOut] = [await fires("Slow", "mail"), await fires("Slower", "mail")];
+      const group = { groupKey: '{}:{service="mail"}', truncatedAlerts: 1 };
+      await deliver(testEnv, { ...group, alerts: [sent] });
+      await deliver(testEnv, { ...group, alerts: [resolved(sent)] });
+      await waitForPost(testEnv, "#inc-3-mail", /1 of the 1 delivered/);
+      await ends(sent);
+      await deliver(testEnv, { ...group, alerts: [resolved(sent)] });
+      await checked("inc-3", /0 of the 1 delivered firing; Alertmanager left more out/);
+      await waitForPost(testEnv, "#inc-3-mail", /0 of the 1 delivered/);
+      assert.doesNotMatch(testEnv.slack.messages("#inc-3-mail").map(lineOf).join(), /fires any more/);
+      await ends(leftOut);
+      await checked("inc-3", /0 of 1 firing/);
+      await waitForPost(testEnv, "#inc-3-mail", /No alert of inc-3 fires any more/);
+    },
+  );
 }

@@ -59,7 +59,7 @@ export async function labelledStory(t: TestContext, testEnv: SharedEnv): Promise
     return Number.parseFloat(answer);
   };
 
-  await t.test("Guarantee (clusters): Metrics of a cluster hold no other cluster's series", async () => {
+  await t.test("Guarantee (clusters): A cluster's metrics include no series from another cluster", async () => {
     assert.ok((await valueIn("metrics errors staging:shop/checkout --since 5m")) > 10);
     assert.ok((await valueIn("metrics errors production:shop/checkout --since 5m")) < 2);
     assert.match(await says("metrics memory production:shop/checkout --since 5m"), /fullest pod \(production\)/);
@@ -74,7 +74,7 @@ export async function labelledStory(t: TestContext, testEnv: SharedEnv): Promise
   });
 
   await t.test(
-    "Guarantee (clusters): A diagnosis takes no alert of another or an unknown cluster as evidence",
+    "Guarantee (clusters): A diagnosis never uses an alert from another or an unknown cluster as evidence",
     async () => {
       const cart = await says("diagnose production:shop/cart --why");
       assert.match(cart, /cart looks well/);
@@ -96,7 +96,7 @@ export async function labelledStory(t: TestContext, testEnv: SharedEnv): Promise
     assert.match(await says("alerts cluster=staging --cluster production"), /2 alerts are firing on Alertmanager /);
   });
 
-  await t.test("Guarantee (clusters): A silence in one cluster hides no alert of another", async () => {
+  await t.test("Guarantee (clusters): A silence in one cluster hides no alert from another cluster", async () => {
     const card = await requestChange(
       testEnv,
       ana,

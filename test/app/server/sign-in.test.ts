@@ -327,7 +327,7 @@ test("whoever was deactivated while signing in is linked to nothing", async (t) 
   await nothing(bench, await browser.submit(consent), /ana is deactivated/);
 });
 
-test("Guarantee (sign-in): The database and the audit log hold no token or code of a sign-in", async (t) => {
+test("Guarantee (sign-in): The database and the audit log contain no sign-in token or authorization code", async (t) => {
   const { bench, browser, url } = await begun(t);
   bench.company.signsIn = {
     subject: "ana",

@@ -19,7 +19,7 @@ const binding = (name: string, subject: string): Manifest => ({
   subjects: [{ kind: "Group", name: subject }],
 });
 
-describe("Guarantee (kubernetes): Every way to gain more rights that Kubernetes documents is shown as a risk", () => {
+describe("Guarantee (kubernetes): Every privilege escalation that Kubernetes documents is shown as a risk", () => {
   const admission = "admissionregistration.k8s.io";
   const caught: Readonly<Record<string, Manifest>> = {
     escalate: role({ apiGroups: ["rbac.authorization.k8s.io"], resources: ["roles"], verbs: ["escalate"] }),

@@ -54,7 +54,7 @@ test("whatever happens, a grant never goes back, is active only by being read ba
   );
 });
 
-test("Guarantee (access): The time of temporary access counts from when the access works, not from the request", () => {
+test("Guarantee (access): The duration of temporary access counts from when the access works, not from the request", () => {
   const stepped = stepGrant(
     sampleGrant(),
     { kind: "activated", objects: [], activeAt: now + 5, token: null },

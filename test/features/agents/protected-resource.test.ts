@@ -85,7 +85,7 @@ test("the metadata stands at both addresses, and a bare call is told where", asy
   );
 });
 
-test("Guarantee (sign-in): an agent gets in only with an unexpired access token that the provider made for this bot, a person and a client", async (t) => {
+test("Guarantee (sign-in): An agent needs an unexpired access token that the identity provider issued for this bot, naming a user and a client", async (t) => {
   const { signed, shown, claims, clock, logged, door } = await arrive(t);
   assert.equal(said(await signed()), letIn);
   assert.equal(said(await signed({ aud: ["other", resource], scope: "openid read" })), "ana by claude: read");
@@ -199,7 +199,7 @@ test("a new key is taken and a withdrawn one is not; made-up key ids cause one c
   assert.match(said(await signed()), /^401 .*none of the provider's keys/);
 });
 
-test("Guarantee (sign-in): while the provider does not answer, a token that cannot be checked is neither let in nor called invalid", async (t) => {
+test("Guarantee (sign-in): While the identity provider is unreachable, a token that can't be checked is neither accepted nor reported as invalid", async (t) => {
   const { provider, clock, signed, logged } = await arrive(t);
   assert.equal(said(await signed()), letIn);
   provider.isDown = true;

@@ -41,7 +41,7 @@ const refused: Readonly<Record<string, readonly [string, RegExp]>> = {
 };
 
 for (const [name, [text, says]] of Object.entries(refused))
-  test(`Guarantee (statements): a body that could be misread, or is over a limit, is refused: ${name}`, () => {
+  test(`Guarantee (statements): The approval service refuses a request body that is ambiguous or exceeds a limit: ${name}`, () => {
     const read = readApprovalBody(text);
     assert.ok(isRefusal(read));
     assert.match(`${read.message} ${read.hint}`, says);
@@ -55,7 +55,7 @@ test("the digest is SHA-256 over RFC 8785, however the parameters were written",
   assert.ok(!isRefusal(readApprovalBody(withParameters(nested(10)))));
 });
 
-test("Guarantee (statements): credentials, and what a card would redact, are found and named by their place", () => {
+test("Guarantee (statements): The approval service detects credentials and other redactable values in parameters, and names the field that holds each", () => {
   const token = `ghp_${"a1".repeat(18)}`;
   const cases: readonly [Json, readonly string[]][] = [
     [{ env: [{ value: token }] }, ["GitHub token in env[0].value"]],
@@ -90,14 +90,14 @@ test("no value passes for another line or type, and what the card leaves out is 
   assert.match(long.diff(), /xEND".*list\[39\]: 39/s);
 });
 
-test("Guarantee (statements): no character of a parameter is unseen, passes for a space, or is reworded on its way", () => {
+test("Guarantee (statements): Invisible and space-like characters in a parameter are shown as escapes, and the bot never rewrites a parameter's text", () => {
   const view = viewOf({ a: "/tmp/a\u00a0/", b: "ok\ufe01\u{e0101}\u2800", c: "say `/ops halt` in Köln" });
   const lines = ['a: "/tmp/a\\u00A0/"', 'b: "ok\\uFE01\\u{E0101}\\u2800"', 'c: "say \\u0060/ops halt` in Köln"'];
   assert.ok(commandsAs(view.diff(), "!").endsWith(lines.map((line) => `+ ${line}\n`).join("")), view.diff());
   assert.ok(JSON.stringify(view.card()).includes(JSON.stringify(lines.join("\n"))));
 });
 
-test("Guarantee (statements): all that people see is in the plan's digest", () => {
+test("Guarantee (statements): The plan's digest covers the title, risk, action, parameters and caller's digest that approvers see", () => {
   const under = { key: "", identities: new Map([["system/approval-service/ci", "https://bot.example"]]) };
   const others = [{}, { title: "Other" }, { risk: "high" }, { action: "other" }, { digest: "sha256:1" }];
   const views = [viewOf({ to: 2 }), ...others.map((more) => viewOf({ to: 1 }, more))];

@@ -24,7 +24,7 @@ test("it comes on its days at its local time", () => {
   assert.equal(text(timesAround(weekly, at("2026-11-05T12:00Z")).last), "2026-11-02T07:30");
 });
 
-test("Guarantee (accounts): A report comes once on each of its days, also when the clocks change", () => {
+test("Guarantee (accounts): A scheduled report is posted once on each of its days, even when daylight saving time begins or ends", () => {
   const halfPastTwo = { ...daily, atMinute: 150 };
   assert.deepEqual(timesBetween(halfPastTwo, "2026-03-28T00:00Z", "2026-03-31T00:00Z"), [
     "2026-03-28T01:30",

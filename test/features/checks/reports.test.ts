@@ -176,7 +176,7 @@ test("right after a start it waits until the clusters are read, a minute at most
   assert.deepEqual(await run(5, 2), [1, 2, noon + 2 * dayMs]);
 });
 
-test("Guarantee (incidents): The findings of a scheduled check become known only together with its message", async (t) => {
+test("Guarantee (incidents): A scheduled check marks its findings as reported only when it also stores the message that reports them", async (t) => {
   const { store, posted } = await place(t);
   for (let step = 1; (await posted()).length === 0; step += 1) {
     assert.equal(await store.checks.get("hello"), null);

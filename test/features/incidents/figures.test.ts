@@ -61,14 +61,14 @@ test("the figures are medians by service and by the zone's month, and a month wi
     assert.deepEqual(answer(usual, typed).rows, rows.slice(2));
 });
 
-test("Guarantee (incidents): drills, merged and private incidents change no figure and no plot", () => {
+test("Guarantee (incidents): Drills, merged incidents and private incidents affect no incident statistic or plot", () => {
   for (const over of [{ isDrill: true }, { state: "merged" }, { isPrivate: true }] as const) {
     const { rows, attachments } = answer([...usual, sampleIncident("inc-9", over)]);
     assert.deepEqual([rows, attachments], [answer(usual).rows, answer(usual).attachments]);
   }
 });
 
-test("Guarantee (incidents): the list of incidents is the same whatever a private one is about", () => {
+test("Guarantee (incidents): The incident list reveals nothing about a private incident's subject", () => {
   const one = sampleIncident("inc-9", { ...open, isPrivate: true });
   const other: Incident = {
     ...one,

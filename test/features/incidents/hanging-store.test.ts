@@ -9,7 +9,7 @@ import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { sampleIncident } from "../../store/incident-samples.ts";
 import { personNamed } from "../../support/scripted-adapter.ts";
 
-test("Guarantee (incidents): While the store hangs or is down, a read keeps the channel's service, and only the asker sees the answer", async () => {
+test("Guarantee (incidents): While the database hangs or is down, a read in an incident channel still uses the incident's service, and only the requester sees the answer", async () => {
   const incident = sampleIncident("inc-1");
   const incidents = { inChannel: async () => incident };
   const deps = { store: { incidents }, clock: { now: () => 0, wait: () => turn() } };

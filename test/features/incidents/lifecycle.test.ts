@@ -38,7 +38,7 @@ test("a lead ends the escalation, and a worse severity brings it forward", () =>
   assert.equal(escalationDue({ ...after({ kind: "role", role: "lead", to: by }), ...called }, config), null);
 });
 
-test("Guarantee (incidents): A reminder repeats only after a change or a day, and never after the end", () => {
+test("Guarantee (incidents): An incident reminder repeats only after the incident changes or a day passes, and never after it is resolved", () => {
   const reminded = { ...after(p0), remindedAt: 30 * minuteMs };
   assert.equal(reminderDue(after(p0), config), 30 * minuteMs);
   assert.equal(reminderDue(reminded, config), (30 + 24 * 60) * minuteMs);
@@ -46,7 +46,7 @@ test("Guarantee (incidents): A reminder repeats only after a change or a day, an
   assert.equal(reminderDue(after({ kind: "resolve", text: "" }), config), null);
 });
 
-test("Guarantee (incidents): A severity's powers do not pass to another service, another incident or a reopening", () => {
+test("Guarantee (incidents): A severity stops relaxing rules when the incident moves to another service, is merged or is reopened", () => {
   assert.equal(after(p0).severityBy.kind, "person");
   const moved = [
     after(p0, { kind: "service", service: { ...service, name: "vault" } }),

@@ -41,7 +41,7 @@ async function resolved(t: TestContext, over: object = {}) {
   return { store, clock, run, waiting, archived: () => archive.mock.callCount() };
 }
 
-test("Guarantee (incidents): a channel is archived only after Slack has taken the final report, or after an hour of trying", async (t) => {
+test("Guarantee (incidents): An incident channel is archived only after Slack has accepted the final report, or after an hour of retries", async (t) => {
   for (const isSent of [true, false]) {
     const { store, clock, run, waiting, archived } = await resolved(t);
     assert.ok(await run("archive"));
@@ -57,7 +57,7 @@ test("Guarantee (incidents): a channel is archived only after Slack has taken th
   }
 });
 
-test("Guarantee (incidents): when a draft fails, the incident stays resolved and its channel is told", async (t) => {
+test("Guarantee (incidents): If drafting the report fails, the incident stays resolved and its channel is notified", async (t) => {
   const { store, run, waiting, archived } = await resolved(t, { systems: { gauges: () => assert.fail("broken") } });
   await run("report");
   await run("report");
@@ -110,7 +110,7 @@ test("the last members of a private incident keep it when Slack no longer lists 
   assert.deepEqual(await Promise.all(["U1", "U2"].map((one) => isMember({ rooms }, incident, one))), [false, true]);
 });
 
-test("Guarantee (incidents): Sources that hang never take all workers from channels and escalation", async (t) => {
+test("Guarantee (incidents): Hanging data sources never occupy all the workers that incident channels and escalation need", async (t) => {
   const hanging = Promise.withResolvers();
   const { run } = await resolved(t, { people: { person: () => hanging.promise } });
   const all = ["diagnose", "alert", "diagnose", "alert"].map(run);

@@ -83,7 +83,7 @@ function filledWith(text: string, over: Partial<Incident>, happened: readonly Ti
   });
 }
 
-test("Guarantee (incidents): every line of a drafted report cites a message, an audit record, a request or a metric", () => {
+test("Guarantee (incidents): Every line of a drafted incident report cites a message, an audit log entry, a request or a metric", () => {
   fc.assert(
     fc.property(words, shape, kinds, (text, over, happened) => {
       const [, ...lines] = filledWith(text, over, happened).split(/[\n\r\u2028]+/);
@@ -99,7 +99,7 @@ test("Guarantee (incidents): every line of a drafted report cites a message, an 
   );
 });
 
-test("Guarantee (incidents): people's words add no markup to a drafted report", () => {
+test("Guarantee (incidents): Text that people wrote can't inject markup into a drafted incident report", () => {
   const structure = (markdown: string) => JSON.stringify(parseMarkdown(markdown)).match(/"kind":"(?!text)\w+"/g);
   const plain = structure(filledWith("plain", {}, ["note"]));
   fc.assert(

@@ -11,7 +11,7 @@ import { followUp, partsOf, sampleIncident, sampleReport, storeWhole } from "../
 import { requestId, sampleEvent, temporaryDirectory, temporaryStore } from "../../store/samples.ts";
 import { personNamed } from "../../support/scripted-adapter.ts";
 
-test("Guarantee (incidents): retention deletes no incident that has an open follow-up, or whose copy the archive refused", async (t) => {
+test("Guarantee (incidents): Retention never deletes an incident that has an open follow-up or could not be archived", async (t) => {
   const place = pruningFixture(t);
   const archive = join(temporaryDirectory(t), "archive");
   const { store, pruner, append } = await place.start({
@@ -29,7 +29,7 @@ test("Guarantee (incidents): retention deletes no incident that has an open foll
   assert.deepEqual(copies, [[sampleReport("inc-2", 1)]]);
 });
 
-test("Guarantee (incidents): the audit records of a private incident stay hidden in Slack after retention deletes it", async (t) => {
+test("Guarantee (incidents): A private incident's audit log entries stay hidden in Slack after retention deletes the incident", async (t) => {
   const store = await temporaryStore(t);
   await storeWhole(store, sampleIncident("inc-1", { isPrivate: true }));
   await storeWhole(store, sampleIncident("inc-2"));

@@ -27,7 +27,7 @@ const annotated = (key: string, value: string) => ({
 const stateOf = (ended: readonly Validation[], object: JsonObject = {}, running: string | null = null) =>
   gateOf({ object } as Dataset, { ended, running }, now).state;
 
-test("Guarantee (data quality): Only a fresh validation that has passed opens a gate", () => {
+test("Guarantee (data quality): A quality gate opens only for a recent validation that passed", () => {
   assert.equal(stateOf([passed(26), passed(30, failed)]), "passed");
   assert.equal(stateOf([passed(27)]), "stale");
   assert.equal(stateOf([passed(27)], annotated("max-age", "2d")), "passed");

@@ -52,7 +52,7 @@ test("Python's NaN and Infinity are read, and the same words in a name stay", as
   assert.match((await gx(changed)).tally?.findings[0] ?? "", /^NaN: /);
 });
 
-test("Guarantee (data quality): A result that is cut off never passes, even beside a whole one", async () => {
+test("Guarantee (data quality): A truncated validation result never passes, even if the same log holds a complete one", async () => {
   const passed = resultOf("gx-passed");
   for (const name of ["gx-failed", "gx-checkpoint-failed", "dbt-failed"]) {
     const text = resultOf(name).trim();
@@ -92,7 +92,7 @@ test("a log of nothing but brackets or one long string is read to its end", asyn
     assert.match((await gx(piece.repeat(50_000))).trouble ?? "", /has no result/);
 });
 
-test("Guarantee (input): a log with an object beyond the limits names the limit and never passes", async () => {
+test("Guarantee (input): A validation never passes if its log holds a JSON object that exceeds a limit, and the bot names the limit", async () => {
   const deep = `{"rows":${"[".repeat(300)}${"]".repeat(300)}}\n`;
   assert.deepEqual(await gx(deep + resultOf("gx-passed")), {
     tally: null,
@@ -100,7 +100,7 @@ test("Guarantee (input): a log with an object beyond the limits names the limit 
   });
 });
 
-test("Guarantee (data quality): No row of a table is in a result, or in a log that the bot shows", async () => {
+test("Guarantee (data quality): The bot shows no table rows in a validation's result or log", async () => {
   for (const name of ["gx-failed", "gx-checkpoint-failed", "dbt-error"]) {
     assert.match(resultOf(name), rows);
     assert.doesNotMatch(JSON.stringify(await readLog(resultOf(name), formatOf(name), now)), rows);

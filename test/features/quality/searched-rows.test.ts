@@ -37,7 +37,7 @@ async function shown(server: LogSystem, text: string, pods: string | null = null
   return [...answer.lines, ...answer.patterns].map((one) => one.text).join("\n");
 }
 
-test("Guarantee (data quality): What a log system finds or has kept shows no row of a validation's result", async () => {
+test("Guarantee (data quality): A log search never shows table rows from a validation's result", async () => {
   for (const server of [system, { ...system, patterns: async () => null }])
     for (const text of ["row-", "987654", ""])
       for (const pods of [null, "orders-1", "orders-2", "orders-3"]) {

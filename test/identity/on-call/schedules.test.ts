@@ -125,7 +125,7 @@ const stillClosed = [
   "224.0.0.1",
 ];
 
-test("Guarantee (input): Configured addresses reach the private network only where the configuration allows it, and never a metadata service", () => {
+test("Guarantee (input): Configured URLs reach the private network only if the configuration allows it, and never reach a cloud metadata service", () => {
   for (const address of closed) assert.notEqual(checkIpAddress(address, { privateAddresses: false }), null, address);
   for (const address of ["93.184.216.34", "2606:4700::1111", "172.32.0.1", "::ffff:93.184.216.34"])
     assert.equal(checkIpAddress(address, { privateAddresses: false }), null, address);

@@ -141,7 +141,7 @@ test("the card of apply has the fields that change, and the rules of the verbs t
   );
 });
 
-test("Guarantee (secrets): A secret value of a DataOS manifest is approved and sent, and never shown", async () => {
+test("Guarantee (secrets): A secret value in a DataOS manifest is covered by the approval and sent to DataOS, but never shown", async () => {
   const [one, other] = [
     await begun("dataos apply", secret("hunter22")),
     await begun("dataos apply", secret("hunter23")),

@@ -105,7 +105,7 @@ test("the check names an unprotected environment, a revoked token and the hourly
   assert.match(refused(await instance.examine()), /not a protection rule of staging/);
 });
 
-test("Guarantee (delivery): a job's log is redacted, and no token follows its redirect", async (t) => {
+test("Guarantee (delivery): A GitHub Actions job's log is redacted, and the bot sends no token when it follows the log's redirect", async (t) => {
   const github = await opened(t);
   github.repo.logHost = github.url;
   await github.instance.examine();
@@ -161,7 +161,7 @@ test("a workflow's file is read as it is written", async () => {
   assert.match(refused(await inputsIn("on: [", "a.yml")), /not valid YAML/);
 });
 
-test("Guarantee (delivery): a workflow is not started on a branch that moved, and a run on another commit is cancelled", async (t) => {
+test("Guarantee (delivery): The bot starts no workflow on a branch that moved since the approval, and cancels a run that starts on another commit", async (t) => {
   const { planned, repo, posts, state } = await opened(t);
   const { effect } = await planned("workflow run ci.yml");
   repo.commits.push(commitOf("later"));
@@ -188,7 +188,7 @@ test("after a lost answer a run is found by its marker, and never guessed", asyn
   }
 });
 
-test("Guarantee (delivery): a workflow run that is slow, unreadable, failed or gone is never done", async (t) => {
+test("Guarantee (delivery): A workflow run that is slow, unreadable, failed or missing is never reported as done", async (t) => {
   const { planned, repo, state } = await opened(t);
   repo.readsPerRun = 100;
   const { effect, draft } = await planned("workflow rerun 101");
@@ -273,7 +273,7 @@ test("a choice that the workflow offers is no credential, whatever the input's n
   assert.match(refused(givenIn("reset_password=hunter2", inputs, "")), /seems to contain a credential/);
 });
 
-test("Guarantee (delivery): whoever had the bot start a workflow can't approve a deployment that it starts on that commit", async (t) => {
+test("Guarantee (delivery): A person who started a workflow through the bot can't approve a deployment that the workflow triggers on that commit", async (t) => {
   const { planned, repo } = await opened(t);
   const { draft } = await planned("workflow run ci.yml");
   const started = { plan: draft, execution: {}, requester: { userId: "U9" } } as Request;

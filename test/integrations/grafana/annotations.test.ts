@@ -30,7 +30,7 @@ async function opened(t: TestContext) {
   return { api, marks };
 }
 
-test("Guarantee (execution): A change is annotated once in Grafana, also when the answer was lost", async (t) => {
+test("Guarantee (execution): A change is annotated only once in Grafana, even if Grafana's response is lost", async (t) => {
   const { api, marks } = await opened(t);
   api.failNext("POST", "cut-before");
   assert.ok(isRefusal(await marks.mark(change, going)));

@@ -33,7 +33,7 @@ test("Guarantee (kubernetes): A program named in a kubeconfig is never run", asy
   await assert.rejects(connected("https://c.example", { "auth-provider": hidden }), /may run a program/);
 });
 
-test("Guarantee (secrets): A broken kubeconfig is named with its line, and none of its text is shown", async () => {
+test("Guarantee (secrets): The error for an invalid kubeconfig names the file and the line, and shows none of its content", async () => {
   const file = join(directory, "broken");
   for (const slip of ["     token: plum-7Kq2\n    extra: a", "    token: !plum-7Kq2 a", "    token: *plum-7Kq2"]) {
     await writeFile(file, `users:\n- name: bot\n  user:\n${slip}\n`);

@@ -148,7 +148,7 @@ test("a link need keep no more claims than the mappings read", () => {
   assert.deepEqual(mappedClaims([{ ...mapping, user: { claim: "sub", prefix: "" }, uidClaim: null, extra: {} }]), []);
 });
 
-test("Guarantee (accounts): An account acts in a cluster under its own name, and no approval adds rights to it", () => {
+test("Guarantee (accounts): An automation account acts in a cluster under its own name, and no approval adds to its permissions", () => {
   const account = (user: string, groups: readonly string[] = ["viewers"]) =>
     accountPerson({ name: "reports", title: "Reports", user, groups }, "UTC");
   for (const mapped of [null, mapping]) {

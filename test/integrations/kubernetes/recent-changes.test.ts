@@ -99,7 +99,7 @@ test("beyond its bound the oldest changes go, and that is said; after a day all 
   assert.equal(recent.seen(all).droppedUntil, null);
 });
 
-test("Guarantee (kubernetes): `changes` says from when on it saw everything, also after a restart or a lost watch", () => {
+test("Guarantee (kubernetes): The “changes” command says since when its history is complete, even after a restart or a lost watch", () => {
   const first = begun();
   assert.equal(first.recent.seen(all).gaplessSince, null);
   first.list(written("settings", { at: 0 }), written("gone", { at: 0 }));
@@ -178,7 +178,7 @@ test("twenty thousand ConfigMaps take less than 8 MB", () => {
   assert.deepEqual(told(), []);
 });
 
-test("Guarantee (secrets): Of the ConfigMaps and Secrets that are watched for changes, the bot asks for metadata only", async () => {
+test("Guarantee (secrets): The bot requests only the metadata of the ConfigMaps and Secrets that it watches for changes", async () => {
   const at = await openScriptedAdapter();
   try {
     at.server.script(({ path }, response) => {

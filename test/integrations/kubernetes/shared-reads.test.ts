@@ -77,7 +77,7 @@ describe("kubernetes shared reads", () => {
     assert.equal(namesIn(await as("ben").shared.list(pods)), "read-by-ben");
   });
 
-  test("Guarantee (kubernetes): What one person's question has read is never shown to somebody whom the cluster does not let read it", async () => {
+  test("Guarantee (kubernetes): Cluster data cached for one person is never shown to another person who may not read it", async () => {
     allowed.delete("ben");
     assert.equal(namesIn(await as("ana").shared.list(pods)), "read-by-ana");
     assert.equal(namesIn(await as("ben").shared.list(pods)), "cluster-forbids");

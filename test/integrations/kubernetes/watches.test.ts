@@ -50,7 +50,7 @@ describe("kubernetes watches", () => {
     assert.ok(seen !== null);
     return seen;
   };
-  test("Guarantee (input): a cache asks for smaller pages when one is too large, and no deep object stops it", async () => {
+  test("Guarantee (input): The cluster cache requests smaller pages when one is too large, and a deeply nested object does not stop it", async () => {
     const deep = (name: string) => ({ ...pod(name, "5"), spec: JSON.parse("[".repeat(900) + "]".repeat(900)) });
     const pods = playPods(() => [deep("a")]);
     at.server.script(({ path, query }, response) => {

@@ -193,7 +193,7 @@ describe("kubernetes writes", () => {
     assert.ok(outcome.kind === "refused" && outcome.refusal.code === "cluster-rejects");
   });
 
-  test("Guarantee (execution): Kubernetes is sent exactly what was approved, with the request's id and the versions that the change is for", async () => {
+  test("Guarantee (execution): Kubernetes receives exactly the approved change, with the request's id and the object's uid and resourceVersion as preconditions", async () => {
     at.server.script(
       (heard, response) => heard.method !== "GET" && sendJson(response, 200, fresh, { "audit-id": "a-1" }),
     );

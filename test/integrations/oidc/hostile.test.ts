@@ -168,7 +168,7 @@ describe("oidc hostile", () => {
   ];
 
   for (const [what, lie, named] of table) {
-    test(`Guarantee (sign-in): A wrong answer of the identity provider is refused with its reason: ${what}`, async () => {
+    test(`Guarantee (sign-in): The bot refuses an invalid response from the identity provider and says why: ${what}`, async () => {
       bench.hostile.lie(lie());
       const { code, message } = refusal(await signIn(bench.provider));
       assert.equal(code, "sign-in-refused");
@@ -261,7 +261,7 @@ describe("oidc hostile", () => {
     }
   });
 
-  test("Guarantee (sign-in): An answer of the identity provider counts once, and only for the sign-in that it belongs to", async () => {
+  test("Guarantee (sign-in): A response from the identity provider is accepted only once, and only for its own sign-in", async () => {
     const { provider } = bench;
     const [mine, others] = [newSecrets(), newSecrets()];
     const back = await visit(await provider.begin(mine, redirectUri, {}));

@@ -28,7 +28,7 @@ function sent(typed: Readonly<Record<string, string>>) {
   return { pairs: Object.fromEntries(pairs), reason: parsed.reason };
 }
 
-test("Guarantee (operators): a value in a form arrives as it was typed, or the form says why it can't", () => {
+test("Guarantee (operators): A form passes on each value exactly as typed, or says why it can't", () => {
   const pieces = [..."a \"'<>&|,=`-—“’\t\n\u00a0\\", "  ", "&lt;", " because ", " --dry-run", " b="];
   const texts = fc.array(fc.constantFrom(...pieces), { maxLength: 8 }).map((all) => all.join(""));
   fc.assert(

@@ -101,7 +101,7 @@ test("every error of a spec is told with its path, in words", async () => {
   assert.match(said, /resource\.spec\.failWith must be a text/);
 });
 
-test("Guarantee (operators): a credential in a manifest or among the values is refused without repeating it", async () => {
+test("Guarantee (operators): A credential in an operator's manifest or values is refused, and the refusal does not repeat it", async () => {
   const spec = (more: JsonObject) => resourceYaml("x", { table: "a.b", ...more }, "sample");
   for (const [said, place] of [
     [await planned("resource apply", spec({ db: { Password: "hunter2" } })), "resource.spec.db.Password"],
@@ -121,7 +121,7 @@ test("Guarantee (operators): a credential in a manifest or among the values is r
   assert.match(await planned("resource apply", spec({ passwordRef: "db" })), /passwordRef is not a known field/);
 });
 
-test("Guarantee (operators): no pattern and no reference of a schema holds up the bot", () => {
+test("Guarantee (operators): No regular expression or reference in an operator's schema can stall the bot", () => {
   const nested = {
     properties: { a: { pattern: "^(a+)+$" }, b: { pattern: "^b$" } },
     patternProperties: { "^(c+)+$": {} },
@@ -152,7 +152,7 @@ test("typed values take the schema's types, and a text stays a text", () => {
   });
 });
 
-test("Guarantee (operators): get operator and apply keep their meaning for Kubernetes where no operators are configured", async () => {
+test("Guarantee (operators): If no operators are configured, “get operator” and “apply” keep their Kubernetes meaning", async () => {
   const verbOf = async (text: string, manifest: string | null, known = systems as typeof noSystems) => {
     const input = { text, document: manifest === null ? null : { text: manifest } } as CommandInput;
     const { parsed } = await respelled({ verbs, manifests, systems: known }, input, parse(text, verbs));
@@ -166,7 +166,7 @@ test("Guarantee (operators): get operator and apply keep their meaning for Kuber
   assert.equal(await verbOf("apply", '{"apiVersion":"v1","kind":"Secret","type":"operator"}'), "apply");
 });
 
-test("Guarantee (input): the patterns of an operator's manifest share one budget, in which each counts once", async () => {
+test("Guarantee (input): The regular expressions in an operator's manifest share one size budget, and duplicates count once", async () => {
   const type = (name: string, last: (index: number) => string) => {
     const fields = Array.from({ length: 9 }, (_, index) => [
       `f${index}`,

@@ -117,7 +117,7 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
   });
 
   await t.test(
-    "Guarantee (operators): an operator is not deleted when a resource came between the request and its execution",
+    "Guarantee (operators): An operator is not deleted if it gained a dependent resource between the request and its execution",
     async () => {
       const deleting = await requestChange(testEnv, ana, "operator delete exports");
       const card = await applied(resourceYaml("orders", { ...quick, failWith: null }));
@@ -135,20 +135,23 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
     },
   );
 
-  await t.test("Guarantee (operators): a rule on a resource's verb holds in every spelling", async () => {
-    for (const text of [
-      "get resource -w finance",
-      "GET resources --workspace=finance",
-      "resource get -w finance",
-      "resource create exports x table=a.b -w finance",
-    ])
-      assert.match(await said(text), /Finance is closed/, text);
-    assert.match(
-      await submit("apply", { manifest: `${resourceYaml("x", quick)}workspace: finance\n` }),
-      /Finance is closed/,
-    );
-    assert.match(await submit("apply -w finance", { manifest: resourceYaml("x", quick) }), /Finance is closed/);
-  });
+  await t.test(
+    "Guarantee (operators): A rule on a resource command applies however the command is spelled",
+    async () => {
+      for (const text of [
+        "get resource -w finance",
+        "GET resources --workspace=finance",
+        "resource get -w finance",
+        "resource create exports x table=a.b -w finance",
+      ])
+        assert.match(await said(text), /Finance is closed/, text);
+      assert.match(
+        await submit("apply", { manifest: `${resourceYaml("x", quick)}workspace: finance\n` }),
+        /Finance is closed/,
+      );
+      assert.match(await submit("apply -w finance", { manifest: resourceYaml("x", quick) }), /Finance is closed/);
+    },
+  );
 
   await t.test("a form is made from the schema; a failed run fails its request, and is edited and re-run", async () => {
     const values = {
@@ -184,20 +187,23 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
     assert.doesNotMatch(await said("get resource"), /long/);
   });
 
-  await t.test("Guarantee (operators): an operator that can't be asked for its dependents is not deleted", async () => {
-    await served.stop();
-    assert.match(
-      await said("get resource"),
-      /The operator exports can't be asked.*orders\s+–\s+exports\/export\s+public\s+unknown/s,
-    );
-    served = await serve();
-    for (const name of ["orders", "refunds"]) await requestAndComplete(testEnv, ana, `resource delete ${name}`);
-    await served.stop();
-    assert.match(await said("operator delete exports"), /It may have dependents, so it can't be deleted/);
-    served = await serve();
-    await requestAndComplete(testEnv, ana, "operator delete exports");
-    assert.deepEqual([runs.length, slackViolationsOf(slack), writesOf(testEnv.cluster)], [6, [], []]);
-  });
+  await t.test(
+    "Guarantee (operators): An operator is not deleted if the bot can't ask it for its dependent resources",
+    async () => {
+      await served.stop();
+      assert.match(
+        await said("get resource"),
+        /The operator exports can't be asked.*orders\s+–\s+exports\/export\s+public\s+unknown/s,
+      );
+      served = await serve();
+      for (const name of ["orders", "refunds"]) await requestAndComplete(testEnv, ana, `resource delete ${name}`);
+      await served.stop();
+      assert.match(await said("operator delete exports"), /It may have dependents, so it can't be deleted/);
+      served = await serve();
+      await requestAndComplete(testEnv, ana, "operator delete exports");
+      assert.deepEqual([runs.length, slackViolationsOf(slack), writesOf(testEnv.cluster)], [6, [], []]);
+    },
+  );
 
   return { testEnv, runs, applied, approved };
 }

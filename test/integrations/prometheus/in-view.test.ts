@@ -27,7 +27,7 @@ test("a label in a string or a comment is no matcher", () => {
   assert.deepEqual(matchersOn(`a{d='c="1"',my_c="2",c =~ "3"} # c="4"`, "c"), [["=~", "3"]]);
 });
 
-test("Guarantee (clusters): A canary is judged by its own cluster's requests, or not at all", async (t) => {
+test("Guarantee (clusters): A canary is judged only by the request metrics of its own cluster, or not at all", async (t) => {
   const workload = {
     cluster: "production",
     kind: { kind: "Deployment" },

@@ -80,7 +80,7 @@ test("what is taken for the name of a query and its target is never PromQL", () 
 
 const checkout: Place = { namespace: "shop", workload: "checkout", pods: "checkout-[a-z]+" };
 
-test("Guarantee (input): A name that is put into PromQL stays one text, whatever it holds", () => {
+test("Guarantee (input): A name inserted into a PromQL query stays a single string, whatever characters it contains", () => {
   const text = fc.oneof(
     fc.string(),
     fc.string({ unit: fc.constantFrom('"', "'", "\\", "`", "}", "$", "#", "\n", "$pods", "a") }),

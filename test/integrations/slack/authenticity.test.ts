@@ -95,7 +95,7 @@ describe("forged requests", () => {
 });
 
 describe("replays and clocks", () => {
-  it("Guarantee (slack): A request from Slack that is sent again has no second effect", () =>
+  it("Guarantee (slack): A replayed request from Slack has no second effect", () =>
     onHttp(async ({ send, secret, effects, settle }) => {
       const body = commandBody();
       const request = { headers: signedHeaders(secret, body, Date.now()), body };

@@ -275,7 +275,7 @@ describe("outbox", () => {
       assert.deepEqual(store.waiting(), []);
     }));
 
-  it("Guarantee (slack): A message that Slack refuses with an unknown code is given up, and an outage loses none", () =>
+  it("Guarantee (slack): The bot eventually drops a message that Slack keeps rejecting with an unknown error, but loses no message in a Slack outage", () =>
     onBench(async ({ slack, store, put, round, pass }) => {
       const minutes = async (count: number) => {
         for (let minute = 0; minute < count; minute += 1) {

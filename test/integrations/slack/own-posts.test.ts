@@ -25,7 +25,7 @@ function isOurs(sent, returned) {
 const emoji = [...Object.values(icons), "ℹ", "™", "©️", "‼️", "〰️", "Ⓜ️", "1️⃣", "7⃣", "#️⃣", "🇩🇪", "👍🏽", "👩‍💻"];
 const places = ["E Scale cart", "at 12:30E", "Ecart:v2", "aEbEc", "EE", "key:E:value:", ":smile:E"];
 
-test("Guarantee (slack): Emoji that Slack rewrites never count as an altered post, and changed words do", () => {
+test("Guarantee (slack): The bot treats changed words in its messages as tampering, but not emoji that Slack rewrites", () => {
   for (const one of emoji)
     for (const place of places) {
       const text = `${place.replaceAll("E", one)} to 3`;

@@ -102,7 +102,7 @@ test("sockets that were lost together come back at once, and apart, so that they
   assert.ok(second - first >= apartMs);
 });
 
-test("Guarantee (input): a process that stood still for longer than the pong timeout keeps its sockets to Slack", async (t) => {
+test("Guarantee (input): The bot keeps its Slack sockets after its process pauses for longer than the pong timeout", async (t) => {
   const { bench, clock, slack } = await arrive(t);
   clock.jump(apartMs);
   await sockets(bench, 2);

@@ -153,7 +153,7 @@ test("a manifest is read out of its code block, and every line keeps its number"
 });
 
 describe("bombs are refusals, and the main loop goes on", () => {
-  test("Guarantee (input): Manifests made to exhaust the parser are refused, and the bot keeps answering", async () => {
+  test("Guarantee (input): Manifests crafted to exhaust the parser are refused, and the bot keeps answering", async () => {
     // Turns, not times: a thread of its own parses while this one turns on, on a busy machine too.
     let turns = 0;
     const turning = setInterval(() => {

@@ -82,7 +82,7 @@ describe("the reaper on a real API server", () => {
     for (const [expected, ...what] of rights) assert.equal(await may(account, ...what), expected, what.join(" "));
   });
 
-  test("Guarantee (access): Temporary access ends within a minute of its time, even while the bot is down", async () => {
+  test("Guarantee (access): Temporary access ends within a minute of its expiry, even while the bot is down", async () => {
     const seconds = 15;
     await apply(
       grantObject(

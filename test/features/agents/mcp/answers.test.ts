@@ -56,7 +56,7 @@ test("an answer is plain text, and its buttons are suggested commands", () => {
   ]);
 });
 
-test("Guarantee (agents): strangers' text is redacted and marked as data in answers, errors, plans and tasks, and can't end its block", async (t) => {
+test("Guarantee (agents): Untrusted text in answers, errors, plans and tasks is redacted and marked as data, and can't escape its marked block", async (t) => {
   const text = `${hostile} postgres://shop:hunter2hunter2@db/orders`;
   const choices = [{ label: text, command: text }];
   const parts: Part[] = [
@@ -139,7 +139,7 @@ test("a long plan comes in pages of both forms, by get_plan", async (t) => {
   assert.equal(at(first, "structuredContent", "next_cursor"), cursorOf(first));
 });
 
-test("Guarantee (agents): a further page is only for the same person and client, while they are still let in", async (t) => {
+test("Guarantee (agents): Only the same user and client can fetch an answer's next page, and only while they still have access", async (t) => {
   let stopped: Refusal | null = null;
   const { ana, clock } = await startMcpHarness(t, {
     read: async () => logOf("line\n".repeat(9_000)),

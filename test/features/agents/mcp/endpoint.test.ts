@@ -34,7 +34,7 @@ function waiting(count: number) {
 
 const long = { plan_id: plan.id, wait_seconds: 30 };
 
-test("Guarantee (agents): the token is checked before the body is read", async (t) => {
+test("Guarantee (agents): The MCP endpoint checks the token before it reads the request body", async (t) => {
   const { ana } = await startMcpHarness(t);
   assert.equal(await unfinished(ana.url, {}), 401);
 });
@@ -62,7 +62,7 @@ test("a call with too many values, or nested too deeply, is refused with the lim
   assert.match(await refusalOf('{"a":'.repeat(201)), /^The request is nested deeper than 200 levels\./);
 });
 
-test("Guarantee (input): large calls of all agents share one budget of bytes until they are answered", async (t) => {
+test("Guarantee (input): Large calls from all agents share one size budget until they are answered", async (t) => {
   const [begun, done] = [Promise.withResolvers<void>(), Promise.withResolvers<typeof plan>()];
   const propose = () => {
     begun.resolve();

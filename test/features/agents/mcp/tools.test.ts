@@ -13,7 +13,7 @@ import { readCommand } from "../../../../src/features/agents/mcp/read-command.ts
 import { callTool, refusalOf, resultOf, rpc, textOf } from "../../../support/mcp.ts";
 import { plan, startMcpHarness } from "./harness.ts";
 
-test("Guarantee (agents): there are fourteen tools, and none approves or executes", async (t) => {
+test("Guarantee (agents): Agents have fourteen MCP tools, and none of them approves or executes a request", async (t) => {
   const { ana, asked } = await startMcpHarness(t);
   for (const speaker of [ana, { ...ana, era: "2025" as const }]) {
     const tools = at(await resultOf(speaker, "tools/list"), "tools") as unknown as readonly Tool[];
@@ -80,7 +80,7 @@ test("wrong arguments are refused by name, count as a call, and reach no verb", 
   );
 });
 
-test("Guarantee (agents): a tool's argument never becomes another flag, a reason or another verb", () => {
+test("Guarantee (agents): An MCP tool's argument can never inject a flag, a reason or another command", () => {
   const bits = [..." \"'`=,\\\n“—<>&/a", "--share", "--previous", "--cluster", "-n", "because", "runbook", "pod"];
   const value = fc.array(fc.constantFrom(...bits), { minLength: 1, maxLength: 7 }).map((all) => all.join(""));
   const places = ["logs target", "logs grep", "get kind", "get selector", "alerts which", "diagnose target"];
