@@ -153,10 +153,10 @@ async function againstTable(
     for (let round = 0; round < (quick ? 3 : 7); round += 1) {
       for (const way of ["ours", "table"] as const) {
         const count = counts[way];
-        const commandContext: StatusQueries = { targets, count };
+        const queries: StatusQueries = { targets, count };
         // A change before each round: the first answers are made anew.
         await server.ask("change", `registry.example/shop/round:${name}-${round}`);
-        times[way].push(Number(await asker.ask(way, commandContext)) / count);
+        times[way].push(Number(await asker.ask(way, queries)) / count);
       }
     }
     figures.push(

@@ -99,7 +99,7 @@ function rollBack(connection: Connection): void {
   if (connection.db.isTransaction) connection.db.exec("ROLLBACK");
 }
 
-function describeIncidentState(error: unknown): ReturnType<typeof failureKindOf> {
+function failureKindHere(error: unknown): ReturnType<typeof failureKindOf> {
   if (error instanceof Conflict) return "conflict";
   if (error instanceof NoSpace) return "unavailable";
   return error instanceof Stale ? "stale" : failureKindOf(error);
@@ -128,7 +128,7 @@ function open(port: Port, settings: WorkerSettings): void {
       const results = runMessage(connection, workerMessage, settings);
       port.postMessage({ kind: "done", id: workerMessage.id, results } satisfies WorkerReply);
     } catch (error) {
-      const why = describeIncidentState(error);
+      const why = failureKindHere(error);
       let message = error instanceof Error ? error.message : String(error);
       try {
         if (workerMessage.to === "writer") rollBack(writer);

@@ -103,19 +103,19 @@ test("a policy without rules is refused, and every problem of one is told at onc
 });
 
 describe("rules whose approvals surprise together", () => {
-  const commandContext = (name: string, match: Partial<Match>, ...groups: string[]) =>
+  const approvalRule = (name: string, match: Partial<Match>, ...groups: string[]) =>
     makeRule(name, match, { kind: "approvals", requirement: makeRequirement(votes(1, ...groups)) });
   const both = [
-    commandContext("one", {}, "platform"),
-    commandContext("two", { environments: ["production"] }, "platform", "security"),
+    approvalRule("one", {}, "platform"),
+    approvalRule("two", { environments: ["production"] }, "platform", "security"),
   ];
   const cases: readonly (readonly [string, readonly Rule[], number])[] = [
     ["a wider group beside a narrower one", both, 1],
-    ["the very same groups", [commandContext("one", {}, "platform"), commandContext("two", {}, "platform")], 0],
-    ["different groups", [commandContext("one", {}, "platform"), commandContext("two", {}, "security")], 0],
+    ["the very same groups", [approvalRule("one", {}, "platform"), approvalRule("two", {}, "platform")], 0],
+    ["different groups", [approvalRule("one", {}, "platform"), approvalRule("two", {}, "security")], 0],
     [
       "never at the same place",
-      [commandContext("one", { environments: ["staging"] }, "platform"), ...both.slice(1)],
+      [approvalRule("one", { environments: ["staging"] }, "platform"), ...both.slice(1)],
       0,
     ],
   ];

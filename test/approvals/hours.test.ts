@@ -18,7 +18,7 @@ const window = (days: readonly number[], from: number, until: number, zone = "UT
   fromMinute: from,
   untilMinute: until,
 });
-const leaderLease = [[window([1, 2, 3, 4, 5], 8 * 60, 18 * 60, "Europe/Berlin")]];
+const officeHours = [[window([1, 2, 3, 4, 5], 8 * 60, 18 * 60, "Europe/Berlin")]];
 const utc = (text: string) => Date.parse(`${text}Z`);
 
 describe("when approvals are taken", () => {
@@ -42,8 +42,8 @@ describe("when approvals are taken", () => {
   ];
   for (const [what, now, opens, words] of openings)
     test(`${what}: next ${words}`, () => {
-      assert.equal(nextOpening(leaderLease, utc(now)), utc(opens));
-      if (now !== opens) assert.equal(formatNextOpening(leaderLease, utc(now)), words);
+      assert.equal(nextOpening(officeHours, utc(now)), utc(opens));
+      if (now !== opens) assert.equal(formatNextOpening(officeHours, utc(now)), words);
     });
 
   test("a beginning that is skipped as clocks go forward is the first minute after the gap", () => {
@@ -53,7 +53,7 @@ describe("when approvals are taken", () => {
 
   test("the hours of two rules must both be open; those that never meet are never open", () => {
     const tokyo = [[window([1], 9 * 60, 18 * 60, "Asia/Tokyo")]];
-    assert.equal(nextOpening([...leaderLease, ...tokyo], utc("2026-11-21T10:00")), utc("2026-11-23T07:00"));
+    assert.equal(nextOpening([...officeHours, ...tokyo], utc("2026-11-21T10:00")), utc("2026-11-23T07:00"));
     const never = [...tokyo, [window([2], 60, 120)]];
     assert.equal(nextOpening(never, start), null);
     assert.match(formatNextOpening(never, start), /never/);
@@ -82,7 +82,7 @@ describe("when approvals are taken", () => {
 });
 
 describe("votes outside the hours", () => {
-  const requirement = makeRequirement(votes(1, "platform"), { hours: leaderLease });
+  const requirement = makeRequirement(votes(1, "platform"), { hours: officeHours });
   const monday = utc("2026-11-23T07:00");
 
   test("an approval is refused with when it is taken next; a denial is not", () => {

@@ -160,8 +160,8 @@ describe("reasons", () => {
       [cast(null, "approve"), cast("fine", "approve"), cast("see OPS-7", "approve")],
       ["reason-required", "reason-pattern", "not refused"],
     );
-    const commandContext = make.makeOpening({ ...both, reasonToAsk: { kind: "required" } }, everyone);
-    assert.equal(codeOf(openRequest(commandContext)), "reason-required");
+    const needingReason = make.makeOpening({ ...both, reasonToAsk: { kind: "required" } }, everyone);
+    assert.equal(codeOf(openRequest(needingReason)), "reason-required");
   });
 
   test("a pattern that hangs other engines answers within 50 ms", () => {

@@ -6,7 +6,7 @@ import { formatOpensAt, opensAt } from "../../src/approvals/policy/opens-at.ts";
 import type { Freeze, Rule } from "../../src/core/policy/policy.ts";
 import { makeMatch, makePolicy, makeQuestion, makeRequirement, makeRule, votes } from "./make.ts";
 
-const leaderLease = {
+const officeHours = {
   kind: "weekly",
   zone: "Europe/Berlin",
   days: [1, 2, 3, 4, 5],
@@ -14,7 +14,7 @@ const leaderLease = {
   untilMinute: 1080,
 } as const;
 const allow = { kind: "allow" } as const;
-const byDay = makeRule("by-day", { hours: [leaderLease] }, allow);
+const byDay = makeRule("by-day", { hours: [officeHours] }, allow);
 const holidays = { name: "holidays", zone: "Europe/Berlin", days: [{ from: "2026-11-18", until: "2026-11-20" }] };
 
 function freeze(window: Freeze["window"]): Freeze {
@@ -40,12 +40,12 @@ test("what is let now, and what no window stands in front of, opens never", () =
 
 test("the end of a freeze, a denial outside hours, holidays, and all of them in a row", () => {
   const all = makeRule("all", {}, allow);
-  const nights = makeRule("nights", { outside: [leaderLease] }, { kind: "deny", reason: "asleep" });
+  const nights = makeRule("nights", { outside: [officeHours] }, { kind: "deny", reason: "asleep" });
   const asks = makeRule("asks", {}, { kind: "approvals", requirement: makeRequirement(votes(1, "a")) });
   const now = "2026-11-18T05:00:00+01:00";
-  assert.equal(says(now, [all], [freeze(leaderLease)]), null);
+  assert.equal(says(now, [all], [freeze(officeHours)]), null);
   assert.equal(
-    says("2026-11-18T12:00:00+01:00", [asks], [freeze(leaderLease)]),
+    says("2026-11-18T12:00:00+01:00", [asks], [freeze(officeHours)]),
     "It is allowed with approvals from 18:00 (Europe/Berlin).",
   );
   assert.equal(says(now, [all, nights]), "It is allowed from 08:00 (Europe/Berlin).");

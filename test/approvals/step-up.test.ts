@@ -12,7 +12,7 @@ import { checkStepUp } from "../../src/integrations/oidc/step-up.ts";
 import { ballot, cleo, context, everyone, pending } from "./fixtures.ts";
 import { codeOf, makeOpening, makeRequirement, minute, start, votes } from "./make.ts";
 
-const commandContext = (group: string, stepUp?: Partial<StepUp>) =>
+const approvalRule = (group: string, stepUp?: Partial<StepUp>) =>
   makeRequirement(votes(1, group), stepUp && { stepUp: { maxAgeMs: 5 * minute, acr: [], amr: [], ...stepUp } });
 const known = context({
   standings: new Map(everyone.map((one) => [one.human, { ...eligibilityOf(one), assurance: "linked" }])),
@@ -21,13 +21,13 @@ const known = context({
 const cases = [
   [
     "sign-ins that exclude each other",
-    commandContext("platform", { acr: ["a"] }),
-    commandContext("leads", { acr: ["b"] }),
+    approvalRule("platform", { acr: ["a"] }),
+    approvalRule("leads", { acr: ["b"] }),
   ],
   [
     "a key that they don't have, beside a rule without a sign-in",
-    commandContext("platform"),
-    commandContext("leads", { amr: ["hwk"] }),
+    approvalRule("platform"),
+    approvalRule("leads", { amr: ["hwk"] }),
   ],
 ] as const;
 
@@ -70,12 +70,12 @@ test("rules whose sign-ins exclude each other can be asked for together: each ha
 
 test("a rule that asks for a fresh sign-in beside one that does not leaves the request possible, if its people are there", () => {
   const opened = (group) =>
-    codeOf(openRequest(makeOpening(stricter(commandContext("platform"), commandContext(group, {})), everyone)));
+    codeOf(openRequest(makeOpening(stricter(approvalRule("platform"), approvalRule(group, {})), everyone)));
   assert.deepEqual([opened("leads"), opened("nobody")], ["not refused", "unreachable-quorum"]);
 });
 
 test("one rule alone is not met by less than it asks for", () => {
-  const request = pending(commandContext("platform", { amr: ["hwk"] }));
+  const request = pending(approvalRule("platform", { amr: ["hwk"] }));
   const form = { stepUp: { at: start, acr: null, amr: ["pwd"] } };
   assert.equal(codeOf(step(request, ballot(request, cleo, "approve", form), known)), "step-up-required");
 });

@@ -67,11 +67,11 @@ const eventOf = ([type, reason, message]: KubeletEvent, index: number) => ({
 });
 
 /** True, unless there is a reason why not. */
-const condition = (type: string, checkAllowed?: { readonly reason: string; readonly message?: string }) => ({
+const condition = (type: string, unreadyReason?: { readonly reason: string; readonly message?: string }) => ({
   type,
-  status: checkAllowed ? "False" : "True",
+  status: unreadyReason ? "False" : "True",
   lastTransitionTime: now,
-  ...checkAllowed,
+  ...unreadyReason,
 });
 const running = (container: string) => ({
   name: `{{ ${container}.name }}`,
@@ -103,10 +103,10 @@ const gated = {
 };
 
 function alive({ waits, ended, unready, isOfSidecar }: PodFate) {
-  const checkAllowed = waits || unready === "probe" ? notReady : undefined;
+  const unreadyReason = waits || unready === "probe" ? notReady : undefined;
   const container = {
     ...running("$container"),
-    ready: checkAllowed === undefined,
+    ready: unreadyReason === undefined,
     ...(waits && { started: false, state: { waiting: { reason: waits[0], message: waits[1] } } }),
     ...(ended && { restartCount: waits ? 3 : 1, lastState: terminated(ended) }),
   };
@@ -118,8 +118,8 @@ function alive({ waits, ended, unready, isOfSidecar }: PodFate) {
     ...(waits?.[0] !== "ContainerCreating" && { podIP }),
     conditions: [
       condition("Initialized"),
-      condition("ContainersReady", checkAllowed),
-      condition("Ready", unready === "gate" ? gated : checkAllowed),
+      condition("ContainersReady", unreadyReason),
+      condition("Ready", unready === "gate" ? gated : unreadyReason),
     ],
     initContainerStatuses: isOfSidecar ? [container] : [],
     containerStatuses: [isOfSidecar ? running("(index .spec.containers 0)") : container],

@@ -65,11 +65,11 @@ describe("the verbs on Rollouts", () => {
 
   test("Guarantee (delivery): An approval to promote a Rollout covers only one step of one revision", async () => {
     const { plan, change } = await planned("promote");
-    const checkAllowed = () =>
+    const refusalText = () =>
       checkAsApproved({ ref: change.object, object: now() }, { ...commandContext, approved: [change] });
     set({ availableReplicas: 3 });
     assert.equal((await planned("promote")).plan.digest, plan.digest);
-    assert.equal(checkAllowed(), null);
+    assert.equal(refusalText(), null);
     const cluster = bench.ports.clusters.get("production");
     assert.ok(cluster !== null);
     for (const moved of [{ currentStepIndex: 3 }, { currentPodHash: "newer" }]) {
@@ -77,7 +77,7 @@ describe("the verbs on Rollouts", () => {
       const next = await planned("promote");
       assert.notEqual(next.plan.digest, plan.digest);
       assert.ok(!sameChange(next.change, change));
-      assert.equal(checkAllowed()?.code, "plan-drifted");
+      assert.equal(refusalText()?.code, "plan-drifted");
       const writing = { requestId: "r-1", deadlineMs: 10_000, unstablePaths: [], checkBeforeSend: async () => null };
       assert.equal((await writeChange({ cluster, change, ...writing })).kind, "stale");
     }

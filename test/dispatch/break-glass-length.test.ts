@@ -6,7 +6,7 @@ import { checkBreakGlassDuration } from "../../src/dispatch/emergencies/break-gl
 import { requestId } from "../store/samples.ts";
 
 const hour = 3_600_000;
-const commandContext = (lengthMs: number | null): Pick<Request, "id" | "plan"> => {
+const grantRequest = (lengthMs: number | null): Pick<Request, "id" | "plan"> => {
   const plan = lengthMs === null ? {} : { access: { lengthMs } };
   return { id: requestId("1"), plan: plan as unknown as Request["plan"] };
 };
@@ -18,7 +18,7 @@ for (const [lengthMs, maxForMs, says] of [
   [60_000, null, "break-glass can't give access"],
 ] as const)
   test(`access for ${lengthMs} ms where ${maxForMs} ms are allowed: ${says || "allowed"}`, () => {
-    const refusal = checkBreakGlassDuration({ maxForMs }, commandContext(lengthMs));
+    const refusal = checkBreakGlassDuration({ maxForMs }, grantRequest(lengthMs));
     if (says === "") assert.equal(refusal, null);
     else assert.ok(refusal?.message.includes(says), refusal?.message);
   });

@@ -66,5 +66,5 @@ export function guaranteesPage(): readonly string[] {
 }
 
 function rowOf({ sentence, file }: Guarantee): string {
-  return `| ${sentence}. | [${basename(file)}](../${file}) |`;
+  return `| ${sentence}. | [${basename(file)}](../../${file}) |`;
 }

@@ -183,7 +183,7 @@ async function variablesRead(directory: string): Promise<ReadonlySet<string>> {
   await runCli(["start"], env({ ...given, COUNTERSIGN_CONFIG: config }));
   await runCli(["doctor"], env({ COUNTERSIGN_CONFIG: join(directory, "none") }));
   await runCli(["logout"], env({ XDG_CONFIG_HOME: directory }));
-  const commandContext = [
+  const asking = [
     "--url",
     "http://127.0.0.1:1",
     "--action",
@@ -195,7 +195,7 @@ async function variablesRead(directory: string): Promise<ReadonlySet<string>> {
     "--risk",
     "low",
   ];
-  await runCli(["approval", "ask", ...commandContext], env({}));
+  await runCli(["approval", "ask", ...asking], env({}));
   for (const to of ["s3://bucket/prefix", "otlp+https://127.0.0.1:1/v1/logs"])
     await runCli([...exporting, to], env(given));
   return asked;

@@ -31,7 +31,7 @@ export async function startS3(secrets: Readonly<Record<string, string>>): Promis
       busy -= 1;
       return end(503, "SlowDown");
     }
-    const wrong = checkValue(request, body, secrets);
+    const wrong = checkSignature(request, body, secrets);
     if (wrong !== null) return end(403, wrong);
     const checksum = request.headers["x-amz-checksum-sha256"];
     // As S3 words it: "Content-MD5 OR x-amz-checksum- HTTP header is required for Put Object requests with Object Lock parameters".
@@ -56,7 +56,7 @@ export async function startS3(secrets: Readonly<Record<string, string>>): Promis
 }
 
 /** S3's code for what is wrong with the request's signature, or null. Computed from what came, not by the code under test. */
-function checkValue(request: IncomingMessage, body: string, secrets: Readonly<Record<string, string>>): string | null {
+function checkSignature(request: IncomingMessage, body: string, secrets: Readonly<Record<string, string>>): string | null {
   const pattern =
     /^AWS4-HMAC-SHA256 Credential=([^/]+)\/(\d{8})\/([^/]+)\/s3\/aws4_request,SignedHeaders=([^,]+),Signature=(\w+)$/;
   const found = pattern.exec(request.headers.authorization ?? "");

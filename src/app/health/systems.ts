@@ -31,10 +31,10 @@ export function systemsProbe(systems: () => readonly CheckedServer[], clock: Clo
   };
   return () => {
     if (asked === null || (asked.isDone && clock.now() - asked.at >= everyMs)) {
-      const commandContext = { at: clock.now(), isDone: false };
-      asked = commandContext;
+      const probe = { at: clock.now(), isDone: false };
+      asked = probe;
       void ask().finally(() => {
-        commandContext.isDone = true;
+        probe.isDone = true;
       });
     }
     if (wrong.length === 0) return null;

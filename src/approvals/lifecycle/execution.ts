@@ -11,7 +11,7 @@ import {
   voidBreakGlassUse,
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { checkVote, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
+import { invalidVoteReason, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
 import { audit } from "./audit-events.ts";
 import type { Effect, Holder, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import { powersAfter, underBothPolicies } from "./incident-powers.ts";
@@ -102,8 +102,8 @@ function backToPending(
   { missing, event, powers }: Lacking,
   { now, standings }: LifecycleContext,
 ): Stepped {
-  const lost = activeVotes(request).filter((vote) => checkVote(request, vote, standings) !== null);
-  const why = lost.map((vote) => `${vote.voter.name} ${checkVote(request, vote, standings)}`).join("; ");
+  const lost = activeVotes(request).filter((vote) => invalidVoteReason(request, vote, standings) !== null);
+  const why = lost.map((vote) => `${vote.voter.name} ${invalidVoteReason(request, vote, standings)}`).join("; ");
   const glass =
     activeBreakGlassUse(request) === null
       ? ""

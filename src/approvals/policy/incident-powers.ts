@@ -15,12 +15,12 @@ export function withPowers(policy: Policy, question: Question, decide: (question
   const elsewhere = here === undefined ? decision : decide({ ...question, incidents: { open } });
   const tried = triedRules(policy, question, elsewhere);
   const unused = tried.find(({ isUsed }) => !isUsed);
-  const checkAllowed = unused === undefined ? null : `Rule ${unused.rule} does not apply: ${unused.says}.`;
+  const unusedNote = unused === undefined ? null : `Rule ${unused.rule} does not apply: ${unused.says}.`;
   if (decision.kind === "deny")
-    return checkAllowed === null ? decision : { ...decision, reason: `${decision.reason} ${checkAllowed}` };
+    return unusedNote === null ? decision : { ...decision, reason: `${decision.reason} ${unusedNote}` };
   const used = tried.find(({ rule, isUsed }) => isUsed && decision.rules.includes(rule));
   if (used === undefined)
-    return checkAllowed === null ? decision : { ...decision, powers: { incident, isUsed: false, says: checkAllowed } };
+    return unusedNote === null ? decision : { ...decision, powers: { incident, isUsed: false, says: unusedNote } };
   const powers: IncidentPowers = {
     incident,
     isUsed: true,

@@ -144,10 +144,10 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   if (requirement === null && origin === undefined && alwaysNeedApproval.has(question.verb))
     return { kind: "deny", code: "denied-by-policy", rule: "", reason: neverAlone(question.verb), ...shared };
   if (requirement === null) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
-  const commandContext = deciding.filter((rule) => rule.effect.kind === "approvals").map((rule) => rule.name);
+  const approvalRules = deciding.filter((rule) => rule.effect.kind === "approvals").map((rule) => rule.name);
   if (onlyExplainsRules(question.verb)) return { kind: "allow", rules: deciding.map((rule) => rule.name), ...shared };
-  if (question.verbKind !== "change") return { ...cannotWait(question, commandContext), ...shared };
-  return { kind: "approvals", rules: commandContext, requirement, ...shared };
+  if (question.verbKind !== "change") return { ...cannotWait(question, approvalRules), ...shared };
+  return { kind: "approvals", rules: approvalRules, requirement, ...shared };
 }
 
 /** So a rule for `drain` can replace one about `delete`, and only by naming it. */
@@ -174,11 +174,11 @@ const alwaysNeedApproval: ReadonlySet<string> = new Set([
 ]);
 
 /** Reads and immediate verbs cannot wait for votes, and running them without votes would ignore the rule. */
-function cannotWait({ verb, verbKind }: Question, commandContext: readonly string[]): Denial {
-  const [rule = ""] = commandContext;
-  const which = commandContext.length === 1 ? `rule “${rule}” asks` : `rules “${commandContext.join("” and “")}” ask`;
+function cannotWait({ verb, verbKind }: Question, approvalRules: readonly string[]): Denial {
+  const [rule = ""] = approvalRules;
+  const which = approvalRules.length === 1 ? `rule “${rule}” asks` : `rules “${approvalRules.join("” and “")}” ask`;
   const what = verbKind === "read" ? "only reads" : "runs at once";
-  const reason = `“${verb}” ${what}, so it can't wait for the approvals that ${which} for. An admin can add “actions: change” to ${commandContext.length === 1 ? "that rule" : "those rules"}, and a rule that allows or denies “${verb}”.`;
+  const reason = `“${verb}” ${what}, so it can't wait for the approvals that ${which} for. An admin can add “actions: change” to ${approvalRules.length === 1 ? "that rule" : "those rules"}, and a rule that allows or denies “${verb}”.`;
   return { kind: "deny", code: "cannot-wait", rule, reason };
 }
 

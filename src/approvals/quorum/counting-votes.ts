@@ -32,14 +32,14 @@ export function countingVotes(request: Request, choice: Vote["choice"], standing
   return activeVotes(request).filter((vote) => {
     const ids = [vote.human, ...(standings.get(vote.human)?.alsoKnownAs ?? [])];
     const isSeen = ids.some((id) => seen.has(id));
-    const counts = vote.choice === choice && !isSeen && checkVote(request, vote, standings) === null;
+    const counts = vote.choice === choice && !isSeen && invalidVoteReason(request, vote, standings) === null;
     if (counts) for (const id of ids) seen.add(id);
     return counts;
   });
 }
 
 /** Why a vote that was cast no longer counts, or null. */
-export function checkVote(request: Request, vote: Vote, standings: Eligibilities): string | null {
+export function invalidVoteReason(request: Request, vote: Vote, standings: Eligibilities): string | null {
   const standing = standings.get(vote.human);
   if (isOwn(request, vote.human, standing?.alsoKnownAs)) return "can't approve their own change";
   if (standing?.active !== true) return "is no longer an active member";

@@ -51,8 +51,8 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
       ![person.human, ...alsoKnownAs].some((id) => voted.has(id)) &&
       !isOwn(request, person.human, alsoKnownAs),
   );
-  const commandContext = { ...request, requirement };
-  const placed = others.map((one) => ({ one, places: bestSlotsOn(commandContext, one.person.human, one) }));
+  const withRequirement = { ...request, requirement };
+  const placed = others.map((one) => ({ one, places: bestSlotsOn(withRequirement, one.person.human, one) }));
   const helps = cachedCanHelp(open, voters);
   const able = placed.filter(({ places }) => helps(places));
   const ways = voteModesOf(requirement);

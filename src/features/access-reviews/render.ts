@@ -15,7 +15,7 @@ export function formatAccessReviewSummary(campaign: AccessReview): string {
 }
 
 export function accessReviewMessage(campaign: AccessReview, says = formatAccessReviewSummary(campaign)): Message {
-  const commandContext: Part[] = [
+  const question: Part[] = [
     {
       kind: "text",
       text: [
@@ -33,6 +33,6 @@ export function accessReviewMessage(campaign: AccessReview, says = formatAccessR
   return message(says, [
     { kind: "text", icon: "info", text: [says] },
     ...notRead(campaign.gaps),
-    ...(campaign.state === "open" ? commandContext : []),
+    ...(campaign.state === "open" ? question : []),
   ]);
 }

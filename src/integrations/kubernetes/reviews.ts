@@ -56,9 +56,9 @@ export class Reviews {
     if (known !== null) return known;
     const running = this.#asking.get(key);
     if (running !== undefined) return await running;
-    const commandContext = this.#askOne(key, ask).finally(() => this.#asking.delete(key));
-    this.#asking.set(key, commandContext);
-    return await commandContext;
+    const pending = this.#askOne(key, ask).finally(() => this.#asking.delete(key));
+    this.#asking.set(key, pending);
+    return await pending;
   }
 
   /** A refusal is not cached. */

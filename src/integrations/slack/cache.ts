@@ -22,7 +22,7 @@ export interface CacheSettings<T> {
 export function makeCache<T>(settings: CacheSettings<T>): Cache<T> {
   const { clock, maxAgeMs, most, ask } = settings;
   const kept = new Map<string, { readonly value: T; readonly at: number }>();
-  const commandContext = new Map<string, Promise<T>>();
+  const inFlight = new Map<string, Promise<T>>();
 
   function peek(key: string, youngerThanMs = maxAgeMs()): T | null {
     const found = kept.get(key);
@@ -57,10 +57,10 @@ export function makeCache<T>(settings: CacheSettings<T>): Cache<T> {
     get: (key, youngerThanMs) => {
       const found = peek(key, youngerThanMs);
       if (found !== null) return Promise.resolve(found);
-      const under = commandContext.get(key);
+      const under = inFlight.get(key);
       if (under !== undefined) return under;
-      const one = fetchOne(key).finally(() => commandContext.delete(key));
-      commandContext.set(key, one);
+      const one = fetchOne(key).finally(() => inFlight.delete(key));
+      inFlight.set(key, one);
       return one;
     },
   };

@@ -35,7 +35,7 @@ export function retryingApi(
     return known;
   }
 
-  function commandContext(isOfMany: boolean): Api["call"] {
+  function makeCall(isOfMany: boolean): Api["call"] {
     return (method, args) => {
       const until = clock.now() + forMs;
       return retrySlackCall({ clock, forMs, unclearTries: 1 }, async () => {
@@ -51,5 +51,5 @@ export function retryingApi(
     };
   }
 
-  return { call: commandContext(false), ofMany: { call: commandContext(true) } };
+  return { call: makeCall(false), ofMany: { call: makeCall(true) } };
 }

@@ -31,14 +31,14 @@ const claim = (name: string, storageClassName: string): JsonObject => ({
   spec: { storageClassName, accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
 });
 
-const commandContext = (cpu: string): JsonObject => ({
+const withCpuRequest = (cpu: string): JsonObject => ({
   containers: [{ name: "app", image: "registry.example/app:1.0", resources: { requests: { cpu } } }],
 });
 const onGpus = { nodeSelector: { pool: "gpu" } };
 const using = (claimName: string) => ({ volumes: [{ name: "data", persistentVolumeClaim: { claimName } }] });
 
 test("pods that request more CPU than any node has", async () => {
-  await bed.apply("shop", deployment("big", commandContext("64")));
+  await bed.apply("shop", deployment("big", withCpuRequest("64")));
   const { causes, state } = await bed.first("not-enough-cpu", await bed.about("apps/v1", "Deployment", "shop", "big"));
   assert.equal(state, "failing");
   assert.equal(causes.length, 1);
@@ -88,7 +88,7 @@ test("what looks alike and is well gives nothing", async () => {
     "well",
     lateClass,
     claim("later", "late"),
-    deployment("small", commandContext("1")),
+    deployment("small", withCpuRequest("1")),
     deployment("tolerant", tolerant),
   );
   await bed.apply("well", job("done", ""), job("not-yet", "", { suspend: true }));

@@ -81,7 +81,7 @@ const members = (ben: readonly string[], at = timeOf(0)): FrontEvent => ({
   groups: { leads: ben, platform: ["finn", "ana"] },
 });
 
-const commandContext: readonly FrontEvent[] = [
+const requestEvents: readonly FrontEvent[] = [
   { kind: "invoke", op: 1, at: timeOf(0) - 10, who: "ana", deed: { do: "command", text: "restart shop/web" } },
   { kind: "ok", op: 1, at: timeOf(0) + 10, says: "" },
 ];
@@ -89,7 +89,7 @@ const commandContext: readonly FrontEvent[] = [
 const front: readonly FrontEvent[] = [
   members(["ben"], timeOf(0) - 600 * second),
   { kind: "bot", at: timeOf(0) - second, is: "serving" },
-  ...commandContext,
+  ...requestEvents,
   ...deed(2, "ben", timeOf(2) - 10),
   ...deed(3, "finn", timeOf(3) - 10),
   { kind: "shown", at: timeOf(9) + 10, request, end: "done" },
@@ -163,7 +163,7 @@ test("I2: a change that took effect twice, also when its first answer was lost; 
 test("I3: too few, the asker's own, twice the same, a denial, too late, another version, not in a group by then", async () => {
   const only = (...events: readonly FrontEvent[]) => [
     members(["ben"], timeOf(0) - 600 * second),
-    ...commandContext,
+    ...requestEvents,
     ...events,
   ];
   const votes = (...events: readonly FrontEvent[]) => history(story, { front: only(...events) });
@@ -182,9 +182,9 @@ test("I3: too few, the asker's own, twice the same, a denial, too late, another 
   await finds("I3", /0 of 2/, history(reposted));
   const longGone = [members(["ben"], timeOf(0) - 900 * second), members([], timeOf(0) - 600 * second)];
   const both = [...ben, ...deed(3, "finn", timeOf(3))];
-  await finds("I3", /1 of 2 approvals \(finn\)/, history(story, { front: [...longGone, ...commandContext, ...both] }));
+  await finds("I3", /1 of 2 approvals \(finn\)/, history(story, { front: [...longGone, ...requestEvents, ...both] }));
   const justGone = [members(["ben"], timeOf(0) - 900 * second), members([], timeOf(0))];
-  assert.deepEqual(await check(history(story, { front: [...justGone, ...commandContext, ...both] })), []);
+  assert.deepEqual(await check(history(story, { front: [...justGone, ...requestEvents, ...both] })), []);
 });
 
 test("I4: an intent or a claim without an end, done without effect, failed with effect, unknown and nobody told", async () => {

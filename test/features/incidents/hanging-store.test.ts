@@ -26,8 +26,8 @@ test("Guarantee (incidents): While the database hangs or is down, a read in an i
     () => new Promise<never>(() => undefined),
   ]) {
     incidents.inChannel = broken;
-    const commandContext = await ask("status");
-    assert.deepEqual([commandContext.incident, commandContext.isShared], [incident, false]);
+    const context = await ask("status");
+    assert.deepEqual([context.incident, context.isShared], [incident, false]);
   }
   incidents.inChannel = () => Promise.reject(new StoreUnavailable("down"));
   await assert.rejects(ask("restart"), StoreUnavailable);

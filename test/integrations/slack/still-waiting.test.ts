@@ -7,7 +7,7 @@ import { namingSlowSources } from "../../../src/integrations/slack/receive/still
 import { HandClock } from "../../support/hand-clock.ts";
 
 /** Each source answers after its ms. Slack never confirms the line. */
-function commandContext(sources: Readonly<Record<string, number>>) {
+function waitOn(sources: Readonly<Record<string, number>>) {
   const clock = new HandClock();
   const said: string[] = [];
   const answer = namingSlowSources(
@@ -28,7 +28,7 @@ function commandContext(sources: Readonly<Record<string, number>>) {
 }
 
 test("slow sources are named once within a second, and the answer follows after five", async () => {
-  const { said, answer, pass } = commandContext({ Loki: 100, Prometheus: 5_000, Jaeger: 2_000 });
+  const { said, answer, pass } = waitOn({ Loki: 100, Prometheus: 5_000, Jaeger: 2_000 });
   await pass(100, 600);
   assert.deepEqual(said, ["Still waiting for an answer from Prometheus and Jaeger."]);
   await pass(4_300, 300);
@@ -36,7 +36,7 @@ test("slow sources are named once within a second, and the answer follows after 
 });
 
 test("of a quick source nothing is said, and no timer stays", async () => {
-  const { clock, said, answer, pass } = commandContext({ Loki: 600 });
+  const { clock, said, answer, pass } = waitOn({ Loki: 600 });
   await pass(600);
   assert.deepEqual([await answer, said, clock.waits], ["the answer", [], []]);
 });

@@ -94,7 +94,7 @@ const commonChanges = ["rollback", "restart", "scale", "set image", "pause", "re
 
 const reading = { readOnlyHint: true, destructiveHint: false, idempotentHint: true, openWorldHint: true };
 /** Neither changes a cluster. The same proposal is the same plan while it waits; for good only with a key. */
-const commandContext = { ...reading, readOnlyHint: false };
+const proposing = { ...reading, readOnlyHint: false };
 
 export function listedTools(verbs: Verbs, reads: ReadonlyMap<string, ReadTool>): readonly Tool[] {
   const examples = commonChanges.flatMap((name) => verbs.get(name)?.examples.slice(0, 1) ?? []);
@@ -102,7 +102,7 @@ export function listedTools(verbs: Verbs, reads: ReadonlyMap<string, ReadTool>):
     name,
     title,
     description: says.join(" "),
-    annotations: name === "get_plan" ? reading : commandContext,
+    annotations: name === "get_plan" ? reading : proposing,
     inputSchema: jsonSchemaOf(planInputs[name]),
     outputSchema: jsonSchemaOf(planSchema),
   });

@@ -18,20 +18,20 @@ const refuses = (cause: string, says: RegExp, objects: Fault["objects"]): Fault 
     });
   },
 });
-const commandContext = (cpu: string): JsonObject => deployment({ container: requesting({ cpu }) });
+const withCpuRequest = (cpu: string): JsonObject => deployment({ container: requesting({ cpu }) });
 const quota = kindOf("v1", "ResourceQuota")("compute", { spec: { hard: { "requests.cpu": "1" } } });
 const admission = (kind: string) => kindOf("admissionregistration.k8s.io/v1", kind);
 const rules = [{ operations: ["CREATE"], apiGroups: [""], apiVersions: ["v1"], resources: ["pods"] }];
 const within = (name: string) => ({ namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } });
 
 export const refusedFaults: readonly Fault[] = [
-  refuses("quota-exceeded", /\\"requests.cpu\\":\\"2\\"/, ({ pick }) => [commandContext(pick("2", "100m")), quota]),
+  refuses("quota-exceeded", /\\"requests.cpu\\":\\"2\\"/, ({ pick }) => [withCpuRequest(pick("2", "100m")), quota]),
   refuses("quota-needs-requests", /declare requests.cpu/, ({ pick }) => [
-    pick(deployment(), commandContext("100m")),
+    pick(deployment(), withCpuRequest("100m")),
     quota,
   ]),
   refuses("limit-range-refuses", /maximum cpu usage per Container is 1, but limit is 2/, ({ pick }) => [
-    commandContext(pick("2", "1")),
+    withCpuRequest(pick("2", "1")),
     kindOf("v1", "LimitRange")("most", { spec: { limits: [{ type: "Container", max: { cpu: "1" } }] } }),
   ]),
   refuses("pod-security-refuses", /runAsNonRoot: true/, ({ name, pick }) => [
@@ -77,6 +77,6 @@ export const refusedFaults: readonly Fault[] = [
   {
     cause: "quota-nearly-full",
     says: /requests.cpu 950m of 1/,
-    objects: ({ pick }) => [commandContext(pick("950m", "850m")), quota],
+    objects: ({ pick }) => [withCpuRequest(pick("950m", "850m")), quota],
   },
 ];
