@@ -1,5 +1,4 @@
 // The generated pages of the docs, each from the values that the code itself uses.
-import { readFileSync } from "node:fs";
 import { metricsPage } from "../../src/app/metrics/reference.ts";
 import { processFamilies } from "../../src/app/metrics/registry.ts";
 import { auditEventsPage } from "../../src/audit/events/reference.ts";
@@ -15,6 +14,7 @@ import { causesPage } from "./causes-page.ts";
 import { casesReference, configReference } from "./config-page.ts";
 import { decisionsPage } from "./decisions-page.ts";
 import { guaranteesPage } from "./guarantees-page.ts";
+import { anchorOf } from "./headings.ts";
 import { diagnosisShape, planShape, riskShape } from "./json-shapes.ts";
 import { risksPage } from "./risks-page.ts";
 
@@ -26,7 +26,6 @@ export interface Page {
 const ofProcess = await processFamilies();
 
 export const pages: readonly Page[] = [
-  { file: "README.md", text: readme },
   { file: "docs/develop/decisions/README.md", text: () => page(decisionsPage()) },
   { file: "docs/security/guarantees.md", text: () => page(guaranteesPage()) },
   { file: "docs/reference/commands.md", text: commandsPage },
@@ -52,23 +51,20 @@ const kindWords = {
   own: "About requests that are already there. Recorded, and done at once.",
 } as const satisfies Record<VerbEntry["kind"], string>;
 
-/** The README as it is, with its table of verbs. */
-function readme(): string {
+/** Every verb by its group, with a link to its heading. */
+function verbTable(): readonly string[] {
+  const link = (word: string) => `[\`${word}\`](#${anchorOf(word)})`;
   const cell = ({ verbs: some }: VerbGroup, kind: VerbEntry["kind"]) =>
     some
-      .flatMap((verb) => (verb.kind === kind && !isReplaced(verb.name) ? [`\`${verbWord(verb.name)}\``] : []))
+      .flatMap((verb) => (verb.kind === kind && !isReplaced(verb.name) ? [link(verbWord(verb.name))] : []))
       .join(" ");
-  const table = [
-    "| | look | change (each with `--dry-run`) | at once |",
+  return [
+    "| | read | change (each with `--dry-run`) | at once |",
     "|---|---|---|---|",
     ...verbGroups.map(
       (one) => `| ${one.title} | ${cell(one, "read")} | ${cell(one, "change")} | ${cell(one, "own")} |`,
     ),
   ];
-  return readFileSync("README.md", "utf8").replace(
-    /(<!-- verbs: .*? -->\n).*?(?=<!-- \/verbs -->)/s,
-    (_whole, mark: string) => `${mark}\n${table.join("\n")}\n\n`,
-  );
 }
 
 function commandsPage(): string {
@@ -88,6 +84,12 @@ function commandsPage(): string {
     "A **TARGET** is `[cluster:][namespace/][kind/]name`; parts that are clear from the thread, the channel, or by being unique",
     "may be left out. Kinds take kubectl's short names. `--cluster` and `--namespace` (`-n`) say the same for one command. A",
     "change takes its reason at the end: `rollback checkout because it crashes`.",
+    "",
+    "`/ops help` lists the commands, and `--dry-run` shows any change without requesting it. A repeated flag adds to a list, such as `--set`;",
+    "any other flag with two values is refused. In a terminal or in CI, `countersign plan rollback checkout --json` prints the same plan,",
+    "risks and policy decision.",
+    "",
+    ...verbTable(),
     "",
     ...(["read", "change", "own"] as const).flatMap(section),
   ]);

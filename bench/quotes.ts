@@ -1,0 +1,46 @@
+// Fills the measured figures into the pages that quote them. A quote is a number and a comment: `19.3<!-- NAME -->`.
+import { readFileSync } from "node:fs";
+import type { Results } from "./results.ts";
+
+export const quotingPages = ["README.md", "docs/operate/sizing.md", "bench/figures.md"] as const;
+
+const quote = /[\d.,]+<!-- ([\w-]+(?:\.[\w-]+)+) -->/g;
+const machinesTable = /(?<=<!-- machines -->\n).*?(?=<!-- \/machines -->)/s;
+
+export function readResults(): Results {
+  const all = ["results.json", "soak.json"].map(
+    (file) => JSON.parse(readFileSync(new URL(file, import.meta.url), "utf8")) as Results,
+  );
+  return {
+    runs: Object.fromEntries(all.flatMap(({ runs }) => Object.entries(runs))),
+    figures: all.flatMap(({ figures }) => figures),
+  };
+}
+
+export function quotedNames(text: string): readonly string[] {
+  return [...text.matchAll(quote)].map(([, name = ""]) => name);
+}
+
+/** Throws for a name that was not measured. `BENCHMARK.cores` is the number of cores that the benchmark had. */
+export function withFigures(text: string, { runs, figures }: Results): string {
+  const values = new Map([
+    ...Object.entries(runs).map(([name, { machine }]) => [`${name}.cores`, machine.cores] as const),
+    ...figures.map(({ name, value }) => [name, value] as const),
+  ]);
+  return text.replace(machinesTable, formatMachines(runs)).replace(quote, (_quote, name: string) => {
+    const value = values.get(name);
+    if (value === undefined) throw new Error(`${name} is quoted, but is not in bench/results.json or bench/soak.json`);
+    return `${value.toLocaleString("en-US", { maximumSignificantDigits: 3 })}<!-- ${name} -->`;
+  });
+}
+
+/** Benchmarks that were measured together share a row. */
+function formatMachines(runs: Results["runs"]): string {
+  const groups = Map.groupBy(Object.entries(runs), ([, { machine, quick }]) => {
+    const { cpu, cores, memoryGiB, platform, node, load, loadAtEnd } = machine;
+    const hardware = `${cpu}, ${cores} cores, ${memoryGiB} GiB, ${platform}, Node ${node}`;
+    return `${hardware}${quick ? ", `--quick`" : ""} | ${load}, ${loadAtEnd}`;
+  });
+  const rows = [...groups].map(([where, group]) => `| ${group.map(([name]) => `\`${name}\``).join(" ")} | ${where} |`);
+  return ["", "| benchmarks | machine | load before, after |", "|---|---|---|", ...rows, "", ""].join("\n");
+}
