@@ -55,9 +55,7 @@ const kindWords = {
 function verbTable(): readonly string[] {
   const link = (word: string) => `[\`${word}\`](#${anchorOf(word)})`;
   const cell = ({ verbs: some }: VerbGroup, kind: VerbEntry["kind"]) =>
-    some
-      .flatMap((verb) => (verb.kind === kind && !isReplaced(verb.name) ? [link(verbWord(verb.name))] : []))
-      .join(" ");
+    some.flatMap((verb) => (verb.kind === kind && !isReplaced(verb.name) ? [link(verbWord(verb.name))] : [])).join(" ");
   return [
     "| | read | change (each with `--dry-run`) | at once |",
     "|---|---|---|---|",

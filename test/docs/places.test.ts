@@ -6,6 +6,10 @@ import { test } from "node:test";
 import { componentCatalog } from "../../src/core/components.ts";
 import { hasAnchor, headingsOf } from "./headings.ts";
 
+const markdownFiles = globSync(["*.md", "{bench,demo,deploy,docs,src,test}/**/*.md"], {
+  exclude: ["**/node_modules/**"],
+});
+
 test("every page of the docs that a message names is there, with the heading that it names", () => {
   const lost: string[] = [];
   let headings = 0;
@@ -39,10 +43,30 @@ test("every runbook that a message names is there", () => {
 
 test("every relative link leads to a file and a heading that exist", () => {
   const dead: string[] = [];
-  for (const file of globSync(["docs/**/*.md", "*.md", "demo/*.md", "bench/*.md"]))
+  for (const file of markdownFiles)
     for (const [link, page = "", anchor] of readFileSync(file, "utf8").matchAll(/\]\(([^)#\s:]*)(?:#([^)]+))?\)/g)) {
       const target = page === "" ? file : join(dirname(file), page);
       if (!existsSync(target) || (anchor !== undefined && !hasAnchor(target, anchor))) dead.push(`${file} → ${link}`);
     }
   assert.deepEqual(dead, []);
+});
+
+test("every path of the repository that a Markdown file names exists", () => {
+  const paths = /(?<![\w/.@-])(?:src|test|demo|bench|docs)\/[\w./*-]*[\w/*]/g;
+  const lost = markdownFiles.flatMap((file) =>
+    (readFileSync(file, "utf8").match(paths) ?? [])
+      // The changelog says where pages were before.
+      .filter((path) => !(file === "CHANGELOG.md" && path.startsWith("docs/")))
+      // A word in capitals, as in `src/features/NAME/`, stands for any name.
+      .filter((path) => globSync(path.replace(/\b[A-Z]{3,}\b(?!\.md)/g, "*")).length === 0)
+      .map((path) => `${file} → ${path}`),
+  );
+  assert.deepEqual(lost, []);
+});
+
+test("the index has one line for each page of the docs", () => {
+  const listed = [...readFileSync("docs/README.md", "utf8").matchAll(/^- \[.+?\]\((.+?)\): \S/gm)]
+    .map(([, page = ""]) => join("docs", page))
+    .filter((page) => page.startsWith("docs/"));
+  assert.deepEqual(listed.toSorted(), globSync("docs/**/*.md", { exclude: ["docs/README.md"] }).toSorted());
 });

@@ -1,0 +1,59 @@
+// Checks docs/integrations/tested-against.md against the pinned versions, the test tiers and what CI runs.
+import assert from "node:assert/strict";
+import { globSync, readFileSync } from "node:fs";
+import { basename, dirname } from "node:path";
+import { test } from "node:test";
+import { components, pinned } from "../cluster/components.ts";
+
+const read = (file: string) => readFileSync(file, "utf8");
+const page = read("docs/integrations/tested-against.md");
+const rows = page
+  .split("\n")
+  .filter((line) => line.startsWith("| "))
+  .slice(1)
+  .map((line) => {
+    const [, system = "", against = "", tiers = "", inCi = ""] = line.split("|").map((cell) => cell.trim());
+    return { system, against, tiers: tiers.replaceAll("`", "").split(" "), inCi };
+  });
+const matchesIn = (pattern: RegExp, files: string) =>
+  globSync(files).flatMap((file) => [...read(file).matchAll(pattern)].map(([, found = ""]) => found));
+
+test("the table has the version of every pinned program and CRD", async () => {
+  const built = await Promise.all(components.map(pinned));
+  const versions = [
+    ...built.map(({ version }) => version.slice(1)),
+    ...matchesIn(/ v(\S+) \/\/ only downloaded/g, "test/cluster/go/*/go.mod"),
+    ...matchesIn(/\/(?:cert-manager|external-secrets) v(\S+)$/gm, "test/cluster/go/controllers/go.mod"),
+    ...matchesIn(/"@modelcontextprotocol\/\w+": "(.+)"/g, "test/features/agents/conformance/suites/package.json"),
+    ...matchesIn(/"oidc-provider": "(.+)"/g, "package.json"),
+    ...matchesIn(/^const version = "(.+)"/gm, "test/integrations/*/server.ts"),
+  ];
+  const written = new Set(page.split(/[\s,;]+/));
+  assert.deepEqual(
+    versions.filter((version) => !written.has(version)),
+    [],
+  );
+});
+
+test("every system with a fake has a row, and one with tests on its real server says so", () => {
+  const plain = (text: string) => text.toLowerCase().replace(/[^a-z]/g, "");
+  const aliases: Readonly<Record<string, string>> = { "github-issues": "github", "query-engine": "trino" };
+  const lacking = (files: string, among: typeof rows) =>
+    globSync(files, { exclude: ["src/integrations/system/*"] })
+      .map((file) => basename(dirname(file)))
+      .filter((name) => !among.some(({ system }) => plain(system).includes(plain(aliases[name] ?? name))));
+  assert.deepEqual(lacking("src/integrations/*/fake.ts", rows), []);
+  const real = rows.filter(({ against, tiers }) => against.startsWith("**real**") && tiers.includes("systems"));
+  assert.deepEqual(lacking("test/integrations/*/*.systems.ts", real), []);
+});
+
+test("every tier in the table exists, and is in CI exactly where the table says so", () => {
+  const { scripts } = JSON.parse(read("package.json")) as { readonly scripts: object };
+  const ci = read(".ci/run").replace(/^\s*#.*$/gm, "");
+  const wrong = rows.flatMap(({ system, tiers, inCi }) =>
+    tiers
+      .filter((tier) => !(`test:${tier}` in scripts) || new RegExp(`\\b${tier}\\b`).test(ci) !== (inCi === "yes"))
+      .map((tier) => `${system}: ${tier}`),
+  );
+  assert.deepEqual(wrong, []);
+});
