@@ -3,18 +3,25 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Binaries } from "./build.ts";
 import { type Started, startProcess } from "./component-process.ts";
+import type { EgressProxy } from "./egress.ts";
 import { probe } from "./probe.ts";
 import * as programs from "./programs.ts";
 import { kubectlMethods, output } from "./test-cluster.ts";
 import { until } from "./until.ts";
 import type { Workspace } from "./workspace.ts";
 
+/** What runs for one cluster. */
+export type Parts = { readonly running: Started[]; readonly proxy: EgressProxy };
+
 const healthyWithinMs = 90_000; // 8 s on two idle cores; ten times that on busy ones
 
 /** Starts every program and the objects that make the cluster usable. Puts each program into `running` once it is started. */
-export async function bringUp(at: Workspace, binaries: Binaries, running: Started[]): Promise<void> {
+export async function bringUp(at: Workspace, binaries: Binaries, { running, proxy }: Parts): Promise<void> {
   const start = async (program: programs.Program) => {
-    running.push(await startProcess({ ...program, ...placeOf(at, binaries, program) }));
+    const place = placeOf(at, binaries, program);
+    running.push(
+      await startProcess({ ...program, ...place, environment: { ...place.environment, ...proxy.variables } }),
+    );
   };
   const healthy = (program: programs.Program) => untilHealthy(at, program, running);
   const { kubectlWithInput } = kubectlMethods(

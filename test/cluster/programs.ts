@@ -47,7 +47,9 @@ export function kubeApiserver(at: Workspace): Program {
     "authorization-mode": "RBAC",
     "anonymous-auth": "false",
     "allow-privileged": "true",
-    "service-cluster-ip-range": "10.0.0.0/24",
+    // Two guards against dialling another machine: cluster IPs are loopback addresses, and all dialling goes through egress.ts.
+    "service-cluster-ip-range": "127.1.0.0/24",
+    "egress-selector-config-file": at.file("egress.json"),
     "service-account-issuer": "https://kubernetes.default.svc",
     "service-account-key-file": at.file("pki", "service-accounts.pub"),
     "service-account-signing-key-file": at.file("pki", "service-accounts.key"),

@@ -1,9 +1,10 @@
 // Starts one real Kubernetes control plane with fake nodes for a run of tests, or joins the one that runs already.
 import { rm } from "node:fs/promises";
 import { readAuditEvents } from "./audit-events.ts";
-import { bringUp } from "./bring-up.ts";
+import { bringUp, type Parts } from "./bring-up.ts";
 import { type Binaries, binariesFor } from "./build.ts";
-import { type Started, tailsOf } from "./component-process.ts";
+import { tailsOf } from "./component-process.ts";
+import { startEgressProxy } from "./egress.ts";
 import { joinCluster } from "./join.ts";
 import { kubectlMethods, type TestCluster } from "./test-cluster.ts";
 import { newWorkspace, type Workspace } from "./workspace.ts";
@@ -45,20 +46,20 @@ export async function startTestCluster(settings: StartSettings = {}): Promise<Te
 async function startOwnCluster(name: string, binaries: Binaries, say: (line: string) => void): Promise<TestCluster> {
   const began = performance.now();
   const workspace = await newWorkspace(name, new Date());
-  const running: Started[] = [];
+  const parts: Parts = { running: [], proxy: await startEgressProxy(workspace) };
   try {
-    await bringUp(workspace, binaries, running);
+    await bringUp(workspace, binaries, parts);
   } catch (cause) {
-    const tails = await tailsOf(running);
-    await stopAll(running);
+    const tails = await tailsOf(parts.running);
+    await stopAll(parts);
     const reason = cause instanceof Error ? cause.message : String(cause);
     throw new Error(`the test cluster in ${workspace.directory} did not come up: ${reason}\n${tails}`, { cause });
   }
   say(`cluster "${name}" at ${workspace.server} after ${((performance.now() - began) / 1000).toFixed(1)} s`);
-  return clusterOf(workspace, binaries, running);
+  return clusterOf(workspace, binaries, parts);
 }
 
-function clusterOf(at: Workspace, binaries: Binaries, running: readonly Started[]): TestCluster {
+function clusterOf(at: Workspace, binaries: Binaries, parts: Parts): TestCluster {
   return {
     name: at.name,
     server: at.server,
@@ -68,13 +69,14 @@ function clusterOf(at: Workspace, binaries: Binaries, running: readonly Started[
     ...kubectlMethods({ program: binaries.kubectl, cacheDirectory: at.file("kubectl-cache") }, at.kubeconfig),
     auditEvents: () => readAuditEvents(at.file("audit.log")),
     stop: async () => {
-      await stopAll(running);
+      await stopAll(parts);
       await rm(at.directory, { recursive: true, force: true });
     },
   };
 }
 
 /** The latest started first, so that nothing complains about what it misses. */
-async function stopAll(running: readonly Started[]): Promise<void> {
+async function stopAll({ running, proxy }: Parts): Promise<void> {
   for (const program of running.toReversed()) await program.stop();
+  await proxy.stop();
 }

@@ -48,7 +48,7 @@ export async function newWorkspace(name: string, now: Date): Promise<Workspace> 
 async function writeCertificates(file: Workspace["file"], now: Date): Promise<string> {
   const validity = validAround(now);
   const authority = newAuthority("countersign-test-bed", validity);
-  const names = { ips: ["127.0.0.1", "10.0.0.1"], hosts: ["localhost", "kubernetes.default.svc"] };
+  const names = { ips: ["127.0.0.1", "127.1.0.1"], hosts: ["localhost", "kubernetes.default.svc"] };
   const front = newAuthority("countersign-test-bed-front-proxy", validity);
   const all = {
     ca: authority,
