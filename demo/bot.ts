@@ -33,8 +33,12 @@ export interface BotIn {
   /** What the configuration takes from the environment. */
   readonly named: (variable: string) => string | undefined;
   readonly openBroker: NonNullable<BotOptions["openBroker"]>;
+  readonly pace?: NonNullable<BotOptions["pace"]>;
   readonly log: Log;
 }
+
+/** For a local Slack without rate limits. */
+export const unlimitedPace: NonNullable<BotOptions["pace"]> = { take: () => 0, giveBack() {}, hold() {} };
 
 export function startConfigured({ file }: Configured, { slack, identity, named, ...more }: BotIn): Promise<Bot> {
   const { botToken, appToken, apiUrl } = slack;

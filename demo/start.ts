@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { resourceOf } from "../src/core/agent-oauth.ts";
 import type { Log } from "../src/core/ports/log.ts";
 import { acceptOwnChange, configText } from "./accept.ts";
-import { loadConfigured, startConfigured } from "./bot.ts";
+import { type BotIn, loadConfigured, startConfigured, unlimitedPace } from "./bot.ts";
 import { claim } from "./claim.ts";
 import { type SampleCluster, startSampleCluster } from "./cluster/cluster.ts";
 import { botRights, DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from "./cluster/seed/demo.ts";
@@ -27,6 +27,7 @@ import { startPortal } from "./secrets/start.ts";
 import type { SignInAddresses } from "./sign-in/addresses.ts";
 import { clusterGroup } from "./sign-in/section.ts";
 import { startDemoSignIn } from "./sign-in/start.ts";
+import type { LocalSlack } from "./slack/local-slack.ts";
 import { startLocalSlack } from "./slack/start.ts";
 import { seedSpark } from "./spark/seed.ts";
 import { startDemoSystems } from "./systems.ts";
@@ -42,6 +43,8 @@ export interface DemoOptions {
   readonly kubeconfig: string | null;
   /** Of that kubeconfig; its current one when null. */
   readonly context: string | null;
+  /** For scripts: pods are ready at once, and Slack has no rate limits. */
+  readonly isFast?: boolean;
   readonly log: Log;
 }
 
@@ -49,6 +52,9 @@ export interface Demo {
   readonly pageUrl: string;
   readonly welcome: string;
   readonly ended: Promise<string>;
+  readonly slack: LocalSlack;
+  /** Null with a real cluster. */
+  readonly sample: SampleCluster | null;
   stop(): Promise<void>;
 }
 
@@ -74,7 +80,8 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
   let isUp = false;
   try {
     if (options.fresh) empty(directory);
-    const sample = kubeconfig === null ? await startSample(directory, () => (isUp ? rolloutPodMs : firstPodMs)) : null;
+    const podReadyMs = (): number => (isUp && !options.isFast ? rolloutPodMs : firstPodMs);
+    const sample = kubeconfig === null ? await startSample(directory, podReadyMs) : null;
     if (sample !== null) closing.push(() => sample.stop());
     const wanted = sample === null ? null : portsBeside(options.port);
     const before = configText(directory);
@@ -108,6 +115,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     const further = [...(signIn === null ? [] : signInGreeting), ...(mcpUrl === null ? [] : [agentGreeting(mcpUrl)])];
     const slack = await startLocalSlack({
       port: options.port,
+      limits: options.isFast ? "off" : "on",
       dataFile: join(directory, "slack.json"),
       greeting: [...demoGreeting, ...further],
       completions: configured.completions,
@@ -118,7 +126,8 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     closing.push(() => systems.stop());
     const identity = signIn?.secrets ?? null;
     const { named, openBroker } = systems;
-    const bot = await startConfigured(configured, { slack, identity, named, openBroker, log: options.log });
+    const botIn: BotIn = { slack, identity, named, openBroker, log: options.log };
+    const bot = await startConfigured(configured, options.isFast ? { ...botIn, pace: unlimitedPace } : botIn);
     closing.push(() => bot.stop());
     claimed.say(slack.pageUrl);
     isUp = true;
@@ -130,7 +139,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       mcpUrl,
       callerPort: configured.config.file["approval-service"] === undefined ? null : bot.port,
     });
-    return { pageUrl: slack.pageUrl, welcome, ended: bot.ended, stop };
+    return { pageUrl: slack.pageUrl, welcome, ended: bot.ended, slack, sample, stop };
   } catch (error) {
     await stop();
     throw portTaken(error, options.port) ?? error;

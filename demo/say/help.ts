@@ -1,0 +1,34 @@
+// The manual that `npm run say -- --help` prints.
+export const help = `Plays chat lines on a new demo, with all its fake systems, and prints the answers. Nothing is kept.
+
+  npm run say -- [OPTION...] STEP...
+  npm run say -- "ana: rollback checkout because it crashes" "ben: approve" "finn: approve"
+
+Steps. The people are ana, ben, chloe, dev, eve and finn.
+  "ana: TEXT"                     types the slash command with TEXT in #general
+  "ana in #payments: TEXT"        the same in another channel
+  "ana: @countersign TEXT"        mentions the bot
+  "ana: TEXT < FILE.yaml"         pastes the file into the form that TEXT opens, or attaches it to a mention
+  "ben: approve [ID] [because REASON]"
+  "ben: deny [ID] [because REASON]"
+                                  votes on that request, or on the newest one that waits; where none
+                                  waits, the line is typed as a command
+  "ana: press LABEL"              presses the newest button with that label
+  "ana: submit [FIELD=VALUE; ...]"  submits the form that is open
+  "wait SECONDS"                  prints what the bot says meanwhile
+  "show #CHANNEL"                 prints a channel; the audit channel is printed only this way
+  "show KIND/[NAMESPACE/]NAME"    prints an object of the cluster, as in Deployment/shop/checkout
+
+Options
+  --config FILE     each top-level section of FILE replaces the demo's, and "SECTION: null" removes it.
+                    All clusters are the sample cluster. These sections stay the demo's:
+                    dataDirectory, database, jobs, audit, identity, http, operations.
+                    An outside system with an address of your own is really called there.
+  --objects FILE    puts Kubernetes objects into the sample cluster first: YAML or JSON, several
+                    documents or a List, with their status. May be repeated.
+  --signed-out      nobody has signed in; by default all six have
+  --print-config    prints the configuration that would be used, and ends
+  --help
+
+Exit code: 0 if every step was played, also where the bot refused a command; 1 if a step could not be
+played or the bot logged an error; 2 for a wrong step, option or file.`;

@@ -1,0 +1,170 @@
+// Plays one step of `npm run say` as a person would, and waits for the bot's answer.
+import { basename } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { stringify } from "yaml";
+import type { ObjectAccess, Where } from "../cluster/objects.ts";
+import type { ActOutcome } from "../slack/acts/outcome.ts";
+import { elementsOf } from "../slack/block-ids.ts";
+import type { LocalSlack } from "../slack/local-slack.ts";
+import type { Fields } from "../slack/persons.ts";
+import { objOf, objsOf, textOf } from "../slack/read.ts";
+import type { Message, Obj, User } from "../slack/records.ts";
+import type { Step, Typed, Vote } from "./steps.ts";
+import type { Transcript } from "./transcript.ts";
+
+export interface Session {
+  readonly slack: LocalSlack;
+  readonly objects: ObjectAccess;
+  readonly transcript: Transcript;
+  /** The slash command, such as /ops. */
+  readonly command: string;
+  readonly print: (lines: readonly string[]) => void;
+}
+
+interface Button {
+  readonly message: Message;
+  readonly blockId: string;
+  readonly element: Obj;
+}
+
+const answerTimeoutMs = 60_000;
+/** A card is posted a moment after the answer that names its request. */
+const cardTimeoutMs = 3_000;
+/** After this a request that still runs is printed as it stands. */
+const requestTimeoutMs = 30_000;
+const stillLoading = "Still loading: the bot has just started.";
+/** How the first line of a card ends while its request is carried out. */
+const isRunning = / (is approved and starts now|is running|is written and being checked) \(r-\w+\)$/;
+
+/** Throws a sentence where the step cannot be played. */
+export async function playStep(session: Session, step: Step): Promise<void> {
+  switch (step.kind) {
+    case "command":
+    case "mention":
+      return typeUntilLoaded(session, step);
+    case "vote":
+      return vote(session, step);
+    case "press":
+      return pressLabel(session, step.user, step.label);
+    case "submit":
+      return submit(session, step.user, step.fields);
+    case "wait":
+      return sleep(step.seconds * 1_000);
+    case "show-channel":
+      return session.print(messagesOf(session.slack, step.channel).flatMap(session.transcript.format));
+    case "show-object":
+      return session.print(formatObject(session.objects, step.where));
+    default:
+      return step satisfies never;
+  }
+}
+
+/** Right after its start the bot asks people to try again, so this does. */
+async function typeUntilLoaded(session: Session, step: Typed): Promise<void> {
+  for (const end = Date.now() + answerTimeoutMs; ; ) {
+    await type(session, step);
+    const lines = session.transcript.takeNew();
+    if (Date.now() > end || !lines.some((line) => line.includes(stillLoading))) return session.print(lines);
+  }
+}
+
+async function type(session: Session, { kind, user, channel, text, file }: Typed): Promise<void> {
+  const { slack } = session;
+  const person = slack.as(user.id);
+  await closeForms(slack, user);
+  if (kind === "mention") {
+    const fileIds = file === null ? [] : [person.upload(basename(file.name), file.content).id];
+    return waitForAnswer(session, user, await person.say(channel, `<@${slack.botUser}> ${text}`, { fileIds }));
+  }
+  const typed = text.startsWith(`${session.command} `) ? text.slice(session.command.length + 1) : text;
+  await waitForAnswer(session, user, await person.command(channel, session.command, typed));
+  if (file !== null) await submit(session, user, { manifest: file.content });
+}
+
+async function vote(session: Session, step: Vote): Promise<void> {
+  const { slack, transcript } = session;
+  const isWanted = ({ message, element }: Button): boolean =>
+    textOf(element.action_id).includes(`:open-${step.choice}:`) && message.text.includes(step.requestId ?? "");
+  const find = (): Button | undefined => buttonsFor(session, step.user).findLast(isWanted);
+  const button = await slack.waitUntil(find, "a card", cardTimeoutMs).catch(() => undefined);
+  if (button === undefined) {
+    if (step.requestId !== null) throw new Error(`${step.user.name} sees no card on which ${step.requestId} waits.`);
+    session.print([`(${step.user.name} sees no request that waits, so this is typed as a command)`]);
+    return type(session, { ...step, kind: "command", file: null });
+  }
+  session.print(transcript.takeNew());
+  await press(session, step.user, button);
+  // The form of somebody who may not vote only says so.
+  if (slack.openModalOf(step.user.id)?.view.submit === undefined) return;
+  await submit(session, step.user, step.reason === null ? {} : { reason: step.reason });
+}
+
+async function pressLabel(session: Session, user: User, label: string): Promise<void> {
+  const labelOf = ({ element }: Button): string => textOf(objOf(element.text).text);
+  const buttons = buttonsFor(session, user);
+  const button = buttons.findLast((one) => labelOf(one).toLowerCase() === label.toLowerCase());
+  if (button !== undefined) return press(session, user, button);
+  const labels = [...new Set(buttons.map(labelOf))].join(", ") || "none";
+  throw new Error(`${user.name} sees no button "${label}". The buttons are: ${labels}.`);
+}
+
+async function press(session: Session, user: User, { message, blockId, element }: Button): Promise<void> {
+  await closeForms(session.slack, user);
+  const outcome = await session.slack.as(user.id).click(message, textOf(element.action_id), { blockId });
+  await waitForAnswer(session, user, outcome);
+}
+
+async function submit(session: Session, user: User, fields: Fields): Promise<void> {
+  const { slack, transcript } = session;
+  const form = slack.openModalOf(user.id)?.view;
+  if (form?.submit === undefined) throw new Error(`${user.name} has no form open that can be submitted.`);
+  session.print(transcript.takeNew());
+  const outcome = await slack.as(user.id).submit(fields);
+  if (outcome.errors === undefined) return waitForAnswer(session, user, outcome);
+  const ids = elementsOf(objsOf(form.blocks)).map(({ element }) => textOf(element.action_id));
+  throw new Error(
+    `The form was not accepted: ${Object.values(outcome.errors).join(" ")} Its fields are: ${ids.join(", ")}.`,
+  );
+}
+
+/** Waits for the first answer, then for the end of what it started. */
+async function waitForAnswer({ slack, transcript }: Session, user: User, outcome: ActOutcome): Promise<void> {
+  // On a busy machine Slack reports a timeout, and the answer still comes.
+  if (!outcome.ok && !outcome.problem?.includes("operation_timeout")) throw new Error(outcome.problem);
+  const isFormBusy = (): boolean => objOf(slack.openModalOf(user.id)?.view.title).text === "In progress";
+  await slack.waitUntil(() => (transcript.hasNew() && !isFormBusy()) || undefined, "An answer", answerTimeoutMs);
+  await transcript.waitForSilence();
+  const isIdle = (): true | undefined => transcript.messages().every(({ text }) => !isRunning.test(text)) || undefined;
+  await slack.waitUntil(isIdle, "The end of the request", requestTimeoutMs).catch(() => undefined);
+  await transcript.waitForSilence();
+}
+
+function buttonsFor({ slack, transcript }: Session, user: User): readonly Button[] {
+  const sees = ({ ephemeralTo, channel }: Message): boolean =>
+    ephemeralTo === undefined ? slack.channel(channel)?.members.includes(user.id) === true : ephemeralTo === user.id;
+  return transcript
+    .messages()
+    .filter(sees)
+    .flatMap((message) =>
+      elementsOf(message.blocks).map(({ block, element }) => ({ message, blockId: textOf(block.block_id), element })),
+    )
+    .filter(({ element }) => element.type === "button");
+}
+
+async function closeForms(slack: LocalSlack, user: User): Promise<void> {
+  for (const _ of slack.modalsOf(user.id)) await slack.as(user.id).closeModal();
+}
+
+function messagesOf(slack: LocalSlack, channel: string): readonly Message[] {
+  if (slack.channel(channel) === undefined) throw new Error(`There is no channel ${channel}.`);
+  return slack.messages(channel);
+}
+
+function formatObject(objects: ObjectAccess, where: Where): readonly string[] {
+  const found = objects.get(where);
+  if (found === undefined) return ["(there is no such object)"];
+  const metadata = { ...found.metadata, managedFields: undefined };
+  return stringify({ ...found, metadata })
+    .trimEnd()
+    .split("\n");
+}

@@ -1,0 +1,69 @@
+// `npm run say` as a program: it plays its steps on the whole demo and leaves nothing behind.
+import assert from "node:assert/strict";
+import { type ChildProcess, execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { type TestContext, test } from "node:test";
+
+interface Said {
+  readonly code: number | null;
+  readonly out: string;
+  readonly err: string;
+  readonly leftovers: readonly string[];
+}
+
+const files: Readonly<Record<string, string>> = {
+  "objects.yaml": "{ apiVersion: v1, kind: ConfigMap, metadata: { name: my-own, namespace: shop } }",
+  "config.yaml": "command: /bot",
+  "wrong.yaml": "policy: { rules: 7 }",
+};
+
+function say(t: TestContext, args: readonly string[], onOutput?: (child: ChildProcess) => void): Promise<Said> {
+  const cwd = mkdtempSync(join(tmpdir(), "say-"));
+  t.after(() => rmSync(cwd, { recursive: true }));
+  const temporary = join(cwd, "t");
+  mkdirSync(temporary);
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(cwd, name), content);
+  const options = { cwd, env: { ...process.env, TMPDIR: temporary } };
+  return new Promise((done) => {
+    const child = execFile(process.execPath, [resolve("demo/say/main.ts"), ...args], options, (_, out, err) => {
+      const beside = readdirSync(cwd).filter((name) => name !== "t" && files[name] === undefined);
+      done({ code: child.exitCode, out, err, leftovers: [...readdirSync(temporary), ...beside] });
+    });
+    child.stdout?.once("data", () => onOutput?.(child));
+  });
+}
+
+test("a rollback is asked for, approved and carried out, with one's own configuration and objects", async (t) => {
+  const { code, out, err, leftovers } = await say(t, [
+    ...["--config", "config.yaml", "--objects", "objects.yaml"],
+    ...["ana: status", "ana: get configmaps -n shop", "ana: approve"],
+    ...["ana in #payments: rollback checkout because it crashes", "ben: approve", "finn: approve because agreed"],
+  ]);
+  assert.equal(code, 0, err);
+  assert.match(out, /^> ana: status\n[^>]*checkout/);
+  assert.match(out, /my-own/);
+  assert.match(out, /Type \/bot approvals/);
+  assert.match(out, /> finn: approve.*Done and verified.*@finn approved: “agreed”/s);
+  assert.deepEqual(leftovers, []);
+});
+
+test("a step that cannot be played ends the run with exit code 1", async (t) => {
+  const { code, out, err, leftovers } = await say(t, ["ana: press Launch", "ana: status"]);
+  assert.match(err, /Step 1, "ana: press Launch": ana sees no button "Launch"/);
+  assert.deepEqual([code, out, leftovers], [1, "> ana: press Launch\n", []]);
+});
+
+test("a wrong step or a wrong configuration ends with exit code 2 before any step is played", async (t) => {
+  const step = await say(t, ["ana: status", "zoe: status"]);
+  assert.match(step.err, /Nobody is called zoe/);
+  const config = await say(t, ["--config", "wrong.yaml", "ana: status"]);
+  assert.match(config.err, /policy\.rules.*--print-config/s);
+  for (const { code, out, leftovers } of [step, config]) assert.deepEqual([code, out, leftovers], [2, "", []]);
+});
+
+test("a run that is stopped leaves no file", async (t) => {
+  const { code, leftovers } = await say(t, ["wait 600"], (child) => child.kill("SIGTERM"));
+  assert.deepEqual([code, leftovers], [143, []]);
+});
