@@ -1,5 +1,5 @@
 // A run opens a thousand stores and listeners, and to start Node anew in a thread for each costs more than what most of them do.
-// So a lane keeps the threads that were closed in order. They run the product's own code, in a real thread.
+// So a shard keeps the threads that were closed in order. They run the product's own code, in a real thread.
 import { EventEmitter, once } from "node:events";
 import { syncBuiltinESMExports } from "node:module";
 import threads, { type WorkerOptions } from "node:worker_threads";

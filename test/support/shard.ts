@@ -1,15 +1,14 @@
-// One process of `npm test`: the files that it is given, one after another, each as a suite. What a file starts is there only while
-// its tests run. A program and no `--import`, which each thread of each bot would load again.
-// To run files in the order of a report once more: node test/support/lane.ts FILE...
+// One test process: runs the given test files one after another, each as a suite.
+// Files share a process so that the program is loaded once. This is no `--import`, which each thread of each bot would load again.
+// To run files in one process in a given order: node test/support/shard.ts FILE...
 import "./refusal-words.ts";
 import "./property-seed.ts";
 import { type AsyncHook, createHook } from "node:async_hooks";
-import { mkdirSync } from "node:fs";
 import { flushCompileCache } from "node:module";
-import { join } from "node:path";
 import { after, describe } from "node:test";
 import { pathToFileURL } from "node:url";
 import { inspect } from "node:util";
+import { claimFile, cpuSeconds, recordCpu } from "../runner/claims.ts";
 import { keepThreads } from "./kept-threads.ts";
 
 /** For what would wait for ever: it fails, and is named. */
@@ -42,18 +41,8 @@ function hooksOf(work: () => void): readonly AsyncHook[] {
  */
 const following = hooksOf(() => after(() => undefined));
 
-/** Where several lanes are given a file, it is the first one's. */
-function take(file: string): boolean {
-  const taken = process.env.TAKEN_FILES;
-  if (taken === undefined) return true;
-  try {
-    mkdirSync(join(taken, encodeURIComponent(file)));
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "EEXIST") return false;
-    throw error;
-  }
-}
+/** Set by the runner, which gives the same files to several shards. */
+const claims = process.env.TEST_CLAIMS;
 
 let current = "";
 for (const event of ["uncaughtException", "unhandledRejection"])
@@ -63,16 +52,18 @@ for (const event of ["uncaughtException", "unhandledRejection"])
   });
 
 for (const file of process.argv.slice(2)) {
-  if (!take(file)) continue;
+  if (claims !== undefined && !claimFile(claims, file)) continue;
+  const cpuBefore = cpuSeconds();
   current = file;
   keepThreads(!withOwnThreads.includes(file));
   for (const hook of following) hook.enable();
   await describe(file, { timeout }, async () => {
     await import(pathToFileURL(file).href);
     for (const hook of following) hook.disable();
-    // Node would write it at the end; other lanes, threads and the programs that tests start need the same modules now.
+    // Node would write it at the end; other shards, threads and the programs that tests start need the same modules now.
     flushCompileCache();
   });
+  if (claims !== undefined) recordCpu(claims, file, cpuSeconds() - cpuBefore);
 }
 
 // A failed test can leave a timer or a server behind, which would keep this process alive for ever.

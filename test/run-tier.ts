@@ -1,0 +1,41 @@
+// The program behind `npm run test:real` and the other tiers: node test/run-tier.ts TIER [FILE...]
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, relative } from "node:path";
+import { runChild, stopChildrenOnExit } from "./runner/children.ts";
+import { formatFailures, formatTotal, print } from "./runner/format.ts";
+import { checkAllRan, hasPassed, type Result, readResult, reporterFlags } from "./runner/result.ts";
+import { childEnvironment, formatFlaky, retryFailedFiles } from "./runner/retry.ts";
+import { findTierFiles, type Tier, tierFlags, tiers } from "./runner/tiers.ts";
+
+function refuse(message: string): never {
+  process.stderr.write(`${message}\n`);
+  process.exit(2);
+}
+
+/** Each call has a global set-up of its own, so a retry does not meet what the first try left on the servers. */
+async function runFiles(tier: Tier, files: readonly string[], scratch: string): Promise<Result> {
+  const report = join(mkdtempSync(join(scratch, "try-")), "report");
+  const reporters = ["--test-reporter=spec", "--test-reporter-destination=stdout", ...reporterFlags(report)];
+  const args = ["--test", ...tierFlags(tier), ...reporters, ...files];
+  const exitCode = await runChild(process.execPath, args, { env: childEnvironment(process.env) });
+  // Node has printed the failures.
+  return { ...checkAllRan(readResult(report, files, exitCode), files), failures: [] };
+}
+
+const [name = "", ...given] = process.argv.slice(2);
+const tier = tiers[name] ?? refuse(`There is no tier "${name}". The tiers are ${Object.keys(tiers).join(", ")}.`);
+const all = findTierFiles(name);
+const files = given.length === 0 ? all : given.map((file) => relative(".", file));
+if (files.length === 0) refuse(`There is no file test/**/*.${name}.ts.`);
+for (const file of files) if (!all.includes(file)) refuse(`${file} is not among the files test/**/*.${name}.ts.`);
+
+stopChildrenOnExit();
+const scratch = mkdtempSync(join(tmpdir(), "countersign-tier-"));
+process.on("exit", () => rmSync(scratch, { recursive: true, force: true }));
+const first = await runFiles(tier, files, scratch);
+print(formatFailures(first));
+const { result, flakyFiles } = await retryFailedFiles(first, (failed) => runFiles(tier, failed, scratch), process.env);
+print(formatTotal(result, `${process.uptime().toFixed(0)} s`));
+print(formatFlaky(flakyFiles));
+process.exitCode = hasPassed(result) ? 0 : 1;

@@ -1,0 +1,44 @@
+// Decides which test files `npm test` runs, which it leaves to `npm run test:full`, and how they are grouped.
+import { existsSync, globSync } from "node:fs";
+import { mainFiles, slowFiles, slowFolders } from "./quick-set.ts";
+
+export interface Group {
+  readonly name: string;
+  readonly files: readonly string[];
+  /** How many processes share the files. */
+  readonly shards: number;
+}
+
+/** Their tests start whole bots, which wait about as long as they work. */
+const botFolders = ["test/scenarios/", "test/guarantees/", "test/cli/", "test/released/"];
+/** Their tests run against fake servers. */
+const serverFolders = ["test/commands/", "test/contracts/", "test/demo/", "test/integrations/"];
+
+const isIn = (folders: readonly string[], file: string): boolean => folders.some((folder) => file.startsWith(folder));
+
+export const findTestFiles = (): readonly string[] => globSync("test/**/*.test.ts").toSorted();
+
+/** A file is quick unless it, or its folder, is listed as slow. */
+export function isQuick(file: string): boolean {
+  return mainFiles.includes(file) || !(slowFiles.includes(file) || isIn(slowFolders, file));
+}
+
+/** The listed files and folders that are not there, as after a rename. */
+export function findMissingPaths(): readonly string[] {
+  const listed = new Set([...mainFiles, ...slowFiles, ...slowFolders, ...botFolders, ...serverFolders]);
+  return [...listed].filter((path) => !existsSync(path));
+}
+
+/** Each file is in exactly one group. Empty groups are left out. */
+export function groupFiles(files: readonly string[]): readonly Group[] {
+  const bots = files.filter((file) => isIn(botFolders, file));
+  const servers = files.filter((file) => isIn(serverFolders, file));
+  const units = files.filter((file) => !isIn([...botFolders, ...serverFolders], file));
+  const groups: readonly Group[] = [
+    { name: "units", files: units, shards: 1 },
+    { name: "commands and integrations", files: servers, shards: 1 },
+    // A shard first loads the whole program, which pays only with enough files.
+    { name: "scenarios", files: bots, shards: bots.length > 50 ? 4 : 2 },
+  ];
+  return groups.filter((group) => group.files.length > 0);
+}
