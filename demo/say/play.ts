@@ -18,6 +18,8 @@ export interface Session {
   readonly transcript: Transcript;
   /** The slash command, such as /ops. */
   readonly command: string;
+  /** The cards of requests that outlasted the wait for their end. Later steps do not wait for them again. */
+  readonly longRunning: Set<string>;
   readonly print: (lines: readonly string[]) => void;
 }
 
@@ -128,14 +130,17 @@ async function submit(session: Session, user: User, fields: Fields): Promise<voi
 }
 
 /** Waits for the first answer, then for the end of what it started. */
-async function waitForAnswer({ slack, transcript }: Session, user: User, outcome: ActOutcome): Promise<void> {
+async function waitForAnswer(session: Session, user: User, outcome: ActOutcome): Promise<void> {
+  const { slack, transcript, longRunning } = session;
   // On a busy machine Slack reports a timeout, and the answer still comes.
   if (!outcome.ok && !outcome.problem?.includes("operation_timeout")) throw new Error(outcome.problem);
   const isFormBusy = (): boolean => objOf(slack.openModalOf(user.id)?.view.title).text === "In progress";
   await slack.waitUntil(() => (transcript.hasNew() && !isFormBusy()) || undefined, "An answer", answerTimeoutMs);
   await transcript.waitForSilence();
-  const isIdle = (): true | undefined => transcript.messages().every(({ text }) => !isRunning.test(text)) || undefined;
-  await slack.waitUntil(isIdle, "The end of the request", requestTimeoutMs).catch(() => undefined);
+  const running = (): readonly Message[] =>
+    transcript.messages().filter(({ text, ts }) => isRunning.test(text) && !longRunning.has(ts));
+  await slack.waitUntil(() => running().length === 0 || undefined, "The end", requestTimeoutMs).catch(() => undefined);
+  for (const { ts } of running()) longRunning.add(ts);
   await transcript.waitForSilence();
 }
 

@@ -55,6 +55,7 @@ export async function runSession(options: Options, directory: string): Promise<n
       objects: sample.objects,
       transcript,
       command: config.command,
+      longRunning: new Set(),
       print: printIndented,
     };
     await transcript.waitForSilence();

@@ -38,7 +38,7 @@ export function groupFiles(files: readonly string[]): readonly Group[] {
     { name: "units", files: units, shards: 1 },
     { name: "commands and integrations", files: servers, shards: 1 },
     // A shard first loads the whole program, which pays only with enough files.
-    { name: "scenarios", files: bots, shards: bots.length > 50 ? 4 : 2 },
+    { name: "scenarios", files: bots, shards: bots.length > 50 ? 4 : 1 },
   ];
   return groups.filter((group) => group.files.length > 0);
 }
