@@ -14,7 +14,8 @@ Steps. The people are ana, ben, chloe, dev, eve and finn.
                                   votes on that request, or on the newest one that waits; where none
                                   waits, the line is typed as a command
   "ana: press LABEL"              presses the newest button with that label
-  "ana: submit [FIELD=VALUE; ...]"  submits the form that is open
+  "ana: submit [FIELD=VALUE; ...]"
+                                  submits the form that is open; it is printed with each <FIELD>
   "wait SECONDS"                  prints what the bot says meanwhile
   "show #CHANNEL"                 prints a channel; the audit channel is printed only this way
   "show KIND/[NAMESPACE/]NAME"    prints an object of the cluster, as in Deployment/shop/checkout

@@ -123,7 +123,7 @@ async function submit(session: Session, user: User, fields: Fields): Promise<voi
   session.print(transcript.takeNew());
   const outcome = await slack.as(user.id).submit(fields);
   if (outcome.errors === undefined) return waitForAnswer(session, user, outcome);
-  const ids = elementsOf(objsOf(form.blocks)).map(({ element }) => textOf(element.action_id));
+  const ids = elementsOf(objsOf(form.blocks)).map(({ block }) => textOf(block.block_id));
   throw new Error(
     `The form was not accepted: ${Object.values(outcome.errors).join(" ")} Its fields are: ${ids.join(", ")}.`,
   );

@@ -52,7 +52,7 @@ function formatNode(node: Obj, channelName: ChannelName): string {
     case "image":
       return `(image: ${textOf(node.alt_text)})`;
     case "input":
-      return `${format(node.label)} <${textOf(objOf(node.element).action_id)}>`;
+      return `${format(node.label)} <${textOf(node.block_id)}>`;
     case "table":
       return (Array.isArray(node.rows) ? node.rows : []).map((row) => format(row, " | ")).join("\n");
     case "actions":
