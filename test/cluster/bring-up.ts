@@ -19,9 +19,9 @@ const healthyWithinMs = 90_000; // 8 s on two idle cores; ten times that on busy
 export async function bringUp(at: Workspace, binaries: Binaries, { running, proxy }: Parts): Promise<void> {
   const start = async (program: programs.Program) => {
     const place = placeOf(at, binaries, program);
-    running.push(
-      await startProcess({ ...program, ...place, environment: { ...place.environment, ...proxy.variables } }),
-    );
+    // The API server has its egress selector. With the variables it would ask the proxy for a webhook by its Service's name.
+    const variables = program.name === "kube-apiserver" ? {} : proxy.variables;
+    running.push(await startProcess({ ...program, ...place, environment: { ...place.environment, ...variables } }));
   };
   const healthy = (program: programs.Program) => untilHealthy(at, program, running);
   const { kubectlWithInput } = kubectlMethods(

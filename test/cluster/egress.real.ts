@@ -86,10 +86,18 @@ describe("the test bed's outgoing connections", () => {
     );
   }
 
-  test("a webhook on 127.0.0.1 is dialled", async (t) => {
+  test("a webhook with a URL on 127.0.0.1 is dialled", async (t) => {
     const listener = await listen(t, "127.0.0.1");
     assert.doesNotMatch(await callWebhook(t, "local", { url: `https://127.0.0.1:${listener.port}/` }), refused);
     assert.ok(listener.connections() > 0);
+  });
+
+  test("a webhook behind a Service that names 127.0.0.1 is dialled", async (t) => {
+    const { port, connections } = await listen(t, "127.0.0.1");
+    const spec = { type: "ExternalName", externalName: "127.0.0.1" };
+    await send("create", { apiVersion: "v1", kind: "Service", metadata: { name: "named" }, spec });
+    assert.doesNotMatch(await callWebhook(t, "named", { service: { namespace, name: "named", port } }), refused);
+    assert.ok(connections() > 0);
   });
 
   test("a webhook with the URL of another address is not dialled", async (t) => {
