@@ -6,7 +6,6 @@ export const slowFolders: readonly string[] = ["test/scenarios/"];
 
 /** One scenario for each main path through the bot. */
 export const mainFiles: readonly string[] = [
-  "test/scenarios/apply.test.ts",
   "test/scenarios/denied.test.ts",
   "test/scenarios/diagnose.test.ts",
   "test/scenarios/incident.test.ts",
