@@ -35,8 +35,12 @@ export interface DemoBotOptions {
   /** What the configuration takes from the environment. */
   readonly named: (variable: string) => string | undefined;
   readonly openBroker: NonNullable<BotOptions["openBroker"]>;
+  readonly pace?: NonNullable<BotOptions["pace"]>;
   readonly log: Log;
 }
+
+/** For a local Slack without rate limits. */
+export const unlimitedPace: NonNullable<BotOptions["pace"]> = { take: () => 0, giveBack() {}, hold() {} };
 
 export function startConfigured(
   { file }: Configured,
