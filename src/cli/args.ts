@@ -3,7 +3,7 @@ import { mergeOptionValues } from "../core/text/cli-options.ts";
 
 /** Wrong arguments; reported with exit status 2. */
 export class UsageError extends Error {
-  override readonly name = "WrongWords";
+  override readonly name = "UsageError";
 }
 
 export interface Taken {

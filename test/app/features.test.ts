@@ -28,7 +28,9 @@ test("each port that a verb needs is given by the kernel or a feature", async (t
   const { handling } = await dispatchWith(t);
   const person = await handling.deps.people.person(accountOf("U0BENCH01").userId);
   const missing = [...verbs.values()].flatMap((verb) =>
-    verb.needs.filter((port) => handling.portsFor(person, verb)[port] === undefined).map((port) => `${verb.name}: ${port}`),
+    verb.needs
+      .filter((port) => handling.portsFor(person, verb)[port] === undefined)
+      .map((port) => `${verb.name}: ${port}`),
   );
   assert.deepEqual(missing, []);
 });

@@ -29,6 +29,8 @@ test("the source has one cycle of types: a hook gets Deps, and Deps lists the fe
 test("features import each other without a cycle", () => {
   const featureOf = (path: string) => /^src\/features\/([^/]+)\//.exec(path)?.[1] ?? [];
   const used = (name: string) =>
-    sources.filter(({ file }) => featureOf(file) === name).flatMap(({ imports }) => imports.flatMap(({ target }) => featureOf(target)));
+    sources
+      .filter(({ file }) => featureOf(file) === name)
+      .flatMap(({ imports }) => imports.flatMap(({ target }) => featureOf(target)));
   assert.deepEqual(findCycles([...new Set(paths(sources).flatMap(featureOf))], used), []);
 });

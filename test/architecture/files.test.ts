@@ -5,17 +5,26 @@ import { files, isIn, sources } from "./graph.ts";
 
 test("only app and cli read the environment", () => {
   const readers = sources.filter(({ text }) => text.includes("process.env")).map(({ file }) => file);
-  assert.deepEqual(readers.filter((file) => !isIn(file, ["src/app", "src/cli", "src/cli.ts"])), []);
+  assert.deepEqual(
+    readers.filter((file) => !isIn(file, ["src/app", "src/cli", "src/cli.ts"])),
+    [],
+  );
 });
 
 test("no folder of the source has more than 60 files lying flat", () => {
   const folders = Map.groupBy(sources, ({ file }) => file.slice(0, file.lastIndexOf("/")));
-  assert.deepEqual([...folders].filter(([, inside]) => inside.length > 60).map(([folder]) => folder), []);
+  assert.deepEqual(
+    [...folders].filter(([, inside]) => inside.length > 60).map(([folder]) => folder),
+    [],
+  );
 });
 
 test("no object literal is spread into another only to save lines", () => {
   const packed = files.filter(({ text }) => /^\s*\.\.\.\{ \w.* \},$/m.test(text));
-  assert.deepEqual(packed.map(({ file }) => file), []);
+  assert.deepEqual(
+    packed.map(({ file }) => file),
+    [],
+  );
 });
 
 test("no file is longer than 400 lines", () => {

@@ -22,7 +22,9 @@ function read(file: string): SourceFile {
   const declared = text.matchAll(/^(?:import|export)\s+(type\s)?(?:[^;"]*?from\s+)?"([^"]+)";/gm);
   const imports: Import[] = [
     ...[...declared].map(([, type, name]): Import => ({ target: resolve(name), kind: type ? "type" : "static" })),
-    ...[...text.matchAll(/\bimport\("([^"]+)"\)/g)].map(([, name]): Import => ({ target: resolve(name), kind: "dynamic" })),
+    ...[...text.matchAll(/\bimport\("([^"]+)"\)/g)].map(
+      ([, name]): Import => ({ target: resolve(name), kind: "dynamic" }),
+    ),
   ];
   return { file, text, lines: text.split("\n").length - 1, imports };
 }

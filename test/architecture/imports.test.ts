@@ -5,7 +5,18 @@ import { test } from "node:test";
 import { systems } from "../../src/integrations/index.ts";
 import { files, isIn, sources } from "./graph.ts";
 
-const kernel = ["core", "kubernetes", "changes", "approvals", "audit", "store", "jobs", "config", "identity", "dispatch"];
+const kernel = [
+  "core",
+  "kubernetes",
+  "changes",
+  "approvals",
+  "audit",
+  "store",
+  "jobs",
+  "config",
+  "identity",
+  "dispatch",
+];
 const outer = ["features", "commands", "integrations", "app", "cli", "operator-kit"];
 const features = readdirSync("src/features");
 const models = features.map((name) => `features/${name}/model`);
@@ -33,8 +44,12 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "commands/checks/topics/index.ts": [...pure, "commands", "integrations/index.ts"],
   "operator-kit": ["core", "integrations/https", "integrations/nats/broker.ts"],
   integrations: ["core"],
-  ...Object.fromEntries(["slack", "secretlint", "oidc", "https", "syslog", "pictures"].map((name) => [`integrations/${name}`, ["core"]])),
-  ...Object.fromEntries(["nats", "s3", "otlp-logs"].map((name) => [`integrations/${name}`, ["core", "integrations/https"]])),
+  ...Object.fromEntries(
+    ["slack", "secretlint", "oidc", "https", "syslog", "pictures"].map((name) => [`integrations/${name}`, ["core"]]),
+  ),
+  ...Object.fromEntries(
+    ["nats", "s3", "otlp-logs"].map((name) => [`integrations/${name}`, ["core", "integrations/https"]]),
+  ),
   "integrations/kubernetes": ["core", "kubernetes"],
   "integrations/yaml": ["core", "kubernetes"],
   "integrations/system": ["core", "integrations/https", "integrations/nats/broker.ts"],
@@ -92,7 +107,6 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   pino: ["src/app/start-bot.ts", "src/cli.ts", "src/cli", "test"],
 };
 
-
 const inSource = (path: string): string => `src/${path}`;
 
 test("src has these sixteen folders", () => {
@@ -102,7 +116,11 @@ test("src has these sixteen folders", () => {
 test("the kernel imports no feature, command or integration", () => {
   const wrong = sources
     .filter(({ file }) => isIn(file, kernel.map(inSource)))
-    .flatMap(({ file, imports }) => imports.filter(({ target }) => isIn(target, outer.map(inSource))).map(({ target }) => `${file} imports ${target}`));
+    .flatMap(({ file, imports }) =>
+      imports
+        .filter(({ target }) => isIn(target, outer.map(inSource)))
+        .map(({ target }) => `${file} imports ${target}`),
+    );
   assert.deepEqual(wrong, []);
 });
 
@@ -112,7 +130,8 @@ test("each folder imports only what it may", () => {
     .filter(({ file }) => !isIn(file, composition))
     .flatMap(({ file, imports }) => {
       const folder = longestFirst.find((one) => isIn(file, [inSource(one)]));
-      if (folder === undefined || (folder === "integrations" && file !== "src/integrations/index.ts")) return [`${file} is in no known folder`];
+      if (folder === undefined || (folder === "integrations" && file !== "src/integrations/index.ts"))
+        return [`${file} is in no known folder`];
       const allowed = [folder, ...(mayImport[folder] ?? [])].map(inSource);
       return imports
         .filter(({ target }) => /^(src|demo|test|bench)\//.test(target) && !isIn(target, allowed))
@@ -127,24 +146,36 @@ const stages = ["parse", "plan", "decide", "request", "vote", "execute"];
 test("no stage of a request imports a later one", () => {
   const stageOf = (path: string) => stages.indexOf(/^src\/dispatch\/([^/]+)\//.exec(path)?.[1] ?? "");
   const wrong = sources.flatMap(({ file, imports }) =>
-    imports.filter(({ target }) => stageOf(file) >= 0 && stageOf(target) > stageOf(file)).map(({ target }) => `${file} imports ${target}`),
+    imports
+      .filter(({ target }) => stageOf(file) >= 0 && stageOf(target) > stageOf(file))
+      .map(({ target }) => `${file} imports ${target}`),
   );
   assert.deepEqual(wrong, []);
   assert.ok(sources.some(({ file }) => stageOf(file) === stages.length - 1));
 });
 
 test("only the composition, the operator kit and its fake read the system's clock", () => {
-  const readers = sources.filter(({ imports }) => imports.some(({ target }) => target === "src/core/time/system-clock.ts"));
+  const readers = sources.filter(({ imports }) =>
+    imports.some(({ target }) => target === "src/core/time/system-clock.ts"),
+  );
   const allowed = [...composition, "src/operator-kit", "src/integrations/operators"];
-  assert.deepEqual(readers.map(({ file }) => file).filter((file) => !isIn(file, allowed)), []);
+  assert.deepEqual(
+    readers.map(({ file }) => file).filter((file) => !isIn(file, allowed)),
+    [],
+  );
 });
 
 test("each library is imported only in its own folders", () => {
   const wrong = files.flatMap(({ file, imports }) =>
     // That file measures how long libraries take to load.
     (file === "bench/support/imports.ts" ? [] : imports).flatMap(({ target: name }) => {
-      const [, allowed] = Object.entries(homes).find(([prefix]) => name === prefix || name.startsWith(prefix.endsWith("/") ? prefix : `${prefix}/`)) ?? [];
-      return allowed === undefined || isIn(file, allowed) ? [] : [`${file} imports ${name}, which belongs in ${allowed.join(", ")}`];
+      const [, allowed] =
+        Object.entries(homes).find(
+          ([prefix]) => name === prefix || name.startsWith(prefix.endsWith("/") ? prefix : `${prefix}/`),
+        ) ?? [];
+      return allowed === undefined || isIn(file, allowed)
+        ? []
+        : [`${file} imports ${name}, which belongs in ${allowed.join(", ")}`];
     }),
   );
   assert.deepEqual(wrong, []);

@@ -13,7 +13,9 @@ const isNear = (said: number, real: number): boolean => Math.abs(said - real) <=
 const callersOf = (call: RegExp) => sources.filter(({ text }) => call.test(text)).map(({ file }) => file);
 
 test("each listed file exists, and has about the stated size", () => {
-  const wrong = [...listed].filter(([file, lines]) => !byPath.has(file) || !isNear(lines, byPath.get(file)?.lines ?? 0));
+  const wrong = [...listed].filter(
+    ([file, lines]) => !byPath.has(file) || !isNear(lines, byPath.get(file)?.lines ?? 0),
+  );
   assert.deepEqual(
     wrong.map(([file]) => `${file} has ${byPath.get(file)?.lines ?? "no"} lines`),
     [],

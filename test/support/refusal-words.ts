@@ -1,4 +1,4 @@
-// Preloaded with `--import`: at exit, checks the wording of every refusal that the tests produced.
+// At exit, checks the wording of every refusal that the tests produced.
 import { subscribe } from "node:diagnostics_channel";
 import { createRequire } from "node:module";
 import type { Refusal } from "../../src/core/refusal.ts";
@@ -12,8 +12,8 @@ subscribe("countersign:refusal", (said) => {
 process.on("exit", () => {
   if (heard.size === 0) return;
   // Loaded only now, and only where something was refused: most test processes need no verbs.
-  const { faultsOf } = createRequire(import.meta.url)("./refusal-rules.ts");
-  const faults = new Set([...heard.values()].flatMap(faultsOf));
+  const { refusalProblems } = createRequire(import.meta.url)("./refusal-rules.ts");
+  const faults = new Set([...heard.values()].flatMap(refusalProblems));
   if (faults.size === 0) return;
   process.exitCode = 1;
   process.stdout.write(`✖ failing tests: words of refusals\n${[...faults].join("\n")}\n`);

@@ -24,7 +24,7 @@ const codePattern = /^[a-z][a-z0-9_]{1,80}$/;
 
 /** A failed upload. The upload URL is not a Web API method, and answers only with an HTTP status. */
 export class UploadRejected extends Error {
-  override readonly name = "UploadNotTaken";
+  override readonly name = "UploadRejected";
   readonly status: number;
   readonly retryAfter: number | null;
   constructor(status: number, retryAfter: string | null) {

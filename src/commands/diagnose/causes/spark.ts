@@ -1,4 +1,4 @@
-// Defines the causes for Spark applications that fail or do not start; src/diagnosis/spark/ picks the one that fits.
+// Defines the causes for Spark applications that fail or do not start; ../spark/ picks the one that fits.
 
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { textAt } from "../../../core/json/json.ts";
