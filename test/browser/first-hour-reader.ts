@@ -1,0 +1,101 @@
+// Plays a reader of "Your first hour" on the demo of this working tree, and records what the reader does and sees.
+import { execFile } from "node:child_process";
+import { copyFileSync, globSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { type Browser, chromium, type Locator } from "playwright-core";
+import { plainEnv } from "../support/installed.ts";
+import { startDemoProcess } from "./demo-process.ts";
+import { type PersonName, SlackPage } from "./slack-page.ts";
+
+export const repository = fileURLToPath(new URL("../..", import.meta.url));
+
+const env = { ...plainEnv(process.env), npm_config_update_notifier: "false" };
+
+/** The time zone is Ana's, in which the bot draws her plots. */
+const phone = { viewport: { width: 420, height: 900 }, deviceScaleFactor: 2, timezoneId: "Europe/Berlin" };
+
+export type Reader = ReturnType<typeof readerOf>;
+
+/** Starts `npm run demo` in a temporary folder, so that the data of a developer's own demo stays as it is. */
+export async function withReader(play: (reader: Reader) => Promise<void>): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), "countersign-first-hour-"));
+  const closing: (() => unknown)[] = [() => rmSync(directory, { recursive: true, force: true })];
+  try {
+    copyFileSync(join(repository, "package.json"), join(directory, "package.json"));
+    for (const name of ["src", "node_modules"]) symlinkSync(join(repository, name), join(directory, name));
+    const browser = await openOfflineChromium();
+    closing.push(() => browser.close());
+    const args = ["run", "demo", "--", "--port", "0"];
+    const demo = await startDemoProcess({ command: "npm", args, directory, env, withinMs: 60_000 });
+    closing.push(() => demo.stop());
+    const slack = new SlackPage(await browser.newPage(phone), { folder: directory, prefix: "first-hour" });
+    slack.page.setDefaultTimeout(60_000);
+    await slack.open(demo.pageUrl, "ana");
+    await slack.closeGreeting();
+    await play(readerOf(slack, directory));
+  } finally {
+    for (const close of closing.toReversed()) await close();
+  }
+}
+
+/** Chromium resolves no name and uses no proxy, so its background services reach nothing beyond loopback. */
+function openOfflineChromium(): Promise<Browser> {
+  const offline = ["--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--no-proxy-server"];
+  return chromium.launch({
+    executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
+    args: ["--no-sandbox", "--disable-dev-shm-usage", ...offline],
+  });
+}
+
+function readerOf(slack: SlackPage, directory: string) {
+  const actions = ["npm run demo"];
+  const seen: string[] = [];
+  return {
+    slack,
+    /** Every person chosen, channel opened, button pressed and command typed, in order and as the page spells it. */
+    actions,
+    /** The text of every message, form and terminal output that was read. */
+    seen,
+    async be(name: Capitalize<PersonName>): Promise<void> {
+      actions.push(name);
+      await slack.be(name.toLowerCase() as PersonName);
+    },
+    async open(channel: `#${string}`): Promise<void> {
+      actions.push(channel);
+      await slack.openChannel(channel.slice(1));
+    },
+    async type(command: string): Promise<void> {
+      actions.push(command);
+      await slack.type(command);
+    },
+    async press(label: string, within: Locator): Promise<void> {
+      actions.push(label);
+      await within.getByRole("button").getByText(label, { exact: true }).first().click();
+    },
+    /** Waits until it is there. */
+    async read(part: Locator): Promise<Locator> {
+      seen.push(await part.innerText());
+      return part;
+    },
+    waitForCheckpoint: () => waitForCheckpoint(directory),
+    /** Throws unless the command exits with 0. */
+    async runInTerminal(command: string): Promise<void> {
+      actions.push(command);
+      const [program = "", ...args] = command.split(" ");
+      seen.push((await promisify(execFile)(program, args, { cwd: directory, env })).stdout);
+    },
+  };
+}
+
+/** The audit log can't be verified before its first checkpoint, which the bot signs within a minute of its start. */
+async function waitForCheckpoint(directory: string): Promise<void> {
+  const deadline = Date.now() + 90_000;
+  while (globSync("**/*.checkpoint", { cwd: join(directory, ".countersign", "checkpoints") }).length === 0) {
+    if (Date.now() > deadline) throw new Error("The demo signed no checkpoint within 90 seconds.");
+    await sleep(250);
+  }
+}
