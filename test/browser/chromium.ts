@@ -13,6 +13,8 @@ export async function openChromium(): Promise<Browser> {
       `The browser tests need chromium, and there is none at ${named ?? places.join(", ")}. ` +
         "Get it with apt-get install chromium, or name one in the variable CHROMIUM.",
     );
+  // It resolves no name and uses no proxy, so its background services reach nothing beyond loopback.
+  const offline = ["--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1, EXCLUDE localhost", "--no-proxy-server"];
   // As root, as in most containers, chromium starts only without its sandbox; the page is our own, on this machine.
-  return chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-dev-shm-usage"] });
+  return chromium.launch({ executablePath, args: ["--no-sandbox", "--disable-dev-shm-usage", ...offline] });
 }

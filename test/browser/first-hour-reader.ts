@@ -6,8 +6,9 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { type Browser, chromium, type Locator } from "playwright-core";
+import type { Locator } from "playwright-core";
 import { plainEnv } from "../support/installed.ts";
+import { openChromium } from "./chromium.ts";
 import { startDemoProcess } from "./demo-process.ts";
 import { type PersonName, SlackPage } from "./slack-page.ts";
 
@@ -27,7 +28,7 @@ export async function withReader(play: (reader: Reader) => Promise<void>): Promi
   try {
     copyFileSync(join(repository, "package.json"), join(directory, "package.json"));
     for (const name of ["src", "node_modules"]) symlinkSync(join(repository, name), join(directory, name));
-    const browser = await openOfflineChromium();
+    const browser = await openChromium();
     closing.push(() => browser.close());
     const args = ["run", "demo", "--", "--port", "0"];
     const demo = await startDemoProcess({ command: "npm", args, directory, env, withinMs: 60_000 });
@@ -40,15 +41,6 @@ export async function withReader(play: (reader: Reader) => Promise<void>): Promi
   } finally {
     for (const close of closing.toReversed()) await close();
   }
-}
-
-/** Chromium resolves no name and uses no proxy, so its background services reach nothing beyond loopback. */
-function openOfflineChromium(): Promise<Browser> {
-  const offline = ["--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1", "--no-proxy-server"];
-  return chromium.launch({
-    executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
-    args: ["--no-sandbox", "--disable-dev-shm-usage", ...offline],
-  });
 }
 
 function readerOf(slack: SlackPage, directory: string) {
