@@ -1,5 +1,6 @@
 // Verifies that an audit log is intact, using only its lines, its checkpoints and the public key.
 import type { AuditRecord } from "../core/records/audit.ts";
+import { counted } from "../core/text/plural.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
 import { entryOf, firstPosition, positionAfter } from "./entry.ts";
 import type { Verifier } from "./note.ts";
@@ -137,7 +138,7 @@ class Walk {
     const pruned = this.#coverage.pruned;
     const tail = size - this.#vouched;
     const { length } = this.#anchors;
-    const vouch = length === 1 ? "1 signed checkpoint covers them" : `${length} signed checkpoints cover them`;
+    const vouch = counted(length, "signed checkpoint covers them", "signed checkpoints cover them");
     const says = pruned === 0 ? `${size} entries are intact, and ${vouch}.` : this.#formatPruned(size, pruned, vouch);
     const open =
       tail === 0

@@ -7,6 +7,7 @@ import { renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { counted } from "../core/text/plural.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
 import { makeClients } from "../integrations/slack/clients.ts";
@@ -61,7 +62,7 @@ export const doctor: CliRun = async (argv, env) => {
   report(checkTokens({ auth, socket, hasSigningSecret: (env.SLACK_SIGNING_SECRET ?? "") !== "" }));
   if (config !== null) await runChecks(config, { auth, env, tell: report });
   const count = (level: Finding["level"]) => told.filter((finding) => finding.level === level).length;
-  process.stdout.write(`\n${count("ok")} ok, ${plural(count("warn"), "warning")}, ${count("fail")} failed\n`);
+  process.stdout.write(`\n${count("ok")} ok, ${counted(count("warn"), "warning")}, ${count("fail")} failed\n`);
   return count("fail") > 0 ? 1 : 0;
 };
 
@@ -78,7 +79,7 @@ function checkConfigFile(file: string, report: Report): Config | null {
       return null;
     }
     report([
-      ok(what, `${file} is valid: ${plural(config.policy.rules.length, "rule")}, policy ${config.policy.digest}.`),
+      ok(what, `${file} is valid: ${counted(config.policy.rules.length, "rule")}, policy ${config.policy.digest}.`),
     ]);
     report(
       (config.warnings ?? []).map((says) =>
@@ -206,8 +207,6 @@ async function slackOf(config: Config, auth: SlackProbeResult, env: NodeJS.Proce
     });
   return { auth, open: { api, directory } };
 }
-
-const plural = (count: number, one: string): string => `${count} ${one}${count === 1 ? "" : "s"}`;
 
 const marks = { ok: "ok  ", warn: "warn", fail: "FAIL" } as const;
 

@@ -9,6 +9,7 @@ import type { ManifestDocument } from "../core/ports/manifests.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { counted } from "../core/text/plural.ts";
 import { visible } from "../core/text/visible.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
 import type { CliRun } from "./commands.ts";
@@ -46,7 +47,7 @@ function refused(refusal: Refusal, isJson: boolean): number {
 }
 
 function factLines(facts: readonly RiskFact[], objects: number): string {
-  if (facts.length === 0) return `No risk facts in ${objects} ${objects === 1 ? "object" : "objects"}.\n`;
+  if (facts.length === 0) return `No risk facts in ${counted(objects, "object")}.\n`;
   return facts.map((fact) => `${fact.level.padEnd(6)} ${fact.kind.padEnd(22)} ${visible(fact.says)}\n`).join("");
 }
 

@@ -1,5 +1,6 @@
 // Reads from a Job's conditions whether it is running, has succeeded or has failed.
 import { type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
+import { counted } from "../core/text/plural.ts";
 
 export interface JobStatus {
   readonly kind: "running" | "succeeded" | "failed";
@@ -22,6 +23,6 @@ export function jobStatus(job: JsonObject): JobStatus {
     return { kind: "failed", done, total, says: `Job ${name} failed: ${why.replace(/\.$/, "")}.` };
   }
   const failures = numberAt(job, 0, "status", "failed");
-  const so = failures === 0 ? "" : `, ${failures} ${failures === 1 ? "pod has" : "pods have"} failed`;
+  const so = failures === 0 ? "" : `, ${counted(failures, "pod has", "pods have")} failed`;
   return { kind: "running", done, total, says: `Job ${name} is running: ${done} of ${total} done${so}` };
 }

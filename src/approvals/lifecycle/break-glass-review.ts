@@ -4,6 +4,7 @@ import { isHuman, refOf } from "../../core/person.ts";
 import type { GivenVerdict } from "../../core/ports/break-glass.ts";
 import type { Review } from "../../core/records/break-glass.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 
 /** Pure. The review ends when it has enough verdicts. One “not-ok” makes the whole review not ok. */
 export function addVerdict(review: Review, given: GivenVerdict, now: number): Review | Refusal {
@@ -57,7 +58,7 @@ export function checkUnreviewedUses(open: readonly Review[], openUses: number, n
   const late = overdue === undefined ? "" : ", and it is overdue";
   return refuse(
     "review-missing",
-    `You can't use break-glass: your last use, on ${first.request}, still needs ${missing} ${missing === 1 ? "review" : "reviews"} from ${formatReviewers(first)}${late}.`,
+    `You can't use break-glass: your last use, on ${first.request}, still needs ${counted(missing, "review")} from ${formatReviewers(first)}${late}.`,
     `Ask them to type \`/ops review ${first.request} ok because …\``,
     [{ label: `Show ${first.request}`, command: `request ${first.request}` }],
   );

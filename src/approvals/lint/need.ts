@@ -4,6 +4,7 @@ import type { GroupName } from "../../core/ids.ts";
 import { asHumanId } from "../../core/ids.ts";
 import { groupsAbove, groupsBelow } from "../../core/policy/groups.ts";
 import type { GroupConfig, Need, Requirement } from "../../core/policy/policy.ts";
+import { counted } from "../../core/text/plural.ts";
 import { isZone } from "../../core/time/zone.ts";
 import { couldEverMeet, countAlternatives, groupsOf, type Voter } from "../quorum/quorum.ts";
 
@@ -76,7 +77,7 @@ function distinctProblems(need: Extract<Need, { kind: "votes" }>, path: Path): r
     return [{ path: at, says: `${count} approvals can't come from ${distinctGroups} different groups; raise “count”` }];
   const named = new Set(groups).size;
   if (distinctGroups <= named) return [];
-  const names = named === 1 ? "1 group" : `${named} groups`;
+  const names = counted(named, "group");
   return [{ path: at, says: `“from” names ${names}, so approvals can't come from ${distinctGroups} of them` }];
 }
 
@@ -152,7 +153,7 @@ function tooFew(names: readonly GroupName[], groups: readonly GroupConfig[]): st
   const sizes = names.map((name) => {
     const within = new Set(groupsBelow(groups, name));
     const count = new Set(groups.flatMap((group) => (within.has(group.name) ? group.members : []))).size;
-    return `${name} has ${count} ${count === 1 ? "member" : "members"}`;
+    return `${name} has ${counted(count, "member")}`;
   });
   return sizes.join(", ");
 }

@@ -1,5 +1,6 @@
 // Formats a policy decision's tree of reasons as lines of text, for `why`.
 import type { Because, Decision } from "../../core/policy/policy.ts";
+import { plural } from "../../core/text/plural.ts";
 import { formatInitialNeed } from "../quorum/format-need.ts";
 
 export interface ExplainOptions {
@@ -37,7 +38,7 @@ export function headline(decision: Decision): string {
 }
 
 export function formatRuleNames(rules: readonly string[]): string {
-  return `${rules.length === 1 ? "rule" : "rules"} ${rules.join(", ")}`;
+  return `${plural(rules.length, "rule")} ${rules.join(", ")}`;
 }
 
 function linesOf(node: Because, depth: number): readonly string[] {

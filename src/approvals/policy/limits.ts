@@ -1,5 +1,6 @@
 // Checks whether a plan exceeds a rule's limits on replicas, objects, namespaces or deletions.
 import type { Because, Limits, Place, Rule } from "../../core/policy/policy.ts";
+import { counted } from "../../core/text/plural.ts";
 import { planNumbers } from "./plan-numbers.ts";
 
 export interface LimitCheck {
@@ -14,12 +15,12 @@ const within: LimitCheck = { because: [], exceeded: null };
 export function checkLimits(rule: Rule, places: readonly Place[]): LimitCheck {
   if (rule.limits === undefined || places.length === 0) return within;
   const isPlanned = places.every((place) => place.name !== "" && place.operation !== undefined);
-  const counted = planNumbers(places);
+  const total = planNumbers(places);
   const numbers: Readonly<Record<keyof Limits, number>> = {
-    replicas: counted.maxReplicas,
-    objects: counted.objects,
-    namespaces: counted.namespaces,
-    deletions: counted.deletions,
+    replicas: total.maxReplicas,
+    objects: total.objects,
+    namespaces: total.namespaces,
+    deletions: total.deletions,
   };
   const given = Object.entries(rule.limits) as readonly (readonly [keyof Limits, number])[];
   const over = given.find(([name, max]) => numbers[name] > max);
@@ -29,10 +30,6 @@ export function checkLimits(rule: Rule, places: readonly Place[]): LimitCheck {
   });
   if (over === undefined) return { because, exceeded: null };
   const [name, max] = over;
-  const exceeded = `${numbers[name]} ${pluralize(name, numbers[name])}; rule ${rule.name} allows at most ${max}.`;
+  const exceeded = `${counted(numbers[name], name.replace(/s$/, ""), name)}; rule ${rule.name} allows at most ${max}.`;
   return { because, exceeded };
-}
-
-function pluralize(name: keyof Limits, count: number): string {
-  return count === 1 ? name.replace(/s$/, "") : name;
 }

@@ -4,6 +4,7 @@ import { assurances } from "../../core/person.ts";
 import type { PersonMatch } from "../../core/policy/match.ts";
 import type { Decision, Place, PolicyRequester, Question, Rule } from "../../core/policy/policy.ts";
 import { formatAllowingConditions } from "../../core/policy/rule-verbs.ts";
+import { plural } from "../../core/text/plural.ts";
 import { describePlace, type Matched } from "./match.ts";
 import { mayBeNamed, requiresSignIn, unknownAmong } from "./match-who.ts";
 
@@ -53,7 +54,7 @@ function onlyInSlack(match: PersonMatch, who: PolicyRequester): readonly string[
 function notAllowed({ groups, agent }: PolicyRequester): string {
   if (agent !== undefined) return "no policy rule allows it for this agent";
   if (groups.length === 0) return "no policy rule allows it for you";
-  return `no policy rule allows it for your ${groups.length === 1 ? "group" : "groups"} (${groups.join(", ")})`;
+  return `no policy rule allows it for your ${plural(groups.length, "group")} (${groups.join(", ")})`;
 }
 
 /** Text to add to a denial that may not apply to these people; "" if it is known to apply. */

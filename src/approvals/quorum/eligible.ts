@@ -3,6 +3,7 @@ import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Need } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
+import { counted } from "../../core/text/plural.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
 import { approversOf, quorumOf } from "./counting-votes.ts";
 import { easiestWay } from "./easiest-way.ts";
@@ -121,7 +122,7 @@ function whoCan(counts: {
   readonly isAnybody: boolean;
 }): string {
   if (counts.isAnybody) return "everybody but the requester can approve";
-  const able = counts.able === 1 ? "1 person can approve" : `${counts.able} people can approve`;
+  const able = counted(counts.able, "person can approve", "people can approve");
   const others = counts.others === 0 ? "" : `, ${counts.others} more ${inAnotherWay}`;
   return `${able}${others}${counts.unsure === 0 ? "" : `, ${counts.unsure} more once they sign in`}`;
 }

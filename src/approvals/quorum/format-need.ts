@@ -1,5 +1,6 @@
 // Formats the approvals that a request still needs, in the order of its stages.
 import type { Need } from "../../core/policy/policy.ts";
+import { counted } from "../../core/text/plural.ts";
 import { type Missing, openPart, solve, stagesMet, type Voter } from "./quorum.ts";
 
 /** "1 approval from payments-leads and 2 approvals from platform or security"; of stages "…, then 1 approval from security". */
@@ -27,7 +28,7 @@ export function formatMissingApprovals(missing: readonly Missing[]): string {
 }
 
 function approvals(count: number): string {
-  return count === 1 ? "1 approval from" : `${count} approvals from`;
+  return counted(count, "approval from", "approvals from");
 }
 
 /** As in the cases of a policy, before any vote: "2 of platform", "(1 of a and 1 of b) or 1 of security", "1 of a, then 1 of b". */
@@ -40,14 +41,14 @@ export function formatInitialNeed(need: Need): string {
   return formatNeedWith(need, approvals);
 }
 
-function formatNeedWith(need: Need, counted: (count: number) => string): string {
+function formatNeedWith(need: Need, formatCount: (count: number) => string): string {
   if (need.kind === "votes") {
-    const from = `${counted(need.count)} ${formatGroups(need.groups)}`;
+    const from = `${formatCount(need.count)} ${formatGroups(need.groups)}`;
     const { distinctGroups = 1 } = need;
     return distinctGroups > 1 ? `${from}, from at least ${distinctGroups} of these groups` : from;
   }
   const parts = need.of.map((part) =>
-    part.kind === "votes" ? formatNeedWith(part, counted) : `(${formatNeedWith(part, counted)})`,
+    part.kind === "votes" ? formatNeedWith(part, formatCount) : `(${formatNeedWith(part, formatCount)})`,
   );
   const words = parts.join({ all: " and ", any: " or ", stages: ", then ", each: " and " }[need.kind]);
   return need.kind === "each" && parts.length > 1 ? `${words} (one person may count for several)` : words;

@@ -3,6 +3,7 @@ import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request, Vote } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { plural } from "../../core/text/plural.ts";
 import type { Eligibility, LifecycleContext } from "../lifecycle/events.ts";
 import { meetsAssurance, minAssurance } from "./assurance.ts";
 import { approversOf, mayStop } from "./counting-votes.ts";
@@ -55,7 +56,7 @@ export function checkVote(request: Request, ballot: Ballot, { now, standings }: 
 
 function formatOwnGroups(groups: readonly GroupName[]): string {
   if (groups.length === 0) return "you are in no group of the policy";
-  return `your ${groups.length === 1 ? "group is" : "groups are"} ${groups.join(", ")}`;
+  return `your ${plural(groups.length, "group is", "groups are")} ${groups.join(", ")}`;
 }
 
 interface VoteContext {

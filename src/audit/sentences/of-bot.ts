@@ -2,12 +2,12 @@
 
 import { type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
+import { counted } from "../../core/text/plural.ts";
 import { listed, type Names, quoted, recordedMessage, say } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
 
 /** The first twelve digits, as everywhere that people read one. */
 const short = (digest: string) => digest.replace(/^sha256:/, "").slice(0, 12);
-const count = (of: number, one: string, more = `${one}s`) => `${of} ${of === 1 ? one : more}`;
 
 function readsIn({ details }: AuditRecord, names: Names) {
   const verbs = new Map<string, Set<string>>();
@@ -89,7 +89,7 @@ export const botSentences = {
     did: ({ details }) => {
       const [records, requests] = [numberAt(details, 0, "count"), listAt(details, "requests").length];
       return [
-        `the content of ${count(records, "audit log entry", "audit log entries")} and ${count(requests, "request")} is deleted, as set in retention`,
+        `the content of ${counted(records, "audit log entry", "audit log entries")} and ${counted(requests, "request")} is deleted, as set in retention`,
       ];
     },
     not: "nothing was pruned",

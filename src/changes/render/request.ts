@@ -26,6 +26,7 @@ import {
   type Ticket,
   type Vote,
 } from "../../core/records/request.ts";
+import { plural } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import type { ChangeCardContent } from "../change-view.ts";
@@ -209,7 +210,7 @@ export function requestFields(request: Request): Part {
 function ticketField({ tickets = [] }: Request): readonly { readonly label: string; readonly value: Text }[] {
   if (tickets.length === 0) return [];
   const value = tickets.flatMap((ticket, index): Text => [...(index === 0 ? [] : [" "]), ticketSpan(ticket)]);
-  return [{ label: tickets.length === 1 ? "Ticket" : "Tickets", value }];
+  return [{ label: plural(tickets.length, "Ticket"), value }];
 }
 
 export function ticketSpan({ id, url }: Ticket): Span {

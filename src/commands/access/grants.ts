@@ -4,6 +4,7 @@ import { grantParts } from "../../changes/render/grant.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Grant } from "../../core/records/access.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { plural } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
 import { granteeOf, readPerson } from "../../features/access/model/grantee.ts";
@@ -31,7 +32,7 @@ export const grants = defineRead({
     if (found.length === 0)
       return message("No grants.", [{ kind: "text", icon: "ok", text: ["Nobody has temporary access now."] }]);
     const all = found.length === maxGrants ? `${maxGrants} or more` : `${found.length}`;
-    return message(`${all} ${found.length === 1 ? "grant" : "grants"}`, [
+    return message(`${all} ${plural(found.length, "grant")}`, [
       { kind: "list", rows: found.map(grantParts), toSee: "To see one person's: `/ops grants @PERSON`" },
     ]);
   },

@@ -2,6 +2,7 @@
 
 import { code, message, type Part, type Piece, person, time } from "../../core/messages/message.ts";
 import type { Review } from "../../core/records/break-glass.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 
 const maxReviews = 20;
@@ -41,11 +42,7 @@ export function reviewParts(review: Review, now: number): readonly Piece[] {
   const late = now >= review.dueAt ? "overdue since " : "due ";
   const state =
     review.state === "open"
-      ? [
-          ` Needs ${missing} ${missing === 1 ? "review" : "reviews"} from ${rule.group}, ${late}`,
-          time(review.dueAt),
-          ".",
-        ]
+      ? [` Needs ${counted(missing, "review")} from ${rule.group}, ${late}`, time(review.dueAt), "."]
       : [review.state === "ok" ? " It was right." : " It was not right."];
   return [
     {

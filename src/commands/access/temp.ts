@@ -2,6 +2,7 @@
 
 import { code, message, type Piece, person, type Span, time } from "../../core/messages/message.ts";
 import type { TemporaryThing } from "../../core/records/access.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 
 export const temp = defineRead({
@@ -23,7 +24,7 @@ export const temp = defineRead({
     const others = cut.reduce((sum, { unread = 0 }) => sum + unread, 0);
     const count = rows.length + others;
     const toSee = "To see less: `/ops grants`, `/ops freezes` or `/ops delegations`";
-    return message(`${count} temporary ${count === 1 ? "thing" : "things"}`, [
+    return message(counted(count, "temporary thing"), [
       ...cut.map(({ what }): Piece => ({ kind: "text", icon: "info", text: [what] })),
       { kind: "list", rows, others, toSee },
     ]);

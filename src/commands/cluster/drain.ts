@@ -5,6 +5,7 @@ import { at, numberAt } from "../../core/json/json.ts";
 import { fullName, isEviction, type KubeObject } from "../../core/kube/kube.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { onOff, target } from "../../core/verbs/params.ts";
 import { type Drained, type DrainOutcome, drainOutcomeOf, evictionWithinMs } from "../../kubernetes/drain.ts";
@@ -93,7 +94,7 @@ export const drain = defineChange({
       ...leaving.map(({ pod }) => numberAt(pod, 30, "spec", "terminationGracePeriodSeconds")),
     );
     return draft({
-      title: `Drain node ${formatObjectInProse(live.ref)}: evict ${evictions.length} ${evictions.length === 1 ? "pod" : "pods"}`,
+      title: `Drain node ${formatObjectInProse(live.ref)}: evict ${counted(evictions.length, "pod")}`,
       changes: [...cordon, ...evictions],
       goals: [{ kind: "drained", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "uncordon", args: { target: name } }, says: "Uncordon it" },

@@ -9,6 +9,7 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Bound } from "../../core/records/object-change.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import { controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
@@ -69,13 +70,13 @@ export const scale = defineChange({
     if (now === args.replicas && isAhead !== true) {
       return refuse(
         "already-so",
-        `${fullName(live.ref)} already has ${now} ${now === 1 ? "replica" : "replicas"}.`,
+        `${fullName(live.ref)} already has ${counted(now, "replica")}.`,
         `Are they ready? \`/ops status ${fullName(live.ref)}\``,
       );
     }
     const body: JsonObject = { spec: { replicas: args.replicas } };
     const usual = draft({
-      title: `Scale ${formatObjectInProse(live.ref)} from ${now} to ${args.replicas} ${args.replicas === 1 ? "replica" : "replicas"}`,
+      title: `Scale ${formatObjectInProse(live.ref)} from ${now} to ${counted(args.replicas, "replica")}`,
       changes: [
         {
           kind: "object",

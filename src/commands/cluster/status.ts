@@ -11,6 +11,7 @@ import type {
 } from "../../core/ports/clusters.ts";
 import type { ComponentHealth } from "../../core/ports/health.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { scope, type Target } from "../../core/verbs/params.ts";
 import { age } from "../../kubernetes/age.ts";
@@ -291,7 +292,7 @@ function troubledPods({ troubled }: Overview, isBesideTable: boolean): readonly 
       kind: "text",
       text: [
         code(`${pod.namespace}/${pod.name}`),
-        ` ${pod.reason}, ${pod.restarts} ${pod.restarts === 1 ? "restart" : "restarts"}, for ${age(pod.sinceMs)}`,
+        ` ${pod.reason}, ${counted(pod.restarts, "restart")}, for ${age(pod.sinceMs)}`,
       ],
     }));
   const rows = shown.map((pod) => [pod.name, pod.reason, String(pod.restarts), age(pod.sinceMs)]);

@@ -1,6 +1,7 @@
 // Decides whether a problem began with a Deployment's latest release, and suggests the rollback.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { counted } from "../../core/text/plural.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Evidence, Next } from "./finding.ts";
 import { nameOf } from "./named.ts";
@@ -61,7 +62,7 @@ export function releaseOf(world: World, set: KubeObject, since: number | null): 
         ? []
         : [
             {
-              says: `${runs.length} ${runs.length === 1 ? "pod" : "pods"} of release ${before} still run.`,
+              says: `${counted(runs.length, "pod")} of release ${before} still run.`,
               weight: 15,
             },
           ]),

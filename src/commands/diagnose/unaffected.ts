@@ -1,6 +1,7 @@
 // Lists the healthy neighbours, nodes and quotas around a failing workload, so that people can rule them out.
 import { mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { counted } from "../../core/text/plural.ts";
 import { quantity } from "../../kubernetes/quantity.ts";
 import { isTrue } from "./conditions.ts";
 import type { Neighbour } from "./facts.ts";
@@ -26,7 +27,7 @@ export function unaffected(
   const quotas = world.all("ResourceQuota");
   return [
     ...well.slice(0, maxNames),
-    ...(more > 0 ? [`${more} more ${more === 1 ? "workload" : "workloads"}`] : []),
+    ...(more > 0 ? [counted(more, "more workload")] : []),
     ...(nodes.length > 0 && nodes.every((node) => isWellNode(node) && !touched.has(keyOf(nameOf(node))))
       ? ["nodes"]
       : []),

@@ -3,6 +3,7 @@
 import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
 import { bold, message } from "../../core/messages/message.ts";
 import { type Incident, isOngoing, serviceText } from "../../core/records/incident.ts";
+import { plural } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { durationText, flagOf, optionalWord, readDuration, withExample } from "../../core/verbs/params.ts";
 import { figuresOf, figuresPicture, isCounted, timesOf } from "../../features/incidents/model/figures.ts";
@@ -40,7 +41,7 @@ export const listIncidents = defineRead({
     const fits = (one: Incident) => service === undefined || isAbout(one, service.toLowerCase());
     const open = ongoing.filter(fits).sort((a, b) => rankOf(a).localeCompare(rankOf(b)));
     const ended = declared.filter((one) => fits(one) && !isOngoing(one)).slice(0, maxEndedShown);
-    const title = `${open.length || "No"} open incident${open.length === 1 ? "" : "s"}${service === undefined ? "" : ` of ${service}`}`;
+    const title = `${open.length || "No"} open ${plural(open.length, "incident")}${service === undefined ? "" : ` of ${service}`}`;
     const span = declared.length < maxCounted ? `Last ${durationText(since)}` : `Of the newest ${maxCounted}`;
     const { parts, plots } = figureParts(declared.filter(fits).filter(isCounted), span, zone);
     const rows = open.slice(0, maxOpenShown).map((one) => [rowOf(one, requestedAt)]);

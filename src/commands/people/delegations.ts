@@ -3,6 +3,7 @@
 import { delegationPart } from "../../changes/render/delegation.ts";
 import { code, message } from "../../core/messages/message.ts";
 import type { Delegation } from "../../core/records/delegation.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 
 export const delegations = defineRead({
@@ -15,7 +16,7 @@ export const delegations = defineRead({
   needs: ["delegations"],
   observe: ({ delegations: port }) => port.inForce(),
   answer: (inForce, _args, commandContext) => {
-    const says = inForce.length === 1 ? "1 delegation" : `${inForce.length} delegations`;
+    const says = counted(inForce.length, "delegation");
     if (inForce.length === 0)
       return message("There are no delegations.", [
         {

@@ -5,6 +5,7 @@ import { listAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { plural } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { consumerLabel, type DatasetConsumers, readConsumers } from "../../features/quality/model/consumers.ts";
@@ -73,7 +74,7 @@ function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandC
       annotations: { [heldByAnnotation]: listText([...holdersOf(live), name]) },
     })),
   ];
-  const count = `${loose.length} ${isNew ? "" : "more "}${loose.length === 1 ? "CronJob" : "CronJobs"}`;
+  const count = `${loose.length} ${isNew ? "" : "more "}${plural(loose.length, "CronJob")}`;
   const invocation = { verb: "unquarantine", args: { target: fullName(dataset.ref) } };
   return draft({
     title: `Quarantine ${formatObjectInProse(dataset.ref)}${loose.length === 0 ? "" : `, and hold ${count}`}`,

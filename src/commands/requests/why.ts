@@ -5,6 +5,7 @@ import { code, message, type Part } from "../../core/messages/message.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { plural } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
@@ -35,7 +36,7 @@ export const why = defineRead({
         text: [
           found.rules.length === 0
             ? "No rule requires approvals."
-            : `Decided by the rule${found.rules.length === 1 ? "" : "s"} ${found.rules.join(", ")}.`,
+            : `Decided by the ${plural(found.rules.length, "rule")} ${found.rules.join(", ")}.`,
         ],
       },
       ...(found.powers === undefined ? [] : [{ kind: "text", text: [visible(found.powers.says)] } as const]),

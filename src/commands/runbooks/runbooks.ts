@@ -4,6 +4,7 @@ import type { Piece } from "../../core/messages/message.ts";
 import { code, message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Parameter, Runbook } from "../../core/runbooks/runbook.ts";
+import { counted } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalWord } from "../../core/verbs/params.ts";
@@ -27,7 +28,7 @@ export const listRunbooks = defineRead({
     if (all.length === 0) return message(none, [{ kind: "text", icon: "info", text: [none] }]);
     const rows = all.map((one) => [headOf(one), startButtons(one)]);
     const toSee = `All names: ${all.map((one) => one.name).join(", ")}`;
-    return message(`${all.length} ${all.length === 1 ? "runbook" : "runbooks"}`, [{ kind: "list", rows, toSee }]);
+    return message(counted(all.length, "runbook"), [{ kind: "list", rows, toSee }]);
   },
 });
 

@@ -4,6 +4,7 @@ import { repeatText } from "../../changes/runbook.ts";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import { bold, code, message, person } from "../../core/messages/message.ts";
+import { counted } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
@@ -52,8 +53,6 @@ export const listSchedules = defineRead({
       ...(one.last === null ? [] : [runLine(one.last)]),
     ]);
     const toSee = "A shorter list: `/ops temporary`";
-    return message(`${count} ${count === 1 ? "schedule" : "schedules"}`, [
-      { kind: "list", rows, others: count - all.length, toSee },
-    ]);
+    return message(counted(count, "schedule"), [{ kind: "list", rows, others: count - all.length, toSee }]);
   },
 });

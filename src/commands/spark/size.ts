@@ -4,6 +4,7 @@ import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { message, type Part } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
 import { adviceFor, executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
@@ -77,7 +78,7 @@ export const sparkSize = defineRead({
 
 function formatPodSize(size: PodSize): string {
   const overhead = size.overheadFormula === "" ? "" : `. Overhead = ${size.overheadFormula}`;
-  return `${size.requestedCores} ${size.requestedCores === 1 ? "core" : "cores"}, ${memoryFormula(size)}${overhead}`;
+  return `${counted(size.requestedCores, "core")}, ${memoryFormula(size)}${overhead}`;
 }
 
 /** Spark keeps 300m of the heap for itself, and gives tasks a fraction of the rest: its UnifiedMemoryManager. */

@@ -1,4 +1,5 @@
 // Computes and formats the cost of requested CPU, memory and GPUs from the configured prices.
+import { plural } from "../text/plural.ts";
 
 /** For one hour. */
 export interface Prices {
@@ -27,7 +28,7 @@ export function costPerHour({ cores, memoryBytes, gpus }: Requested, prices: Pri
 
 /** How `costPerHour` came about: `4 cores × 0.04 + 16 GiB × 0.005`. It names GPUs that have no price. */
 export function costFormula({ cores, memoryBytes, gpus }: Requested, prices: Prices): string {
-  const counted = (count: number, unit: string): string => `${short(count)} ${unit}${count === 1 ? "" : "s"}`;
+  const counted = (count: number, unit: string): string => `${short(count)} ${plural(count, unit)}`;
   const sum = `${counted(cores, "core")} × ${prices.cpuHour} + ${short(gibibytes(memoryBytes))} GiB × ${prices.memoryGiBHour}`;
   if (gpus === 0) return sum;
   if (prices.gpuHour === null) return `${sum}, without ${counted(gpus, "GPU")}: prices.gpuHour is not set`;

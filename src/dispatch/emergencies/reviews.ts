@@ -8,6 +8,7 @@ import type { Job, Tx } from "../../core/ports/store.ts";
 import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
@@ -141,7 +142,7 @@ export async function reviewDue(deps: Deps, job: Job): Promise<void> {
     await notifyEach(tx, review, { to, about, message: dueMessage(review, about) });
     if (!isOverdue) return;
     const missing = review.rule.count - review.verdicts.length;
-    const says = `It still needs ${missing} ${missing === 1 ? "review" : "reviews"}. Until then ${review.by.name} can't use break-glass.`;
+    const says = `It still needs ${counted(missing, "review")}. Until then ${review.by.name} can't use break-glass.`;
     const details = { review: id, usedBy: review.by.userId, missing, escalatedTo: escalateTo ?? group, says };
     const event = { ...plainEvent("review.overdue", { actor: null, details }), request: review.request };
     await appendAudit(tx, event, deps.channels.audit);

@@ -4,6 +4,7 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { drainOutcomeOf } from "../../kubernetes/drain.ts";
 
 const pollIntervalMs = 2_000;
@@ -59,7 +60,7 @@ export async function watchDrain(
 type Pods = Parameters<typeof textAt>[0][];
 
 function emptied(node: string, count: number, came: Pods): string {
-  const gone = `${node} is drained: ${count} ${count === 1 ? "pod is" : "pods are"} gone.`;
+  const gone = `${node} is drained: ${counted(count, "pod is", "pods are")} gone.`;
   return came.length === 0 ? gone : `${gone} Pods that came since the approval were not evicted: ${names(came)}.`;
 }
 

@@ -7,6 +7,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type PlannedChange, withObjects } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { withoutHash } from "../../kubernetes/history.ts";
 import { listRevisions } from "../../kubernetes/live/revisions.ts";
 import { isSameNormalized } from "../../kubernetes/normalise.ts";
@@ -50,7 +51,7 @@ export function withoutPodCounts(changes: readonly PlannedChange[]): readonly Pl
 export function stayingNotes(changes: readonly PlannedChange[]): readonly string[] {
   return withPods(changes).map(({ name, pods: { staying, replaced } }) => {
     const others = replaced === 0 ? "only pods that are not ready are replaced" : `${replaced} others are replaced`;
-    return `${staying} ready ${staying === 1 ? "pod" : "pods"} of ${name} already run so and stay; ${others}.`;
+    return `${counted(staying, "ready pod")} of ${name} already run so and stay; ${others}.`;
   });
 }
 

@@ -6,6 +6,7 @@ import { planParts, requestFields, voteParts } from "../../changes/render/reques
 import { bold, code, type Message, message, type Part, person, time } from "../../core/messages/message.ts";
 import type { Review } from "../../core/records/break-glass.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
+import { counted } from "../../core/text/plural.ts";
 
 /** Everything that a person must read before typing the confirmation, from the stored request. */
 export function offerMessage(request: Request, missing: string): Message {
@@ -73,7 +74,7 @@ function notNotifiedParts(untold: readonly string[]): readonly Part[] {
 }
 
 function formatReviewCount(count: number): string {
-  return count === 1 ? "1 review" : `${count} reviews`;
+  return counted(count, "review");
 }
 
 export function dueMessage(review: Review, how: "reminder" | "overdue"): Message {

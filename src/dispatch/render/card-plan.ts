@@ -9,6 +9,7 @@ import type { Part } from "../../core/messages/message.ts";
 import { canaryTerms } from "../../core/records/canary.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { counted } from "../../core/text/plural.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { type FieldDifference, fieldDifferences } from "../../kubernetes/diff.ts";
 import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
@@ -45,7 +46,7 @@ function knownParts({ risks }: Plan): readonly Part[] {
   const known = new Set(risks.filter((risk) => risk.isKnown === true).map(({ kind }) => kind));
   if (known.size === 0) return [];
   const none = risks.every((risk) => risk.isKnown === true) ? "New risks: none. " : "";
-  const stay = known.size === 1 ? "1 known risk stays as it is" : `${known.size} known risks stay as they are`;
+  const stay = counted(known.size, "known risk stays as it is", "known risks stay as they are");
   return [{ kind: "small", text: [`${none}${stay}: ${[...known].join(", ")}`] }];
 }
 

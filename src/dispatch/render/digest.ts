@@ -3,6 +3,7 @@
 import { bold, code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import type { Request } from "../../core/records/request.ts";
+import { counted } from "../../core/text/plural.ts";
 
 /** The address of a message in Slack, or null before it is posted. */
 export type LinkTo = (place: { readonly channelId: string; readonly ts: string | null }) => string | null;
@@ -11,7 +12,7 @@ export type LinkTo = (place: { readonly channelId: string; readonly ts: string |
 const maxLines = 15;
 
 export function digestMessage(requests: readonly Request[], linkTo: LinkTo): Message {
-  const says = requests.length === 1 ? "1 request waits for you" : `${requests.length} requests wait for you`;
+  const says = counted(requests.length, "request waits for you", "requests wait for you");
   const shown = requests.slice(0, maxLines);
   const parts: Part[] = [
     { kind: "text", icon: "wait", text: [bold(`${says}.`), " Open the card to approve or deny."] },

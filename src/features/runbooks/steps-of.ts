@@ -9,6 +9,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { fill } from "../../core/runbooks/fill.ts";
 import type { Pause, Runbook, RunbookStep, Task } from "../../core/runbooks/runbook.ts";
+import { counted } from "../../core/text/plural.ts";
 import { durationText } from "../../core/verbs/params.ts";
 import type { Verbs } from "../../dispatch/parse/parsed.ts";
 import { stepCommand } from "../../dispatch/parse/step-command.ts";
@@ -129,7 +130,7 @@ function formatPause(pause: Pause): string {
     case "confirm":
       return `ask “${pause.question}”`;
     case "approval":
-      return `wait for ${pause.count} ${pause.count === 1 ? "approval" : "approvals"} from ${pause.from.join(" or ")}`;
+      return `wait for ${counted(pause.count, "approval")} from ${pause.from.join(" or ")}`;
     case "metric":
       return `${pause.query} must be ${formatBounds(pause)}${pause.forMs > 0 ? ` for ${durationText(pause.forMs)}` : ""}`;
   }

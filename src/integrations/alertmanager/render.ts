@@ -19,6 +19,7 @@ import {
 } from "../../core/messages/message.ts";
 import { alertTitle, type FiredAlert, firedAlert } from "../../core/records/alert.ts";
 import { oneLine } from "../../core/text/one-line.ts";
+import { counted } from "../../core/text/plural.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import type { Alert } from "./port.ts";
 
@@ -70,7 +71,7 @@ export function alertsMessage(found: readonly Alert[], { which, on, scope, elsew
   const keyOf = ({ labels }: Alert) =>
     JSON.stringify([labels.alertname, labels.severity, clusterOfLabels([scope], labels)]);
   const groups = [...Map.groupBy(active, keyOf).values()];
-  const count = `${active.length} ${active.length === 1 ? "alert is" : "alerts are"} firing`;
+  const count = `${counted(active.length, "alert is", "alerts are")} firing`;
   return message(`${count} on ${on.title}`, [
     { kind: "text", text: [bold(count), ...isFor, ` on ${on.title}`] },
     {

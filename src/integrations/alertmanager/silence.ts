@@ -3,6 +3,7 @@
 import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } from "../../core/config/cluster-scope.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import {
   asTyped,
   durationText,
@@ -106,6 +107,6 @@ function hiddenNote(hidden: readonly Alert[], scope: ClusterScope): string {
   if (hidden.length === 0) return "No alert was firing that it hides.";
   const names = hidden.slice(0, maxShown).map((alert) => `${alert.labels.alertname} (${aboutOf(alert, scope)})`);
   const more = hidden.length > maxShown ? `, and ${hidden.length - maxShown} more` : "";
-  const count = hidden.length === 1 ? "1 alert was" : `${hidden.length} alerts were`;
+  const count = counted(hidden.length, "alert was", "alerts were");
   return `${count} firing that it hides: ${names.join(", ")}${more}.`;
 }

@@ -1,5 +1,6 @@
 // `silences`: lists the active and pending silences, with author, reason and end.
 import { bold, code, message, type Piece, time } from "../../core/messages/message.ts";
+import { counted } from "../../core/text/plural.ts";
 import { matchersText, type Silence, shortId } from "./silence-data.ts";
 import { system } from "./system.ts";
 
@@ -17,7 +18,7 @@ export const silences = system.read({
         { kind: "text", icon: "ok", text: [`No silence is in force on ${title}.`] },
       ]);
     const rows = found.toSorted((a, b) => a.endsAt - b.endsAt).map(rowOf);
-    const count = `${found.length} ${found.length === 1 ? "silence" : "silences"}`;
+    const count = counted(found.length, "silence");
     return message(`${count} on ${title}`, [
       { kind: "text", text: [bold(count), ` on ${title}`] },
       { kind: "list", rows, toSee: "The others end later." },

@@ -4,6 +4,7 @@ import type { JsonObject } from "../../core/json/json.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import type { JsonApi } from "../https/json.ts";
 import { findResource, type Runtime, readRuntime } from "./poros.ts";
 import { formatRefPhrase, type Ref, refFlags } from "./ref.ts";
@@ -54,7 +55,7 @@ export async function settled(api: JsonApi, ref: Ref, { isDone, replicas, next }
   return waiting(`${what} is set to ${replicasText(replicas)}, and its runtime is ${runtime || "unknown"}.`);
 }
 
-export const replicasText = (count: number): string => `${count} ${count === 1 ? "replica" : "replicas"}`;
+export const replicasText = (count: number): string => counted(count, "replica");
 
 export const isUnderWay = ({ status }: Runtime): boolean => /^(running|inprogress|pending)/.test(status);
 

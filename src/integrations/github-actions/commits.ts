@@ -1,6 +1,7 @@
 // Lists the commits between an environment's last successful deployment and a waiting one.
 import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { safeLine, shortSha } from "./params.ts";
 import type { FoundRun } from "./runs.ts";
 import { readStatuses } from "./waiting.ts";
@@ -34,7 +35,7 @@ export async function sinceLastDeployment(
   };
 }
 
-const commits = (count: number): string => `${count} ${count === 1 ? "commit" : "commits"}`;
+const commits = (count: number): string => counted(count, "commit");
 
 /** Without paging GitHub lists 250 commits at most, and the newest last. */
 function linesOf(compared: Json): readonly string[] {

@@ -3,6 +3,7 @@
 import { type Message, message, type Piece } from "../../core/messages/message.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { clusterIn, optionalAsTyped, scope, type Target } from "../../core/verbs/params.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import type { Dashboard } from "./links.ts";
@@ -60,7 +61,7 @@ function answer(linked: readonly Linked[], { about, hasMore, title }: AnswerOpti
       { kind: "text", icon: "info", text: [`${title} has no dashboard${of} that the bot may see.`] },
       { kind: "small", text: ["Type fewer words of its title."] },
     ]);
-  const count = `${hasMore ? "At least " : ""}${linked.length} dashboard${linked.length === 1 ? "" : "s"}${of}`;
+  const count = `${hasMore ? "At least " : ""}${counted(linked.length, "dashboard")}${of}`;
   return message(`${count} on ${title}`, [
     { kind: "text", text: [`${count}, ${title}`] },
     { kind: "list", rows: linked.map(rowOf), toSee: "To see others, type more words of the title." },

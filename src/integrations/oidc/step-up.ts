@@ -1,6 +1,7 @@
 // Checks whether a sign-in is as fresh and as strong as a step-up rule demands. Pure.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
+import { counted } from "../../core/text/plural.ts";
 import { classOf, methodsOf } from "./strength.ts";
 
 export interface StepUpCheck {
@@ -69,7 +70,7 @@ function oneOf(list: readonly string[]): string {
 
 function formatAge(ms: number): string {
   const seconds = Math.round(ms / 1000);
-  if (seconds < 120) return seconds === 1 ? "1 second" : `${seconds} seconds`;
+  if (seconds < 120) return counted(seconds, "second");
   const minutes = Math.round(seconds / 60);
   return minutes < 120 ? `${minutes} minutes` : `${Math.round(minutes / 60)} hours`;
 }

@@ -1,12 +1,13 @@
 // `operator apply` and `operator delete`: register, change or remove an operator in the registry.
 import type { JsonObject } from "../../core/json/json.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { document, wordOf } from "../../core/verbs/params.ts";
 import type { Connected } from "../system/over-nats.ts";
 import { readOperator } from "./manifest/operator.ts";
 import { linesOf, markOf } from "./operator-effect.ts";
 import { checkCanDelete, checkCanRegister } from "./operator-rules.ts";
-import { counted, manifestForm, readName } from "./params.ts";
+import { manifestForm, readName } from "./params.ts";
 import {
   dependentsOf,
   findOperator,

@@ -1,7 +1,8 @@
 // Checks whether an operator may be registered, changed or deleted.
 // The checks are pure: they run at planning, and again inside the compare-and-set.
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { commandOn, counted } from "./params.ts";
+import { counted } from "../../core/text/plural.ts";
+import { commandOn } from "./params.ts";
 import { dependentsOf, findOperator, type Registered, type Registry } from "./registry.ts";
 import { serves } from "./resources.ts";
 

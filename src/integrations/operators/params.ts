@@ -37,8 +37,6 @@ export const withWorkspace = (typed: TypedArgs): TypedArgs => ({
 export const commandOn = (verb: string, { workspace, name }: Place): string =>
   `resource ${verb} ${name} -w ${workspace}`;
 
-export const counted = (count: number, word: string): string => `${count} ${word}${count === 1 ? "" : "s"}`;
-
 export function textField(name: string, more: Partial<FormField> & Pick<FormField, "label" | "hint">): FormField {
   return { name, kind: "text", optional: true, choices: [], initial: "", ...more };
 }

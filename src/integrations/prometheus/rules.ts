@@ -2,6 +2,7 @@
 import { formatServer } from "../../core/config/cluster-scope.ts";
 import { bold, code, type Icon, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { optionalAsTyped } from "../../core/verbs/params.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import type { Rule } from "./state.ts";
@@ -53,10 +54,12 @@ function rulesMessage(
   const rank = ({ error, state }: Rule): number => (error === "" ? 1 + order.indexOf(state) : 0);
   const sorted = found.toSorted((a, b) => rank(a) - rank(b) || (a.name < b.name ? -1 : 1));
   const counts = [
-    counted(found.filter(({ error }) => error !== "").length, "failing"),
-    ...order.map((state) => counted(found.filter((one) => one.error === "" && one.state === state).length, state)),
+    countUnlessZero(found.filter(({ error }) => error !== "").length, "failing"),
+    ...order.map((state) =>
+      countUnlessZero(found.filter((one) => one.error === "" && one.state === state).length, state),
+    ),
   ];
-  const count = `${found.length} ${found.length === 1 ? "rule" : "rules"}`;
+  const count = counted(found.length, "rule");
   const text = counts.filter((one) => one !== "").join(", ");
   return message(`${count} on ${title}: ${text}`, [
     { kind: "text", text: [bold(count), ...isFor, ` on ${title}: ${text}`] },
@@ -64,7 +67,7 @@ function rulesMessage(
   ]);
 }
 
-const counted = (count: number, what: string): string => (count === 0 ? "" : `${count} ${what}`);
+const countUnlessZero = (count: number, what: string): string => (count === 0 ? "" : `${count} ${what}`);
 
 function rowOf({ name, group, query, state, error }: Rule): readonly Piece[] {
   return [

@@ -1,4 +1,6 @@
 // Recommends how much memory to try after a Spark run ran out, and shows the formula.
+
+import { plural } from "../../core/text/plural.ts";
 import type { Role } from "./application.ts";
 import { sparkAmount } from "./memory.ts";
 import type { PodSize, RunSize } from "./size.ts";
@@ -38,5 +40,5 @@ export function memoryFormula({ heap, overhead, offHeap, python, request, limit 
 /** `2 executors`, `2 to 10 executors` */
 export function executorCount({ executors: { least, most } }: RunSize): string {
   if (most === null) return `${least} or more executors`;
-  return `${least === most ? least : `${least} to ${most}`} executor${most === 1 ? "" : "s"}`;
+  return `${least === most ? least : `${least} to ${most}`} ${plural(most, "executor")}`;
 }

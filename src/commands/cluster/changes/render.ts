@@ -14,6 +14,7 @@ import {
 } from "../../../core/messages/message.ts";
 import type { RecentChange, SeenChanges } from "../../../core/ports/recent-changes.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { formatDurationArg } from "../../../core/verbs/params.ts";
 import type { BotChange, BotChanges } from "./bot-changes.ts";
@@ -41,7 +42,7 @@ export function render(facts: Facts): Message | Refusal {
       ...notes,
     ]);
   const rows = lines.map(({ at, text }): readonly Piece[] => [{ kind: "text", text: [time(at), " · ", ...text] }]);
-  const count = `${lines.length} ${lines.length === 1 ? "change" : "changes"}`;
+  const count = counted(lines.length, "change");
   return message(`${count} to ${where} ${back}`, [
     { kind: "list", rows, toSee: "To see fewer, name a workload, or add a shorter --since." },
     ...notes,

@@ -4,6 +4,7 @@ import { type KubeObject, type ObjectRef, pathOf } from "../../../core/kube/kube
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
 import { type Drained, isFinished } from "../../../kubernetes/drain.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
 import { namespacedNameOf } from "./pods-on-node.ts";
@@ -48,7 +49,7 @@ export function evictionOf(
 /** Uses only the changes, so that the approved evictions keep the same risks whatever else runs on the node later. */
 export function evictionRisks(evictions: readonly ObjectChange[], node: string): readonly RiskFact[] {
   if (evictions.length === 0) return [];
-  const count = evictions.length === 1 ? "1 pod is" : `${evictions.length} pods are`;
+  const count = counted(evictions.length, "pod is", "pods are");
   const told = evictions.flatMap(({ before }): readonly RiskFact[] => {
     const name = `Pod ${namespacedNameOf(before ?? {})}`;
     const lost = listAt(before ?? {}, "spec", "volumes").map((volume) => textAt(volume, "name"));

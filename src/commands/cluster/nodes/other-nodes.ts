@@ -3,6 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { takesPods } from "../../../kubernetes/nodes.ts";
 
@@ -14,7 +15,7 @@ export async function countOtherSchedulableNodes(cluster: Cluster, { ref }: Live
 }
 
 export function otherNodesNotes(others: number): readonly string[] {
-  return others === 0 ? [] : [`${others} other ${others === 1 ? "node accepts" : "nodes accept"} new pods.`];
+  return others === 0 ? [] : [`${counted(others, "other node accepts", "other nodes accept")} new pods.`];
 }
 
 export function noNodesLeftRisks(others: number, object: string): readonly RiskFact[] {

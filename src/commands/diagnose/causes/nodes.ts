@@ -1,6 +1,7 @@
 // Finds nodes that are not ready, have no network, are under pressure or have stopped reporting.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { counted } from "../../../core/text/plural.ts";
 import type { Cause } from "../cause.ts";
 import { conditionOf, isTrue } from "../conditions.ts";
 import type { Next } from "../finding.ts";
@@ -45,7 +46,7 @@ const conditionCause = ({ type, says, next, ...words }: NodeCause): Cause => ({
               ? []
               : [
                   {
-                    says: `${harmed.length} ${harmed.length === 1 ? "pod suffers" : "pods suffer"} from it.`,
+                    says: `${counted(harmed.length, "pod suffers", "pods suffer")} from it.`,
                     weight: 5,
                   },
                 ]),

@@ -1,6 +1,7 @@
 // Finds rollouts that are late or paused, and DaemonSet pods on the wrong nodes.
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { counted } from "../../../core/text/plural.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
 import { nameOf } from "../named.ts";
@@ -92,7 +93,7 @@ const misplaced: Cause = {
           object: nameOf(workload),
           since: null,
           harmed: [nameOf(workload)],
-          says: `${count} ${count === 1 ? "pod" : "pods"} of ${nameOf(workload).name} on nodes that it is not for`,
+          says: `${counted(count, "pod")} of ${nameOf(workload).name} on nodes that it is not for`,
           evidence: [{ says: `numberMisscheduled is ${count}.`, weight: 30 }],
           next: [],
         },

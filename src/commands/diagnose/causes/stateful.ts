@@ -1,6 +1,7 @@
 // Finds StatefulSets that are blocked by one broken pod, or that lack their headless service.
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { counted } from "../../../core/text/plural.ts";
 import type { Cause } from "../cause.ts";
 import { linesOf, unresolved } from "../logged.ts";
 import { nameOf } from "../named.ts";
@@ -77,7 +78,7 @@ const firstBlocks: Cause = {
           object: nameOf(pod),
           since: brokenSince(pod),
           harmed: [nameOf(pod), nameOf(set)],
-          says: `${nameOf(pod).name} is not ready, and ${missing} more ${missing === 1 ? "pod waits" : "pods wait"} for it`,
+          says: `${nameOf(pod).name} is not ready, and ${counted(missing, "more pod waits", "more pods wait")} for it`,
           evidence: [{ says: "Its pods start in order, each when the one before is ready.", weight: 60 }],
           next: [{ kind: "run", label: "Log", verb: "logs", on: nameOf(pod) }],
         },

@@ -2,6 +2,7 @@
 
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { counted } from "../../../core/text/plural.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import {
   errorOf,
@@ -42,7 +43,7 @@ function rerunWithinCapacity(app: KubeObject): Next {
   const count = runningOf(app);
   return count === 0
     ? sparkStep(app, "Suspend", "suspend")
-    : sparkStep(app, `Re-run with ${count} executor${count === 1 ? "" : "s"}`, "rerun", `--executors ${count}`);
+    : sparkStep(app, `Re-run with ${counted(count, "executor")}`, "rerun", `--executors ${count}`);
 }
 
 function image(run: Run): SparkProblem | null {

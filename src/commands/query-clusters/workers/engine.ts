@@ -7,6 +7,7 @@ import type { Load } from "../../../core/ports/query-engine.ts";
 import type { PolicyView } from "../../../core/ports/requests.ts";
 import type { EngineServer } from "../../../core/ports/systems.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
 
 /** The load, or a sentence that says why it is unknown. */
 export type LoadOrReason = Load | string;
@@ -30,4 +31,4 @@ export async function loadFor(policy: PolicyView, server: EngineServer, person: 
   return isRefusal(load) ? `Load and queue are unknown. ${load.message}` : load;
 }
 
-export const queriesText = (count: number): string => `${count} ${count === 1 ? "query" : "queries"}`;
+export const queriesText = (count: number): string => counted(count, "query", "queries");

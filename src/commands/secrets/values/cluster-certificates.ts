@@ -2,6 +2,7 @@
 
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import { counted } from "../../../core/text/plural.ts";
 import type { Problem, SuggestedFix } from "../../../core/verbs/check.ts";
 import {
   certificateKind,
@@ -65,7 +66,7 @@ export function formatExpiry(endsAt: number, now: number): string {
   const day = new Date(endsAt).toISOString().slice(0, 10);
   const days = Math.floor((endsAt - now) / 86_400_000);
   if (endsAt <= now) return `expired on ${day}`;
-  return `expires ${days === 0 ? "within a day" : `in ${days} ${days === 1 ? "day" : "days"}`}, on ${day}`;
+  return `expires ${days === 0 ? "within a day" : `in ${counted(days, "day")}`}, on ${day}`;
 }
 
 export function problemOf(held: ClusterCertificate, now: number): Problem | null {

@@ -4,6 +4,7 @@ import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import { code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
 import { isSynced } from "../../../kubernetes/external-secrets.ts";
 import { listReadable } from "../../../kubernetes/live/in-clusters.ts";
 import { titleOf } from "../../checks/findings/fixes.ts";
@@ -37,7 +38,7 @@ export function readUsers(
 
 function formatUsers({ items, gaps }: Survey<SecretUser>): string {
   const old = items.filter(({ use }) => use === "old").length;
-  if (old > 0) return `${old} ${old === 1 ? "pod" : "pods"} may still use the old value`;
+  if (old > 0) return `${counted(old, "pod")} may still use the old value`;
   if (gaps.length > 0) return "not all pods could be read";
   if (items.length === 0) return "no pod mounts or reads it";
   return items.some(({ use }) => use === "stopping")

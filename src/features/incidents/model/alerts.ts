@@ -11,6 +11,7 @@ import { isOngoing, severities } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
+import { plural } from "../../../core/text/plural.ts";
 import { maxIncidentTitleLength } from "./open.ts";
 import type { IncidentStep } from "./step.ts";
 
@@ -108,7 +109,7 @@ export function alertNames(alerts: readonly Pick<FiredAlert, "name">[]): string 
   const names = [...Map.groupBy(alerts, ({ name }) => name)].map(([name, { length }]) =>
     length === 1 ? name : `${name} (${length})`,
   );
-  return `${alerts.length === 1 ? "Alert" : "Alerts"} ${names.slice(0, 5).join(", ")}${names.length > 5 ? ` and ${names.length - 5} more` : ""}`;
+  return `${plural(alerts.length, "Alert")} ${names.slice(0, 5).join(", ")}${names.length > 5 ? ` and ${names.length - 5} more` : ""}`;
 }
 
 export function linksOf(alert: FiredAlert | null): readonly Bookmark[] {

@@ -2,6 +2,7 @@
 import { type JsonObject, listAt } from "../../../core/json/json.ts";
 import { code, type Message, message, type Part } from "../../../core/messages/message.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { plural } from "../../../core/text/plural.ts";
 import { flag, onOff } from "../../../core/verbs/params.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { listResources, readResource } from "../poros.ts";
@@ -60,7 +61,7 @@ export const get = withCanonicalRef(
       const rows = shown
         .map((one) => [...rowOf(one, ref), ...tagsOf(one)])
         .sort(([a = ""], [b = ""]) => a.localeCompare(b));
-      const count = `${rows.length || "No"} ${ref.type} ${rows.length === 1 ? "resource" : "resources"}`;
+      const count = `${rows.length || "No"} ${ref.type} ${plural(rows.length, "resource")}`;
       const summary = `${count}${owner === null ? "" : ` of ${owner}`} in ${ref.workspace || "the instance"} on ${on.title}`;
       const others = all.length - shown.length;
       const parts: Part[] = [{ kind: "heading", text: summary }];

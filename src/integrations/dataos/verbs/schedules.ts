@@ -2,6 +2,7 @@
 import { at, type Json, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { code, message, type Part } from "../../../core/messages/message.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { plural } from "../../../core/text/plural.ts";
 import { nextText, scalingCronsOf, scheduleOf, zoneIn } from "../cron.ts";
 import { listResources } from "../poros.ts";
 import { refOf, workspaceParam } from "../ref.ts";
@@ -35,7 +36,7 @@ export const schedules = {
           /^(paused|suspended)$/.test(runtimeOf(one)) ? "it is paused" : nextText(entry, requestedAt, 2),
         ]),
       );
-      const summary = `${rows.length || "No"} ${rows.length === 1 ? "schedule" : "schedules"} in ${workspace} on ${on.title}`;
+      const summary = `${rows.length || "No"} ${plural(rows.length, "schedule")} in ${workspace} on ${on.title}`;
       const table: Part = { kind: "table", columns: ["NAME", "DOES", "CRON", "TIMEZONE", "NEXT"], rows };
       return message(summary, [
         { kind: "heading", text: summary },

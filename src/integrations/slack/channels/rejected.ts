@@ -1,5 +1,6 @@
 // Turns Slack's final errors on incident channel calls into refusals with a hint.
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { plural } from "../../../core/text/plural.ts";
 import { type Method, methods, reinstallSteps } from "../scopes.ts";
 
 export class Rejected extends Error {
@@ -33,7 +34,7 @@ function missingScope(what: string, { method, needed }: Rejected): Refusal {
   const asked: readonly string[] = methods[method];
   const named = asked.filter((scope) => needed.includes(scope));
   const scopes = named.length > 0 ? named : asked;
-  const lacks = `${scopes.length === 1 ? "scope" : "scopes"} ${scopes.join(" and ")}`;
+  const lacks = `${plural(scopes.length, "scope")} ${scopes.join(" and ")}`;
   const message = `The bot can't ${what}: its Slack app lacks the ${lacks}.`;
   return { ...refuse("missing-scope", message, `Ask the bot's admin. ${reinstallSteps}`), byOthers: true };
 }

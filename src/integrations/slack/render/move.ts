@@ -2,6 +2,7 @@
 import { digestOfText, shortDigest } from "../../../core/json/digest.ts";
 import type { Attachment, Part } from "../../../core/messages/message.ts";
 import { plainText } from "../../../core/messages/plain-text.ts";
+import { counted } from "../../../core/text/plural.ts";
 import { tableText } from "./table.ts";
 
 /** Where the reader finds the file. */
@@ -39,7 +40,7 @@ export function moved(
   const name = `part-${index + 1}-${digest}.txt`;
   const lines = text.split("\n");
   const kept = move.step === 1 ? beginning(part, lines) : { part: null, lines: 0 };
-  const count = `${lines.length} ${lines.length === 1 ? "line" : "lines"}`;
+  const count = counted(lines.length, "line");
   const file = `the file ${name} ${where[move.files]} (sha256 ${digest}…).`;
   const says =
     kept.lines > 0 && lines.length > 1

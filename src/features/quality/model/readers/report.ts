@@ -1,5 +1,6 @@
 // The common types and helpers for parsed results of data quality tools.
 import { type Json, textAt } from "../../../../core/json/json.ts";
+import { counted } from "../../../../core/text/plural.ts";
 
 /** The values of a dataset's quality label, each with its display name. */
 export const formats = {
@@ -29,7 +30,7 @@ export interface Report {
 
 export function rowsIn(count: Json | undefined): string {
   if (typeof count !== "number" || !(count > 0)) return "";
-  return count === 1 ? "1 row" : `${count} rows`;
+  return counted(count, "row");
 }
 
 /** Accepts only a time with a zone, because the bot's zone may differ from the Job's. */
