@@ -1,14 +1,10 @@
 // Runs one job's handler, and works out whether and when the job runs again.
+
+import { backoffMs } from "../core/async/backoff.ts";
 import type { JobsOptions } from "../core/ports/jobs.ts";
 import type { JobRetry, QueuedJob } from "../core/ports/store.ts";
 
-const firstRetryMs = 1_000;
-const lastRetryMs = 60_000;
-
-/** Pure. One second after the first failure, then doubling up to a minute. */
-export function backOffMs(failures: number): number {
-  return Math.min(lastRetryMs, firstRetryMs * 2 ** Math.min(failures - 1, 16));
-}
+const retryBackoff = { firstMs: 1_000, maxMs: 60_000 };
 
 export interface Signals {
   /** Aborts this job: the bot stops, or another process took it over. */
@@ -34,6 +30,6 @@ export async function runJob(
     const failures = job.failures + 1;
     const fault = error instanceof Error ? error : String(error);
     log.warn("job failed: retrying later", { job: job.id, request: job.request, failures, error: fault });
-    return { at: clock.now() + backOffMs(failures), failures };
+    return { at: clock.now() + backoffMs(failures - 1, retryBackoff), failures };
   }
 }

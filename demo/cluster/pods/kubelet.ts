@@ -1,4 +1,6 @@
 // The kubelet of every node: pulls, starts, probes, restarts and ends the containers of the pods bound to it.
+
+import { backoffMs } from "../../../src/core/async/backoff.ts";
 import {
   type ControllerContext,
   type ImageProblem,
@@ -206,7 +208,7 @@ export class Kubelet {
   #backOff(known: Running, pod: KubeObject, last: Ending): void {
     const { restarts } = known.life;
     const first = this.#context.pace.crashBackOffMs;
-    const waitMs = Math.min(first * 2 ** (restarts - 1), first * 30);
+    const waitMs = backoffMs(restarts - 1, { firstMs: first, maxMs: first * 30 });
     const name = this.#container(pod);
     const where = `${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})`;
     const message = `back-off ${goDuration(waitMs)} restarting failed container=${name} pod=${where}`;

@@ -2,6 +2,7 @@
 
 import { checkReason } from "../../approvals/policy/reason.ts";
 import { diffAttachment, plannedStartText, stateOf } from "../../changes/render/request.ts";
+import { backoffMs } from "../../core/async/backoff.ts";
 import { parseRequestId } from "../../core/ids.ts";
 import { plainText } from "../../core/messages/plain-text.ts";
 import { isHuman, type Person } from "../../core/person.ts";
@@ -28,13 +29,13 @@ export async function getAgentPlan(
 ): Promise<PlanView | Refusal> {
   const { clock } = handling.deps;
   const until = clock.now() + Math.min(wait?.ms ?? 0, maxWaitMs);
-  for (let pause = 100; ; pause = Math.min(pause * 2, 1_000)) {
+  for (let attempt = 0; ; attempt += 1) {
     const found = await ownPlan(handling, person, id);
     if (isRefusal(found)) return found;
     const left = until - clock.now();
     if (wait === undefined || wait.signal.aborted || left <= 0 || hasEnded(found.request))
       return viewOf(handling, found);
-    await clock.wait(Math.min(pause, left), wait.signal);
+    await clock.wait(Math.min(backoffMs(attempt, { firstMs: 100, maxMs: 1_000 }), left), wait.signal);
   }
 }
 

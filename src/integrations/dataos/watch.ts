@@ -1,4 +1,6 @@
 // Polls DataOS until a change or a run has finished. After a timeout, reports the last state that it saw.
+
+import { backoffMs } from "../../core/async/backoff.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
@@ -21,12 +23,12 @@ const slowestMs = 5_000;
 export function watchByPolling(see: () => Promise<PollResult>): NonNullable<Effect["follow"]> {
   return async (signal, progress, { clock }) => {
     let last = "nothing was asked";
-    for (let pauseMs = firstMs; !signal.aborted; pauseMs = Math.min(2 * pauseMs, slowestMs)) {
+    for (let attempt = 0; !signal.aborted; attempt += 1) {
       const seen = await see();
       if (seen.kind !== "waiting") return seen;
       if (seen.says !== last) progress({ done: seen.done, total: seen.total, says: seen.says });
       last = seen.says;
-      await clock.wait(pauseMs, signal);
+      await clock.wait(backoffMs(attempt, { firstMs, maxMs: slowestMs }), signal);
     }
     return { kind: "aborted", says: last };
   };

@@ -1,5 +1,7 @@
 // Polls one attempt of a GitHub Actions run until it ends.
 // A run that can't be read, or does not end in time, is not confirmed.
+
+import { backoffMs } from "../../core/async/backoff.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -22,7 +24,7 @@ interface WatchOptions {
 export function watchRun(repo: Repository, { find, wanted }: WatchOptions): NonNullable<Effect["follow"]> {
   return async (signal, progress, { says, clock }) => {
     let last = "GitHub was not asked.";
-    for (let waitMs = 500; !signal.aborted; waitMs = Math.min(2 * waitMs, slowestMs)) {
+    for (let attempt = 0; !signal.aborted; attempt += 1) {
       const run = await find(says);
       if (isRefusal(run)) last = run.message;
       else if ("kind" in run) return run;
@@ -36,7 +38,7 @@ export function watchRun(repo: Repository, { find, wanted }: WatchOptions): NonN
         if (now !== last) progress({ done, total: Math.max(jobs.length, 1), says: now });
         last = now;
       }
-      await clock.wait(waitMs, signal);
+      await clock.wait(backoffMs(attempt, { firstMs: 500, maxMs: slowestMs }), signal);
     }
     return { kind: "aborted", says: last };
   };

@@ -1,4 +1,6 @@
 // Computes exponential back-off with jitter, so that many bots do not retry at the same moment.
+
+import { backoffMs } from "../../core/async/backoff.ts";
 import type { RandomBytes } from "../../core/ids.ts";
 import type { Timing } from "./api.ts";
 
@@ -14,7 +16,7 @@ export class BackOff {
 
   /** In ms, from half to the whole of the doubled wait; never less than the server asked for. */
   next(askedMs: number | null): number {
-    const whole = Math.min(this.#timing.backOffMs * 2 ** this.#failures, this.#timing.maxBackOffMs);
+    const whole = backoffMs(this.#failures, { firstMs: this.#timing.backOffMs, maxMs: this.#timing.maxBackOffMs });
     this.#failures = Math.min(this.#failures + 1, 16);
     const jittered = whole / 2 + (whole / 2) * ((this.#random(1)[0] ?? 0) / 255);
     return Math.round(askedMs === null ? jittered : askedMs + jittered / 2);

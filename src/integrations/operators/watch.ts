@@ -1,6 +1,7 @@
 // Polls an operator until a command has finished.
 // A stored command is not a finished one, and an outcome that can't be seen is not confirmed.
 
+import { backoffMs } from "../../core/async/backoff.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -36,14 +37,14 @@ export function watchCommand(command: Sent, { state, release }: WatchOptions): N
   return async (signal, progress, { clock }) => {
     let last = "The operator was not asked.";
     let heardAt = clock.now();
-    for (let waitMs = 100; !signal.aborted; waitMs = Math.min(2 * waitMs, slowestMs)) {
+    for (let attempt = 0; !signal.aborted; attempt += 1) {
       const { kind, says } = await poll();
       if (kind !== "going" && kind !== "silent") return { kind, says };
       if (kind === "going") heardAt = clock.now();
       if (says !== last) progress({ done: 0, total: 1, says });
       last = says;
       if (clock.now() - heardAt > silentForMs) break;
-      await clock.wait(waitMs, signal);
+      await clock.wait(backoffMs(attempt, { firstMs: 100, maxMs: slowestMs }), signal);
     }
     return { kind: "aborted", says: `${last} Its state: \`/ops ${commandOn("get", command)}\`` };
   };

@@ -1,4 +1,6 @@
 // Retries a Slack call, waiting as long as Slack asks or with exponential back-off.
+
+import { backoffMs } from "../../core/async/backoff.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { type Failure, failureOf } from "./failure.ts";
 
@@ -46,5 +48,7 @@ const maxWaitMs = 15_000;
 /** Null if a retry can't help. */
 function waitAfter(failure: Failure, failures: number): number | null {
   if (failure.kind === "refused") return null;
-  return failure.kind === "rate-limited" ? failure.afterMs : Math.min(maxWaitMs, firstWaitMs * 2 ** failures);
+  return failure.kind === "rate-limited"
+    ? failure.afterMs
+    : backoffMs(failures, { firstMs: firstWaitMs, maxMs: maxWaitMs });
 }

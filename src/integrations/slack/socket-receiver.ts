@@ -1,6 +1,7 @@
 // Keeps two Socket Mode connections to Slack open, and reconnects them at different times.
 // It leaves no promise rejection unhandled.
 import type { App, Receiver } from "@slack/bolt";
+import { backoffMs } from "../../core/async/backoff.ts";
 import { closeSlackSocket, openSlackSocket, type SlackSocket, type SlackSocketSettings } from "./socket.ts";
 import { within } from "./within.ts";
 
@@ -60,7 +61,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
       if (signal.aborted) return null;
       if (tried.kind === "open") return opened(tried.line);
       if (tried.kind === "end") throw new TokenRefused(tried.code);
-      await clock.wait(tried.afterMs ?? Math.min(maxBackoffMs, 250 * 2 ** failures), signal);
+      await clock.wait(tried.afterMs ?? backoffMs(failures, { firstMs: 250, maxMs: maxBackoffMs }), signal);
     }
     return null;
   }

@@ -1,6 +1,7 @@
 // Runs the BullMQ job queue on Redis (single server, Sentinel or Cluster), with a producer and a consumer client.
 import { createRedisBackend, withBackend } from "bullmq";
 import { Cluster, type ClusterOptions, Redis, type RedisOptions } from "ioredis";
+import { backoffMs } from "../../core/async/backoff.ts";
 import { type QueueSource, within } from "../queue.ts";
 import { reportEviction } from "./eviction.ts";
 import { openBullMq } from "./open.ts";
@@ -72,7 +73,7 @@ export function redisClient(
   how: Pick<RedisOptions, "maxRetriesPerRequest" | "enableOfflineQueue" | "commandTimeout">,
 ): RedisClient {
   const { kind, nodes, master, db, login, sentinelLogin, tls } = address;
-  const retry = (times: number): number => Math.min(100 * 2 ** Math.min(times, 5), 2_000);
+  const retry = (times: number): number => backoffMs(times, { firstMs: 100, maxMs: 2_000 });
   const common: RedisOptions = {
     ...how,
     ...loginOf(login),

@@ -1,4 +1,6 @@
 // Decides whether a message that Slack did not take is retried or dropped.
+
+import { backoffMs } from "../../../core/async/backoff.ts";
 import type { OutboxRow } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
 import { type Failure, failureOf, isOutage } from "../failure.ts";
@@ -43,12 +45,12 @@ export async function afterFailure(
   { failure, refusals }: { readonly failure: Failure; readonly refusals: number },
 ): Promise<Next> {
   if (failure.kind === "rate-limited") return { kind: "later", inMs: failure.afterMs };
-  if (failure.kind === "unknown") return { kind: "later", inMs: backoff(row.attempts) };
+  if (failure.kind === "unknown") return { kind: "later", inMs: resendAfterMs(row.attempts) };
   if (isOutage(failure)) return { kind: "later", inMs: 30_000 };
   const { code } = failure;
   if (Object.hasOwn(finalCodes, code)) return { kind: "drop", reason: `${code}: ${finalCodes[code]}` };
   if (refusals >= maxRefusals) return { kind: "drop", reason: `${code}: Slack refused it ${refusals} times` };
-  return code === "not_in_channel" ? joinThenLater(reached, row) : { kind: "later", inMs: backoff(refusals - 1) };
+  return code === "not_in_channel" ? joinThenLater(reached, row) : { kind: "later", inMs: resendAfterMs(refusals - 1) };
 }
 
 async function joinThenLater(reached: SlackSession, row: OutboxRow): Promise<Next> {
@@ -57,7 +59,7 @@ async function joinThenLater(reached: SlackSession, row: OutboxRow): Promise<Nex
     return { kind: "later", inMs: 0 };
   } catch (error) {
     const failure = failureOf(error);
-    if (failure.kind !== "refused" || isOutage(failure)) return { kind: "later", inMs: backoff(row.attempts) };
+    if (failure.kind !== "refused" || isOutage(failure)) return { kind: "later", inMs: resendAfterMs(row.attempts) };
     return {
       kind: "drop",
       reason: `not_in_channel, and joining it was refused: ${failure.code}. Invite the bot with /invite`,
@@ -65,6 +67,6 @@ async function joinThenLater(reached: SlackSession, row: OutboxRow): Promise<Nex
   }
 }
 
-export function backoff(attempts: number): number {
-  return Math.min(60_000, 500 * 2 ** Math.min(attempts, 7));
+export function resendAfterMs(attempts: number): number {
+  return backoffMs(attempts, { firstMs: 500, maxMs: 60_000 });
 }

@@ -5,7 +5,7 @@ import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts"
 import type { SlackSession } from "../connect.ts";
 import { type Failure, failureOf, failureText, isOutage } from "../failure.ts";
 import { within } from "../within.ts";
-import { afterFailure, backoff } from "./after-failure.ts";
+import { afterFailure, resendAfterMs } from "./after-failure.ts";
 import type { OutgoingMessage } from "./batch.ts";
 import { InFlight } from "./in-flight.ts";
 import { makePace, type Pace, type PaceKey } from "./pace.ts";
@@ -127,7 +127,7 @@ export function makeSender(
 
   async function drop({ row, alsoSent }: OutgoingMessage, reason: string): Promise<void> {
     if ((await store.undelivered(row, reason)) === "retry")
-      return store.markLater(row, { dueAt: clock.now() + backoff(row.attempts) });
+      return store.markLater(row, { dueAt: clock.now() + resendAfterMs(row.attempts) });
     slackSession.log.error("message dropped", { row: row.id, channel: row.to.channelId, why: reason });
     forget(row);
     for (const id of [row.id, ...alsoSent]) await store.markDropped(id, reason);
