@@ -1,5 +1,6 @@
 // Represents an authorized request on a resource, and reads its query options and body.
 import type { ServerResponse } from "node:http";
+import { errorMessage } from "../../src/core/text/error-message.ts";
 import type { Tokens, User } from "./authenticate.ts";
 import type { Authorizer } from "./authorize.ts";
 import { isObject, type JsonObject } from "./json.ts";
@@ -83,9 +84,7 @@ export function bodyObject(call: Call): JsonObject {
     const parsed = JSON.parse(call.body) as JsonObject;
     if (isObject(parsed)) return parsed;
   } catch (cause) {
-    throw badRequest(
-      `couldn't get version/kind; json parse error: ${cause instanceof Error ? cause.message : String(cause)}`,
-    );
+    throw badRequest(`couldn't get version/kind; json parse error: ${errorMessage(cause)}`);
   }
   throw badRequest("couldn't get version/kind; json parse error: json: cannot unmarshal into Go value of type struct");
 }

@@ -1,5 +1,6 @@
 // The HTTP mode transport: sends signed requests to the app and reads its responses as Slack does.
 import { createHmac } from "node:crypto";
+import { errorMessage } from "../../src/core/text/error-message.ts";
 import type { Clock } from "./clock.ts";
 import type { AppSettings } from "./context.ts";
 import { isObj, parseJson } from "./read.ts";
@@ -67,7 +68,7 @@ export function makeHttpTransport(clock: Clock, app: () => AppSettings): HttpTra
       return { kind: "acked", body: readBody(text, response.headers.get("content-type") ?? "") };
     } catch (error) {
       if (giveUp.signal.aborted) return { kind: "timeout" };
-      return { kind: "unreachable", why: error instanceof Error ? error.message : String(error) };
+      return { kind: "unreachable", why: errorMessage(error) };
     } finally {
       cancel();
     }

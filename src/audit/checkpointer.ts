@@ -5,6 +5,7 @@ import type { Log } from "../core/ports/log.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { AuditEvent } from "../core/records/audit.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
+import { errorMessage } from "../core/text/error-message.ts";
 import type { Acceptance } from "./acceptance.ts";
 import { cachedTreeJson, parseCachedTree } from "./cached-tree.ts";
 import { signCheckpoint } from "./checkpoint.ts";
@@ -215,7 +216,7 @@ export class Checkpointer {
       this.#failing = null;
       if (this.#standing.kind === "sound") this.#vouchedAt = clock.now();
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = errorMessage(error);
       this.#failing = { since: this.#failing?.since ?? clock.now(), why };
       log.error("checkpoint could not be signed or saved", { error: error instanceof Error ? error : String(error) });
     }

@@ -2,6 +2,7 @@
 
 import { startDemo } from "../../demo/start.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { errorMessage } from "../core/text/error-message.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
 import { problem } from "./output.ts";
@@ -42,7 +43,7 @@ export const demo: CliRun = async (argv, env) => {
       log: openLog(env.COUNTERSIGN_LOG_LEVEL ?? "warn"),
     });
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`${errorMessage(error)}\n`);
     return 1;
   }
   process.stdout.write(started.welcome);

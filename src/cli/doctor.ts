@@ -7,6 +7,7 @@ import { renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { errorMessage } from "../core/text/error-message.ts";
 import { counted } from "../core/text/plural.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
@@ -90,7 +91,7 @@ function checkConfigFile(file: string, report: Report): Config | null {
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
     const fix = "Copy countersign.example.yaml to countersign.yaml and edit it, or use --config FILE.";
-    report([fail(what, isMissing ? `${file} not found.` : says(error), fix)]);
+    report([fail(what, isMissing ? `${file} not found.` : errorMessage(error), fix)]);
     return null;
   }
 }
@@ -158,7 +159,7 @@ async function runChecks(
         await check(context).catch((error: unknown) => [
           fail(
             what,
-            `Check failed: ${says(error)}`,
+            `Check failed: ${errorMessage(error)}`,
             "Fix the problems above first, then run countersign doctor again.",
           ),
         ]),
@@ -178,7 +179,7 @@ function databaseFor(
   } catch (error) {
     return {
       database: null,
-      findings: [fail("database", says(error), "The bot does not start until this is fixed.")],
+      findings: [fail("database", errorMessage(error), "The bot does not start until this is fixed.")],
     };
   }
 }
@@ -222,8 +223,4 @@ function withoutSecrets(line: string, env: NodeJS.ProcessEnv): string {
     (text, secret) => (secret === undefined || secret === "" ? text : text.replaceAll(secret, "[redacted]")),
     redact(line),
   );
-}
-
-function says(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

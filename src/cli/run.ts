@@ -1,6 +1,7 @@
 // Runs one CLI command: finds it, loads its module, and turns any error into a message and an exit status.
 
 import { readVersion } from "../app/version.ts";
+import { errorMessage } from "../core/text/error-message.ts";
 import { UsageError } from "./args.ts";
 import { type CliCommand, findCommand, helpText } from "./commands.ts";
 import { flushLog, openLog } from "./log.ts";
@@ -43,7 +44,7 @@ const lastLinesWithinMs = 1_000;
 function exitStatusAfter(command: CliCommand, error: unknown): number {
   const isWrong = isUsageError(error);
   const hint = isWrong ? `Usage: ${command.usage}` : "To find the cause: countersign doctor";
-  printError(command, error instanceof Error ? error.message : String(error), hint);
+  printError(command, errorMessage(error), hint);
   return isWrong ? 2 : 1;
 }
 

@@ -4,6 +4,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import type { RunbookFile, RunbookFiles } from "../config/runbook-files.ts";
 import { mebibyte, readLimited } from "../core/files/read-limited.ts";
+import { errorMessage } from "../core/text/error-message.ts";
 
 /** YAML takes some 60 times its size while it is read. */
 const maxFileBytes = mebibyte;
@@ -15,7 +16,7 @@ export function runbookFilesBeside(configFile: string): RunbookFiles {
     try {
       return filesIn(directory);
     } catch (error) {
-      return `Can't read the runbooks in ${directory}: ${error instanceof Error ? error.message : String(error)}.`;
+      return `Can't read the runbooks in ${directory}: ${errorMessage(error)}.`;
     }
   };
 }

@@ -1,5 +1,6 @@
 // Keeps the job queue connected: retries opening it, checks it regularly, and exposes its state.
 import type { JobsOptions, QueueState } from "../core/ports/jobs.ts";
+import { errorMessage } from "../core/text/error-message.ts";
 import type { JobPool } from "./pools.ts";
 import type { Hint, Queue, QueueDeps, QueueSource } from "./queue.ts";
 
@@ -69,7 +70,7 @@ export class QueueConnection {
 
   /** Logs each problem once, not at every try. */
   #away(error: unknown): void {
-    const says = error instanceof Error ? error.message : String(error);
+    const says = errorMessage(error);
     const isNews = this.#state.kind !== "away" || this.#state.says !== says;
     const since = this.#state.kind === "away" ? this.#state.since : this.#options.clock.now();
     this.#state = { kind: "away", what: this.#source.what, since, says };

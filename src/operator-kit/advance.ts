@@ -1,6 +1,7 @@
 // Advances one run by a step: starts it, polls it or ends it. The only caller of an operator's three functions.
 
 import type { Clock } from "../core/ports/clock.ts";
+import { errorMessage } from "../core/text/error-message.ts";
 import { oneLine } from "../core/text/one-line.ts";
 import { settled } from "./accept.ts";
 import type { Call, Handle, Observed, Operator, Resource, Unknown } from "./operator.ts";
@@ -108,7 +109,7 @@ async function callOperator<T>(
     const about = { key: run?.key ?? "", startedAt, signal: over.signal };
     return await Promise.race([call({ workspace, name, spec: resource?.spec ?? {} }, about), late]);
   } catch (error) {
-    return { kind: "unknown", says: error instanceof Error ? error.message : String(error) };
+    return { kind: "unknown", says: errorMessage(error) };
   } finally {
     over.abort();
   }

@@ -4,6 +4,7 @@ import { mapConcurrently } from "../core/async/map-concurrently.ts";
 import type { Broker } from "../core/ports/broker.ts";
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
+import { errorMessage } from "../core/text/error-message.ts";
 import { oneLine } from "../core/text/one-line.ts";
 import { afterCommand } from "./accept.ts";
 import { advance, needsWork, type Serving } from "./advance.ts";
@@ -116,4 +117,4 @@ function moving(serving: Serving, { steps, signal, failed }: Steps): Answering {
   return { ...serving, move };
 }
 
-const formatError = (error: unknown): string => oneLine(error instanceof Error ? error.message : String(error), 300);
+const formatError = (error: unknown): string => oneLine(errorMessage(error), 300);

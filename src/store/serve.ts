@@ -3,6 +3,7 @@ import { chmodSync, closeSync, openSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import type { MessagePort } from "node:worker_threads";
+import { errorMessage } from "../core/text/error-message.ts";
 import { checkFreeSpace, failureKindOf } from "./faults.ts";
 import type {
   NumberedMessage,
@@ -129,7 +130,7 @@ function open(port: Port, settings: WorkerSettings): void {
       port.postMessage({ kind: "done", id: workerMessage.id, results } satisfies WorkerReply);
     } catch (error) {
       const why = describeIncidentState(error);
-      let message = error instanceof Error ? error.message : String(error);
+      let message = errorMessage(error);
       try {
         if (workerMessage.to === "writer") rollBack(writer);
       } catch (cause) {
@@ -146,7 +147,7 @@ export function serve(port: Port, settings: WorkerSettings): void {
   try {
     open(port, settings);
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = errorMessage(error);
     const why = /database is locked/.test(message) ? "in-use" : "cannot-open";
     port.postMessage({ kind: "refused", why, message } satisfies WorkerReply);
     port.close();

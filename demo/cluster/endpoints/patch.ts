@@ -1,4 +1,6 @@
 // PATCH in its four forms: JSON patch, merge patch, strategic merge patch and server-side apply.
+
+import { errorMessage } from "../../../src/core/text/error-message.ts";
 import { MissingKey } from "../apply/shape.ts";
 import { type Answer, type Backend, type Call, fieldValidationOf, isDryRun, json, managerOf } from "../call.ts";
 import { asObject, asString, isObject, type Json, type JsonObject } from "../json.ts";
@@ -40,7 +42,7 @@ function parsed(call: Call): Json {
   try {
     return JSON.parse(call.body) as Json;
   } catch (cause) {
-    throw badRequest(`error decoding patch: ${cause instanceof Error ? cause.message : String(cause)}`);
+    throw badRequest(`error decoding patch: ${errorMessage(cause)}`);
   }
 }
 

@@ -1,6 +1,7 @@
 // Parses a CEL expression within size limits and evaluates it to true, false or a failure. Wraps the CEL library.
 import { type CelInput, celEnv, isCelError, parse, plan } from "@bufbuild/cel";
 import { RE2JS } from "re2js";
+import { errorMessage } from "../../core/text/error-message.ts";
 
 export type Expr = NonNullable<ReturnType<typeof parse>["expr"]>;
 export type Values = Readonly<Record<string, CelInput>>;
@@ -121,7 +122,7 @@ function outcomeOf(evaluate: () => unknown): Outcome {
 }
 
 function messageOf(error: unknown): string {
-  const says = error instanceof Error ? error.message : String(error);
+  const says = errorMessage(error);
   return (says.split("\n")[0] ?? "").replace(/^<input>:\d+:/, "column ").slice(0, 200);
 }
 

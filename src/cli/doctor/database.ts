@@ -1,4 +1,6 @@
 // Checks the PostgreSQL database: its version, encryption, durability and clock.
+
+import { errorMessage } from "../../core/text/error-message.ts";
 import { type DatabaseInfo, inspectDatabase } from "../../store/postgres/inspect.ts";
 import type { NamedDatabase } from "../database.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
@@ -12,7 +14,7 @@ export const checkDatabase: Check = async ({ database }) => {
   try {
     seen = await inspectDatabase(database);
   } catch (error) {
-    const says = error instanceof Error ? error.message : String(error);
+    const says = errorMessage(error);
     return [fail(what, says, "Fix this, then run countersign doctor again.")];
   }
   if (seen.refusal !== null) return [fail(what, seen.refusal, "Change this database, or use another one.")];

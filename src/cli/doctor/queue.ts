@@ -1,6 +1,7 @@
 // Checks that the job queue that replicas share (Redis or PostgreSQL) is usable and does not evict jobs.
 
 import { queueDatabaseOf } from "../../app/database.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 import type { QueueSchemaInfo } from "../../jobs/bullmq/inspect-postgres.ts";
 import type { RedisInfo } from "../../jobs/bullmq/inspect-redis.ts";
 import { type RedisAddress, redisAddressIn } from "../../jobs/bullmq/redis-address.ts";
@@ -106,8 +107,4 @@ function encryptionFindings({ tls, nodes, where }: RedisAddress): readonly Findi
 
 function mib(bytes: number): number {
   return Math.round(bytes / 1_048_576);
-}
-
-function errorMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

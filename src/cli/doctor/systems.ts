@@ -3,6 +3,7 @@
 import type { Rule } from "../../core/policy/policy.ts";
 import { formatAllowingConditions, namesVerbsOf } from "../../core/policy/rule-verbs.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { systems } from "../../integrations/index.ts";
@@ -77,7 +78,7 @@ async function checkInstance(
     return problem ?? ok(what, "It answers and takes the credential.");
   } catch (error) {
     const fix = "Set what it names and see that its files can be read; the bot does not start without them.";
-    return fail(what, error instanceof Error ? error.message : String(error), fix);
+    return fail(what, errorMessage(error), fix);
   }
 }
 

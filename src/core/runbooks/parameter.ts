@@ -1,5 +1,6 @@
 // Validates and normalises one value against the schema of its runbook parameter.
 import { RE2JS } from "re2js";
+import { errorMessage } from "../text/error-message.ts";
 import type { Parameter } from "./runbook.ts";
 
 /** The limit if the schema has no `maxLength`. */
@@ -57,6 +58,6 @@ export function checkPatternSyntax(pattern: string): string | null {
     RE2JS.compile(pattern);
     return null;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorMessage(error);
   }
 }

@@ -7,6 +7,7 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
 import { appendAudit } from "../append-audit.ts";
 import { lookUpVoters, type VoterLookup, votersOf } from "../decide/eligibility.ts";
@@ -135,7 +136,7 @@ export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects
 }
 
 function whyOf(error: unknown): { readonly why: string } {
-  return { why: error instanceof Error ? error.message : String(error) };
+  return { why: errorMessage(error) };
 }
 
 async function notThere(deps: Pick<Deps, "store">, id: RequestId): Promise<Refusal> {

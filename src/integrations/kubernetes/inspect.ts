@@ -4,6 +4,7 @@ import { textAt } from "../../core/json/json.ts";
 import type { Access } from "../../core/kube/access.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 import { canI } from "./access.ts";
 import { Api, defaultTiming } from "./api.ts";
 import { connect } from "./connect.ts";
@@ -55,6 +56,6 @@ export async function inspectCluster(
       close: () => connection.close(),
     };
   } catch (error) {
-    return { ...nothing, trouble: error instanceof Error ? error.message : String(error) };
+    return { ...nothing, trouble: errorMessage(error) };
   }
 }

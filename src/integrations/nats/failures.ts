@@ -1,6 +1,7 @@
 // Maps the errors of the NATS client to `BrokerFailure`. Codes: nats-server's server/errors.json.
 import { JetStreamApiError } from "@nats-io/jetstream";
 import { BrokerFailure } from "../../core/ports/broker.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 
 export const codes = { noStream: 10059, wrongRevision: 10071, wrongRevisionInFlight: 10164 } as const;
 
@@ -12,7 +13,7 @@ export const hasCode = (error: unknown, ...some: readonly number[]): boolean =>
 
 export function failureOf(error: unknown): BrokerFailure {
   if (error instanceof BrokerFailure) return error;
-  const said = error instanceof Error ? error.message : String(error);
+  const said = errorMessage(error);
   if (/permissions violation/i.test(said)) return new BrokerFailure("refused", `the user lacks a permission (${said})`);
   if (/maximum (messages|bytes) exceeded/.test(said)) return new BrokerFailure("refused", "the stream is full");
   if (/max_payload/.test(said)) return new BrokerFailure("refused", "the message is too large");

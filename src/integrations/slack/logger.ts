@@ -1,14 +1,12 @@
 // Routes the Slack SDK's logging to the bot's log, redacted. Its debug level prints payloads, and is dropped.
 import { type Logger, LogLevel } from "@slack/logger";
 import type { Log } from "../../core/ports/log.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 import { sanitizeText } from "./sanitize.ts";
 
 export function slackLogger(log: Log): Logger {
   const said = (words: readonly unknown[]): { readonly says: string } => ({
-    says: sanitizeText(words.map((word) => (word instanceof Error ? word.message : String(word))).join(" ")).slice(
-      0,
-      500,
-    ),
+    says: sanitizeText(words.map(errorMessage).join(" ")).slice(0, 500),
   });
   return {
     debug: () => {},

@@ -2,6 +2,7 @@
 import { createRedisBackend, withBackend } from "bullmq";
 import { Cluster, type ClusterOptions, Redis, type RedisOptions } from "ioredis";
 import { backoffMs } from "../../core/async/backoff.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 import { type QueueSource, within } from "../queue.ts";
 import { reportEviction } from "./eviction.ts";
 import { openBullMq } from "./open.ts";
@@ -145,7 +146,7 @@ function note<C extends RedisClient>(made: RedisClient[], client: C, { says, evi
 
 /** An error of ioredis carries the command that failed, with the password where that was AUTH. */
 export function withoutCommand(error: unknown): Error {
-  return new Error(error instanceof Error ? error.message : String(error));
+  return new Error(errorMessage(error));
 }
 
 /** Connects, or throws the error of the first attempt. */

@@ -1,5 +1,6 @@
 // Classifies PostgreSQL and network errors as an unavailable store or a bug, and gives each a readable reason.
 import { StoreUnavailable } from "../../core/ports/store.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 
 /** A write that changed another number of rows than it must: a fault of ours, or somebody else writes into the tables. */
 export class Conflict extends Error {
@@ -47,7 +48,7 @@ export function isUnavailable(error: unknown): boolean {
 /** `StoreUnavailable`, or an Error for a fault of ours. Neither names a value or a password. */
 export function faultOf(error: unknown, where: string): Error {
   if (error instanceof StoreUnavailable || error instanceof Conflict) return error;
-  const says = error instanceof Error ? error.message : String(error);
+  const says = errorMessage(error);
   if (!isUnavailable(error)) return new Error(`the database refused a statement: ${says}`, { cause: error });
   return new StoreUnavailable(`the database ${where} is unavailable: ${reasonOf(error, says)}`, { cause: error });
 }

@@ -1,5 +1,6 @@
 // Messages that tell the admin why PostgreSQL can't be used and what to do. They never hold the password.
 import { StoreUnavailable } from "../../core/ports/store.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 import type { Address } from "./address.ts";
 import { stateOf } from "./faults.ts";
 
@@ -34,7 +35,7 @@ export function refusalOf(facts: ServerFacts, { where }: Pick<Address, "where">)
 
 /** Turns a connection error into a readable one. */
 export function cannotConnect(error: unknown, address: Address, name: string): StoreUnavailable {
-  const says = error instanceof Error ? error.message : String(error);
+  const says = errorMessage(error);
   return new StoreUnavailable(sentence(error, says, { address, name }), { cause: withoutSecrets(error) });
 }
 

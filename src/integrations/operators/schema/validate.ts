@@ -5,6 +5,7 @@ import { runInNewContext } from "node:vm";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { mapInSlices, yieldToEventLoop } from "../../../core/async/event-loop.ts";
 import type { Json, JsonObject } from "../../../core/json/json.ts";
+import { errorMessage } from "../../../core/text/error-message.ts";
 import { faultsIn } from "./faults.ts";
 import { compiled, PatternBudget } from "./patterns.ts";
 import { type Fault, patternsOf, vet } from "./vet.ts";
@@ -62,7 +63,7 @@ export function schemaFaults(schema: JsonObject, budget = new PatternBudget()): 
     validatorOf(schema);
     return [];
   } catch (error) {
-    return [{ path: [], says: `can't be compiled (${error instanceof Error ? error.message : String(error)})` }];
+    return [{ path: [], says: `can't be compiled (${errorMessage(error)})` }];
   }
 }
 
