@@ -2,6 +2,7 @@
 
 import { readVersion } from "../src/app/version.ts";
 import type { Log } from "../src/core/ports/log.ts";
+import { dayMs } from "../src/core/time/duration.ts";
 import { systemClock } from "../src/core/time/system-clock.ts";
 import { startReaper } from "../src/features/access/reaper/reap.ts";
 import { connect } from "../src/integrations/kubernetes/connect.ts";
@@ -9,7 +10,7 @@ import { GrantObjects } from "../src/integrations/kubernetes/grant-objects.ts";
 
 /** Sooner than in production: whoever watches should not wait. */
 const everyMs = 2_000;
-const longestMs = 30 * 86_400_000;
+const longestMs = 30 * dayMs;
 
 /** Begins at once, with what ended while nothing ran. */
 export async function startDemoReaper(

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { resourceOf } from "../src/core/config/agent-oauth.ts";
 import type { Log } from "../src/core/ports/log.ts";
+import { minuteMs } from "../src/core/time/duration.ts";
 import { acceptOwnChange, configText } from "./accept.ts";
 import { loadConfigured, startConfigured } from "./bot.ts";
 import { type SampleCluster, startSampleCluster } from "./cluster/cluster.ts";
@@ -55,7 +56,7 @@ export interface Demo {
 /** Slow enough that a rollout is seen to progress, quick enough that nobody waits for it. */
 const rolloutPodMs = 5_000;
 /** Checkout's release is so old that its errors are seen over time. */
-const releasedMs = 12 * 60_000;
+const releasedMs = 12 * minuteMs;
 /** The cluster has run for weeks, so its pods are there when the page is. */
 const firstPodMs = 50;
 

@@ -1,5 +1,6 @@
 // Serves watches: streams changes from a resourceVersion, sends bookmarks and ends the streams.
 import type { ServerResponse } from "node:http";
+import { minuteMs } from "../../src/core/time/duration.ts";
 import type { Call } from "./call.ts";
 import { selection } from "./endpoints/read.ts";
 import type { JsonObject } from "./json.ts";
@@ -15,7 +16,7 @@ import { inVersion } from "./write-rules.ts";
 
 /** What the server's cacher sends when nothing else happens. */
 const BOOKMARK_EVERY_MS = 60_000;
-const LONGEST_MS = 45 * 60_000;
+const LONGEST_MS = 45 * minuteMs;
 
 interface Watch {
   readonly call: Call;

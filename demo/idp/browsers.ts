@@ -1,8 +1,10 @@
 // Keeps browser sessions and pending sign-ins in memory, so a restart signs everybody out.
+
+import { hourMs, minuteMs } from "../../src/core/time/duration.ts";
 import type { Session, Visit } from "./next.ts";
 
-const SESSION_MS = 8 * 3_600_000;
-const VISIT_MS = 10 * 60_000;
+const SESSION_MS = 8 * hourMs;
+const VISIT_MS = 10 * minuteMs;
 
 interface OpenVisit extends Visit {
   /** Only the browser that it began in may go on with it. */

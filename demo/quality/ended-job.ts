@@ -1,4 +1,6 @@
 // Adds a finished Job of a CronJob, with its pod, to the sample cluster.
+
+import { minuteMs } from "../../src/core/time/duration.ts";
 import { asObject, asObjects, asString, at, clone } from "../cluster/json.ts";
 import { apiTime, controllerReference, type KubeObject } from "../cluster/object.ts";
 import type { ObjectAccess } from "../cluster/objects.ts";
@@ -9,7 +11,7 @@ const tookMs = 40_000;
 /** Gives the name of the pod. */
 export function putEndedJob(objects: ObjectAccess, cron: KubeObject, startMs: number, exitCode: number): string {
   const namespace = cron.metadata.namespace ?? "";
-  const name = `${cron.metadata.name}-${Math.floor(startMs / 60_000)}`;
+  const name = `${cron.metadata.name}-${Math.floor(startMs / minuteMs)}`;
   const [startedAt, finishedAt] = [apiTime(startMs), apiTime(startMs + tookMs)];
   const spec = clone(asObject(at(cron, "spec", "jobTemplate", "spec")));
   asObject(at(spec, "template", "spec")).restartPolicy = "Never";

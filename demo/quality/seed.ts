@@ -1,4 +1,6 @@
 // Seeds the data team's last week: two datasets with nightly validations, and last night's failed load.
+
+import { dayMs, hourMs, minuteMs } from "../../src/core/time/duration.ts";
 import { asObject, type JsonObject } from "../cluster/json.ts";
 import { apiTime } from "../cluster/object.ts";
 import type { ObjectAccess } from "../cluster/objects.ts";
@@ -8,8 +10,6 @@ import { clusterGroup } from "../sign-in/section.ts";
 import { putEndedJob } from "./ended-job.ts";
 
 const namespace = "reporting";
-const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
 const nights = 7;
 /** Dev, once he has signed in. Other engineers can't read what `data` runs. */
 const dataEngineer = "acme:dev@acme-robotics.example";
@@ -46,7 +46,7 @@ export function seedQuality(objects: ObjectAccess, nowMs: number): void {
   // The last 03:00 in UTC at which all had ended by now.
   const lastNight = nowMs - 60_000 - ((nowMs - 60_000 - 3 * hourMs) % dayMs);
   const load = { kind: "CronJob", namespace: "data", name: "nightly-load" };
-  const loadedAt = lastNight - 45 * 60_000;
+  const loadedAt = lastNight - 45 * minuteMs;
   const times = { lastScheduleTime: apiTime(loadedAt), lastSuccessfulTime: apiTime(loadedAt - dayMs) };
   putEndedJob(objects, objects.editStatus(load, times, "kube-controller-manager"), loadedAt, 1);
   for (const [name, format] of [

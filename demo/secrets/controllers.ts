@@ -2,6 +2,7 @@
 import { X509Certificate } from "node:crypto";
 import { digestOf } from "../../src/core/json/digest.ts";
 import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
+import { dayMs } from "../../src/core/time/duration.ts";
 import { issue, newAuthority } from "./x509.ts";
 
 /** The Secret is written first. The status is a merge patch. */
@@ -18,7 +19,6 @@ export interface ControllerInputs {
   readonly issuerSays?: string;
 }
 
-const dayMs = 86_400_000;
 const stamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
 const conditions = (object: JsonObject) => listAt(object, "status", "conditions");
 const without = (object: JsonObject, type: string) => conditions(object).filter((one) => at(one, "type") !== type);

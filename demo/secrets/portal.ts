@@ -1,10 +1,10 @@
 // The namespace portal: a Certificate, a plain TLS Secret, and an ExternalSecret that a Deployment reads.
 import { type JsonObject, textAt } from "../../src/core/json/json.ts";
+import { dayMs } from "../../src/core/time/duration.ts";
 import type { ObjectAccess } from "../cluster/objects.ts";
 import { type ControllerInputs, certManager, externalSecrets, tlsSecret } from "./controllers.ts";
 
 const namespace = "portal";
-const dayMs = 86_400_000;
 const rbac = "rbac.authorization.k8s.io";
 
 /** The sample cluster changes what it is given, and has JSON types of its own. */

@@ -1,5 +1,6 @@
 // Certificates for the demo and for tests: one authority and what it signs (RFC 5280, ECDSA P-256).
 import { generateKeyPairSync, type KeyObject, randomBytes, sign } from "node:crypto";
+import { hourMs } from "../../src/core/time/duration.ts";
 import { bits, der, instant, natural, octets, oid, sequence, set, utf8, yes } from "./der.ts";
 
 export type Certificate = { readonly certificatePem: string; readonly keyPem: string };
@@ -17,7 +18,6 @@ export type Leaf = {
 export type Validity = { readonly from: Date; readonly to: Date };
 
 export function validAround(now: Date): Validity {
-  const hourMs = 3_600_000;
   return { from: new Date(now.getTime() - hourMs), to: new Date(now.getTime() + 7 * 24 * hourMs) };
 }
 

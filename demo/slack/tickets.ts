@@ -1,11 +1,13 @@
 // Issues Slack's expiring tokens: trigger ids (one use, 3 s) and response URLs (five uses, 30 minutes).
+
+import { minuteMs } from "../../src/core/time/duration.ts";
 import type { Clock } from "./clock.ts";
 import type { Message } from "./records.ts";
 
 const TRIGGER_MS = 3000;
 /** Slack puts a number for the team in the middle of a trigger id. */
 const TEAM_NUMBER = 1_234_567_890;
-const RESPONSE_URL_MS = 30 * 60_000;
+const RESPONSE_URL_MS = 30 * minuteMs;
 const RESPONSE_URL_USES = 5;
 
 export interface Trigger {

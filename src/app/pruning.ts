@@ -7,13 +7,11 @@ import type { JobHandler } from "../core/ports/jobs.ts";
 import type { Store } from "../core/ports/store.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { refuse } from "../core/refusal.ts";
+import { dayMs, hourMs } from "../core/time/duration.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import type { OpenedAuditLog } from "./audit-log.ts";
 import type { AppContext } from "./base.ts";
-
-const hourMs = 3_600_000;
-const dayMs = 24 * hourMs;
 
 export interface Pruning {
   readonly job: JobHandler;

@@ -8,7 +8,7 @@ import { plainTime } from "../core/messages/plain-text.ts";
 import type { Place } from "../core/policy/policy.ts";
 import type { ApprovedStep, Repeat, RunbookChange, Step } from "../core/records/planned-runbook.ts";
 import { visible } from "../core/text/visible.ts";
-import { durationText } from "../core/verbs/params.ts";
+import { formatDuration } from "../core/time/duration.ts";
 import { redactManifest, redactSide } from "../kubernetes/redact-diff.ts";
 import type { ChangeView } from "./change-view.ts";
 
@@ -100,7 +100,7 @@ function stepLines(step: ApprovedStep, position: number): readonly string[] {
 function stepInFull(step: ApprovedStep, position: number): readonly string[] {
   const manifest = step.work.kind === "command" ? step.work.command.typed.manifest : undefined;
   const details = [
-    `timeout: ${durationText(step.timeoutMs)}, on failure: ${step.onFailure}`,
+    `timeout: ${formatDuration(step.timeoutMs)}, on failure: ${step.onFailure}`,
     ...step.reach.map((one) => `may change: ${one}`),
     ...(step.risks.length === 0 ? [] : [`permitted risks: ${step.risks.join(", ")}`]),
     ...(manifest === undefined ? [] : JSON.stringify(JSON.parse(manifest), null, 2).split("\n")),

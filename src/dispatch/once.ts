@@ -2,9 +2,10 @@
 import type { Clock } from "../core/ports/clock.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
+import { hourMs } from "../core/time/duration.ts";
 
 /** Longer than Slack retries a delivery (hourly for a day at most), and longer than a Slack signature is valid. */
-const deliveryTtlMs = 25 * 3_600_000;
+const deliveryTtlMs = 25 * hourMs;
 
 /** Call this in the transaction of the effect. Returns false if the delivery was seen before. */
 export function isFirst(tx: Tx, deliveryKey: string, clock: Pick<Clock, "now">): Promise<boolean> {

@@ -5,6 +5,7 @@ import type { Assurance, Link } from "../core/person.ts";
 import { groupsAbove } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
 import type { GroupMembershipStatus } from "../core/ports/identity.ts";
+import { formatMinutesToDays } from "../core/time/duration.ts";
 
 export interface MembershipFacts {
   readonly groups: readonly GroupConfig[];
@@ -88,16 +89,7 @@ export function isStale({
 /** Returns a sentence with the command to type if the sign-in is outdated. Otherwise null. */
 export function formatExpiredGroups(facts: MembershipFacts, provider: string): string | null {
   if (facts.link === null || !isStale(facts)) return null;
-  return `Your groups from ${provider} have expired: they are ${formatSignInAge(facts.now - facts.link.seenAt)} old, and the limit is ${formatSignInAge(facts.groupMaxAgeMs)}. To renew them, type \`/ops login\``;
-}
-
-export function formatSignInAge(ms: number): string {
-  const minutes = Math.max(0, Math.floor(ms / 60_000));
-  const formatCount = (count: number, unit: string) => `${count} ${unit}${count === 1 ? "" : "s"}`;
-  if (minutes < 120) return formatCount(minutes, "minute");
-  return minutes < 48 * 60
-    ? formatCount(Math.floor(minutes / 60), "hour")
-    : formatCount(Math.floor(minutes / 1_440), "day");
+  return `Your groups from ${provider} have expired: they are ${formatMinutesToDays(facts.now - facts.link.seenAt)} old, and the limit is ${formatMinutesToDays(facts.groupMaxAgeMs)}. To renew them, type \`/ops login\``;
 }
 
 export function assuranceOf(link: Link | null, now: number, stepUpFreshForMs: number): Assurance {

@@ -4,10 +4,11 @@ import type { SlackAccount } from "../core/person.ts";
 import type { Authentication, SignInSecrets } from "../core/ports/identity-provider.ts";
 import type { AccountLink, SignIn, SignInProgress, SignInPurpose } from "../core/records/sign-in.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
+import { minuteMs } from "../core/time/duration.ts";
 import { formatNewLinkHint, formatSignInResultHint } from "./sign-in-hints.ts";
 
 /** Long enough for two sign-ins with a second factor on a phone. */
-export const signInTimeoutMs = 10 * 60_000;
+export const signInTimeoutMs = 10 * minuteMs;
 
 export type SignInEvent =
   /** A browser took the link up; the same browser may come back to it while it is at Slack. */

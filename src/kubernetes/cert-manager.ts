@@ -1,12 +1,13 @@
 // Reads the conditions of cert-manager Certificates, and decides when to warn of a certificate's expiry.
 import { type Json, listAt, textAt } from "../core/json/json.ts";
+import { dayMs, hourMs } from "../core/time/duration.ts";
 
 export const certificateKind = "certificates.cert-manager.io";
 export const tlsSecrets = "type=kubernetes.io/tls";
 
-const soonMs = 14 * 86_400_000;
+const soonMs = 14 * dayMs;
 /** A renewal that began on time gets this long. */
-const issuingMs = 3_600_000;
+const issuingMs = hourMs;
 
 export const conditionOf = (object: Json, type: string): Json | undefined =>
   listAt(object, "status", "conditions").find((one) => textAt(one, "type") === type);

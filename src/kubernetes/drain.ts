@@ -1,9 +1,10 @@
 // Decides which pods a node drain evicts, with kubectl's filters in kubectl's order.
 // Source: kubectl pkg/drain/filters.go.
 import { at, type JsonObject, listAt, textAt } from "../core/json/json.ts";
+import { minuteMs } from "../core/time/duration.ts";
 
 /** How long an eviction that a disruption budget blocks is tried again. */
-export const evictionWithinMs = 10 * 60_000;
+export const evictionWithinMs = 10 * minuteMs;
 
 export interface Drained {
   readonly kind: "evicted";

@@ -3,6 +3,7 @@
 
 import { at, isJsonObject, type Json, type JsonObject, textAt } from "../core/json/json.ts";
 import { tryJson } from "../core/json/read-json.ts";
+import { minuteMs } from "../core/time/duration.ts";
 import { runtimes } from "./operator.ts";
 
 export const protocol = "countersign.operator/v1";
@@ -52,7 +53,7 @@ export type Command = Envelope &
     readonly force?: boolean;
   };
 
-export const commandLifeMs = 15 * 60_000;
+export const commandLifeMs = 15 * minuteMs;
 
 export type Run = {
   /** The key of the command that started it. */

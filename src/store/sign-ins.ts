@@ -3,12 +3,13 @@
 import { createHash } from "node:crypto";
 import type { SignInReads } from "../core/ports/store.ts";
 import type { SignIn, SignInProgress } from "../core/records/sign-in.ts";
+import { hourMs } from "../core/time/duration.ts";
 import type { Transaction } from "./backend.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { decryptHex, type Encryptor, encryptHex } from "./encryption.ts";
 
 /** For this long, a page can still say that a link is used or expired. */
-const keptAfterEndMs = 3_600_000;
+const keptAfterEndMs = hourMs;
 
 export function signInReads(database: Database, key: Uint8Array): SignInReads {
   const find = async (column: "link_hash" | "browser_hash", hash: string): Promise<SignIn | null> => {

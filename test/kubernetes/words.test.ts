@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { age } from "../../src/kubernetes/age.ts";
+import { formatKubectlAge } from "../../src/core/time/duration.ts";
 import { workloadState } from "../../src/kubernetes/health.ts";
 import {
   controllerRevisions,
@@ -35,7 +35,7 @@ test("ages are in kubectl's words", () => {
     [8 * day + 4 * hour, "8d"],
     [(2 * 365 + 10) * day, "2y10d"],
   ];
-  for (const [ms, words] of table) assert.equal(age(ms), words);
+  for (const [ms, words] of table) assert.equal(formatKubectlAge(ms), words);
 });
 
 test("quantities are read with binary, decimal and exponent suffixes", () => {

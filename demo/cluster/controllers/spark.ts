@@ -2,6 +2,7 @@
 import { hash } from "node:crypto";
 import { memoizeWeak } from "../../../src/core/async/memoize.ts";
 import type { JsonObject as Given } from "../../../src/core/json/json.ts";
+import { dayMs } from "../../../src/core/time/duration.ts";
 import { appLabel, driverOf } from "../../../src/kubernetes/spark/application.ts";
 import type { Step } from "../../spark/job.ts";
 import { type Specs, stepOf, watchedLabel } from "../../spark/operator.ts";
@@ -81,5 +82,5 @@ export function reconcileSparkSchedule(context: ControllerContext, schedule: Kub
   if (step !== null) setStatus(context, SPARK_SCHEDULES, schedule, copyOf(step.status), manager);
   const leftMs = Date.parse(asString(at(schedule, "status", "nextRun"))) - nowMs(context);
   // A timer holds no more than some weeks.
-  if (step === null && leftMs > 0) context.again(SPARK_SCHEDULES, keyOf(schedule), Math.min(leftMs, 86_400_000));
+  if (step === null && leftMs > 0) context.again(SPARK_SCHEDULES, keyOf(schedule), Math.min(leftMs, dayMs));
 }

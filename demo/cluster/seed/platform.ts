@@ -1,11 +1,12 @@
 // The namespaces `data` and `monitoring`: a nightly pipeline, its store, and the agents on every node.
+
+import { dayMs, hourMs } from "../../../src/core/time/duration.ts";
 import type { JsonObject } from "../json.ts";
 import { apiTime } from "../object.ts";
 import type { ObjectAccess } from "../objects.ts";
 import { cronJob, daemonSet, deployment, namespace, service, statefulSet } from "./workload.ts";
 
 const REGISTRY = "registry.acme.example";
-const DAY_MS = 24 * 3600_000;
 
 const manifests: readonly JsonObject[] = [
   namespace("data", { environment: "production", team: "data-platform" }),
@@ -69,12 +70,12 @@ export function seedPlatform(objects: ObjectAccess, nowMs: number): void {
     const made = objects.put(manifest, "release-pipeline");
     objects.backdate(
       { kind: made.kind, namespace: made.metadata.namespace ?? "", name: made.metadata.name },
-      nowMs - 120 * DAY_MS,
+      nowMs - 120 * dayMs,
     );
   }
   const backup = { kind: "CronJob", namespace: "data", name: "warehouse-backup" };
   const metadata = { labels: { "countersign.dev/backup": "warehouse" }, annotations: { "countersign.dev/rpo": "26h" } };
   objects.edit(backup, { metadata }, "release-pipeline");
-  const lastNight = apiTime(nowMs - ((nowMs - 3600_000) % DAY_MS));
+  const lastNight = apiTime(nowMs - ((nowMs - hourMs) % dayMs));
   objects.editStatus(backup, { lastScheduleTime: lastNight, lastSuccessfulTime: lastNight }, "kube-controller-manager");
 }

@@ -1,5 +1,6 @@
 // Seeds the namespace `shop`: a checkout whose latest release crashes, and its neighbours.
 
+import { dayMs, minuteMs } from "../../../src/core/time/duration.ts";
 import { templateHash } from "../identity.ts";
 import { asObject, at, clone, type JsonObject } from "../json.ts";
 import { controllerReference, type KubeObject } from "../object.ts";
@@ -16,8 +17,6 @@ import {
 } from "./workload.ts";
 
 const REGISTRY = "registry.acme.example/shop";
-const DAY_MS = 24 * 3600_000;
-const MINUTE_MS = 60_000;
 
 /** The release that crashes: it wants a setting that production does not have. */
 export const BROKEN_CHECKOUT = `${REGISTRY}/checkout:v2.42.0`;
@@ -141,16 +140,16 @@ const RELEASES: readonly Release[] = [
     image: `${REGISTRY}/checkout:v2.40.1`,
     replicas: 0,
     cause: "release v2.40.1 (#4112)",
-    ageMs: 16 * DAY_MS,
+    ageMs: 16 * dayMs,
   },
   {
     revision: 40,
     image: `${REGISTRY}/checkout:v2.41.2`,
     replicas: 0,
     cause: "release v2.41.2 (#4139)",
-    ageMs: 9 * DAY_MS,
+    ageMs: 9 * dayMs,
   },
-  { revision: 41, image: GOOD_CHECKOUT, replicas: 4, cause: "release v2.41.3 (#4151)", ageMs: 3 * DAY_MS },
+  { revision: 41, image: GOOD_CHECKOUT, replicas: 4, cause: "release v2.41.3 (#4151)", ageMs: 3 * dayMs },
 ];
 
 /** An earlier ReplicaSet of the Deployment, as its rollout left it. */
@@ -188,7 +187,7 @@ export function seedShop(objects: ObjectAccess, nowMs: number): void {
     annotations: { "kubernetes.io/change-cause": "release v2.42.0 (#4163)" },
   });
   const owner = objects.put(broken, "release-pipeline");
-  objects.backdate({ kind: "Deployment", namespace: "shop", name: "checkout" }, nowMs - 90 * DAY_MS);
+  objects.backdate({ kind: "Deployment", namespace: "shop", name: "checkout" }, nowMs - 90 * dayMs);
   for (const release of RELEASES) {
     const set = objects.put(replicaSet(owner, release), "kube-controller-manager");
     objects.backdate({ kind: "ReplicaSet", namespace: "shop", name: set.metadata.name }, nowMs - release.ageMs);
@@ -197,7 +196,7 @@ export function seedShop(objects: ObjectAccess, nowMs: number): void {
     const made = objects.put(manifest, "release-pipeline");
     objects.backdate(
       { kind: made.kind, namespace: "shop", name: made.metadata.name },
-      nowMs - 40 * DAY_MS - 7 * MINUTE_MS,
+      nowMs - 40 * dayMs - 7 * minuteMs,
     );
   }
 }

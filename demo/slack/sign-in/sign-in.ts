@@ -1,11 +1,13 @@
 // The state of "Sign in with Slack" in the local Slack: the app's settings, its codes and its signing key.
+
+import { minuteMs } from "../../../src/core/time/duration.ts";
 import { type Codes, makeCodes } from "../../sign-in/codes.ts";
 import { newTokenKey, type TokenKey } from "../../sign-in/jwt.ts";
 import type { Clock } from "../clock.ts";
 import type { Obj } from "../records.ts";
 
 /** Source: docs.slack.dev/authentication/installing-with-oauth: a temporary code expires after ten minutes. */
-const CODE_MS = 10 * 60_000;
+const CODE_MS = 10 * minuteMs;
 
 /** What a code stands for. */
 export interface Grant {

@@ -1,5 +1,6 @@
 // Finds the times at which a CEL expression that reads `now` may change its result.
 import type { Condition } from "../../core/policy/match.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { datesOf, momentOf, type Span } from "../freezes/local-time.ts";
 import { nowValue } from "./environment.ts";
 import { type Expr, type Expression, type Outcome, readExpression, subexpressionsOf } from "./expression.ts";
@@ -32,7 +33,7 @@ export function changeTimesOf({ expression: text, zone }: Condition, span: Span)
     return Array.from({ length: 24 }, (_, hour) => hour * 60).flatMap((from) => {
       const hour = momentOf(date, from, zone);
       if (!fields.has("minute") || isSettled(search, hour, ["minute"])) return [hour];
-      return Array.from({ length: 60 }, (_, minute) => hour + minute * 60_000);
+      return Array.from({ length: 60 }, (_, minute) => hour + minute * minuteMs);
     });
   });
 }

@@ -1,10 +1,8 @@
 // Checks whether a freeze window, weekly hours or a calendar is in force, and when that changes.
 // Evaluated when a change is requested and again when it is executed.
 import type { Calendar, Freeze, WeeklyWindow } from "../../core/policy/policy.ts";
+import { dayMs, minuteMs } from "../../core/time/duration.ts";
 import { passedAt, reachedAt, zonedAt } from "../../core/time/zone.ts";
-
-const minuteMs = 60_000;
-const dayMs = 24 * 60 * minuteMs;
 
 /** The start is inclusive and the end exclusive. */
 export function isInForce(window: Freeze["window"], now: number): boolean {

@@ -1,10 +1,8 @@
 // Converts wall-clock hours and calendar days in a time zone to timestamps.
 import type { Calendar, WeeklyWindow } from "../../core/policy/policy.ts";
+import { dayMs, minuteMs } from "../../core/time/duration.ts";
 import { reachedAt } from "../../core/time/zone.ts";
 import { localTime, spansOf } from "./freeze.ts";
-
-const dayMs = 86_400_000;
-const minuteMs = 60_000;
 
 export interface Span {
   readonly from: number;

@@ -1,11 +1,12 @@
 // Schedules the escalation levels of a request: people on call, then all approvers, then the escalation groups.
 import type { Request } from "../../core/records/request.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { nextOpening } from "../quorum/hours.ts";
 import type { Effect } from "./events.ts";
 import { type EscalationLevel, escalationLevels } from "./events.ts";
 
 /** While somebody is looking, the next level is postponed once by this time. */
-export const postponeMs = 10 * 60_000;
+export const postponeMs = 10 * minuteMs;
 
 /**
  * When each level is due. Times count from the posting, or from when approver hours next begin, so nobody is notified

@@ -1,5 +1,6 @@
 // Builds a request's jobs. A job only hints that something is due; the stored request decides whether it is.
 import type { Request } from "../../core/records/request.ts";
+import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Effect } from "./events.ts";
 
 /**
@@ -21,8 +22,8 @@ export function recoverJob(request: Request, fence: number, dueAt: number): Effe
 }
 
 /** What needs no approval must start within this, and lives no longer than that. */
-export const freeStartWithinMs = 15 * 60_000;
-export const freeExpiresInMs = 2 * 3_600_000;
+export const freeStartWithinMs = 15 * minuteMs;
+export const freeExpiresInMs = 2 * hourMs;
 
 /** Updates the direct messages of everybody who was asked to approve. */
 export function digestJob(request: Request, now: number): Effect {

@@ -2,13 +2,14 @@
 import { type Person, refOf } from "../../core/person.ts";
 import { activeVotes, isOver, type Looking, type Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { checkVote } from "../quorum/may-vote.ts";
 import { audit } from "./audit-events.ts";
 import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import { requestDetailsHint } from "./messages.ts";
 
 /** The mark expires if the person has not voted within this time. */
-export const lookingMs = 15 * 60_000;
+export const lookingMs = 15 * minuteMs;
 
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 

@@ -2,6 +2,7 @@
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Calendar, Freeze, WeeklyWindow } from "../../core/policy/policy.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import { isZone } from "../../core/time/zone.ts";
 import { isWithin } from "../freezes/freeze.ts";
 import { hoursBoundaries } from "../freezes/local-time.ts";
@@ -46,7 +47,7 @@ export function calendarProblems(calendar: Calendar, path: Path, now: number | u
   if (now === undefined || zones.length + backwards.length > 0) return [...zones, ...backwards];
   const last = calendar.days.reduce((latest, { until }) => (until > latest ? until : latest), "");
   // One day of grace, so the time zone does not matter.
-  const today = new Date(now - 86_400_000).toISOString().slice(0, 10);
+  const today = new Date(now - dayMs).toISOString().slice(0, 10);
   if (last >= today) return [];
   const says = `All days of calendar “${calendar.name}” are over, the last one on ${last}: write the next ones`;
   return [{ path: [...path, "days"], says }];

@@ -9,7 +9,7 @@ import { objectChanges, type Plan, runbookChangeIn, settingChanges } from "../..
 import type { Request } from "../../core/records/request.ts";
 import { statementIn } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { matchQuestion } from "./match.ts";
 import { checkReason } from "./reason.ts";
 
@@ -156,7 +156,7 @@ export function checkBreakGlassDuration(
 ): Refusal | null {
   if (maxForMs === null) return forbidden(`${what}, and break-glass can't give access.`, "Wait for its approvals.");
   if (lengthMs <= maxForMs) return null;
-  const most = durationText(maxForMs);
+  const most = formatDuration(maxForMs);
   return forbidden(
     `${what}, and break-glass gives at most ${most}.`,
     `Request it for ${most}, or wait for its approvals.`,

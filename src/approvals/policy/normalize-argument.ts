@@ -1,5 +1,5 @@
 // Normalizes equivalent argument values: `2h` and `120m`, `--as TOKEN`, a person with and without @.
-const unitMs = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
+import { unitMs } from "../../core/time/duration.ts";
 
 /** Only for comparing. Apply it to both the rule's value and the typed one. */
 export function normalizeArgument(argument: string, text: string): string {

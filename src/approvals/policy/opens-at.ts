@@ -1,5 +1,6 @@
 // Finds when a command that hours, calendars or freezes refuse now will be allowed.
 import type { Decision, Policy, Question } from "../../core/policy/policy.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import { localTime } from "../freezes/freeze.ts";
 import type { Span } from "../freezes/local-time.ts";
 import { type Edge, edgesOf, edgesOfWindow } from "../freezes/time-edges.ts";
@@ -41,7 +42,7 @@ function momentsOf({ rules, freezes, breakGlass }: Policy, span: Span): readonly
     ...matches.flatMap((match) => edgesOf(match, span)),
     ...freezes.flatMap(({ window }) => edgesOfWindow(window, span)),
   ];
-  const last = span.from + span.days * 86_400_000;
+  const last = span.from + span.days * dayMs;
   const ahead = moments.filter(({ at }) => at > span.from && at <= last);
   const unique = new Map(ahead.map((moment) => [moment.at, moment]));
   return [...unique.values()].sort((a, b) => a.at - b.at);

@@ -2,7 +2,7 @@
 
 import type { ReasonRule } from "../../core/policy/match.ts";
 import type { Requirement, StepUp } from "../../core/policy/policy.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { formatApproverHours } from "./hours.ts";
 
 /** One string per demand, so two requirements can be compared demand by demand. */
@@ -21,7 +21,7 @@ export function demandsOf(requirement: Requirement): readonly string[] {
 
 function formatStepUp({ maxAgeMs, acr, amr }: StepUp): string {
   const strength = [...(acr.length === 0 ? [] : [`acr ${acr.join(" or ")}`]), ...amr.map((one) => `amr ${one}`)];
-  return [`a fresh sign-in of at most ${durationText(maxAgeMs)}`, ...strength].join(", ");
+  return [`a fresh sign-in of at most ${formatDuration(maxAgeMs)}`, ...strength].join(", ");
 }
 
 function formatReasonRule(rule: ReasonRule, what: string): readonly string[] {

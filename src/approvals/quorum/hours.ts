@@ -1,8 +1,8 @@
 // Checks and formats the hours in which approvals are accepted. The hours of all matching rules must hold.
 import type { ApproverHours, WeeklyWindow } from "../../core/policy/policy.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { hoursStatusAt, isWithin } from "../freezes/freeze.ts";
 
-const minuteMs = 60_000;
 const dayMinutes = 24 * 60;
 /** How far ahead to search. Windows of different zones and days that ever overlap do so within this time. */
 const horizonMs = 15 * dayMinutes * minuteMs;

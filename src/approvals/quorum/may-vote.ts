@@ -4,6 +4,7 @@ import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request, Vote } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { plural } from "../../core/text/plural.ts";
+import { formatDurationInOneUnit } from "../../core/time/duration.ts";
 import type { Eligibility, LifecycleContext } from "../lifecycle/events.ts";
 import { meetsAssurance, minAssurance } from "./assurance.ts";
 import { approversOf, mayStop } from "./counting-votes.ts";
@@ -81,7 +82,7 @@ function checkAssurance(
   if (lapsed !== "")
     return refuse(
       "groups-too-old",
-      `${notYet}: your membership in ${lapsed} expired. You signed in ${formatElapsed(now - (standing.heardAt ?? 0))} ago.`,
+      `${notYet}: your membership in ${lapsed} expired. You signed in ${formatDurationInOneUnit(now - (standing.heardAt ?? 0))} ago.`,
       hint,
     );
   if (weak === "")
@@ -142,7 +143,8 @@ function formatVoteConditions(asked: Requirement, each: string): readonly string
   const { stepUp } = asked;
   const least = minAssurance(asked);
   const words: string[] = [];
-  if (stepUp !== undefined) words.push(`${each} needs a fresh sign-in, at most ${formatElapsed(stepUp.maxAgeMs)} old.`);
+  if (stepUp !== undefined)
+    words.push(`${each} needs a fresh sign-in, at most ${formatDurationInOneUnit(stepUp.maxAgeMs)} old.`);
   else if (least === "linked-step-up") words.push(`${each} needs a fresh sign-in.`);
   else if (least === "linked") words.push("Only people who are signed in can approve (`/ops login`).");
   if (least === "linked" || least === "linked-step-up") words.push("Slack's user groups do not count for it.");
@@ -153,11 +155,4 @@ function formatHoursOfModes(ways: readonly VoteMode[]): readonly string[] {
   return ways.flatMap(({ asked: { hours = [] } }) =>
     hours.length === 0 ? [] : [`Approvals count ${formatApproverHours(hours)}.`],
   );
-}
-
-/** "14 h", "5 min", "30 s" */
-export function formatElapsed(ms: number): string {
-  if (ms >= 2 * 86_400_000) return `${Math.floor(ms / 86_400_000)} days`;
-  if (ms >= 3_600_000) return `${Math.floor(ms / 3_600_000)} h`;
-  return ms >= 60_000 ? `${Math.floor(ms / 60_000)} min` : `${Math.max(0, Math.floor(ms / 1_000))} s`;
 }

@@ -3,11 +3,11 @@ import type { HumanId } from "../../core/ids.ts";
 import type { Requirement, StepUp } from "../../core/policy/policy.ts";
 import type { Request, StepUpProof, Vote } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { formatDurationInOneUnit } from "../../core/time/duration.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
 import { stricterVoteConditions } from "../policy/stricter-vote-conditions.ts";
 import { meetsStepUp, voteMeetsAssurance } from "./assurance.ts";
 import { approversOf } from "./counting-votes.ts";
-import { formatElapsed } from "./may-vote.ts";
 import { canFill, canHelp, openPart } from "./quorum.ts";
 import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
 import { canonicalHumanId, rightsOn, slotsOn } from "./voting-rights.ts";
@@ -82,7 +82,8 @@ function formatProofProblem({ stepUp }: Requirement, proof: StepUpProof, at: num
   if (stepUp === undefined) return "is not linked to your company account";
   if (stepUp.impossible === true) return "can't be enough: its rules ask for sign-ins that exclude each other";
   const ageMs = at - proof.at;
-  if (ageMs > stepUp.maxAgeMs) return `is ${formatElapsed(ageMs)} old (at most ${formatElapsed(stepUp.maxAgeMs)})`;
+  if (ageMs > stepUp.maxAgeMs)
+    return `is ${formatDurationInOneUnit(ageMs)} old (at most ${formatDurationInOneUnit(stepUp.maxAgeMs)})`;
   if (ageMs < 0) return "is from the future: the clocks of the bot and the sign-in differ";
   if (stepUp.acr.length > 0 && (proof.acr === null || !stepUp.acr.includes(proof.acr)))
     return `has acr ${proof.acr ?? "none"} instead of ${stepUp.acr.join(" or ")}`;

@@ -2,6 +2,7 @@
 import { createPrivateKey, createPublicKey } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
+import { dayMs } from "../../core/time/duration.ts";
 import type { CliResult } from "../cli-inputs.ts";
 import { type AuditCliDefaults, AuditUsageError, type Flags, type Inputs } from "../cli-inputs.ts";
 import type { Signer, Verifier } from "../note.ts";
@@ -11,7 +12,7 @@ import { evidenceControls } from "./tables.ts";
 
 export async function writeBundle(inputs: Inputs, flags: Flags, defaults: AuditCliDefaults): Promise<CliResult> {
   const { out, control = "all" } = flags;
-  const [from, until] = [dayOf("--from", flags.from), dayOf("--until", flags.until) + 86_400_000];
+  const [from, until] = [dayOf("--from", flags.from), dayOf("--until", flags.until) + dayMs];
   if (until <= from) throw new AuditUsageError(`--until ${flags.until} is before --from ${flags.from}`);
   if (!evidenceControls.has(control))
     throw new AuditUsageError(`there is no control "${control}": use ${[...evidenceControls.keys()].join(", ")}`);

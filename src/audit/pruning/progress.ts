@@ -1,6 +1,7 @@
 // Remembers how far earlier prunings got in the audit log, so that the next need not start from the beginning.
 // This is a hint, trusted only if it matches the log.
 import { type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import type { BlockTree } from "../block-tree.ts";
 import { parseSpans, type Span, spansOf, spanText } from "./spans.ts";
 
@@ -21,7 +22,7 @@ export interface ProgressContext {
 }
 
 /** The whole log is still read this often, so nothing overlooked stays longer. */
-const wholeEveryMs = 30 * 86_400_000;
+const wholeEveryMs = 30 * dayMs;
 /** Few records are kept, since only those in use are. With more spans than this, the next scan starts earlier. */
 const maxSpans = 1_000;
 

@@ -3,6 +3,7 @@ import type { JsonObject } from "../../core/json/json.ts";
 import { fieldManager, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import type { Draft } from "../../core/records/plan.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { normalizeForChange, normalizeObject } from "../../kubernetes/normalise.ts";
 
@@ -12,7 +13,7 @@ export const jsonPatch = "application/json-patch+json";
 export const applyPatch = "application/apply-patch+yaml";
 
 /** How long a rollout is watched before its result counts as not confirmed: kubectl's progress deadline twice over. */
-export const rolloutWithinMs = 20 * 60_000;
+export const rolloutWithinMs = 20 * minuteMs;
 
 /** A strategic merge patch of the live object, guarded by the uid and resourceVersion that were read. */
 export function patchOf(live: Live, body: JsonObject): ObjectChange {

@@ -2,8 +2,8 @@
 import type { Credential, RoleConfig } from "../../core/records/access.ts";
 import { minGrantMs, minTokenMs } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { dayMs, formatDuration } from "../../core/time/duration.ts";
 import { readMoment } from "../../core/time/moment.ts";
-import { durationText } from "../../core/verbs/params.ts";
 
 interface Length {
   readonly credential: Credential;
@@ -14,23 +14,23 @@ interface Length {
 
 /** Returns a refusal if the duration is too long or too short for the role and credential, or null. */
 export function checkGrantLength(role: RoleConfig, { credential, lengthMs, commandFor }: Length): Refusal | null {
-  const text = durationText(lengthMs);
+  const text = formatDuration(lengthMs);
   if (lengthMs > role.maxForMs)
     return refuse(
       "too-long",
-      `${text} is too long: ${role.name} is limited to ${durationText(role.maxForMs)}.`,
+      `${text} is too long: ${role.name} is limited to ${formatDuration(role.maxForMs)}.`,
       `Type ${commandFor(role.maxForMs)}`,
     );
   if (credential === "token" && lengthMs < minTokenMs)
     return refuse(
       "too-short",
-      `${text} is too short: the API server makes no token for less than ${durationText(minTokenMs)}.`,
+      `${text} is too short: the API server makes no token for less than ${formatDuration(minTokenMs)}.`,
       `Type ${commandFor(minTokenMs)}. You can end the access early.`,
     );
   if (lengthMs >= minGrantMs) return null;
   return refuse(
     "too-short",
-    `${text} is too short: access lasts at least ${durationText(minGrantMs)}.`,
+    `${text} is too short: access lasts at least ${formatDuration(minGrantMs)}.`,
     `Type ${commandFor(minGrantMs)}. You can end the access early.`,
   );
 }
@@ -52,7 +52,7 @@ export function credentialFor(role: RoleConfig, asked: string | undefined): Cred
 }
 
 /** How far ahead a grant may start. Anything later belongs in a calendar, not in an approval. */
-const maxStartAheadMs = 14 * 86_400_000;
+const maxStartAheadMs = 14 * dayMs;
 
 /** Parses the start time. Returns null for an immediate start. */
 export function parseGrantStart(

@@ -2,8 +2,8 @@
 
 import { code, type Message, message, type Piece, person, type Span, time } from "../../core/messages/message.ts";
 import type { Grant } from "../../core/records/access.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { durationText } from "../../core/verbs/params.ts";
 
 export function grantParts(grant: Grant): readonly Piece[] {
   const parts: Piece[] = [
@@ -30,7 +30,7 @@ export function whenText(grant: Grant): readonly Span[] {
       const start: readonly Span[] = grant.notBefore === null ? [", starting"] : [", from ", time(grant.notBefore)];
       const until: readonly Span[] =
         grant.notBefore === null ? [] : [" until ", time(grant.notBefore + grant.lengthMs)];
-      return [...start, ...until, ` (${durationText(grant.lengthMs)})`];
+      return [...start, ...until, ` (${formatDuration(grant.lengthMs)})`];
     }
     case "active":
       return grant.endsAt === null ? [] : [", until ", time(grant.endsAt)];

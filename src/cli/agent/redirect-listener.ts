@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { minuteMs } from "../../core/time/duration.ts";
 import { ActionableError } from "./bot-client.ts";
 
 const withinMinutes = 10;
@@ -31,7 +32,7 @@ export async function openRedirectListener(port: number): Promise<RedirectListen
   return {
     redirectUri,
     answer(state) {
-      timer = setTimeout(() => reject(new ActionableError(late)), withinMinutes * 60_000);
+      timer = setTimeout(() => reject(new ActionableError(late)), withinMinutes * minuteMs);
       server.on("request", (request, response) => {
         const url = URL.parse(request.url ?? "", redirectUri);
         const isOurs = url?.href.startsWith(`${redirectUri}?`) === true && url.searchParams.get("state") === state;

@@ -11,6 +11,7 @@ import {
   maxAccessReviewItems,
 } from "../../core/records/access-review.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
 import { flag, flagOf, readDuration, withKeyword, word } from "../../core/verbs/params.ts";
@@ -18,7 +19,6 @@ import { gatherAccess } from "../../features/access-reviews/model/gather.ts";
 import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
 
 const example = "access review start platform -n shop for 7d --unanswered keep";
-const dayMs = 86_400_000;
 const badArgument = (says: string): Refusal => refuse("bad-argument", says, `Example: \`/ops ${example}\``);
 
 export const startAccessReview = defineChange({
@@ -44,7 +44,7 @@ export const startAccessReview = defineChange({
     if (incident !== undefined) return badArgument("An access review can't start in the channel of an incident.");
     if (unanswered !== "keep" && unanswered !== "revoke")
       return badArgument("Choose what happens without an answer: --unanswered keep or --unanswered revoke.");
-    if (lengthMs < 3_600_000 || lengthMs > 31 * dayMs) return badArgument("An access review lasts from 1h to 31d.");
+    if (lengthMs < hourMs || lengthMs > 31 * dayMs) return badArgument("An access review lasts from 1h to 31d.");
     if (ports.clock.now() > requestedAt + lengthMs / 2)
       return badArgument("More than half of the time to answer has passed since the request.");
     const targets = targetsAcross(ports.clusters, args);

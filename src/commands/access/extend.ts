@@ -19,9 +19,10 @@ import { membershipChange } from "../../core/records/membership.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import type { Draft, Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { findRequest } from "../../core/verbs/find-request.ts";
-import { durationText, formatDurationArg, readDuration, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { readDuration, withKeyword, wordOf } from "../../core/verbs/params.ts";
 import { findGrant, formatRegrantHint, grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 import { rightsLines } from "../../features/access/model/rights.ts";
 import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
@@ -81,7 +82,7 @@ export const extend = defineChange({
     if (approvedLengthMs !== undefined && total <= grant.lengthMs)
       return refuse(
         "already-done",
-        `${grant.id} already lasts ${durationText(grant.lengthMs)}.`,
+        `${grant.id} already lasts ${formatDuration(grant.lengthMs)}.`,
         "See it: `/ops grants`",
       );
     if (args.for <= 0) return refuse("too-short", "0s adds no time.", `Example: \`/ops extend ${grant.id} for 30m\``);
@@ -101,7 +102,7 @@ export const extend = defineChange({
     };
     const { membership } = grant;
     return draft({
-      title: `Extend ${grant.id}, ${role.name} of ${grant.beneficiary.name} in ${grant.where}, by ${durationText(total - grant.lengthMs)} to ${durationText(total)}`,
+      title: `Extend ${grant.id}, ${role.name} of ${grant.beneficiary.name} in ${grant.where}, by ${formatDuration(total - grant.lengthMs)} to ${formatDuration(total)}`,
       changes:
         membership === undefined
           ? objects.map((live) => extensionChange(live, total))
@@ -151,9 +152,9 @@ function tooLong(grant: Grant, role: RoleConfig): Refusal {
   const left = role.maxForMs - grant.lengthMs;
   return refuse(
     "too-long",
-    `${role.name} is limited to ${durationText(role.maxForMs)}, and ${grant.id} already has ${durationText(grant.lengthMs)}.`,
+    `${role.name} is limited to ${formatDuration(role.maxForMs)}, and ${grant.id} already has ${formatDuration(grant.lengthMs)}.`,
     left > 0
-      ? `At most: \`/ops extend ${grant.id} for ${durationText(left)}\``
+      ? `At most: \`/ops extend ${grant.id} for ${formatDuration(left)}\``
       : `When it has ended: ${formatRegrantHint(grant)}`,
   );
 }
@@ -162,8 +163,8 @@ function tooLong(grant: Grant, role: RoleConfig): Refusal {
 function tooShort({ id }: Grant, forMs: number): Refusal {
   return refuse(
     "too-short",
-    `${durationText(forMs)} is too short: the API server makes no token for less than ${durationText(minTokenMs)}.`,
-    `Type \`/ops extend ${id} for ${durationText(minTokenMs)}\`. You can end it early: \`/ops revoke ${id}\``,
+    `${formatDuration(forMs)} is too short: the API server makes no token for less than ${formatDuration(minTokenMs)}.`,
+    `Type \`/ops extend ${id} for ${formatDuration(minTokenMs)}\`. You can end it early: \`/ops revoke ${id}\``,
   );
 }
 

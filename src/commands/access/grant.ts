@@ -9,18 +9,9 @@ import { type Person, refOf } from "../../core/person.ts";
 import type { RoleConfig } from "../../core/records/access.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import {
-  flag,
-  flagOf,
-  formatDurationArg,
-  place,
-  readDuration,
-  type Target,
-  withKeyword,
-  word,
-  wordOf,
-} from "../../core/verbs/params.ts";
+import { flag, flagOf, place, readDuration, type Target, withKeyword, word, wordOf } from "../../core/verbs/params.ts";
 import { type GrantFacts, grantDraft, whereText } from "../../features/access/model/grant-draft.ts";
 import {
   type MembershipFacts,

@@ -2,9 +2,10 @@
 
 import { code, message } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
-import { durationText, readDuration, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { readDuration, withKeyword, wordOf } from "../../core/verbs/params.ts";
 
 const requestParam = { usage: "REQUEST", summary: "the id of the waiting request" };
 const lengthParam = { usage: "DURATION", summary: "the new length: 30m" };
@@ -22,13 +23,13 @@ export const shorten = defineOwn({
   run: async ({ grants }, args, commandContext) => {
     const shorter = await grants.shorten(args.request, commandContext.person, args.to);
     if (isRefusal(shorter)) return shorter;
-    return message(`${shorter.id} is shortened to ${durationText(args.to)}.`, [
+    return message(`${shorter.id} is shortened to ${formatDuration(args.to)}.`, [
       {
         kind: "text",
         icon: "ok",
         text: [
           code(shorter.id),
-          ` is shortened to ${durationText(args.to)}. Earlier votes no longer count: vote again on the new card (version ${shorter.version}).`,
+          ` is shortened to ${formatDuration(args.to)}. Earlier votes no longer count: vote again on the new card (version ${shorter.version}).`,
         ],
       },
     ]);

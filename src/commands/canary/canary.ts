@@ -5,6 +5,7 @@ import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { canaryTerms, missingDataTimeoutMs } from "../../core/records/canary.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { workloadBehind } from "../../kubernetes/live/backends.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
@@ -24,7 +25,7 @@ import { checkNotControlled, routingChange } from "../traffic/routing/routing-ch
 import { canaryParams } from "./params.ts";
 
 /** The request waits this long for an undo that fails. The bot keeps trying after that too. */
-const undoWithinMs = 10 * 60_000;
+const undoWithinMs = 10 * minuteMs;
 
 export const canary = defineChange({
   name: "canary",

@@ -1,6 +1,7 @@
 // Defines and validates the parameters of `canary`.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import { flag, flagOf, readDuration, target, wholeNumber, word } from "../../core/verbs/params.ts";
 import { routeKinds } from "../../kubernetes/routes.ts";
 
@@ -15,7 +16,7 @@ function readSteps(text: string): readonly number[] | Refusal {
 
 function readEvery(text: string): number | Refusal {
   const ms = readDuration(text);
-  if (isRefusal(ms) || (ms >= 10_000 && ms <= 3_600_000)) return ms;
+  if (isRefusal(ms) || (ms >= 10_000 && ms <= hourMs)) return ms;
   return badArgument(`A step lasts from 10s to 1h, not ${text}.`, "--every 5m");
 }
 

@@ -2,13 +2,14 @@
 
 import { recentChangesRetentionMs } from "../../core/ports/recent-changes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
 import { listBotChanges } from "./changes/bot-changes.ts";
 import { type Facts, render } from "./changes/render.ts";
 import { changesScopeOf } from "./changes/scope.ts";
 
-const defaultSinceMs = 2 * 60 * 60_000;
+const defaultSinceMs = 2 * hourMs;
 const since = { usage: "DURATION", summary: "how far back: 2h by default, 24h at most" };
 
 export const changes = defineRead({

@@ -4,6 +4,7 @@ import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject, kindTitle, pathOf } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
@@ -11,7 +12,7 @@ import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { ownershipFacts } from "../../kubernetes/ownership.ts";
 
-const deletionWithinMs = 10 * 60_000;
+const deletionWithinMs = 10 * minuteMs;
 
 export const deleteObject = defineChange({
   name: "delete",

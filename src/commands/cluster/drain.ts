@@ -6,6 +6,7 @@ import { fullName, isEviction, type KubeObject } from "../../core/kube/kube.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { onOff, target } from "../../core/verbs/params.ts";
 import { type Drained, type DrainOutcome, drainOutcomeOf, evictionWithinMs } from "../../kubernetes/drain.ts";
@@ -28,7 +29,7 @@ interface Facts extends PodsOnNode {
 }
 
 /** Pods may take as long as they ask for, and a little more. */
-const goneWithinMs = 10 * 60_000;
+const goneWithinMs = 10 * minuteMs;
 
 export const drain = defineChange({
   name: "drain",
@@ -102,7 +103,7 @@ export const drain = defineChange({
       notes: [
         ...stayNotes(fates.map(({ fate }) => fate)),
         ...otherNodesNotes(others),
-        `If a PodDisruptionBudget blocks an eviction, it is tried again for ${evictionWithinMs / 60_000} minutes.`,
+        `If a PodDisruptionBudget blocks an eviction, it is tried again for ${evictionWithinMs / minuteMs} minutes.`,
         "Only these pods are evicted. Pods that come to the node later are named at the end.",
         "Uncordon does not bring evicted pods back.",
       ],

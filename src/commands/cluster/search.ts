@@ -11,6 +11,7 @@ import {
 import { fullName } from "../../core/kube/kube.ts";
 import { logLevels } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
 import {
@@ -30,8 +31,8 @@ import { checkLogAccess, clustersOf, logServerFor } from "./logs/log-server.ts";
 import { recentRange, searchLogs } from "./logs/search-logs.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
-const defaultSinceMs = 3_600_000;
-const maxSinceMs = 7 * 86_400_000;
+const defaultSinceMs = hourMs;
+const maxSinceMs = 7 * dayMs;
 const level = { usage: "LEVEL", summary: "error, warn or info: this level and worse" };
 
 export const search = defineRead({

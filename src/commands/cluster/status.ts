@@ -12,9 +12,9 @@ import type {
 import type { ComponentHealth } from "../../core/ports/health.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
+import { formatKubectlAge } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { scope, type Target } from "../../core/verbs/params.ts";
-import { age } from "../../kubernetes/age.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { expiriesToShow, withExpiries } from "./workloads/expiries.ts";
@@ -292,10 +292,10 @@ function troubledPods({ troubled }: Overview, isBesideTable: boolean): readonly 
       kind: "text",
       text: [
         code(`${pod.namespace}/${pod.name}`),
-        ` ${pod.reason}, ${counted(pod.restarts, "restart")}, for ${age(pod.sinceMs)}`,
+        ` ${pod.reason}, ${counted(pod.restarts, "restart")}, for ${formatKubectlAge(pod.sinceMs)}`,
       ],
     }));
-  const rows = shown.map((pod) => [pod.name, pod.reason, String(pod.restarts), age(pod.sinceMs)]);
+  const rows = shown.map((pod) => [pod.name, pod.reason, String(pod.restarts), formatKubectlAge(pod.sinceMs)]);
   return [{ kind: "table", columns: ["POD", "REASON", "RESTARTS", "SINCE"], rows }];
 }
 

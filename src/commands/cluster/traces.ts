@@ -5,6 +5,7 @@ import { formatServer, mixedWarning, viewOf } from "../../core/config/cluster-sc
 import type { TraceServer } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
+import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
@@ -14,9 +15,9 @@ import { tracesMessage } from "./logs/trace-answer.ts";
 import { traceServerFor } from "./logs/trace-server.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
-const defaultSinceMs = 3_600_000;
+const defaultSinceMs = hourMs;
 /** Few keep traces for longer. */
-const maxSinceMs = 30 * 86_400_000;
+const maxSinceMs = 30 * dayMs;
 /** Applies to failed and to slow traces separately, so that many failures don't hide what is slow. */
 const maxRows = 5;
 

@@ -1,11 +1,12 @@
 // Reads from managed fields when an object was last changed and by whom, as evidence for a finding.
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import type { Evidence } from "./finding.ts";
 import { momentAt } from "./times.ts";
 
 /** A change up to this long before the problem may have caused it. */
-const shortlyMs = 30 * 60_000;
+const shortlyMs = 30 * minuteMs;
 
 /** The last change by hand or by a tool, if it came shortly before `since`; nothing otherwise. */
 export function recentChangeEvidence(object: KubeObject, since: number | null): readonly Evidence[] {
@@ -20,6 +21,6 @@ export function recentChangeEvidence(object: KubeObject, since: number | null): 
 /** “4 minutes before”; null where it was later, or too long ago. */
 export function minutesBefore(at: number, since: number | null): string | null {
   if (since === null || at > since || since - at > shortlyMs) return null;
-  const minutes = Math.round((since - at) / 60_000);
+  const minutes = Math.round((since - at) / minuteMs);
   return `${minutes === 0 ? "less than a minute" : minutes === 1 ? "a minute" : `${minutes} minutes`} before`;
 }

@@ -1,6 +1,7 @@
 // Reads a pod's containers, each with its spec and status, and decides whether one is failing.
 import { at, isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import { momentAt } from "./times.ts";
 
 export interface Container {
@@ -77,9 +78,9 @@ export function isFailing(container: Container, now: number): boolean {
 }
 
 /** A container that has run this long since its last termination is healthy again. */
-export const recentMs = 10 * 60_000;
+export const recentMs = 10 * minuteMs;
 
-const youngMs = 2 * 60 * 60_000;
+const youngMs = 2 * hourMs;
 
 /**
  * Estimates when a running container first terminated: the status has only the last termination and the restart count.

@@ -1,6 +1,7 @@
 // Finds workloads whose pods the API server refuses to create, with its error message.
 import { numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { conditionIn } from "./conditions.ts";
 import { nameOf } from "./named.ts";
 import { type Release, releaseOf } from "./release.ts";
@@ -19,7 +20,7 @@ export interface Uncreated {
 }
 
 /** Controllers back off to one retry every 17 minutes (client-go's default rate limiter). */
-const retryMs = 20 * 60_000;
+const retryMs = 20 * minuteMs;
 
 export function uncreated(world: World): readonly Uncreated[] {
   const found = ["ReplicaSet", "StatefulSet", "DaemonSet", "Job"].flatMap(world.all).flatMap((controller) => {

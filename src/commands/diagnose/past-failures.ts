@@ -1,13 +1,12 @@
 // Recognizes failed Jobs and pods that no longer matter, so that the diagnosis skips them.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import { changedAt, isTrue } from "./conditions.ts";
 import { containersOf } from "./containers.ts";
 import { keyOf, nameOf } from "./named.ts";
 import { momentAt } from "./times.ts";
 import type { World } from "./world.ts";
-
-const dayMs = 24 * 60 * 60_000;
 
 /** True if a later run of the same CronJob succeeded, or if the failure is over a day old and not of the target. */
 export function isLongOver(world: World, work: KubeObject, endedAt: number): boolean {

@@ -1,4 +1,6 @@
 // Ranks the findings of a diagnosis: root causes first, each with the findings that it explains.
+
+import { minuteMs } from "../../core/time/duration.ts";
 import { type Cause, layers } from "./cause.ts";
 import { type Finding, weightOf } from "./finding.ts";
 import { keyOf, type Named, nameOf } from "./named.ts";
@@ -18,7 +20,7 @@ export interface Ranked extends Finding {
 const hintBelow = 50;
 
 /** Clocks of nodes differ, and events come late. */
-const slackMs = 2 * 60_000;
+const slackMs = 2 * minuteMs;
 
 /**
  * Roots first, each with what it explains; what is explained stands under them only. Sorted by weight, then by how much they explain,

@@ -2,6 +2,7 @@
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Evidence, Next } from "./finding.ts";
 import { nameOf } from "./named.ts";
@@ -20,7 +21,7 @@ export interface Release {
 }
 
 /** A problem that began within this time after a release may be caused by it. */
-const soonMs = 15 * 60_000;
+const soonMs = 15 * minuteMs;
 
 /**
  * Returns the release that a group of pods shares, if it may be the cause: the problem began soon after it, and no pod

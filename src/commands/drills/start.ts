@@ -5,16 +5,9 @@ import { numberAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
 import { drillVerb } from "../../core/records/drill.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import {
-  durationText,
-  flagOf,
-  formatDurationArg,
-  readDuration,
-  target,
-  withKeyword,
-  wordOf,
-} from "../../core/verbs/params.ts";
+import { flagOf, readDuration, target, withKeyword, wordOf } from "../../core/verbs/params.ts";
 import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
 import { scalable } from "../cluster/workloads/workloads.ts";
@@ -82,7 +75,7 @@ export const startDrill = defineChange({
     if (afterMs < minDurationMs || afterMs > config.maxForMs)
       return refuse(
         "over-limit",
-        `A drill lasts from 1m to ${durationText(config.maxForMs)}, not ${durationText(afterMs)}.`,
+        `A drill lasts from 1m to ${formatDuration(config.maxForMs)}, not ${formatDuration(afterMs)}.`,
         `Type \`/ops drill start ${fault.name} ${name} for ${formatDurationArg(afterMs < minDurationMs ? minDurationMs : config.maxForMs)}\``,
       );
     const before = numberAt(workload.scale, 0, "spec", "replicas");
@@ -99,7 +92,7 @@ export const startDrill = defineChange({
         `${name} deletes the volumes of removed pods, and the bot can't undo that.`,
         another,
       );
-    const length = durationText(afterMs);
+    const length = formatDuration(afterMs);
     return {
       ...scaled,
       title: `Drill ${fault.name}: scale ${formatObjectInProse(object)} from ${before} to ${replicas} for up to ${length}`,

@@ -3,8 +3,9 @@
 import { draft } from "../../changes/drafts/change.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { durationText, flagOf, withKeyword } from "../../core/verbs/params.ts";
+import { flagOf, withKeyword } from "../../core/verbs/params.ts";
 import { isSyncing } from "../../kubernetes/gitops/app.ts";
 import {
   appAccessRules,
@@ -38,10 +39,10 @@ export const suspend = defineChange({
   needs: ["clusters"],
   observe: ({ clusters }, args) => readApp(clusters, args.target),
   decide: (app, args) => {
-    const end = suspendFor(app, args.for ?? 3_600_000);
+    const end = suspendFor(app, args.for ?? hourMs);
     if (isRefusal(end)) return end;
     return draft({
-      title: `Suspend ${formatApp(app)} for ${durationText(end.afterMs)}`,
+      title: `Suspend ${formatApp(app)} for ${formatDuration(end.afterMs)}`,
       changes: [appPatch(app, fieldPatch(end.field, end.during))],
       goals: [{ kind: "present", object: app.ref }],
       undo: {

@@ -5,8 +5,8 @@ import { riskParts } from "../../changes/render/request.ts";
 import { message, type Part } from "../../core/messages/message.ts";
 import type { RevisionHead } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { formatKubectlAge } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { age } from "../../kubernetes/age.ts";
 import { problemOf } from "./releases/bad-revisions.ts";
 import { findReadable, looksAtRelease, readNeeds, summariesOf } from "./releases/reading.ts";
 import { releaseParams } from "./releases/release.ts";
@@ -38,7 +38,7 @@ export const helmHistory = defineRead({
     const rows = history.map(({ revision, status, createdAt }, index) => [
       `${revision}${problems[index] ? " (bad)" : ""}`,
       status,
-      age(requestedAt - createdAt),
+      formatKubectlAge(requestedAt - createdAt),
       summaries[index]?.chart ?? "",
       summaries[index]?.description ?? "",
     ]);

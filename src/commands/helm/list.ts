@@ -2,9 +2,9 @@
 
 import { message, type Part } from "../../core/messages/message.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { formatKubectlAge } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff } from "../../core/verbs/params.ts";
-import { age } from "../../kubernetes/age.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { checkSecretAccess, readNeeds, summariesOf } from "./releases/reading.ts";
 import { placeParams } from "./releases/release.ts";
@@ -51,7 +51,7 @@ export const helmList = defineRead({
       name,
       String(revision),
       status,
-      age(requestedAt - createdAt),
+      formatKubectlAge(requestedAt - createdAt),
       summaries[index]?.chart ?? "",
     ]);
     const parts: Part[] = [{ kind: "heading", icon: "info", text: title }];

@@ -4,8 +4,9 @@ import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
 import { bold, message } from "../../core/messages/message.ts";
 import { type Incident, isOngoing, serviceText } from "../../core/records/incident.ts";
 import { plural } from "../../core/text/plural.ts";
+import { dayMs, formatDuration } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { durationText, flagOf, optionalWord, readDuration, withExample } from "../../core/verbs/params.ts";
+import { flagOf, optionalWord, readDuration, withExample } from "../../core/verbs/params.ts";
 import { figuresOf, figuresPicture, isCounted, timesOf } from "../../features/incidents/model/figures.ts";
 import {
   headline,
@@ -14,7 +15,7 @@ import {
   lengthText,
 } from "../../features/incidents/model/message-parts.ts";
 
-const defaultSinceMs = 180 * 86_400_000;
+const defaultSinceMs = 180 * dayMs;
 const maxCounted = 5_000;
 const maxOpenShown = 20;
 const maxEndedShown = 5;
@@ -42,7 +43,7 @@ export const listIncidents = defineRead({
     const open = ongoing.filter(fits).sort((a, b) => rankOf(a).localeCompare(rankOf(b)));
     const ended = declared.filter((one) => fits(one) && !isOngoing(one)).slice(0, maxEndedShown);
     const title = `${open.length || "No"} open ${plural(open.length, "incident")}${service === undefined ? "" : ` of ${service}`}`;
-    const span = declared.length < maxCounted ? `Last ${durationText(since)}` : `Of the newest ${maxCounted}`;
+    const span = declared.length < maxCounted ? `Last ${formatDuration(since)}` : `Of the newest ${maxCounted}`;
     const { parts, plots } = figureParts(declared.filter(fits).filter(isCounted), span, zone);
     const rows = open.slice(0, maxOpenShown).map((one) => [rowOf(one, requestedAt)]);
     return message(

@@ -6,6 +6,7 @@ import { runRunbookVerb } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Parameter } from "../../core/runbooks/runbook.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { optionalRest, word } from "../../core/verbs/params.ts";
 import { checkNoScopeFlags, chosenRunbook, pairsIn, runbookNamed } from "../../features/runbooks/model/args.ts";
@@ -13,7 +14,7 @@ import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
 import { formatParameter } from "./runbooks.ts";
 
 /** How long the request watches the run. The run has its own deadlines, and goes on after that. */
-const watchedForMs = 7 * 86_400_000;
+const watchedForMs = 7 * dayMs;
 
 export const runRunbook = defineChange({
   name: runRunbookVerb,

@@ -3,6 +3,7 @@
 import { boundTo, draft, formatObjectInProse, mergePatch, patchOf } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import {
@@ -43,7 +44,7 @@ export const refresh = defineChange({
       changes: [boundTo({ ...change, call: { ...change.call, contentType: mergePatch } }, "spec")],
       goals: [{ kind: "status", object: ref, judge: refreshed.name, expected: syncOf(object) }],
       highlights: deletionWarnings(object),
-      verifyWithinMs: 5 * 60_000,
+      verifyWithinMs: 5 * minuteMs,
       ...secretOverwriteParts(secretNameOf(object), ref),
     });
   },

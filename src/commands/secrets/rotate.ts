@@ -3,6 +3,7 @@
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import type { RunbookDryRun } from "../../features/runbooks/model/port.ts";
@@ -12,7 +13,7 @@ import { clusterOf } from "../../kubernetes/live/live.ts";
 import { kindsAround, rotationOf } from "./values/rotation.ts";
 
 /** Each step has its own deadline. */
-const watchedForMs = 7 * 86_400_000;
+const watchedForMs = 7 * dayMs;
 
 export const rotate = defineChange({
   name: "rotate",

@@ -3,9 +3,9 @@
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { formatKubectlAge } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, scope } from "../../core/verbs/params.ts";
-import { age } from "../../kubernetes/age.ts";
 import { gone } from "../../kubernetes/live/live.ts";
 import { checkRotated, readUsers, renderSecret, type SecretUser } from "./values/one-secret.ts";
 import { formatSyncState, isFailing, readSecretInfos, type SecretInfo } from "./values/stored.ts";
@@ -71,8 +71,8 @@ function listed(found: Survey<SecretInfo>, now: number): Message {
 function rowOf(stored: SecretInfo, now: number): readonly Piece[] {
   const { ref, created, written, external } = stored;
   const facts = [
-    created === null ? "" : `${age(now - created)} old`,
-    written === null || written === created ? "" : `written ${age(now - written)} ago`,
+    created === null ? "" : `${formatKubectlAge(now - created)} old`,
+    written === null || written === created ? "" : `written ${formatKubectlAge(now - written)} ago`,
     external === null ? "" : formatSyncState(external, now),
   ];
   const text = [code(typedName(ref)), ` ${facts.filter(Boolean).join(" · ")}`];

@@ -4,8 +4,9 @@ import { mapAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, typedName } from "../../core/kube/kube.ts";
 import { bold, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { clusterIn, durationText, place } from "../../core/verbs/params.ts";
+import { clusterIn, place } from "../../core/verbs/params.ts";
 import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
 import { applications, hasEnded, isSchedule, newestFirst, schedules } from "../../kubernetes/spark/application.ts";
@@ -92,7 +93,7 @@ function rowOf({ object, ref }: Live, now: number): Piece {
   const more = [
     shownState(object),
     textAt(object, "spec", "schedule"),
-    ran === null ? "" : durationText(ran),
+    ran === null ? "" : formatDuration(ran),
     executors && `executors: ${executors}`,
   ];
   return {

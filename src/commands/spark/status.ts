@@ -5,8 +5,8 @@ import type { Prices } from "../../core/config/prices.ts";
 import { type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
 import { type Button, message, type Part, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import { executorCount } from "../../kubernetes/spark/advice.ts";
 import {
   driverOf,
@@ -65,7 +65,7 @@ const formatError = (error: string): string => (error.length > 600 && reasonIn(e
 /** Returns "" if the cost is unknown. */
 function runCost(app: JsonObject, { now, prices }: Facts): string {
   const [ran, size] = [ranMs(app, now), sizeOf(runSpecOf(app))];
-  return ran === null || prices === null || size.misread.length > 0 ? "" : costOf(size, prices, ran / 3_600_000);
+  return ran === null || prices === null || size.misread.length > 0 ? "" : costOf(size, prices, ran / hourMs);
 }
 
 function ofApplication(facts: Facts): readonly Part[] {
@@ -80,7 +80,7 @@ function ofApplication(facts: Facts): readonly Part[] {
   const fields = [
     {
       label: "Submitted",
-      value: start === null ? [] : [time(start), ran === null ? "" : `, ran for ${durationText(ran)}`],
+      value: start === null ? [] : [time(start), ran === null ? "" : `, ran for ${formatDuration(ran)}`],
     },
     { label: "Attempts", value: attempts > 1 ? [`${attempts}; time and cost are of the last one`] : [] },
     { label: "Driver", value: [driverOf(object) || "none"] },
@@ -96,7 +96,7 @@ function ofSchedule(facts: Facts): readonly Part[] {
   const schedule = `${textAt(object, "spec", "schedule")} ${textAt(object, "spec", "timeZone")}`.trim();
   const rows = runs.slice(0, maxRuns).map((run) => {
     const ran = ranMs(run.object, now);
-    return [run.ref.name, shownState(run.object), ran === null ? "" : durationText(ran), runCost(run.object, facts)];
+    return [run.ref.name, shownState(run.object), ran === null ? "" : formatDuration(ran), runCost(run.object, facts)];
   });
   return [
     {

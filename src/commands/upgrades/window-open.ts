@@ -6,6 +6,7 @@ import { plainTime } from "../../core/messages/plain-text.ts";
 import type { People } from "../../core/ports/people.ts";
 import { formatWindowScope } from "../../core/records/freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import { readMoment } from "../../core/time/moment.ts";
 import { defineChange, type SettleContext } from "../../core/verbs/action.ts";
 import type { TypedArgs } from "../../core/verbs/context.ts";
@@ -13,7 +14,6 @@ import { flag, flagOf, readDuration, withKeyword, word } from "../../core/verbs/
 import { readScope } from "../emergencies/restrictions/freeze-scope.ts";
 
 const example = "window open production/shop for 2h because of the database upgrade";
-const dayMs = 86_400_000;
 const badArgument = (says: string): Refusal => refuse("bad-argument", says, `Example: \`/ops ${example}\``);
 
 export const openWindow = defineChange({

@@ -2,6 +2,7 @@
 import type { Config, RetentionConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { textAt } from "../../core/json/json.ts";
+import { dayMs, formatWholeDaysOrHours } from "../../core/time/duration.ts";
 
 export const retention = s.object(
   "When old data is deleted. Default: never. The audit log stays verifiable (docs/security/audit-log.md). Changes of this section need approval.",
@@ -19,8 +20,6 @@ export const retention = s.object(
 export function retentionConfig(read: s.ValueOf<typeof retention> | undefined): RetentionConfig | null {
   return read === undefined ? null : { recordsMs: null, archive: null, ...read };
 }
-
-const dayMs = 86_400_000;
 
 interface MinRetention {
   readonly ms: number;
@@ -45,7 +44,7 @@ export function retentionProblems(config: Config): readonly s.Problem[] {
     says: `“${written(key)}” is too short: ${why}.`,
     came: written(key),
   });
-  const least = `at least ${formatSpan(floor.ms)}, ${floor.what}`;
+  const least = `at least ${formatWholeDaysOrHours(floor.ms)}, ${floor.what}`;
   const found = [
     ...(requestsMs < floor.ms ? [problem("requests", least)] : []),
     ...(recordsMs !== null && recordsMs < floor.ms ? [problem("records", least)] : []),
@@ -66,8 +65,4 @@ function lifetimes({ limits, access, policy }: Config): readonly MinRetention[] 
       return [{ ms: expiresInMs + startWithinMs, what: `the longest life of a request under the rule ${name}` }];
     }),
   ];
-}
-
-function formatSpan(span: number): string {
-  return span % dayMs === 0 ? `${span / dayMs}d` : `${Math.ceil(span / 3_600_000)}h`;
 }

@@ -2,6 +2,7 @@
 import { at, type Json, listAt, textAt } from "../json/json.ts";
 import type { ServiceSettings } from "../ports/statements.ts";
 import { approvalService } from "../records/statement.ts";
+import { dayMs } from "../time/duration.ts";
 import { readDuration } from "../verbs/params.ts";
 import * as s from "./settings.ts";
 
@@ -66,7 +67,7 @@ function twice(callers: Json, key: string): readonly s.Problem[] {
 function lengthProblems(written: Json): readonly s.Problem[] {
   const came = textAt(written, "validFor");
   const ms = readDuration(came || "10m");
-  const fits = typeof ms === "number" && ms >= 60_000 && ms <= 86_400_000;
+  const fits = typeof ms === "number" && ms >= 60_000 && ms <= dayMs;
   return fits ? [] : [{ path: ["validFor"], says: "Write a time from 1m to 24h.", came }];
 }
 

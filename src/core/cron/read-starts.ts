@@ -1,10 +1,11 @@
 // Parses a schedule's start times from plain words or cron.
 // All input is in lower case, with single spaces.
 import { isRefusal, type Refusal } from "../refusal.ts";
+import { minuteMs } from "../time/duration.ts";
 import type { Timing } from "../time/timing.ts";
 import { weekdays } from "../time/weekdays.ts";
 import { invalidTiming } from "./invalid-timing.ts";
-import { clockText, minuteMs, wallsOf } from "./wall-clock.ts";
+import { clockText, wallsOf } from "./wall-clock.ts";
 
 type Starts = Pick<Timing, "cron" | "words">;
 

@@ -2,11 +2,12 @@
 
 import { isRefusal, type Refusal } from "../refusal.ts";
 import { nearest } from "../text/nearest.ts";
+import { dayMs, minuteMs } from "../time/duration.ts";
 import type { Timing } from "../time/timing.ts";
 import { isZone, shownAt } from "../time/zone.ts";
 import { invalidTiming } from "./invalid-timing.ts";
 import { readClock, readStarts } from "./read-starts.ts";
-import { clockText, dayMs, minuteAfter, minuteMs, wallsOf } from "./wall-clock.ts";
+import { clockText, minuteAfter, wallsOf } from "./wall-clock.ts";
 
 const minIntervalMinutes = 5;
 const maxTextLength = 400;

@@ -1,8 +1,9 @@
 // Computes when a schedule runs and undoes, including on the days when the clocks change.
 import type { Calendar } from "../policy/policy.ts";
+import { dayMs, minuteMs } from "../time/duration.ts";
 import type { Timing } from "../time/timing.ts";
 import { momentText, reachedAt, shownAt } from "../time/zone.ts";
-import { dayMs, minuteAfter, minuteMs, type NextWall, wallsOf } from "./wall-clock.ts";
+import { minuteAfter, type NextWall, wallsOf } from "./wall-clock.ts";
 
 /**
  * Strictly after; null: never. Times that the clocks skip act once, when the gap ends, and a time that comes twice acts the first

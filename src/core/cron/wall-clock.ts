@@ -1,8 +1,6 @@
 // Evaluates cron on wall-clock time, without daylight saving. A `wall` is a local time as if it were UTC, in ms.
 import { Cron } from "croner";
-
-export const minuteMs = 60_000;
-export const dayMs = 24 * 60 * minuteMs;
+import { dayMs, minuteMs } from "../time/duration.ts";
 
 /** Strictly after; null: never. */
 export type NextWall = (wall: number) => number | null;

@@ -1,7 +1,8 @@
 // Types for the changes that the bot's watches saw in a cluster in the last day.
+import { dayMs } from "../time/duration.ts";
 
 /** How long changes are kept. */
-export const recentChangesRetentionMs = 24 * 60 * 60_000;
+export const recentChangesRetentionMs = dayMs;
 
 export const recentChangeKinds = [
   "created",

@@ -7,6 +7,7 @@ import type { RightsRule } from "../kube/rights.ts";
 import type { Thread } from "../messages/thread.ts";
 import type { PersonRef } from "../person.ts";
 import type { Member } from "../ports/access-targets.ts";
+import { minuteMs } from "../time/duration.ts";
 
 /** How the holder uses a cluster role: with their own credentials, or with a token issued for the grant. */
 export const credentials = ["binding", "token"] as const;
@@ -55,7 +56,7 @@ export const grantedToAnnotation = "countersign.dev/granted-to";
 export const grantReasonAnnotation = "countersign.dev/grant-reason";
 
 /** Kubernetes issues no shorter tokens. Source: kubernetes pkg/apis/authentication/validation, MinTokenAgeSec. */
-export const minTokenMs = 10 * 60_000;
+export const minTokenMs = 10 * minuteMs;
 export const minGrantMs = 60_000;
 
 /**

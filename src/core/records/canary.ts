@@ -1,6 +1,6 @@
 // Types and texts for canaries, which shift a route's traffic weights step by step.
 // A canary is a temporary change that stays only if every step passes its check.
-import { durationText } from "../verbs/params.ts";
+import { formatDuration } from "../time/duration.ts";
 
 /** For each rule that splits traffic: backend → weight. */
 export type Split = readonly Readonly<Record<string, number>>[];
@@ -43,7 +43,7 @@ export interface CanaryReading {
 export const missingDataTimeoutMs = 120_000;
 
 export const stepsText = ({ steps, everyMs }: PlannedCanary): string =>
-  `${steps.map((step) => `${step}%`).join(" → ")}, ${durationText(everyMs)} each`;
+  `${steps.map((step) => `${step}%`).join(" → ")}, ${formatDuration(everyMs)} each`;
 
 export function canaryTerms(canary: PlannedCanary): readonly string[] {
   const { workload, maxErrorPercent, minRequests } = canary;

@@ -1,7 +1,8 @@
 // Remembers which findings a digest of routine checks has reported. It holds only hashes and times.
+import { dayMs } from "../time/duration.ts";
 
 /** After this long, a digest that did not run is forgotten, and so is a finding that nobody could check. */
-export const checkMemoryTtlMs = 100 * 86_400_000;
+export const checkMemoryTtlMs = 100 * dayMs;
 
 export type RememberedFinding = readonly [key: string, how: string, since: number, seenAt: number];
 

@@ -1,10 +1,9 @@
 // Parses a time that a person typed, with an offset or in a time zone, into a timestamp or a refusal.
 import { type Refusal, refuse } from "../refusal.ts";
+import { dayMs } from "./duration.ts";
 
 const pattern =
   /^(?:(\d{4})-(\d{2})-(\d{2})[T ])?(\d{2}):(\d{2})(?::(\d{2}))?(?:(Z|[+-]\d{2}:\d{2})|[ @]?([A-Za-z]+(?:[/_+-][A-Za-z0-9_+-]+)*))?$/;
-
-const dayMs = 86_400_000;
 
 /**
  * `2026-12-23T18:00+01:00`, `2026-12-23T18:00` and `18:00` in the given zone, each also with a zone of its own behind it

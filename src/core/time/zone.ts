@@ -1,4 +1,5 @@
 // Converts between timestamps and local time in IANA time zones, across daylight saving changes.
+import { dayMs, minuteMs } from "./duration.ts";
 
 const clocks = new Map<string, Intl.DateTimeFormat>();
 
@@ -40,7 +41,7 @@ export function momentOf(date: LocalDate, minute: number, zone: string): number 
 
 /** Like `momentOf`, for a day given as its UTC midnight. A skipped time becomes the one an hour later. */
 export function momentIn(zone: string, dayUtc: number, minute: number): number {
-  const { shown, latest } = found(dayUtc + minute * 60_000, zone);
+  const { shown, latest } = found(dayUtc + minute * minuteMs, zone);
   return shown ?? latest;
 }
 
@@ -106,15 +107,12 @@ function found(wall: number, zone: string): { readonly shown: number | null; rea
   return { shown: right.length === 0 ? null : Math.min(...right), latest: Math.max(...moments) };
 }
 
-const minuteMs = 60_000;
-const dayMs = 24 * 60 * minuteMs;
-
 const wallOf = ({ year, month, day }: LocalDate, minute: number): number =>
-  Date.UTC(year, month - 1, day) + minute * 60_000;
+  Date.UTC(year, month - 1, day) + minute * minuteMs;
 
 /** What the zone's clocks show at the moment, to the minute, as if it were UTC. */
 export function shownAt(ms: number, zone: string): number {
-  const shown = zonedAt(Math.floor(ms / 60_000) * 60_000, zone);
+  const shown = zonedAt(Math.floor(ms / minuteMs) * minuteMs, zone);
   return wallOf(shown, shown.minute);
 }
 

@@ -2,6 +2,7 @@
 import type { ObjectRef } from "../kube/kube.ts";
 import type { Refusal } from "../refusal.ts";
 import { isRefusal, refuse } from "../refusal.ts";
+import { unitMs } from "../time/duration.ts";
 
 /**
  * A verb's parameter. `place` is `word` (positional), `rest` (all remaining words), `flag` (--name VALUE), `switch`
@@ -209,7 +210,6 @@ export function withKeyword<T>(word: string, param: Param<T>): Param<T> {
 }
 
 const durationPattern = /^(\d{1,6})(s|m|h|d)$/;
-const unitMs = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 } as const;
 
 /** `90s 15m 2h 3d` in milliseconds; nothing else, so that no two people read it differently. */
 export function readDuration(text: string): number | Refusal {
@@ -227,26 +227,6 @@ export function withExample<T>(command: string, read: (text: string) => T | Refu
     const value = read(text);
     return isRefusal(value) ? refuse(value.code, value.message, `${value.hint} Example: \`/ops ${command}\``) : value;
   };
-}
-
-/**
- * Formats a duration as one argument that `readDuration` parses back: whole hours, else whole minutes, else seconds.
- */
-export function formatDurationArg(ms: number): string {
-  const unit = (["h", "m"] as const).find((one) => ms % unitMs[one] === 0) ?? "s";
-  return `${Math.floor(ms / unitMs[unit])}${unit}`;
-}
-
-/** `90s 15m 2h 1h30m` of whole seconds, for people; the longest unit first. */
-export function durationText(ms: number): string {
-  let left = Math.max(0, Math.floor(ms / 1_000)) * 1_000;
-  let text = "";
-  for (const unit of ["d", "h", "m", "s"] as const) {
-    const count = Math.floor(left / unitMs[unit]);
-    left -= count * unitMs[unit];
-    if (count > 0) text += `${count}${unit}`;
-  }
-  return text === "" ? "0s" : text;
 }
 
 /** Reads every parameter of a verb; the first refusal wins. Targets are handed in, resolved. */

@@ -4,10 +4,11 @@ import type { AlertSource } from "../../core/ports/signals.ts";
 import { fingerprintOf } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
 
 /** Without an Alertmanager to ask, an alert gives powers this long after its last delivery. */
-const trustedForMs = 3_600_000;
+const trustedForMs = hourMs;
 
 export function alertSources({ systems }: Pick<Deps, "systems">): readonly (AlertSource & { readonly key: string })[] {
   return systems

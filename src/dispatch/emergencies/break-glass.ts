@@ -24,7 +24,7 @@ import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { activeBreakGlassUse, isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import type { Deps } from "../deps.ts";
 import { checkMayWrite } from "../execute/may-write.ts";
@@ -99,7 +99,7 @@ export function checkBreakGlassDuration(
 ): Refusal | null {
   const { access } = plan;
   if (access === undefined) return null;
-  return tooLong(rule, `${id} gives access for ${durationText(access.lengthMs)}`, access.lengthMs);
+  return tooLong(rule, `${id} gives access for ${formatDuration(access.lengthMs)}`, access.lengthMs);
 }
 
 /** Denying rules, freezes and halts still apply: break-glass only replaces missing approvals. */

@@ -8,12 +8,13 @@ import type { MarkServer } from "../../core/ports/systems.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import { activeBreakGlassUse, activeVotes, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 
 /** A system that is down or refuses is retried for a day. */
 const retryDelayMs = 300_000;
-const maxRetryMs = 86_400_000;
+const maxRetryMs = dayMs;
 /** Kept short, because reminders share the same workers. */
 const withinMs = 5_000;
 

@@ -3,6 +3,7 @@ import { isEviction } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { evictionWithinMs } from "../../kubernetes/drain.ts";
 import type { ChangeStep, ExecutionContext } from "../handling.ts";
 import { transition } from "../request/transition.ts";
@@ -50,7 +51,7 @@ export function throttleRetriesFor(change: PreviewedChange): {
           says:
             says === undefined
               ? "The API server was overloaded and changed nothing."
-              : `${says} It was tried for ${evictionWithinMs / 60_000} minutes.`,
+              : `${says} It was tried for ${evictionWithinMs / minuteMs} minutes.`,
         };
       const alive = await transition(deps, request.id, {
         kind: "heartbeat",

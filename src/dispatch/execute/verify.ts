@@ -10,6 +10,7 @@ import { isHalt } from "../../core/records/halt.ts";
 import type { Goal } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
 import type { ExecutionContext, ExecutionDeps, Watchers } from "../handling.ts";
 import { confirmResult, goalWatcher } from "../hooks.ts";
@@ -119,7 +120,7 @@ function endOf(
     return { outcome: "done", says: outcomes.map((outcome) => outcome.says).join(" ") };
   const last = outcomes.map((outcome) => outcome.says).join(" ");
   const says = tookTooLong
-    ? `Not confirmed within ${Math.round(withinMs / 60_000)} minutes. Last seen: ${last}`
+    ? `Not confirmed within ${Math.round(withinMs / minuteMs)} minutes. Last seen: ${last}`
     : `Not confirmed: ${last}`;
   return { outcome: "unconfirmed", says };
 }

@@ -9,8 +9,8 @@ import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import { appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
 import { claimsOf, controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
 import { argoMayHoldBack, contestedFields, correctsWithinMs, type Edit } from "../../kubernetes/gitops/reverts.ts";
@@ -97,7 +97,7 @@ async function answerOf(owned: Owned): Promise<readonly (string | Refusal)[]> {
   const title = appTitle(app.object);
   const source = await readSourceText(cluster, app);
   const withinMs = correctsWithinMs(app.object, now);
-  const when = withinMs ? `within ${durationText(withinMs)}` : null;
+  const when = withinMs ? `within ${formatDuration(withinMs)}` : null;
   if (withinMs === null || withinMs > refusedWithinMs || (await mayHoldBack(owned)))
     return [`${title} may revert this ${when ?? "at its next sync"}. To keep it, change ${source}.`];
   const [name, command] = [fullName(edit.ref), `suspend ${fullName(app.ref)} for 1h`];

@@ -3,8 +3,8 @@
 import { doneButton, fetchButton, isToFetch } from "../../changes/render/grant.ts";
 import { type Button, code, type Message, message, type Span, time } from "../../core/messages/message.ts";
 import type { Grant } from "../../core/records/access.ts";
+import { formatDuration, minuteMs } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { durationText } from "../../core/verbs/params.ts";
 
 /** How much more the button asks for; whoever needs another length types it. */
 const extendBy = "30m";
@@ -28,7 +28,7 @@ export function grantNews(grant: Grant, news: GrantNews, leftMs = 0): Message {
         grant,
       );
     case "ends-soon": {
-      const says = `${what} ends in ${durationText(Math.max(60_000, Math.round(leftMs / 60_000) * 60_000))}`;
+      const says = `${what} ends in ${formatDuration(Math.max(60_000, Math.round(leftMs / minuteMs) * minuteMs))}`;
       return holderMessage(
         says,
         [code(grant.id), ` ${says}, at `, time(grant.endsAt ?? 0), ". To keep it longer, press “Extend”."],

@@ -7,7 +7,7 @@ import type { DelegationRequest, Delegations } from "../../core/ports/delegation
 import type { Tx } from "../../core/ports/store.ts";
 import { type Delegation, isInForce } from "../../core/records/delegation.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
@@ -94,8 +94,8 @@ function checkDelegation(
   if (forMs <= 0 || forMs > maxMs)
     return refuse(
       "cannot-lend",
-      `You can delegate for at most ${durationText(maxMs)}, not for ${durationText(forMs)}.`,
-      `Use “for ${durationText(maxMs)}” or less. You can delegate again when it ends.`,
+      `You can delegate for at most ${formatDuration(maxMs)}, not for ${formatDuration(forMs)}.`,
+      `Use “for ${formatDuration(maxMs)}” or less. You can delegate again when it ends.`,
     );
   if (reason.trim() === "")
     return refuse(

@@ -5,13 +5,14 @@ import type { PersonRef } from "../../core/person.ts";
 import type { Job, SentDigest, Tx } from "../../core/ports/store.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { candidatesOf } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 import { digestMessage, movedMessage, quietMessage } from "../render/digest.ts";
 
 /** A request within this time is added to the existing message. A later one gets a new message, which notifies. */
-export const gatherMs = 2 * 60_000;
+export const gatherMs = 2 * minuteMs;
 
 /** More requests than this at once are counted, not looked at one by one. */
 const maxRequests = 100;

@@ -10,11 +10,11 @@ import {
 } from "../../core/records/agent.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
 import { cardOf } from "./messages.ts";
 import { isErased, isSameProposal, isStillMeant, underWayStates, waitingStates } from "./repeated-command.ts";
 
-const hourMs = 3_600_000;
 /** Each is stored with the request. An agent that needs more is in a loop. */
 const maxKeys = 100;
 
@@ -113,6 +113,6 @@ async function checkProposalLimits(requests: RequestReads, next: Request, limits
   return refuse(
     "over-limit",
     `The agents of ${name} have reached their limit of proposals in an hour (${limits.proposalsPerHour}).`,
-    `Try again in ${Math.ceil((freeAt - next.createdAt) / 60_000)} min, or let ${name} type the command in Slack.`,
+    `Try again in ${Math.ceil((freeAt - next.createdAt) / minuteMs)} min, or let ${name} type the command in Slack.`,
   );
 }

@@ -8,11 +8,12 @@ import type { RequestReads } from "../../core/ports/store.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { changedObjects, objectChanges, shownOf } from "../../core/records/plan.ts";
 import type { Request, RequestState } from "../../core/records/request.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { withoutRestartTime } from "../../kubernetes/history.ts";
 
 /** Once a request is approved, the same change may be wanted again. Retyping after Slack's error takes only moments. */
-const typedAgainMs = 2 * 60_000;
+const typedAgainMs = 2 * minuteMs;
 
 export const waitingStates: readonly RequestState[] = ["planned", "pending"];
 export const underWayStates: readonly RequestState[] = ["approved", "executing", "verifying"];

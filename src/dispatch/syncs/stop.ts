@@ -8,6 +8,7 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { nextStopStep } from "../../kubernetes/gitops/operation.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { checkSamePerson, requesterOf } from "../decide/requester.ts";
@@ -21,7 +22,7 @@ const pollMs = 3_000;
 const recheckMs = 15_000;
 const slowPollMs = 60_000;
 /** After this long, people are told that the sync has not stopped, and the job comes less often. */
-const expectedWithinMs = 2 * 60_000;
+const expectedWithinMs = 2 * minuteMs;
 /** A controller that writes the status in between makes a write stale. */
 const maxAttempts = 5;
 

@@ -6,13 +6,14 @@ import { notice } from "../../core/messages/notice.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import type { TemporaryChange, TemporaryChangeOutcome } from "../../core/records/temporary-change.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { splitText } from "../../kubernetes/routes.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { onTemporaryChange } from "../hooks.ts";
 
-const remindEveryMs = 15 * 60_000;
+const remindEveryMs = 15 * minuteMs;
 
 const fieldText = ({ field, object, canary }: TemporaryChange): string =>
   `${canary === undefined ? field.join(".") : "the traffic split"} of ${fullName(object)}`;

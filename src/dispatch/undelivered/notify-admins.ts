@@ -4,10 +4,11 @@ import { notice } from "../../core/messages/notice.ts";
 import type { OutboxRow } from "../../core/records/outbox.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
 
 /** One notice per channel in this time. That also ends the loop if every admin channel refuses. */
-const quietMs = 3_600_000;
+const quietMs = hourMs;
 
 export async function notifyAdmins(deps: Deps, row: OutboxRow, reason: string): Promise<void> {
   const { channelId } = row.to;

@@ -1,6 +1,7 @@
 // Creates and checks the token that ties a vote form to one person, request version, digest and choice.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { Request } from "../../core/records/request.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 
 export interface TokenSubject {
   readonly request: Request;
@@ -9,7 +10,7 @@ export interface TokenSubject {
 }
 
 /** A form left open longer than this must be opened again. */
-const validMs = 30 * 60_000;
+const validMs = 30 * minuteMs;
 
 /**
  * Proves that the server rendered the form. It is `issuedAt.mac`, under the request's nonce, which never leaves the

@@ -11,6 +11,7 @@ import {
 } from "../../core/records/access-review.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
 import { requesterOf } from "../../dispatch/decide/requester.ts";
@@ -23,7 +24,7 @@ import { advanceRevocation } from "./revoke.ts";
 import { accessReviewIdOf, decideItem, endAccessReview, storeAccessReview, storedAccessReview } from "./stored.ts";
 
 /** How long after the deadline it waits for revocations. */
-const graceMs = 86_400_000;
+const graceMs = dayMs;
 const retryMs = 60_000;
 
 export async function advanceAccessReview(

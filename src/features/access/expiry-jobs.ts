@@ -5,6 +5,7 @@ import { textAt } from "../../core/json/json.ts";
 import type { Job } from "../../core/ports/store.ts";
 import { expiresAfterAnnotation, type Grant, type HeldMembership } from "../../core/records/access.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { endJob, endRetryDelayMs, nextWarning, warningDue } from "./model/grant-jobs.ts";
 import { notifyGrantHolder } from "./notify.ts";
@@ -81,7 +82,7 @@ async function warn(deps: Deps, grant: Grant, now: number): Promise<void> {
   const endsAt = grant.endsAt ?? 0;
   if (due === null || (await isOutlived(deps, grant))) return;
   await deps.store.transact(async (tx) => {
-    if (!(await tx.seen.mark(`grant-warn:${grant.id}:${endsAt}:${due}`, endsAt + 86_400_000))) return;
+    if (!(await tx.seen.mark(`grant-warn:${grant.id}:${endsAt}:${due}`, endsAt + dayMs))) return;
     await notifyGrantHolder(tx, grant, "ends-soon", endsAt - now);
   });
   deps.nudge();

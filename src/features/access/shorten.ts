@@ -9,7 +9,7 @@ import type { Person } from "../../core/person.ts";
 import type { Invocation } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
-import { durationText, formatDurationArg } from "../../core/verbs/params.ts";
+import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
 import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
 import { actAs, commandContextOfRequest } from "../../dispatch/execute/context.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
@@ -92,12 +92,12 @@ function checkShorten(request: Request, { by, lengthMs }: ShortenInput, now: num
   const refusal = checkVote(request, { human: by.human, choice: "approve", deed: "shorten" }, { now, standings });
   if (refusal !== null) return refusal;
   if (lengthMs < access.lengthMs) return null;
-  const asked = durationText(access.lengthMs);
+  const asked = formatDuration(access.lengthMs);
   return withFixes(
     [{ to: "DURATION" }],
     refuse(
       "too-long",
-      `${request.id} is for ${asked}, and ${durationText(lengthMs)} is not shorter.`,
+      `${request.id} is for ${asked}, and ${formatDuration(lengthMs)} is not shorter.`,
       `Name a time shorter than ${asked}.`,
     ),
   );

@@ -4,13 +4,14 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { activeVotes, isOver, type Request } from "../../core/records/request.ts";
 import { statementIn } from "../../core/records/statement.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { requestEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { claimsOf, type Decided, outcomeOf } from "./model/claims.ts";
 
 /** Its callback is tried for so long. */
-const refusalValidForMs = 86_400_000;
+const refusalValidForMs = dayMs;
 
 /** `request` as this transaction has it. */
 export async function issueStatement(

@@ -4,7 +4,7 @@ import type { NamedGate, WaitingDeployment } from "../../core/ports/pipelines.ts
 import type { Job } from "../../core/ports/store.ts";
 import { gatesIn } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { isFirst } from "../../dispatch/once.ts";
@@ -77,5 +77,5 @@ async function advance(handling: CommandDeps, gate: NamedGate, deployment: Waiti
   const offer = await deps.store.outbox.sent(offerKey(deployment));
   if (offer === null) return propose(handling, gate, deployment);
   if (deps.clock.now() >= offer.sentAt + gate.adoptWithinMs)
-    await reject(deps, gate, { deployment, why: `Nobody adopted it within ${durationText(gate.adoptWithinMs)}.` });
+    await reject(deps, gate, { deployment, why: `Nobody adopted it within ${formatDuration(gate.adoptWithinMs)}.` });
 }

@@ -3,8 +3,8 @@
 import { bold, code, type Message, message } from "../../core/messages/message.ts";
 import { deploymentName, type NamedGate, type WaitingDeployment } from "../../core/ports/pipelines.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import { replyAs } from "../../dispatch/handle.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { isFirst } from "../../dispatch/once.ts";
@@ -77,7 +77,7 @@ function offer(
     {
       kind: "text",
       text: [
-        `If you adopt it, you are the requester and others approve. If nobody does within ${durationText(adoptWithinMs)}, it is rejected.`,
+        `If you adopt it, you are the requester and others approve. If nobody does within ${formatDuration(adoptWithinMs)}, it is rejected.`,
       ],
     },
     { kind: "buttons", buttons: [{ action: "run-command", label: "Adopt", value: command }] },

@@ -2,10 +2,11 @@
 
 import type { IncidentReads, KnownAlert } from "../../core/ports/incidents.ts";
 import { fingerprintOf, type SentAlert, startOf } from "../../core/records/alert.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { type AlertListing, hasEnded } from "./record/alert-sources.ts";
 
 /** A second Alertmanager sends its copy after the peer timeout of 15 s, and retries for a while. */
-const lateCopyMs = 2 * 60_000;
+const lateCopyMs = 2 * minuteMs;
 
 export interface BegunAlert extends SentAlert {
   /** The incident in which it has fired before. */

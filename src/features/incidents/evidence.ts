@@ -12,6 +12,7 @@ import type { Incident, Service } from "../../core/records/incident.ts";
 import { channelOf, serviceText } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
+import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { readableSystems } from "../../dispatch/decide/readable-systems.ts";
@@ -91,7 +92,7 @@ function diagnosed(incident: Incident, answer: Message, more: readonly Message[]
 
 /** What has been so for more than a day did not begin this incident. */
 function withStart(incident: Incident, since: number | null): Incident {
-  const counts = since !== null && since > incident.declaredAt - 86_400_000;
+  const counts = since !== null && since > incident.declaredAt - dayMs;
   return counts ? { ...incident, startedAt: Math.min(incident.startedAt, since) } : incident;
 }
 
@@ -144,7 +145,7 @@ function pagesOf(systems: Systems, { service, openedAt }: Incident): readonly Bo
   return pagesAbout(
     systems,
     { kind: "namespace", cluster, namespace },
-    { cluster, since: openedAt - 3_600_000, at: openedAt + 2 * 3_600_000 },
+    { cluster, since: openedAt - hourMs, at: openedAt + 2 * hourMs },
   );
 }
 

@@ -6,7 +6,7 @@ import type { Run } from "../../core/records/run.ts";
 import { activeRunStates, isActive } from "../../core/records/run.ts";
 import { fill } from "../../core/runbooks/fill.ts";
 import { redact } from "../../core/secrets/secrets.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { rememberIn } from "../checks/remember.ts";
@@ -22,7 +22,7 @@ import { watchStepRequest } from "./watch-step.ts";
 /** The run's own job comes at least this often, whatever else wakes the run. */
 const pollIntervalMs = 30_000;
 /** How long a run waits for another one on its target. */
-const queuedForMs = 6 * 3_600_000;
+const queuedForMs = 6 * hourMs;
 
 export async function advanceRun(
   handling: CommandDeps,
@@ -115,7 +115,7 @@ async function leaveQueue(
   const ahead = active.find((one, at) => at !== own && (at > own || one.state === "running") && sharesTarget(one, run));
   const deadline = { at: run.startedAt + queuedForMs, next: "Then the run fails." };
   if (run.trouble !== null || now >= deadline.at) {
-    const says = `${run.trouble?.says ?? `It could not start within ${durationText(queuedForMs)}.`} Nothing was changed.`;
+    const says = `${run.trouble?.says ?? `It could not start within ${formatDuration(queuedForMs)}.`} Nothing was changed.`;
     await storeRun(deps, tx, { ...run, state: run.trouble?.end ?? "failed", endedAt: now, says });
     return 0;
   }

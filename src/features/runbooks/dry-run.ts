@@ -8,6 +8,7 @@ import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { fill } from "../../core/runbooks/fill.ts";
 import type { Runbook } from "../../core/runbooks/runbook.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
 import { commandText } from "../../dispatch/parse/command-text.ts";
@@ -98,7 +99,7 @@ export async function dryRunCommands(
 }
 
 /** As long as the verbs themselves follow a Job. */
-const timeoutMs = 6 * 3_600_000;
+const timeoutMs = 6 * hourMs;
 
 async function dryRunScheduledCommand(
   planner: Planner,

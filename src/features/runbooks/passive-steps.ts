@@ -4,7 +4,7 @@ import type { Command } from "../../core/records/planned-runbook.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { fill } from "../../core/runbooks/fill.ts";
 import type { Pause } from "../../core/runbooks/runbook.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { readAs } from "../../dispatch/handle-read.ts";
 import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
 import { checkGateOpen } from "./gate.ts";
@@ -15,13 +15,13 @@ import type { StepContext, StepMove } from "./step-context.ts";
 import { afterRefusal, personOfStep, stepDone, stepFailed, valuesAt } from "./step-context.ts";
 
 export function runWaitStep({ now, run }: StepContext, until: number): StepMove {
-  return now >= until ? stepDone(`It waited ${durationText(now - run.turn.since)}.`) : { kind: "wait", until };
+  return now >= until ? stepDone(`It waited ${formatDuration(now - run.turn.since)}.`) : { kind: "wait", until };
 }
 
 export function runConfirmStep({ run: { turn }, step, now }: StepContext, question: string): StepMove {
   if (typeof turn.confirmedBy === "string") return stepDone(`${turn.confirmedBy} confirmed.`);
   const deadline = deadlineOf(step, turn.since + step.timeoutMs);
-  if (now >= deadline.at) return stepFailed(`Nobody confirmed within ${durationText(step.timeoutMs)}.`);
+  if (now >= deadline.at) return stepFailed(`Nobody confirmed within ${formatDuration(step.timeoutMs)}.`);
   return { kind: "wait", until: deadline.at, turn: { says: question, confirmedBy: null, deadline } };
 }
 

@@ -8,9 +8,9 @@ import type { Schedule } from "../../core/records/run.ts";
 import { isActive } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { dayMs, formatDuration, minuteMs } from "../../core/time/duration.ts";
 import type { Timing } from "../../core/time/timing.ts";
 import { momentText } from "../../core/time/zone.ts";
-import { durationText } from "../../core/verbs/params.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
@@ -26,9 +26,8 @@ import { beginRun } from "./store-run.ts";
 import { endSchedule, nextOrEnd, reportSchedule } from "./store-schedule.ts";
 
 /** A restart or a busy minute is no outage. */
-const lateMs = 5 * 60_000;
+const lateMs = 5 * minuteMs;
 const retryMs = 5_000;
-const dayMs = 86_400_000;
 
 export async function scheduleDue(
   handling: CommandDeps,
@@ -86,7 +85,7 @@ function skipReasonOfTime(
   { due, now }: { due: number; now: number },
 ): string | null {
   const isMissed = (missed === "skip" && now - due > lateMs) || now >= (backAt(timing, due) ?? Infinity);
-  if (isMissed) return `The bot could not act until ${durationText(now - due)} later.`;
+  if (isMissed) return `The bot could not act until ${formatDuration(now - due)} later.`;
   if (except === null) return null;
   const calendar = deps.policy().calendars?.find(({ name }) => name === except);
   if (calendar === undefined) return `The calendar ${except} no longer exists.`;

@@ -3,7 +3,7 @@
 import { stepTitle } from "../../changes/runbook.ts";
 import type { RunbookChange, Step } from "../../core/records/planned-runbook.ts";
 import type { CurrentStep, Run, RunInterruption, StepResult } from "../../core/records/run.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 
 const maxRecentResults = 6;
 
@@ -57,7 +57,7 @@ function isDue({ role, of = -1 }: Step, { trouble, standing }: Run): boolean {
 function endOf({ steps, objectives }: Procedure, run: Run, now: number): string {
   const { trouble, failed, restoredTo, startedAt } = run;
   if (trouble === null) {
-    const took = durationText(now - startedAt);
+    const took = formatDuration(now - startedAt);
     const done =
       failed.length === 0
         ? `All steps are done, in ${took}.`
@@ -77,8 +77,8 @@ function listed(names: readonly string[]): string {
 }
 
 function against(ms: number, objectiveMs: number | undefined): string {
-  if (objectiveMs === undefined) return durationText(ms);
-  return `${durationText(ms)}, ${ms <= objectiveMs ? "within" : "over"} its objective of ${durationText(objectiveMs)}`;
+  if (objectiveMs === undefined) return formatDuration(ms);
+  return `${formatDuration(ms)}, ${ms <= objectiveMs ? "within" : "over"} its objective of ${formatDuration(objectiveMs)}`;
 }
 
 /** Only with its zone: the bot's own is not the Job's. */

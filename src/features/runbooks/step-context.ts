@@ -8,7 +8,7 @@ import type { CurrentStep, Run, StepResult } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { builtInRunValues } from "../../core/runbooks/fill.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { dayMs, formatDuration } from "../../core/time/duration.ts";
 import { requesterOf } from "../../dispatch/decide/requester.ts";
 import { isTransient } from "../../dispatch/execute/execute.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
@@ -64,7 +64,7 @@ export function afterRefusal(at: StepContext, refusal: Refusal): StepMove {
       ? undefined
       : deadlineOf(step, run.turn.since + step.timeoutMs);
   if (deadline !== undefined && now >= deadline.at)
-    return stepFailed(`It could not start within ${durationText(step.timeoutMs)}. ${says}`);
+    return stepFailed(`It could not start within ${formatDuration(step.timeoutMs)}. ${says}`);
   return { kind: "wait", until: now + retryMs, turn: { says, deadline } };
 }
 
@@ -77,7 +77,7 @@ const aboutThePerson: ReadonlySet<RefusalCode> = new Set([
   "over-limit",
   "unreachable-quorum",
 ] as const);
-const takeoverMs = 7 * 86_400_000;
+const takeoverMs = 7 * dayMs;
 /** The step goes on by itself when the person gets their rights back. */
 const recheckMs = 30_000;
 

@@ -10,7 +10,7 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import { fill } from "../../core/runbooks/fill.ts";
 import type { Pause, Runbook, RunbookStep, Task } from "../../core/runbooks/runbook.ts";
 import { counted } from "../../core/text/plural.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import type { Verbs } from "../../dispatch/parse/parsed.ts";
 import { stepCommand } from "../../dispatch/parse/step-command.ts";
 import { formatBounds } from "./metric.ts";
@@ -126,12 +126,12 @@ function withGate({ work, says }: Made, gate: string | undefined): string {
 function formatPause(pause: Pause): string {
   switch (pause.kind) {
     case "wait":
-      return `wait ${durationText(pause.forMs)}`;
+      return `wait ${formatDuration(pause.forMs)}`;
     case "confirm":
       return `ask “${pause.question}”`;
     case "approval":
       return `wait for ${counted(pause.count, "approval")} from ${pause.from.join(" or ")}`;
     case "metric":
-      return `${pause.query} must be ${formatBounds(pause)}${pause.forMs > 0 ? ` for ${durationText(pause.forMs)}` : ""}`;
+      return `${pause.query} must be ${formatBounds(pause)}${pause.forMs > 0 ? ` for ${formatDuration(pause.forMs)}` : ""}`;
   }
 }

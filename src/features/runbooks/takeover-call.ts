@@ -5,13 +5,14 @@ import type { Tx } from "../../core/ports/store.ts";
 import { approvingUsers } from "../../core/records/request.ts";
 import type { Run } from "../../core/records/run.ts";
 import { visible } from "../../core/text/visible.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { takeoverButton } from "./model/run-message.ts";
 
 type Calling = Pick<Deps, "channels" | "clock">;
 
 /** A person whose takeover fails must not be able to notify the approvers again and again. */
-const quietMs = 3_600_000;
+const quietMs = hourMs;
 
 export async function callForTakeover(deps: Calling, tx: Tx, run: Run): Promise<void> {
   const says = visible(`${run.title}: run ${run.id} waits at step “${stepTitle(run.turn)}”. ${run.turn.says}`);

@@ -6,7 +6,7 @@ import { effectChanges, objectChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isOver } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { stopWatching } from "../../dispatch/execute/verify.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 import { outputOf } from "./output.ts";
@@ -38,7 +38,7 @@ export async function watchStepRequest(at: StepContext, id: RequestId): Promise<
   if (now < until) return { kind: "wait", until: Math.min(until, startBy) };
   const { givenUpAt = now + graceMs } = run.turn;
   if (now < givenUpAt) return { kind: "wait", until: givenUpAt, turn: { givenUpAt } };
-  return callOffStep(at, id, `It did not end within ${durationText(step.timeoutMs)}.`);
+  return callOffStep(at, id, `It did not end within ${formatDuration(step.timeoutMs)}.`);
 }
 
 const hasJob = ({ plan }: Request): boolean => plan.goals.some(({ kind }) => kind === "complete");

@@ -4,11 +4,8 @@ import { notRead } from "../../changes/render/gaps.ts";
 import { code, type Message, message, type Part, person, time } from "../../core/messages/message.ts";
 import { formatWindowScope } from "../../core/records/freezes.ts";
 import { visible } from "../../core/text/visible.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration, hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { UpgradeWindow } from "./stored.ts";
-
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
 
 /** The time left, rounded up, and when that figure changes. Steps get finer towards the end. */
 export function timeLeft(
@@ -30,7 +27,7 @@ export function countdownMessage(window: UpgradeWindow, now: number): Message {
     const over = `${windowTitle(window)} ${until <= from ? "was cancelled" : "is over"}.`;
     return message(over, [{ kind: "text", icon: "ok", text: [over, " It freezes nothing any more."] }]);
   }
-  const left = durationText(timeLeft(window, now).leftMs);
+  const left = formatDuration(timeLeft(window, now).leftMs);
   const says = `${windowTitle(window)} ${now < from ? `begins in ${left}` : `is open: ${left} left`}.`;
   return message(says, [
     { kind: "text", icon: now < from ? "wait" : "run", text: [says] },

@@ -3,11 +3,12 @@ import type { OnCallConfig } from "../../core/config/config.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { OnCall, ShiftSource } from "../../core/ports/on-call.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import { rotation } from "./rotation.ts";
 import { makeOnCall, type Schedule } from "./schedules.ts";
 
 /** A rotation is computed, so it is never stale. It is only recomputed now and then. */
-const rotationAge = { refreshMs: 3_600_000, maxAgeMs: 7_200_000 };
+const rotationAge = { refreshMs: hourMs, maxAgeMs: 7_200_000 };
 
 /** `sourceOf` returns the source of a schedule that an outside system provides. */
 export function openOnCall(

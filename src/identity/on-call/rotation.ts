@@ -1,11 +1,11 @@
 // Computes the shifts of a configured rotation: each member for some days, with handovers at a local time.
 import type { RotationConfig } from "../../core/config/config.ts";
 import type { Shift, ShiftSource } from "../../core/ports/on-call.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import { momentIn } from "../../core/time/zone.ts";
 
 /** An upper bound. No query covers enough time to hold more handovers. */
 const maxHandovers = 2_000;
-const dayMs = 86_400_000;
 
 export function rotation(config: RotationConfig): ShiftSource {
   return {

@@ -5,6 +5,7 @@ import type { Log } from "../../core/ports/log.ts";
 import type { OnCall, Shift, ShiftSource } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { shiftsAt } from "./shifts.ts";
 
@@ -22,7 +23,6 @@ interface CachedShifts {
   readonly at: number;
 }
 
-const dayMs = 86_400_000;
 /** Far enough back for the beginning of a shift that is on now, far enough ahead for the end of the next one. */
 const backMs = 14 * dayMs;
 const aheadMs = 30 * dayMs;

@@ -3,6 +3,7 @@
 import { waitingFor } from "../../core/async/waiting.ts";
 import type { SystemInstance } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { dayMs } from "../../core/time/duration.ts";
 import type { Check, CheckContext, Verdict } from "../../core/verbs/check.ts";
 import { clusterIn } from "../../core/verbs/params.ts";
 import { placesOfInstance } from "../system/choose.ts";
@@ -11,7 +12,6 @@ import type { Alertmanager } from "./port.ts";
 import { matchersText, type Silence } from "./silence-data.ts";
 import { system } from "./system.ts";
 
-const dayMs = 86_400_000;
 const maxDays = 7;
 const maxSilences = 20;
 

@@ -1,9 +1,8 @@
 // A fake Alertmanager with sample alerts. It validates matchers and stores silences as the real one does.
 import { createHash, randomUUID } from "node:crypto";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
-
-const minuteMs = 60_000;
 
 interface Matcher {
   readonly name: string;

@@ -4,15 +4,8 @@ import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } fro
 import { formatRequester } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
-import {
-  asTyped,
-  durationText,
-  formatDurationArg,
-  readDuration,
-  withExample,
-  withKeyword,
-  wordOf,
-} from "../../core/verbs/params.ts";
+import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
+import { asTyped, readDuration, withExample, withKeyword, wordOf } from "../../core/verbs/params.ts";
 import { narrowed } from "./clusters.ts";
 import { makeSilence } from "./effects.ts";
 import { type Matcher, readMatchers } from "./matchers.ts";
@@ -87,7 +80,7 @@ function tooWide(matchers: readonly Matcher[]): Refusal | null {
 
 function wrongLength(typed: string, ms: number, longestMs: number): Refusal | null {
   if (ms > 0 && ms <= longestMs) return null;
-  const longest = durationText(longestMs);
+  const longest = formatDuration(longestMs);
   return refuse(
     "bad-argument",
     `A silence can last up to ${longest} here.`,

@@ -1,7 +1,8 @@
 // `unsilence`: ends a silence early, whoever created it.
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { formatDurationArg, word } from "../../core/verbs/params.ts";
+import { formatDurationArg } from "../../core/time/duration.ts";
+import { word } from "../../core/verbs/params.ts";
 import { unnarrowed } from "./clusters.ts";
 import { endSilence } from "./effects.ts";
 import { matchersText, type Silence, shortId } from "./silence-data.ts";

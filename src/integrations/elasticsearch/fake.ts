@@ -1,6 +1,7 @@
 // A fake Elasticsearch with the last hour of the sample shop's logs, as Filebeat sends them.
 // It understands only the queries that the bot writes.
 import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 import { compileQuery, type Document, fieldOf } from "./fake-query.ts";
@@ -15,7 +16,6 @@ export const fakeElasticsearch: FakeSystem<{
     answerWith((untilMs) => sampleLines(untilMs).map((line) => ({ mapping: "keyword", source: sourceOf(line) })), call),
 };
 
-const minuteMs = 60_000;
 const maxHits = 10_000;
 
 export const sourceOf = ({ atMs, namespace, pod, level, text }: SampleLine): Document["source"] => ({

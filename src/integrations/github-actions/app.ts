@@ -3,6 +3,7 @@
 import { createHmac, createPrivateKey, type KeyObject, sign, timingSafeEqual } from "node:crypto";
 import { textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
 
 export interface Credential {
@@ -19,7 +20,7 @@ interface App {
 }
 
 /** An installation token lasts an hour. */
-const tokenCacheMs = 50 * 60_000;
+const tokenCacheMs = 50 * minuteMs;
 
 /** Throws for a key that can't sign. Calls at the same time share one token. */
 export function appCredential(api: JsonApi, app: App, now: () => number): Credential {

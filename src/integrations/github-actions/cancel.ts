@@ -1,12 +1,13 @@
 // `workflow cancel`: cancels a GitHub Actions run.
 import { refuse } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { onRun } from "./on-run.ts";
 import { repoParam, runParam, safeLine, showCommand } from "./params.ts";
 import { findRun } from "./runs.ts";
 import { system } from "./system.ts";
 
 /** GitHub ends the jobs by force after five minutes. */
-const verifyWithinMs = 10 * 60_000;
+const verifyWithinMs = 10 * minuteMs;
 
 export const cancel = system.change({
   name: "workflow cancel",

@@ -1,5 +1,6 @@
 // A fake of GitHub's REST API for one repository, after docs.github.com/rest, for the demo and the tests.
 import { at, type Json, mapAt, textAt } from "../../core/json/json.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import {
   jobsJson,
@@ -21,7 +22,7 @@ const notFound = no(404, "Not Found");
 
 export function fakeGithubActions(): FakeSystem<Settings> & { readonly repo: SampleRepository } {
   const repo = sampleRepository();
-  const protects = { environments: ["production"], pollEveryMs: 60_000, adoptWithinMs: 3_600_000 };
+  const protects = { environments: ["production"], pollEveryMs: 60_000, adoptWithinMs: hourMs };
   return {
     repo,
     settings: { repositories: ["acme/shop"], people: {}, protects },

@@ -5,12 +5,13 @@ import { backoffMs } from "../../core/async/backoff.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { Repository } from "./client.ts";
 import { showCommand } from "./params.ts";
 import { hasFailed, type Run, type RunJob, readJobs } from "./runs.ts";
 
 /** GitHub ends a job on its own runners after six hours. */
-export const watchTimeoutMs = 6 * 3_600_000;
+export const watchTimeoutMs = 6 * hourMs;
 
 /** Two calls per poll make 360 an hour, of an installation's 5,000. */
 const slowestMs = 20_000;

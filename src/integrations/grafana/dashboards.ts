@@ -4,12 +4,11 @@ import { type Message, message, type Piece } from "../../core/messages/message.t
 import type { PagePlace } from "../../core/ports/pages.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import { clusterIn, optionalAsTyped, scope, type Target } from "../../core/verbs/params.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import type { Dashboard } from "./links.ts";
 import { maxSearchResults, system } from "./system.ts";
-
-const hourMs = 3_600_000;
 
 interface Linked extends Dashboard {
   readonly url: string | null;

@@ -1,6 +1,7 @@
 // Watches Certificates or TLS Secrets, once the cluster has the kind and the bot has the right.
 import { collectionPath, type Kind } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { tlsSecrets } from "../../kubernetes/cert-manager.ts";
 import { canI } from "./access.ts";
 import type { Api } from "./api.ts";
@@ -9,7 +10,7 @@ import type { ClusterParts, OpenCluster } from "./cluster.ts";
 import { reflect } from "./reflector.ts";
 import { listAccess } from "./visibility.ts";
 
-const askAgainMs = 10 * 60_000;
+const askAgainMs = 10 * minuteMs;
 
 /** `resource` is `resource.group`. */
 export async function watchExpiries(

@@ -1,13 +1,13 @@
 // A fake Loki with the last hour of the sample shop's logs, as Alloy sends them.
 // It understands only the LogQL that the bot writes.
 
+import { minuteMs } from "../../core/time/duration.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 
 export const fakeLoki: FakeSystem<{ readonly fields: Record<never, never> }> = { settings: { fields: {} }, answer };
 
 const maxLines = 5_000;
-const minuteMs = 60_000;
 
 function answer({ path, query }: FakeSystemCall): FakeSystemAnswer {
   if (path === "/loki/api/v1/labels") return succeeded(["cluster", "container", "namespace", "pod"]);

@@ -5,9 +5,9 @@ import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { LogLine, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { minuteMs } from "../system/log-checks.ts";
 import { type Fields, fields } from "../system/log-fields.ts";
 import { type Origin, originFields, originOf } from "../system/log-origin.ts";
 import { type Logs, searchIn } from "../system/log-search.ts";
@@ -32,7 +32,6 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   fakeSystem: async () => (await import("./fake.ts")).fakeLoki,
 });
 
-const dayMs = 86_400_000;
 const nanoseconds = (ms: number): string => `${ms}000000`;
 
 function searching(api: JsonApi, tenant: string | undefined): LogSystem {
@@ -45,7 +44,7 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
   return {
     title: api.system,
     async fieldNames() {
-      const labels = await read("labels", { since: `${dayMs / 3_600_000}h` });
+      const labels = await read("labels", { since: `${dayMs / hourMs}h` });
       if (isRefusal(labels)) return labels;
       const names = listAt(labels, "data").map(String);
       if (names.includes("detected_level")) return names;

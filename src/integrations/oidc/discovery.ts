@@ -1,11 +1,12 @@
 // Fetches an OIDC provider's discovery document, checks it against the settings, and caches it for an hour.
 import { allowInsecureRequests, type CustomFetch, customFetch, discovery, type ServerMetadata } from "openid-client";
 import type { Clock } from "../../core/ports/clock.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import { addressProblem } from "./address.ts";
 import type { Endpoints, ProviderSettings } from "./settings.ts";
 
 /** A change at the provider is noticed within this time. */
-const cacheTtlMs = 3_600_000;
+const cacheTtlMs = hourMs;
 
 /** The document is there but cannot be used. `says` completes "Example Corp sign-in …". */
 export class DiscoveryError extends Error {

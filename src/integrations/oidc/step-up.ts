@@ -1,7 +1,7 @@
 // Checks whether a sign-in is as fresh and as strong as a step-up rule demands. Pure.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
-import { counted } from "../../core/text/plural.ts";
+import { formatSecondsToHours } from "../../core/time/duration.ts";
 import { classOf, methodsOf } from "./strength.ts";
 
 export interface StepUpCheck {
@@ -44,7 +44,7 @@ function freshness({ claims, stepUp, now, skewMs }: StepUpCheck): StepUpFailure 
   }
   if (age <= stepUp.maxAgeMs + skewMs) return null;
   return {
-    says: `is ${formatAge(age)} old, and the limit is ${formatAge(stepUp.maxAgeMs)}`,
+    says: `is ${formatSecondsToHours(age)} old, and the limit is ${formatSecondsToHours(stepUp.maxAgeMs)}`,
     hint: "Start again in Slack, and enter your password or use your key again when you are asked.",
   };
 }
@@ -66,11 +66,4 @@ const quoted = (text: string): string => `"${text}"`;
 
 function oneOf(list: readonly string[]): string {
   return list.length === 1 ? quoted(list[0] ?? "") : `one of ${list.map(quoted).join(", ")}`;
-}
-
-function formatAge(ms: number): string {
-  const seconds = Math.round(ms / 1000);
-  if (seconds < 120) return counted(seconds, "second");
-  const minutes = Math.round(seconds / 60);
-  return minutes < 120 ? `${minutes} minutes` : `${Math.round(minutes / 60)} hours`;
 }

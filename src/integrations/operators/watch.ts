@@ -6,11 +6,12 @@ import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import { type Command, commandLifeMs, isUnderWay, type Run, type State } from "../../operator-kit/protocol.ts";
 import { commandOn } from "./params.ts";
 import { type changeRegistry, idOf } from "./registry.ts";
 
-export const watchTimeoutMs = 6 * 3_600_000;
+export const watchTimeoutMs = 6 * hourMs;
 /** By then a command that has not arrived has expired. */
 export const silentForMs = commandLifeMs + 60_000;
 const slowestMs = 10_000;

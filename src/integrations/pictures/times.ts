@@ -1,10 +1,10 @@
 // Computes and labels a plot's time ticks in the reader's time zone: echarts knows only the machine's and UTC.
 import type { Picture } from "../../core/messages/picture.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { momentIn, zonedAt } from "../../core/time/zone.ts";
 
 type Span = Pick<Picture, "fromMs" | "untilMs" | "zone">;
 
-const minuteMs = 60_000;
 const dayMinutes = 1_440;
 const stepsInMinutes = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720];
 const maxTicks = 7;

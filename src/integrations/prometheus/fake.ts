@@ -1,5 +1,6 @@
 // A fake Prometheus for the sample shop, whose newest checkout release fails.
 import { RE2JSSyntaxException } from "re2js";
+import { minuteMs } from "../../core/time/duration.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import { matches } from "./sample/labels.ts";
 import { metricsOf, type SampleOutage } from "./sample/metrics.ts";
@@ -14,7 +15,7 @@ export const fakePrometheus: FakeSystem<{ readonly queries: Readonly<Record<stri
 };
 
 /** Without a sample cluster, checkout broke this long before the end of the queried range. */
-const brokenMs = 22 * 60_000;
+const brokenMs = 22 * minuteMs;
 
 type MetricsOf = typeof metricsOf;
 

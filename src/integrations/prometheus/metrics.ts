@@ -1,6 +1,7 @@
 // `metrics`: runs PromQL, or a named query about a workload, and shows the result in few enough lines for a phone.
 import { formatClusters, hasOtherCluster } from "../../core/config/cluster-scope.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { asTyped, clusterIn, flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import { portForQuery } from "./in-view.ts";
@@ -15,13 +16,13 @@ import { checkPointCount, overOrStep, type Typed } from "./too-many.ts";
 const since = { usage: "DURATION", summary: "over this time until now; 1h by default where the query has a name" };
 const step = { usage: "DURATION", summary: "one value in each such time" };
 
-const usualMs = 3_600_000;
+const usualMs = hourMs;
 /** Enough that a peak of a few minutes is seen in a day. */
 const maxSamples = 240;
 /** Prometheus rarely scrapes its targets more often. */
 const minStepMs = 15_000;
 /** Most servers retain only weeks, and one line says too little about a longer time. */
-const maxSinceMs = 90 * 86_400_000;
+const maxSinceMs = 90 * dayMs;
 
 /** The named queries whose equivalent can be recognised in an alerting rule. */
 const alertedOn = ["errors", "latency"];

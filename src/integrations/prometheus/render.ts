@@ -5,7 +5,7 @@ import { bold, code, type Message, message, type Part, type Text } from "../../c
 import type { Picture } from "../../core/messages/picture.ts";
 import { formatSparkline } from "../../core/messages/sparkline.ts";
 import { type Unit, unitOf, valueText } from "../../core/text/value-text.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import type { NamedQuery } from "./named.ts";
 import { type Place, placeText } from "./place.ts";
 import { plotOf } from "./plot.ts";
@@ -27,7 +27,7 @@ const maxRows = 10;
 
 export function seriesMessage(shown: SeriesView): Message {
   const { series: answered, warnings, query, on, range, named, place, limits, thresholds, clusters = "" } = shown;
-  const when = range === null ? "now" : `over ${durationText(range.untilMs - range.fromMs)}`;
+  const when = range === null ? "now" : `over ${formatDuration(range.untilMs - range.fromMs)}`;
   const title = `${named === null || place === null ? query : `${placeText(place)}: ${named.says}`}${clusters}`;
   const what: Text = named === null ? [code(query), clusters] : [bold(title)];
   const warned = warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [`${on.title} warns: ${says}`] }));

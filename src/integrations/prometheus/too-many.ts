@@ -2,8 +2,9 @@
 
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { formatDurationArg, hourMs } from "../../core/time/duration.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
-import { formatDurationArg, type Target } from "../../core/verbs/params.ts";
+import type { Target } from "../../core/verbs/params.ts";
 import type { Chosen } from "../system/choose.ts";
 import { isTooMuch } from "./api-call.ts";
 import type { Prometheus, PromqlResult, Range } from "./port.ts";
@@ -80,6 +81,6 @@ function placeWord(target: Target | undefined): string | null {
 }
 
 /** Whole hours, minutes or seconds, so that people can type it. */
-const unitFor = (ms: number): number => (ms >= 3_600_000 ? 3_600_000 : ms >= 60_000 ? 60_000 : 1_000);
+const unitFor = (ms: number): number => (ms >= hourMs ? hourMs : ms >= 60_000 ? 60_000 : 1_000);
 
 const roundedUp = (ms: number): number => Math.ceil(ms / unitFor(ms)) * unitFor(ms);

@@ -1,4 +1,6 @@
 // A fake coordinator that answers as Trino 434 did, or as Presto's sources say.
+
+import { minuteMs } from "../../core/time/duration.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import { runOn, type Sample, sampleQueries } from "./sample-queries.ts";
 import type { Settings } from "./settings.ts";
@@ -83,4 +85,5 @@ function infoOf(sample: Sample) {
   };
 }
 
-const duration = (ms: number): string => (ms < 60_000 ? `${(ms / 1_000).toFixed(2)}s` : `${(ms / 60_000).toFixed(2)}m`);
+const duration = (ms: number): string =>
+  ms < 60_000 ? `${(ms / 1_000).toFixed(2)}s` : `${(ms / minuteMs).toFixed(2)}m`;

@@ -1,6 +1,6 @@
 // Renders running and queued Trino or Presto queries as a list that fits a phone.
 import { bold, code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
-import { durationText } from "../../core/verbs/params.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import type { Query } from "./query.ts";
 
 interface About {
@@ -54,7 +54,7 @@ const ranMs = ({ elapsedMs, queuedMs }: Query): number => elapsedMs - queuedMs;
 
 export function stateText(query: Query): string {
   const { isQueued, elapsedMs, cpuMs, memoryBytes, group } = query;
-  if (isQueued) return `queued for ${durationText(elapsedMs)}${group === "" ? "" : ` in the group ${group}`}`;
+  if (isQueued) return `queued for ${formatDuration(elapsedMs)}${group === "" ? "" : ` in the group ${group}`}`;
   const memory = Number((memoryBytes / 2 ** 30).toFixed(2));
-  return `running for ${durationText(ranMs(query))}, CPU ${durationText(cpuMs)}, ${memory} GiB`;
+  return `running for ${formatDuration(ranMs(query))}, CPU ${formatDuration(cpuMs)}, ${memory} GiB`;
 }

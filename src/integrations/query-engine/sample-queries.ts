@@ -1,4 +1,5 @@
 // The sample load of the fake query engine: twelve queries that never finish, of which each worker runs two.
+import { minuteMs } from "../../core/time/duration.ts";
 
 export interface Sample {
   readonly id: string;
@@ -11,7 +12,6 @@ export interface Sample {
 }
 
 const perWorker = 2;
-const minuteMs = 60_000;
 
 const report = (day: number): readonly [string, string, number] => [
   "dashboards",

@@ -7,6 +7,7 @@ import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Surface } from "../../core/ports/surface.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import { makeBackgroundTasks } from "./background-tasks.ts";
 import { type Clients, makeClients } from "./clients.ts";
 import { acknowledgedWithinMs, closeServer } from "./close-server.ts";
@@ -126,7 +127,7 @@ export async function connectSlack(
   const leaving = new AbortController();
   const desk = {
     talk: { ...makeSlackContext(slackSession, surface), leaving: leaving.signal },
-    seen: makeSeen(maxRememberedDeliveries, 3_600_000),
+    seen: makeSeen(maxRememberedDeliveries, hourMs),
     works,
   };
   let sockets: readonly number[] = [];

@@ -1,5 +1,6 @@
 // Wraps the Slack API for directory lookups: after a rate limit, calls of that method wait and are then paced.
 import type { Clock } from "../../core/ports/clock.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import type { Api } from "./clients.ts";
 import { failureOf } from "./failure.ts";
 import { makeRateLimitQueue, type RateLimitQueue } from "./rate-limit-queue.ts";
@@ -30,7 +31,7 @@ export function retryingApi(
   const queues = new Map<Method, RateLimitQueue>();
 
   function queueOf(method: Method): RateLimitQueue {
-    const known = queues.get(method) ?? makeRateLimitQueue(clock, 60_000 / (perMinute[method] ?? widestTier));
+    const known = queues.get(method) ?? makeRateLimitQueue(clock, minuteMs / (perMinute[method] ?? widestTier));
     queues.set(method, known);
     return known;
   }

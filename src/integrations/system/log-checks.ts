@@ -1,6 +1,7 @@
 // Queries a log system for lines, counts and patterns, and drops results from outside the requested scope.
 import type { LogLine, LogPattern, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { tooLarge } from "../https/get.ts";
 import type { Fields } from "./log-fields.ts";
 import { isSoughtOrigin, leftOutWarning, soughtLines } from "./log-origin.ts";
@@ -11,7 +12,6 @@ interface Search {
   readonly fields: Fields;
 }
 
-export const minuteMs = 60_000;
 /** If foreign lines fill the result, the query is repeated with this limit. */
 const retryLines = 1_000;
 

@@ -1,4 +1,6 @@
 // Generates the last hour of the sample shop's logs, for fakes. Its newest checkout crashes, and logs why.
+
+import { minuteMs } from "../../core/time/duration.ts";
 import type { FakeSystemCall } from "./fake.ts";
 
 export interface SampleLine {
@@ -12,7 +14,6 @@ export interface SampleLine {
 /** The value of the field or attribute `cluster` in all sample lines and spans. */
 export const sampleCluster = "prod-eu-1";
 
-const minuteMs = 60_000;
 /** How many minutes before the end the sample begins. */
 const begins = 60;
 const usually = 22;

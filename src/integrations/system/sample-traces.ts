@@ -1,5 +1,6 @@
 // Generates traces of the sample shop for fakes: one for each minute of the requested time range.
 
+import { minuteMs } from "../../core/time/duration.ts";
 import type { FakeSystemCall } from "./fake.ts";
 import { sampleCluster } from "./sample-logs.ts";
 
@@ -40,7 +41,6 @@ interface MadeUp {
   readonly below?: readonly MadeUp[];
 }
 
-const minuteMs = 60_000;
 const charge = (ms: number): MadeUp => ({ service: "payments", name: "POST /charge", ms });
 const order = (ms: number, below: readonly MadeUp[]): MadeUp => ({
   service: "checkout",

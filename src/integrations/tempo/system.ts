@@ -4,6 +4,7 @@
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { attributesOf, msAt, spansIn } from "../system/otlp-spans.ts";
@@ -105,7 +106,6 @@ function hitsOf(trace: Json, { service, operation, isFailed }: WantedTraces): re
 
 /** Grafana's “Explore”, an hour around the trace. */
 function exploring({ id, span }: Trace, uid: string): string {
-  const hourMs = 3_600_000;
   const [from, to] = [span.startMs - hourMs, span.startMs + hourMs].map((ms) => String(Math.floor(ms)));
   const query = { refId: "A", datasource: { type: "tempo", uid }, queryType: "traceql", query: id };
   const panes = { trace: { datasource: uid, queries: [query], range: { from, to } } };

@@ -1,5 +1,6 @@
 // A fake VictoriaLogs with the last hour of the sample shop's logs, as Vector sends them.
 
+import { minuteMs } from "../../core/time/duration.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import { type SampleLine, sampleCluster, sampleLines } from "../system/sample-logs.ts";
 import { type Row, readQuery } from "./fake-query.ts";
@@ -8,8 +9,6 @@ export const fakeVictoriaLogs: FakeSystem<{ readonly fields: Record<never, never
   settings: { fields: {} },
   answer,
 };
-
-const minuteMs = 60_000;
 
 /** As they are sent to a server, too. */
 export const rowOf = ({ atMs, text, level, namespace, pod }: SampleLine): Row => ({

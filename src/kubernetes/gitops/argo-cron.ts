@@ -1,7 +1,7 @@
 // Parses the cron schedule of a sync window as Argo CD does.
 // It differs from crontab(5). Source: robfig/cron v3, parser.go and spec.go.
+import { dayMs, minuteMs } from "../../core/time/duration.ts";
 
-const [minuteMs, dayMs] = [60_000, 86_400_000];
 /** robfig/cron gives up after five years. */
 const maxDays = 5 * 366;
 

@@ -4,6 +4,7 @@ import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json
 import { tryJson } from "../../core/json/read-json.ts";
 import { type Kind, type Locator, labelsOf } from "../../core/kube/kube.ts";
 import { matchesWildcard } from "../../core/text/glob.ts";
+import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import { fieldDifferences } from "../diff.ts";
 import { lastAppliedAnnotation, normalizeObject } from "../normalise.ts";
 import { onlyOwned, owns } from "../owned-fields.ts";
@@ -12,7 +13,7 @@ import { appRow, healsItself, isArgo, syncsByItself } from "./app.ts";
 export const argoManager = "argocd-controller";
 
 /** Argo CD compares every three minutes by default. After this long it may be down. */
-const silentAfterMs = 15 * 60_000;
+const silentAfterMs = 15 * minuteMs;
 
 export interface Edit {
   readonly ref: Locator;
@@ -93,7 +94,7 @@ export function correctsWithinMs(app: JsonObject, now: number): number | null {
   }
   if (appRow(app).state !== "in sync") return null;
   if (app.kind === "HelmRelease" && textAt(app, "spec", "driftDetection", "mode") !== "enabled") return null;
-  const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+  const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: hourMs };
   const parts = [...textAt(app, "spec", "interval").matchAll(/([\d.]+)(ms|s|m|h)/g)];
   return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (units[unit] ?? 0), 0) || null;
 }

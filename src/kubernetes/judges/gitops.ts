@@ -1,6 +1,7 @@
 // Checks whether Argo CD or Flux has finished the sync that carries the plan's token.
 
 import { listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import { appRow, safeLine } from "../gitops/app.ts";
 import { isBlockedByWindow } from "../gitops/operation.ts";
 import type { JobStatus } from "../job-status.ts";
@@ -14,7 +15,7 @@ const status = (kind: JobStatus["kind"], says: string): JobStatus => ({
 });
 
 /** The controller takes the first pass of any sync for an automatic one. So it also reports a block where manual syncs are allowed. */
-export const blockedWithinMs = 2 * 60_000;
+export const blockedWithinMs = 2 * minuteMs;
 
 export const argoSync: Judge = {
   name: "argo-cd-sync",

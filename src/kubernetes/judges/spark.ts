@@ -2,6 +2,7 @@
 // Its error text is left out: it may quote credentials, and the result goes into the audit log.
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import type { JobStatus } from "../job-status.ts";
 import { errorOf, exitIn, formatExit, hasEnded, isSuspended, stateOf, submissionOf } from "../spark/application.ts";
 import type { Judge } from "./judge.ts";
@@ -38,7 +39,7 @@ function unseen(app: JsonObject, name: string): Verdict {
   const state = stateOf(app);
   const [minutes, what] = begun.includes(state) ? [20, "gone on"] : [5, "picked the change up"];
   const says = `The Spark Operator has not ${what} within ${minutes} minutes. The state is ${state}. Check that the operator runs. It may still act: \`/ops spark status ${name}\``;
-  return ["running", `Waiting for the Spark Operator. The state is ${state}.`, { ms: minutes * 60_000, says }];
+  return ["running", `Waiting for the Spark Operator. The state is ${state}.`, { ms: minutes * minuteMs, says }];
 }
 
 function run(app: JsonObject, { from, until, name }: JsonObject): Verdict {

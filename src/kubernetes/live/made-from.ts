@@ -5,6 +5,7 @@ import { apiVersionOf, collectionPath, fieldManager, type Kind, type ObjectRef }
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { clusterOf, type Live, readLive } from "./live.ts";
 
@@ -20,7 +21,7 @@ export interface Content {
 /** The name must fit in a label value, because each pod carries it as one. */
 const maxNameLength = 63;
 /** How long work without a deadline of its own is watched. */
-export const runsWithinMs = 6 * 3_600_000;
+export const runsWithinMs = 6 * hourMs;
 
 /** `kind` is of the target's own API group and version. */
 export async function readOrigin(clusters: Clusters, target: ObjectRef, kind: string): Promise<Origin | Refusal> {

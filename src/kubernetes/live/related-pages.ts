@@ -3,6 +3,7 @@ import { mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
 import type { Part, Text } from "../../core/messages/message.ts";
 import type { PagePlace } from "../../core/ports/pages.ts";
 import type { Systems } from "../../core/ports/systems.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { Target } from "../../core/verbs/params.ts";
 
 export interface Page {
@@ -10,7 +11,6 @@ export interface Page {
   readonly url: string;
 }
 
-const hourMs = 3_600_000;
 /** Links start this much earlier, to show what led to the problem. */
 const beforeMs = 900_000;
 

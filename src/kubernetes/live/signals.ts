@@ -6,6 +6,7 @@ import type { Ports } from "../../core/ports/index.ts";
 import type { Signal, Signalled, SignalPlace } from "../../core/ports/signals.ts";
 import type { SignalServer } from "../../core/ports/systems.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { podsOf } from "../pod-names.ts";
 
@@ -17,7 +18,7 @@ export interface CollectedSignals {
 /** The cluster is read in parallel, so the whole answer is ready within three seconds. */
 const timeoutMs = 2_500;
 /** Anything older is unlikely to be the cause of a current problem. */
-const backMs = 3_600_000;
+const backMs = hourMs;
 const maxUnknown = 3;
 
 export async function signalsAbout(

@@ -11,7 +11,7 @@ import {
   type Piece,
   type Text,
 } from "../../../core/messages/message.ts";
-import { age } from "../../../kubernetes/age.ts";
+import { formatKubectlAge } from "../../../core/time/duration.ts";
 import {
   annotationOf,
   type BackupState,
@@ -117,7 +117,7 @@ function buttonsOf(system: BackupSystem): readonly Button[] {
   ];
 }
 
-const ago = ({ at }: BackupAttempt, now: number): string => `${age(Math.max(0, now - at))} ago`;
+const ago = ({ at }: BackupAttempt, now: number): string => `${formatKubectlAge(Math.max(0, now - at))} ago`;
 
 /** Short and on one line, so that an annotation can't pass for a row or a command. */
 const quoted = (text: string): string => `“${text.slice(0, 40).replace(/[\s`]+/g, " ")}${text.length > 40 ? "…" : ""}”`;

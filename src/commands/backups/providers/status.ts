@@ -1,13 +1,14 @@
 // Judges a system's backups against its recovery point objective (RPO).
 import { at } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { readDuration } from "../../../core/verbs/params.ts";
 import type { BackupAttempt, BackupSystem } from "./system.ts";
 
 export const rpoAnnotation = "countersign.dev/rpo";
 export const defaultRpo = "24h";
 /** How far a cluster's clock may be ahead of the bot's. */
-const skewMs = 5 * 60_000;
+const skewMs = 5 * minuteMs;
 
 /** The worst first. */
 export const backupStates = ["overdue", "failing", "unknown", "paused", "within RPO"] as const;

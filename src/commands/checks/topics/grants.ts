@@ -1,13 +1,13 @@
 // Routine check that finds grants that fail to end, last too long, or pile up with one person.
 import type { Grant } from "../../../core/records/access.ts";
+import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Check, CheckContext, Problem } from "../../../core/verbs/check.ts";
 
 const maxGrants = 5_000;
-const dayMs = 86_400_000;
 const maxDays = 7;
 const maxPerHolder = 2;
 /** Ending a grant takes a moment. */
-const graceMs = 5 * 60_000;
+const graceMs = 5 * minuteMs;
 
 export const grants: Check = {
   name: "grants",

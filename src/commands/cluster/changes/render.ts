@@ -16,7 +16,7 @@ import type { RecentChange, SeenChanges } from "../../../core/ports/recent-chang
 import type { Refusal } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { visible } from "../../../core/text/visible.ts";
-import { formatDurationArg } from "../../../core/verbs/params.ts";
+import { formatDurationArg } from "../../../core/time/duration.ts";
 import type { BotChange, BotChanges } from "./bot-changes.ts";
 import { formatRecentChange } from "./format-change.ts";
 

@@ -3,18 +3,15 @@
 import { bold, code, type Message, message, type Part, type Text, time } from "../../../core/messages/message.ts";
 import { formatSparkline } from "../../../core/messages/sparkline.ts";
 import { type LogSearchQuery, logLevels } from "../../../core/ports/log-search.ts";
-import { durationText } from "../../../core/verbs/params.ts";
+import { dayMs, formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import type { FoundLogs } from "./found-logs.ts";
 import { burstPlot } from "./log-plot.ts";
 import { riseIn } from "./log-rise.ts";
 import { plainLine } from "./log-text.ts";
 
-const minuteMs = 60_000;
-const dayMs = 24 * 60 * minuteMs;
-
 export function logMessage(found: FoundLogs): Message {
   const { lines, perMinute, sought, where, server } = found;
-  const over = `over the last ${durationText(Math.floor((sought.untilMs - sought.fromMs) / minuteMs) * minuteMs)}`;
+  const over = `over the last ${formatDuration(Math.floor((sought.untilMs - sought.fromMs) / minuteMs) * minuteMs)}`;
   const level = sought.level === null ? "" : ` of level ${sought.level} or worse`;
   const what: Text = [level, ...(sought.text === "" ? [] : [" with ", code(sought.text)]), " in ", code(where)];
   const warned = found.warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [says] }));

@@ -1,9 +1,8 @@
 // Plots log lines per minute when a search finds a burst.
 import type { Attachment } from "../../../core/messages/message.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { FoundLogs } from "./found-logs.ts";
 import { riseIn } from "./log-rise.ts";
-
-const minuteMs = 60_000;
 
 /** Returns no plot if the rate was steady, because a flat line adds nothing to the count. */
 export function burstPlot({ perMinute, sought, where, zone }: FoundLogs): readonly Attachment[] {

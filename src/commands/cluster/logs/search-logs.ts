@@ -1,6 +1,7 @@
 // Queries a log system for lines, counts and patterns in parallel.
 import type { LogSearch, LogSearchQuery } from "../../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { FoundLogs } from "./found-logs.ts";
 import { patternsIn } from "./log-text.ts";
 
@@ -9,8 +10,6 @@ const maxLines = 10;
 const maxPatterns = 5;
 /** How many lines are sampled for patterns if the server finds none itself. */
 const patternSampleSize = 1_000;
-
-const minuteMs = 60_000;
 
 /** Returns the time range of the last `ms`, starting on a whole minute because servers count by minutes. */
 export function recentRange(ms: number, untilMs: number): Pick<LogSearchQuery, "fromMs" | "untilMs"> {

@@ -7,6 +7,7 @@ import { leftOut } from "../../../core/messages/without-rows.ts";
 import type { Person } from "../../../core/person.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { dayMs } from "../../../core/time/duration.ts";
 import { podsOf } from "../../../kubernetes/pod-names.ts";
 import { checkLogAccess, clustersOf, logServerFor } from "./log-server.ts";
 import { recentRange } from "./search-logs.ts";
@@ -32,7 +33,7 @@ export interface StoredLogQuery {
   readonly requestedAt: number;
 }
 
-const defaultSinceMs = 86_400_000;
+const defaultSinceMs = dayMs;
 
 /** Returns null if no log system serves this cluster alone, the person may not read it, or it has no lines. */
 export async function readStoredLog(

@@ -11,7 +11,7 @@ import {
   time,
 } from "../../../core/messages/message.ts";
 import type { FoundTrace, FoundTraces, TraceSearchQuery } from "../../../core/ports/trace-search.ts";
-import { durationText } from "../../../core/verbs/params.ts";
+import { formatDuration, formatDurationWithFractions } from "../../../core/time/duration.ts";
 
 interface Shown extends FoundTraces {
   readonly sought: TraceSearchQuery;
@@ -21,7 +21,7 @@ interface Shown extends FoundTraces {
 
 export function tracesMessage({ failed, failedCount, slow, sought, server, warnings, ...more }: Shown): Message {
   const { service, operation, namespace } = sought;
-  const over = `in the last ${durationText(sought.untilMs - sought.fromMs)}`;
+  const over = `in the last ${formatDuration(sought.untilMs - sought.fromMs)}`;
   const where = namespace === null ? "" : ` in namespace ${namespace}`;
   const of: readonly Span[] = [code(service), ...(operation === null ? [] : [", ", code(operation)]), where];
   const warned = warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [says] }));
@@ -51,17 +51,14 @@ function rowOf({ id, span, cause, page }: FoundTrace): readonly Piece[] {
   const link: Span = page === null ? code(id) : { kind: "link", url: page, text: "Open the trace" };
   const where = cause.service === span.service ? cause.name : `${cause.service}: ${cause.name}`;
   const why = span.hasFailed
-    ? `${where} failed after ${tookText(cause.tookMs)}`
-    : `${where} took ${tookText(cause.tookMs)}`;
+    ? `${where} failed after ${formatDurationWithFractions(cause.tookMs)}`
+    : `${where} took ${formatDurationWithFractions(cause.tookMs)}`;
   return [
-    { kind: "text", icon, text: [bold(tookText(span.tookMs)), ` ${span.name}, `, time(span.startMs)] },
+    {
+      kind: "text",
+      icon,
+      text: [bold(formatDurationWithFractions(span.tookMs)), ` ${span.name}, `, time(span.startMs)],
+    },
     { kind: "small", text: [...(cause === span ? [] : [why, " · "]), link] },
   ];
-}
-
-/** Three digits are enough to compare: `340 ms`, `2.41 s`, `1m5s`. */
-function tookText(ms: number): string {
-  const digits = (value: number): string => String(Number(value.toPrecision(3)));
-  if (ms < 1_000) return `${digits(ms)} ms`;
-  return ms < 60_000 ? `${digits(ms / 1_000)} s` : durationText(ms);
 }

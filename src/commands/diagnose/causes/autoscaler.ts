@@ -1,6 +1,7 @@
 // Finds autoscalers that can't do their work. One at its minimum, or on a workload scaled to 0, is healthy.
 import { listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
@@ -8,7 +9,7 @@ import { type Named, nameOf } from "../named.ts";
 import type { World } from "../world.ts";
 
 /** Metrics of new pods take some minutes. */
-const settlingMs = 5 * 60_000;
+const settlingMs = 5 * minuteMs;
 
 /** What an autoscaler scales. */
 export const scaledBy = (autoscaler: KubeObject): Named => ({

@@ -1,6 +1,7 @@
 // Finds ingress TLS certificates that are missing, expired, for another host, or about to expire.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { dayMs } from "../../../core/time/duration.ts";
 import { reachedBy } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import type { Certificate } from "../facts.ts";
@@ -8,7 +9,6 @@ import type { Finding } from "../finding.ts";
 import { type Named, nameOf } from "../named.ts";
 import { backendsOf, type World } from "../world.ts";
 
-const dayMs = 24 * 3_600_000;
 /** Certificates are usually renewed 30 days before they expire. With less than this left, renewal has failed. */
 const soonMs = 14 * dayMs;
 

@@ -1,6 +1,7 @@
 // Finds PersistentVolumeClaims that are missing or have no volume.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
 import { type Named, nameOf } from "../named.ts";
@@ -10,10 +11,10 @@ import { momentAt } from "../times.ts";
 import { lastSeen, type World } from "../world.ts";
 
 /** Most providers create a volume in less time. */
-const provisioningMs = 2 * 60_000;
+const provisioningMs = 2 * minuteMs;
 
 /** Provisioners back off, but retry at least this often. */
-const maxRetryIntervalMs = 10 * 60_000;
+const maxRetryIntervalMs = 10 * minuteMs;
 
 const claimsOf = (pod: KubeObject): readonly string[] =>
   listAt(pod, "spec", "volumes")

@@ -1,6 +1,7 @@
 // Finds degraded Argo Rollouts, and custom resources whose operator reports that they are not ready.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { analysisLines, rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
@@ -54,7 +55,7 @@ function recoverySteps(world: World, rollout: KubeObject): readonly Next[] {
 }
 
 /** Operators need some minutes to create or change what they manage. */
-const usualMs = 10 * 60_000;
+const usualMs = 10 * minuteMs;
 
 const notReady: Cause = {
   slug: "custom-resource-not-ready",

@@ -1,13 +1,14 @@
 // Finds Secrets that cert-manager or External Secrets failed to create.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import type { World } from "../world.ts";
 
 /** Issuing and fetching take some minutes. The time of the failure is useless as a start: each attempt resets it. */
-const usualMs = 5 * 60_000;
+const usualMs = 5 * minuteMs;
 
 const secretOf = (object: KubeObject, name: string): Named => ({ ...nameOf(object), kind: "Secret", name });
 

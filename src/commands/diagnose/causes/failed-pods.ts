@@ -1,6 +1,7 @@
 // Finds failed pods: evicted, past their deadline, refused by the kubelet or lost with their node.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { dayMs, hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
 import type { Next } from "../finding.ts";
@@ -17,9 +18,8 @@ interface Ended {
 }
 
 /** A pod that failed once and was replaced is no longer a problem. */
-const recentMs = 15 * 60_000;
-const oftenMs = 60 * 60_000;
-const dayMs = 24 * oftenMs;
+const recentMs = 15 * minuteMs;
+const oftenMs = hourMs;
 
 function endedOf(world: World, pod: KubeObject): Ended | null {
   const reason = textAt(pod, "status", "reason");

@@ -2,6 +2,7 @@
 
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { dayMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { conditionOf, isTrue } from "../conditions.ts";
 import { keyOf, nameOf } from "../named.ts";
@@ -10,7 +11,6 @@ import { runAgain } from "../run-again.ts";
 import { earliest, momentAt } from "../times.ts";
 import { firstSeen, lastSeen, timesSeen, type World } from "../world.ts";
 
-const dayMs = 24 * 60 * 60_000;
 const ACTIVE = "JobAlreadyActive";
 
 const jobFails: Cause = {

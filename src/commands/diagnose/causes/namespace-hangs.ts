@@ -1,5 +1,6 @@
 // Finds namespaces that are stuck in deletion.
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
 import type { Evidence, Next } from "../finding.ts";
@@ -7,7 +8,7 @@ import { nameOf } from "../named.ts";
 import { momentAt } from "../times.ts";
 
 /** Deleting what is in it takes a while. */
-const usualMs = 5 * 60_000;
+const usualMs = 5 * minuteMs;
 
 /** Source: k8s.io/kubernetes pkg/controller/namespace/deletion/status_condition_utils.go */
 const signs = [

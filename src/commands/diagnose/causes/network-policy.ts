@@ -1,6 +1,7 @@
 // Finds network policies that cut a workload off. Policies are additive: what one allows is allowed.
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { dayMs } from "../../../core/time/duration.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
 import { inSameNamespace, podsBehind, portsIn } from "../backends.ts";
 import { brief } from "../brief.ts";
@@ -15,7 +16,7 @@ import type { World } from "../world.ts";
 type Direction = "Ingress" | "Egress";
 
 /** An older policy is assumed to allow what is needed, perhaps through the network plugin's own kinds of rules. */
-const newMs = 24 * 3_600_000;
+const newMs = dayMs;
 
 const policiesOn = (world: World, pod: KubeObject, direction: Direction): readonly KubeObject[] =>
   world.all("NetworkPolicy").filter((policy) => {

@@ -1,6 +1,7 @@
 // Lists the pods that a node's problem affects.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { changedAt, isTrue } from "../conditions.ts";
 import { type Named, nameOf } from "../named.ts";
 import { isUnhealthyNodeTaint, selectsNode, untolerated } from "../node-rules.ts";
@@ -10,7 +11,7 @@ import { unscheduledOf } from "../unscheduled.ts";
 import type { World } from "../world.ts";
 
 /** Clocks differ, and conditions are written one after the other. */
-const slackMs = 2 * 60_000;
+const slackMs = 2 * minuteMs;
 
 /**
  * Returns pending pods that could run on the node if it were healthy, and pods that it evicted. With `stops`, also

@@ -1,6 +1,7 @@
 // Finds scheduled pods that are stuck before their first container starts, on a volume or on the network.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
 import { containersOf } from "../containers.ts";
@@ -12,7 +13,7 @@ import { firstSeen, type World } from "../world.ts";
 import { lackingIn } from "./missing-settings.ts";
 
 /** Volumes are attached and mounted within this, also where the pod before them has just gone. */
-const creatingMs = 2 * 60_000;
+const creatingMs = 2 * minuteMs;
 
 /** The kubelet's and the attach/detach controller's reasons for events. */
 const reasons: Readonly<Record<string, "mount" | "attach" | "sandbox">> = {

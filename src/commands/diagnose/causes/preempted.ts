@@ -1,5 +1,6 @@
 // Finds workloads whose pods were preempted by pods of a higher priority.
 import { textAt } from "../../../core/json/json.ts";
+import { hourMs } from "../../../core/time/duration.ts";
 import { workloadState } from "../../../kubernetes/health.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
@@ -7,7 +8,7 @@ import { isReady } from "../release.ts";
 import { earliest } from "../times.ts";
 import { firstSeen, lastSeen } from "../world.ts";
 
-const recentMs = 60 * 60_000;
+const recentMs = hourMs;
 
 export const preempted: Cause = {
   slug: "preempted",

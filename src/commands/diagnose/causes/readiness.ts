@@ -1,6 +1,7 @@
 // Finds running pods that get no requests because a readiness probe or gate fails.
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt, conditionOf, isTrue } from "../conditions.ts";
 import { type Container, containersOf } from "../containers.ts";
@@ -11,8 +12,8 @@ import { momentAt } from "../times.ts";
 import { lastSeen, type World } from "../world.ts";
 
 /** Programs need time to start. A pod that was ready before gets no such grace period. */
-const startingMs = 2 * 60_000;
-const recentMs = 10 * 60_000;
+const startingMs = 2 * minuteMs;
+const recentMs = 10 * minuteMs;
 
 /** Since when a running pod is not ready; null where it is, or still starts. */
 function unreadySince(world: World, pod: KubeObject): number | null {

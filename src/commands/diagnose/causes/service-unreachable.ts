@@ -1,5 +1,6 @@
 // Finds correctly configured services that are unreachable: no pod is ready, or there is no load balancer.
 import { listAt, textAt } from "../../../core/json/json.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { hasReadyEndpoint, podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
@@ -8,7 +9,7 @@ import { momentAt } from "../times.ts";
 import { firstSeen } from "../world.ts";
 
 /** Every pod needs a while to start. */
-const startingMs = 2 * 60_000;
+const startingMs = 2 * minuteMs;
 
 const noneReady: Cause = {
   slug: "service-without-ready-pods",

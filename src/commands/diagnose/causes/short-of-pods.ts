@@ -1,5 +1,6 @@
 // Finds workloads with too few ready pods: the effect of most causes, and the fallback if none is found.
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { workloadState } from "../../../kubernetes/health.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
@@ -8,7 +9,7 @@ import { isReady } from "../release.ts";
 import { earliest, momentAt } from "../times.ts";
 
 /** Every pod needs a while to start. */
-const startingMs = 2 * 60_000;
+const startingMs = 2 * minuteMs;
 
 /** A pod that waits for a node has no start time. */
 const startOf = (pod: KubeObject): number | null =>

@@ -2,6 +2,7 @@
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { linesOf, unresolved } from "../logged.ts";
 import { nameOf } from "../named.ts";
@@ -11,7 +12,7 @@ import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 
 /** Every pod needs a while to start. */
-const startingMs = 2 * 60_000;
+const startingMs = 2 * minuteMs;
 
 const isOrdered = (set: KubeObject): boolean => textAt(set, "spec", "podManagementPolicy") !== "Parallel";
 const ordinalOf = (pod: KubeObject): number => Number(/-(\d+)$/.exec(nameOf(pod).name)?.[1] ?? 0);

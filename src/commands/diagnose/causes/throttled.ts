@@ -3,6 +3,7 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Signalled } from "../../../core/ports/signals.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf, isFailing } from "../containers.ts";
@@ -12,7 +13,7 @@ import { isWanted } from "../pod-groups.ts";
 import { lastSeen, type World } from "../world.ts";
 
 /** Two things that begin within this time began together. */
-const nearMs = 10 * 60_000;
+const nearMs = 10 * minuteMs;
 const timedOut = /deadline exceeded|Client\.Timeout|timed out/;
 
 const throttled: Cause = {

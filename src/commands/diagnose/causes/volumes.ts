@@ -1,6 +1,7 @@
 // Finds volumes that are full, or whose resize is stuck.
 import { at, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { conditionOf, isTrue } from "../conditions.ts";
@@ -63,7 +64,7 @@ const full: Cause = {
 };
 
 /** A volume in use grows within minutes. */
-const growingMs = 10 * 60_000;
+const growingMs = 10 * minuteMs;
 
 const resize: Cause = {
   slug: "volume-resize-waits",

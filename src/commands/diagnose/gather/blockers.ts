@@ -2,6 +2,7 @@
 // It reads nothing if everything is healthy.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { isAwaited, waitingInit } from "../awaited.ts";
 import { conditionOf, isTrue } from "../conditions.ts";
 import { nameOf } from "../named.ts";
@@ -11,7 +12,7 @@ import { gatherPodFacts } from "./of-pods.ts";
 
 const maxItems = 5;
 /** A kubelet writes its node's status every 5 minutes at least. */
-const silentMs = 6 * 60_000;
+const silentMs = 6 * minuteMs;
 
 export async function gatherBlockers(gathering: Gathering, now: number): Promise<void> {
   const waiting = gathering.all("Pod").filter((pod) => textAt(conditionOf(pod, "PodScheduled"), "status") === "False");

@@ -2,7 +2,7 @@
 
 import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../core/messages/message.ts";
-import { durationText } from "../../../core/verbs/params.ts";
+import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import { type Diagnosis, risksToShow } from "../diagnose.ts";
 import type { Next } from "../finding.ts";
 import { keyOf, type Named } from "../named.ts";
@@ -198,6 +198,6 @@ function policyWhyCommand({ target }: Diagnosis, { cluster }: RenderOptions): st
 
 /** Whole minutes: nobody compares seconds at night. */
 const ago = (ms: number): string =>
-  ms < 60_000 ? "less than a minute" : durationText(Math.floor(ms / 60_000) * 60_000);
+  ms < 60_000 ? "less than a minute" : formatDuration(Math.floor(ms / minuteMs) * minuteMs);
 
 const upper = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;

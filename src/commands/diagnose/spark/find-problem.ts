@@ -3,6 +3,7 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import {
   errorOf,
@@ -26,7 +27,7 @@ import { type SparkProblem, sparkStep } from "./problem.ts";
 import { isUnsettled, type Run, runOf } from "./runs.ts";
 
 /** spark-submit takes seconds, and a busy operator has a queue. */
-const submitsWithinMs = 5 * 60_000;
+const submitsWithinMs = 5 * minuteMs;
 
 export function findSparkProblem(world: World, app: KubeObject): SparkProblem | null {
   if (!isUnsettled(app)) return null;

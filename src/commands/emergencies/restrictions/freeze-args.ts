@@ -1,15 +1,16 @@
 // Normalises the arguments of `freeze`, such as “production for 2h” or “--until 18:00”.
 
 import { isRefusal, type Refusal, refuse, withFixes } from "../../../core/refusal.ts";
+import { dayMs, hourMs } from "../../../core/time/duration.ts";
 import { momentOf, zonedAt } from "../../../core/time/zone.ts";
 import type { SettleContext } from "../../../core/verbs/action.ts";
 import type { TypedArgs } from "../../../core/verbs/context.ts";
 import { readDuration } from "../../../core/verbs/params.ts";
 
 /** The default duration: long enough to think, short enough not to be forgotten. */
-const defaultDurationMs = 4 * 3_600_000;
+const defaultDurationMs = 4 * hourMs;
 /** A longer freeze belongs in the policy, where it is approved. */
-const maxDurationMs = 31 * 86_400_000;
+const maxDurationMs = 31 * dayMs;
 
 /** Turns the end into an absolute time, so that later readers need neither `for 2h` nor the requester's time zone. */
 export function settleFreeze(typed: TypedArgs, said: SettleContext): TypedArgs | Refusal {
@@ -116,7 +117,7 @@ function untilMoment(text: string, { now, zone }: SettleContext): number | Refus
 
 function nextAt(minute: number, now: number, zone: string): number | null {
   for (const ahead of [0, 1, 2]) {
-    const moment = momentOf(zonedAt(now + ahead * 86_400_000, zone), minute, zone);
+    const moment = momentOf(zonedAt(now + ahead * dayMs, zone), minute, zone);
     if (moment !== null && moment > now) return moment;
   }
   return null;

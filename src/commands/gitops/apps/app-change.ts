@@ -9,8 +9,9 @@ import type { ObjectChange } from "../../../core/records/object-change.ts";
 import type { Invocation } from "../../../core/records/plan.ts";
 import type { PlannedEnd } from "../../../core/records/temporary-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { dayMs, formatDuration } from "../../../core/time/duration.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
-import { durationText, readDuration, target } from "../../../core/verbs/params.ts";
+import { readDuration, target } from "../../../core/verbs/params.ts";
 import { appTitle, isArgo, isSuspended, suspension, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { controllerOf } from "../../../kubernetes/gitops/claimed-owners.ts";
 import {
@@ -33,7 +34,7 @@ export const appParam = target({
 export const appAccessRules = (...verbs: readonly string[]): readonly AccessRule[] =>
   Object.values(appKinds).map((kind) => ({ ...kind, verbs }));
 
-const [minSuspensionMs, maxSuspensionMs] = [60_000, 7 * 86_400_000];
+const [minSuspensionMs, maxSuspensionMs] = [60_000, 7 * dayMs];
 
 export function readLength(text: string): number | Refusal {
   const ms = readDuration(text);
@@ -103,7 +104,7 @@ export const deploysNote = ({ object, children }: App): string =>
   `It deploys to ${formatAppDestination(object)}. ${formatChildren(children)}`.trim();
 
 export const endNote = ({ afterMs }: PlannedEnd): string =>
-  `After ${durationText(afterMs)} it syncs by itself again, also during a halt or a freeze. Update the source before then to keep your change.`;
+  `After ${formatDuration(afterMs)} it syncs by itself again, also during a halt or a freeze. Update the source before then to keep your change.`;
 
 export function suspendFor(
   { object, ref, generator }: Live & Pick<App, "generator">,

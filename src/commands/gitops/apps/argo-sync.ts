@@ -6,8 +6,8 @@ import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.
 import { exactName, fullName, requestAnnotation } from "../../../core/kube/kube.ts";
 import type { Draft, Invocation, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
-import { durationText } from "../../../core/verbs/params.ts";
 import { appTitle, isSyncing, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { deployedBy, formatAppDestination } from "../../../kubernetes/gitops/deployed.ts";
 import { argoSync } from "../../../kubernetes/judges/gitops.ts";
@@ -71,7 +71,7 @@ export function argoDraft(
   ];
   const says = "Its source still names another revision, and the next sync deploys that again.";
   return draft({
-    title: `Sync ${formatApp(app)} to ${shortRevision(revisions.join(", "))}${end === null ? "" : ` and suspend it for ${durationText(end.afterMs)}`}`,
+    title: `Sync ${formatApp(app)} to ${shortRevision(revisions.join(", "))}${end === null ? "" : ` and suspend it for ${formatDuration(end.afterMs)}`}`,
     changes: [boundToSource(appPatch(app, body, deployedBy(object, isUnseen ? "anything" : "listed")), app, "sync")],
     goals: [
       {

@@ -9,7 +9,7 @@ import type { Load } from "../../../core/ports/query-engine.ts";
 import type { EngineServer } from "../../../core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { durationText } from "../../../core/verbs/params.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { costOf, requestedByPod } from "./cost.ts";
 import type { LoadOrReason } from "./engine.ts";
@@ -73,7 +73,7 @@ function loadLines({ running, queued, longestWaitMs, memoryBytes }: Load, reques
   const share = requestedBytes === 0 ? "" : ` of the workers' ${gib(requestedBytes)}`;
   return [
     `Running: ${running}, using ${gib(memoryBytes)}${share}`,
-    `Queued: ${queued === 0 ? "none" : `${queued}, the oldest for ${durationText(longestWaitMs)}`}`,
+    `Queued: ${queued === 0 ? "none" : `${queued}, the oldest for ${formatDuration(longestWaitMs)}`}`,
   ];
 }
 

@@ -9,14 +9,13 @@ import type { Draft } from "../../../core/records/plan.ts";
 import type { Repeat } from "../../../core/records/planned-runbook.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { dayMs } from "../../../core/time/duration.ts";
 import { momentText, reachedAt, zonedAt } from "../../../core/time/zone.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { readDuration } from "../../../core/verbs/params.ts";
 import type { RunbookDryRun, RunbookService } from "../../../features/runbooks/model/port.ts";
 import { defaultDays, maxDays } from "./flags.ts";
 import { formatScheduleCommand, type ScheduleArgs, withScheduledSuggestions } from "./schedule-command.ts";
-
-const dayMs = 86_400_000;
 
 export const whenParam = {
   usage: "WHEN",

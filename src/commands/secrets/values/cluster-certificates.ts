@@ -3,6 +3,7 @@
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
+import { dayMs } from "../../../core/time/duration.ts";
 import type { Problem, SuggestedFix } from "../../../core/verbs/check.ts";
 import {
   certificateKind,
@@ -64,7 +65,7 @@ export function certificateFix({ ref, managed }: ClusterCertificate): SuggestedF
 
 export function formatExpiry(endsAt: number, now: number): string {
   const day = new Date(endsAt).toISOString().slice(0, 10);
-  const days = Math.floor((endsAt - now) / 86_400_000);
+  const days = Math.floor((endsAt - now) / dayMs);
   if (endsAt <= now) return `expired on ${day}`;
   return `expires ${days === 0 ? "within a day" : `in ${counted(days, "day")}`}, on ${day}`;
 }

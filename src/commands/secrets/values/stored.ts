@@ -1,7 +1,7 @@
 // Lists a cluster's Secrets without their values, each with the ExternalSecret that fills it.
 import { numberAt, textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
-import { age } from "../../../kubernetes/age.ts";
+import { formatKubectlAge } from "../../../core/time/duration.ts";
 import { statusTime } from "../../../kubernetes/cert-manager.ts";
 import { externalSecretKind, isSynced, secretNameOf, syncProblem } from "../../../kubernetes/external-secrets.ts";
 import { type ListingContext, listReadable } from "../../../kubernetes/live/in-clusters.ts";
@@ -52,5 +52,5 @@ export const isFailing = ({ external }: SecretInfo): boolean => external !== nul
 export function formatSyncState({ object }: Live, now: number): string {
   const store = textAt(object, "spec", "secretStoreRef", "name") || "its store";
   if (!isSynced(object)) return `not synced from ${store}: ${syncProblem(object)}`;
-  return `synced from ${store} ${age(now - (statusTime(object, "refreshTime") ?? now))} ago`;
+  return `synced from ${store} ${formatKubectlAge(now - (statusTime(object, "refreshTime") ?? now))} ago`;
 }

@@ -5,6 +5,7 @@ import { at, isJsonObject, type Json, numberAt } from "../../../core/json/json.t
 import { type RiskKind, riskKinds } from "../../../core/policy/risk.ts";
 import { datasetPattern } from "../../../core/records/quality.ts";
 import type { RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
+import { hourMs } from "../../../core/time/duration.ts";
 import { readDuration } from "../../../core/verbs/params.ts";
 import { exactlyOne, keysIn, unlessText } from "../../checks.ts";
 import { groups, name } from "../../kinds.ts";
@@ -12,7 +13,6 @@ import { unlessKnown } from "../../suggestion.ts";
 import { anyMap, jobProblems, objectProblems } from "./objects.ts";
 import { number } from "./parameters.ts";
 
-const hourMs = 3_600_000;
 const upToADay = (fromSeconds: number) =>
   unlessText((text) => {
     const ms = Number(readDuration(text));

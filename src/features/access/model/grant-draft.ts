@@ -10,8 +10,8 @@ import type { Person, PersonRef } from "../../../core/person.ts";
 import type { Credential, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
 import { reasonOf } from "../../../core/records/agent.ts";
 import type { Goal } from "../../../core/records/plan.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
-import { durationText } from "../../../core/verbs/params.ts";
 import type { GainedRights } from "./rights.ts";
 
 const readBackWithinMs = 60_000;
@@ -68,7 +68,7 @@ export function grantDraft(facts: GrantFacts, { lengthMs, commandContext, benefi
     gains: gained.lines,
   };
   return {
-    title: `Grant ${beneficiary.name} ${role.name} in ${where} for ${durationText(lengthMs)}${startText(notBefore)}`,
+    title: `Grant ${beneficiary.name} ${role.name} in ${where} for ${formatDuration(lengthMs)}${startText(notBefore)}`,
     changes,
     goals: goalsOf(changes, probe),
     undo: { kind: "none", because: `it ends by itself. To end it earlier: \`/ops revoke ${id}\`` },

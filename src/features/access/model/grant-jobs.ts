@@ -1,5 +1,6 @@
 // Schedules the background jobs of an access grant: expiry warnings and the end of the grant.
 import type { Grant } from "../../../core/records/access.ts";
+import { hourMs, minuteMs } from "../../../core/time/duration.ts";
 
 export interface GrantJob {
   readonly job: "grant-warn" | "grant-end";
@@ -7,10 +8,8 @@ export interface GrantJob {
   readonly dueAt: number;
 }
 
-const minute = 60_000;
-
 /** An active grant is polled at this interval, so that the bot notices if somebody removed it by hand. */
-export const grantPollIntervalMs = 5 * minute;
+export const grantPollIntervalMs = 5 * minuteMs;
 
 /**
  * The job is due when the grant expires. For a grant that is already ending it is due at once, under its own id, so
@@ -47,8 +46,8 @@ function nextPollAt(grant: Grant): number {
  * its warning at half time.
  */
 export function warningsOf(grant: Pick<Grant, "lengthMs">): readonly number[] {
-  if (grant.lengthMs >= 3 * 60 * minute) return [60 * minute, 10 * minute];
-  return grant.lengthMs > 15 * minute ? [10 * minute] : [Math.floor(grant.lengthMs / 2)];
+  if (grant.lengthMs >= 3 * hourMs) return [hourMs, 10 * minuteMs];
+  return grant.lengthMs > 15 * minuteMs ? [10 * minuteMs] : [Math.floor(grant.lengthMs / 2)];
 }
 
 /** Returns the warning that is due, or null. If several are due, the latest one wins. */

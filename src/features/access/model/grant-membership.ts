@@ -6,7 +6,7 @@ import type { Member, Membership } from "../../../core/ports/access-targets.ts";
 import type { Grant, HeldMembership, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
 import { membershipChange } from "../../../core/records/membership.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { durationText } from "../../../core/verbs/params.ts";
+import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import { type GrantTerms, requestIdOfGrant, startText } from "./grant-draft.ts";
 import { isSameMembership, type OverlappingGrants, refuseAlreadyHeld } from "./grant-overlap.ts";
 import type { Grants } from "./port.ts";
@@ -25,7 +25,7 @@ export interface MembershipFacts {
   readonly notBefore: number | null;
 }
 
-const readBackWithinMs = 2 * 60_000;
+const readBackWithinMs = 2 * minuteMs;
 
 export async function observeMembership(
   grants: Grants,
@@ -86,7 +86,7 @@ export function membershipDraft(facts: MembershipFacts, wanted: GrantTerms): Dra
     probe: null,
   };
   return {
-    title: `Grant ${beneficiary.name} ${role.name} in ${where} for ${durationText(lengthMs)}${startText(notBefore)}`,
+    title: `Grant ${beneficiary.name} ${role.name} in ${where} for ${formatDuration(lengthMs)}${startText(notBefore)}`,
     changes: [membershipChange(held, { before: false, after: true })],
     goals: [{ kind: "effect", change: 0 }],
     undo: { kind: "none", because: `it ends by itself. To end it earlier: \`/ops revoke ${id}\`` },

@@ -2,6 +2,7 @@
 import type { CallToolResult } from "@modelcontextprotocol/server";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { maxAnswerPages, type PagePosition } from "./pages.ts";
 
 export const pageCacheTtlMs = 600_000;
@@ -78,7 +79,7 @@ export function makePageCache({ clock, newId }: { readonly clock: Clock; readonl
 function gone(tool: string): Refusal {
   return refuse(
     "bad-argument",
-    `This cursor is unknown or has expired. Pages are kept for ${pageCacheTtlMs / 60_000} minutes, on one replica, until it restarts.`,
+    `This cursor is unknown or has expired. Pages are kept for ${pageCacheTtlMs / minuteMs} minutes, on one replica, until it restarts.`,
     `Call ${tool} again without cursor. If it happens again, ask for less, so that the answer fits on one page.`,
   );
 }

@@ -7,6 +7,7 @@ import type { Person } from "../../../core/person.ts";
 import type { Job } from "../../../core/ports/store.ts";
 import type { Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { hourMs } from "../../../core/time/duration.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 import { appendAudit } from "../../../dispatch/append-audit.ts";
 import { plainEvent } from "../../../dispatch/audit-events.ts";
@@ -19,7 +20,7 @@ import { rememberIn } from "../remember.ts";
 import { reportJob, timesAround } from "./times.ts";
 
 /** A report that an outage delayed is still posted within this time. An older one is no longer news. */
-const lateMs = 3_600_000;
+const lateMs = hourMs;
 /** The next one is a month away. */
 const monthlyLateMs = 24 * lateMs;
 

@@ -2,12 +2,10 @@
 import type { ReportConfig } from "../../../core/config/config.ts";
 import { noRequest } from "../../../core/ids.ts";
 import type { Job } from "../../../core/ports/store.ts";
+import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
 
 type Times = Pick<ReportConfig, "days" | "dayOfMonth" | "atMinute" | "timeZone">;
-
-const dayMs = 86_400_000;
-const minuteMs = 60_000;
 
 /**
  * The newest time until now, and the first one after it. A local time that the clocks skip is the first that they show after it; of

@@ -7,6 +7,7 @@ import type { TicketFiling } from "../../../core/records/follow-up.ts";
 import type { IncidentFollowUp } from "../../../core/records/follow-up-listing.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
+import { hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { followUpId, ticketDraft } from "../model/follow-ups/format.ts";
 import { type FollowUpStep, settleMs } from "../model/follow-ups/lifecycle.ts";
@@ -14,8 +15,6 @@ import { changeIncident, recordHappening } from "../record/store-step.ts";
 import type { TaskHandler } from "../task-handler.ts";
 import { asIncidentStep, parseFollowUpJob } from "./store.ts";
 
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
 const pollMs = 15 * minuteMs;
 
 interface Work extends IncidentFollowUp {

@@ -3,7 +3,7 @@
 import { bold, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
 import { drillStages } from "../../../core/records/drill.ts";
 import { type Incident, isOngoing } from "../../../core/records/incident.ts";
-import { durationText } from "../../../core/verbs/params.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
 
 /** One line for each stage. Only what people achieved can meet a target. */
 export function drillTimes({ drill, declaredAt, acknowledgedAt }: Incident): readonly string[] {
@@ -18,7 +18,7 @@ export function drillTimes({ drill, declaredAt, acknowledgedAt }: Incident): rea
   return drillStages.map((stage) => {
     const [at, target] = [reached[stage], targets[`${stage}Ms`]];
     const took = at === null ? Infinity : Math.max(1, Math.ceil((at - declaredAt) / 1_000)) * 1_000;
-    return `${took <= target ? "✓" : "✗"} ${stage}: ${at === null ? "not reached" : durationText(took)} (target ${durationText(target)})`;
+    return `${took <= target ? "✓" : "✗"} ${stage}: ${at === null ? "not reached" : formatDuration(took)} (target ${formatDuration(target)})`;
   });
 }
 

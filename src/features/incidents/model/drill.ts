@@ -6,12 +6,13 @@ import { type Incident, isOngoing, type Service, serviceText } from "../../../co
 import { changedObjects } from "../../../core/records/plan.ts";
 import type { Request } from "../../../core/records/request.ts";
 import type { TemporaryChange } from "../../../core/records/temporary-change.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { drillResults, drillTimes } from "./drill-messages.ts";
 import { isAboutTheSame } from "./open.ts";
 import type { IncidentStep } from "./step.ts";
 
 /** After a drill, pods get this long to become ready and alerts to stop. It is twice Alertmanager's default group_interval. */
-export const settleMs = 10 * 60_000;
+export const settleMs = 10 * minuteMs;
 
 export const serviceOfObject = ({ cluster, namespace, name }: ObjectRef): Service => ({ cluster, namespace, name });
 

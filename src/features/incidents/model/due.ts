@@ -1,9 +1,8 @@
 // Computes when an incident escalates, and when its responders are reminded.
 import type { Incident, IncidentsConfig, Severity } from "../../../core/records/incident.ts";
 import { isOngoing } from "../../../core/records/incident.ts";
+import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
-
-const dayMs = 86_400_000;
 
 export function schedulesFor({ service, alert }: Incident, { escalation }: IncidentsConfig): readonly string[] {
   // An alert of an unknown cluster still names its namespace.
@@ -18,7 +17,7 @@ export function responseDue(from: number, severity: Severity, config: IncidentsC
   const { year, month, day } = zonedAt(from, config.timeZone);
   const mornings = Array.from({ length: 8 }, (_, index) => Date.UTC(year, month - 1, day + index))
     .filter((midnight) => days.includes(new Date(midnight).getUTCDay() || 7))
-    .map((midnight) => reachedAt(midnight + fromMinute * 60_000, config.timeZone));
+    .map((midnight) => reachedAt(midnight + fromMinute * minuteMs, config.timeZone));
   return Math.min(...mornings.filter((morning) => morning > from));
 }
 

@@ -2,6 +2,7 @@
 
 import type { Picture } from "../../../core/messages/picture.ts";
 import { type Incident, serviceText } from "../../../core/records/incident.ts";
+import { dayMs, hourMs } from "../../../core/time/duration.ts";
 import { momentText } from "../../../core/time/zone.ts";
 
 export interface Times {
@@ -47,7 +48,7 @@ export function figuresOf(incidents: readonly Incident[], zone: string): readonl
     .sort((a, b) => b.month.localeCompare(a.month) || b.count - a.count || a.service.localeCompare(b.service));
 }
 
-const halfMonthMs = 14 * 86_400_000;
+const halfMonthMs = 14 * dayMs;
 /** The middle of a month is in that month in every zone. */
 const middleOf = (month: string): number => Date.parse(`${month}-15T12:00Z`);
 
@@ -66,7 +67,7 @@ export function figuresPicture(
   for (const day = new Date(first); day.getTime() <= last; day.setUTCMonth(day.getUTCMonth() + 1))
     months.push(day.getTime());
   const [unit, unitMs] =
-    (msOf(known[0]) ?? 0) > 5 * 3_600_000 ? (["hours", 3_600_000] as const) : (["minutes", 60_000] as const);
+    (msOf(known[0]) ?? 0) > 5 * hourMs ? (["hours", hourMs] as const) : (["minutes", 60_000] as const);
   const series = [...Map.groupBy(known, ({ service }) => service)].map(([name, own]) => ({
     name,
     points: months.map((at) => {

@@ -4,9 +4,9 @@ import type { Button, Icon, Message, Span } from "../../../core/messages/message
 import { notice } from "../../../core/messages/notice.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import { momentText } from "../../../core/time/zone.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
-import { durationText } from "../../../core/verbs/params.ts";
 
 export const commandButton = (label: string, command: string): Button => ({
   action: "run-command",
@@ -42,7 +42,8 @@ export function topicOf(incident: Incident): string {
 }
 
 /** Formats a duration. Seconds are shown only in the first minute. */
-export const lengthText = (ms: number): string => durationText(ms < 60_000 ? ms : Math.floor(ms / 60_000) * 60_000);
+export const lengthText = (ms: number): string =>
+  formatDuration(ms < 60_000 ? ms : Math.floor(ms / minuteMs) * minuteMs);
 
 export function entryText({ kind, by, text, editedAt, isDeleted }: TimelineEntry): string {
   const name = by?.name ?? "An app";

@@ -6,6 +6,7 @@ import { type Incident, serviceText, type TimelineEntry } from "../../../core/re
 import type { Plot } from "../../../core/records/incident-report.ts";
 import { activeBreakGlassUse, activeVotes, isApprovedWithRun, type Request } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { plottedOf, queryToPlot } from "../model/alerts.ts";
@@ -90,7 +91,7 @@ export async function wholePlot(handling: CommandDeps, incident: Incident): Prom
   const { systems, clock, inForce } = handling.deps;
   const { alert, service, startedAt } = incident;
   if (systems.gauges().length === 0) return [];
-  const minutes = Math.ceil((clock.now() - startedAt + marginMs) / 60_000);
+  const minutes = Math.ceil((clock.now() - startedAt + marginMs) / minuteMs);
   for (const metric of [
     plottedOf(queryToPlot(alert, service) ?? "").query,
     service?.name && `errors ${serviceText(service)}`,

@@ -6,6 +6,7 @@ import { type Store, StoreUnavailable } from "../../../core/ports/store.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { channelOf } from "../../../core/records/incident.ts";
 import { filesAsTextKey, postTo } from "../../../core/records/outbox.ts";
+import { hourMs } from "../../../core/time/duration.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { isFirst } from "../../../dispatch/once.ts";
 import { reportMessage } from "../model/report/messages.ts";
@@ -15,7 +16,7 @@ import { currentReport } from "./draft.ts";
 import { newestReport, withReport } from "./versions.ts";
 
 /** After this the channel is archived anyway. The report stays in the store. */
-const maxWaitMs = 3_600_000;
+const maxWaitMs = hourMs;
 
 async function tryReport(handling: CommandDeps, incident: Incident): Promise<ShownReport | null> {
   try {

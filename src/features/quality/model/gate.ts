@@ -2,8 +2,8 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { Tally, Validation } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { formatKubectlAge } from "../../../core/time/duration.ts";
 import { readDuration } from "../../../core/verbs/params.ts";
-import { age } from "../../../kubernetes/age.ts";
 import { annotationOf, isQuarantined, maxAgeAnnotation, quoted } from "./dataset.ts";
 import type { Dataset, Validations } from "./port.ts";
 import { slackMs } from "./readers/read-log.ts";
@@ -67,5 +67,8 @@ function checkFreshness(dataset: Dataset, last: Validation, now: number): Gate |
     return { state: "unknown", says: `${maxAgeAnnotation} is ${quoted(maxAge)}, not a duration like 90m, 6h or 7d.` };
   if (last.at > now + slackMs) return { state: "unknown", says: "The last validation is dated in the future." };
   if (now - last.at <= ms) return null;
-  return { state: "stale", says: `The last validation is ${age(now - last.at)} old. The limit is ${maxAge}.` };
+  return {
+    state: "stale",
+    says: `The last validation is ${formatKubectlAge(now - last.at)} old. The limit is ${maxAge}.`,
+  };
 }

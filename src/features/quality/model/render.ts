@@ -10,7 +10,7 @@ import {
   type Piece,
 } from "../../../core/messages/message.ts";
 import type { Validation } from "../../../core/records/quality.ts";
-import { age } from "../../../kubernetes/age.ts";
+import { formatKubectlAge } from "../../../core/time/duration.ts";
 import { annotationOf, qualityLabel, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
 import type { DatasetStatus, FoundDatasets } from "./find.ts";
 import { formatValidationResult, hasPassed, percentOf } from "./gate.ts";
@@ -84,7 +84,7 @@ function historyOf(ended: readonly Validation[], now: number): readonly Part[] {
   return rows.length === 0 ? [] : [{ kind: "table", columns: ["AGE", "RESULT", "SCORE"], rows }];
 }
 
-const ageOf = ({ at }: Validation, now: number): string => age(Math.max(0, now - at));
+const ageOf = ({ at }: Validation, now: number): string => formatKubectlAge(Math.max(0, now - at));
 const scoreText = (one: Validation | undefined): string => (one?.tally ? `${percentOf(one.tally)}%` : "-");
 
 /** In points, against the last score before it. */

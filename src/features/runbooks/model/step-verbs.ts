@@ -7,6 +7,7 @@ import type { Call, Kind } from "../../../core/kube/kube.ts";
 import { collectionPath, fieldManager, fullName, kindTitle } from "../../../core/kube/kube.ts";
 import { approvalStepVerb } from "../../../core/records/run.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { hourMs } from "../../../core/time/duration.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { defineChange } from "../../../core/verbs/action.ts";
 import { field, flag } from "../../../core/verbs/params.ts";
@@ -14,7 +15,7 @@ import { hasEnd } from "../../../kubernetes/completion.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
 
 /** An upper bound. The run stops watching at the step's own deadline. */
-const createdWithinMs = 25 * 3_600_000;
+const createdWithinMs = 25 * hourMs;
 
 export const createStep = defineChange({
   name: "runbook create",

@@ -4,6 +4,7 @@ import { canonicalJson } from "../../../core/json/digest.ts";
 import { type Json, type JsonObject, numberAt } from "../../../core/json/json.ts";
 import type { Invocation } from "../../../core/records/plan.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { SystemDraft } from "../../system/change.ts";
 import { nextText, scalingCronsOf, scheduleOf, zoneIn } from "../cron.ts";
@@ -21,7 +22,7 @@ interface Facts {
   readonly longestRunMs: number;
 }
 
-const activeWithinMs = 5 * 60_000;
+const activeWithinMs = 5 * minuteMs;
 
 export function applyDraft(facts: Facts, commandContext: CommandContext): SystemDraft | Refusal {
   const { ref, live, resource, user } = facts;

@@ -3,6 +3,7 @@
 import { costLines, costOfPods, type Requested } from "../../../core/config/prices.ts";
 import { type JsonObject, mapAt, numberAt } from "../../../core/json/json.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { flagOf, wholeNumber } from "../../../core/verbs/params.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
 import { scalingCronsOf } from "../cron.ts";
@@ -20,7 +21,7 @@ export function replicasParam(summary: string) {
 }
 
 /** Pods of a query engine take minutes to start. */
-const verifyWithinMs = 10 * 60_000;
+const verifyWithinMs = 10 * minuteMs;
 
 export const scale = withCanonicalRef(
   wanted,

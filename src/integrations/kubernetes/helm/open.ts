@@ -13,6 +13,7 @@ import {
 } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { mergedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagFields } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";
@@ -34,7 +35,7 @@ export interface HelmParts extends Unpacking {
 
 const renderWithinMs = 60_000;
 /** Helm itself gives each hook five minutes. */
-const runWithinMs = 20 * 60_000;
+const runWithinMs = 20 * minuteMs;
 
 export function openHelm(parts: HelmParts): Helm {
   const { reader, known, key } = parts;

@@ -5,6 +5,7 @@ import {
   type RecentChangeKind,
   recentChangesRetentionMs,
 } from "../../../core/ports/recent-changes.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 
 /** Some 1.5 MB for a cluster in which everything changes. */
 const maxChanges = 5_000;
@@ -12,7 +13,7 @@ const maxChanges = 5_000;
 const slack = 500;
 
 /** The same action on the same object within this time of the last counts as one change, with a count. */
-const mergeWithinMs = 10 * 60_000;
+const mergeWithinMs = 10 * minuteMs;
 const briefMs = 60_000;
 const isRoutine: ReadonlySet<RecentChangeKind> = new Set(["changed", "scaled", "ready", "not-ready"]);
 

@@ -2,6 +2,7 @@
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { canI } from "../access.ts";
 import type { Api } from "../api.ts";
 import type { BackOff } from "../back-off.ts";
@@ -57,7 +58,7 @@ export async function persistChanges(
 }
 
 /** A permission that is granted later is noticed within this time. */
-const askAgainMs = 10 * 60_000;
+const askAgainMs = 10 * minuteMs;
 
 /**
  * Requests metadata only. Checks the permission first: a denied read of Secrets would alarm readers of the cluster's

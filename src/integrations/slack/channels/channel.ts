@@ -2,10 +2,11 @@
 // Slack has no idempotency keys, so a repeated call checks the current state.
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type IncidentChannels, TryLater } from "../../../core/ports/incident-channels.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { Calls } from "./calls.ts";
 
 /** `created` is by Slack's clock, `since` by ours. */
-const skewMs = 3 * 60_000;
+const skewMs = 3 * minuteMs;
 /** Source: docs.slack.dev/reference/methods/conversations.invite */
 const invitesPerCall = 100;
 /** These are about one of the invited people, not about the call. */

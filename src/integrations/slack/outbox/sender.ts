@@ -2,6 +2,7 @@
 
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
+import { hourMs } from "../../../core/time/duration.ts";
 import type { SlackSession } from "../connect.ts";
 import { type Failure, failureOf, failureText, isOutage } from "../failure.ts";
 import { within } from "../within.ts";
@@ -30,7 +31,7 @@ const settleMs = 120_000;
 const maxHoldMs = 2_000;
 
 /** A reply waits this long for a first message of which nothing is known. */
-const threadWaitMs = 3_600_000;
+const threadWaitMs = hourMs;
 
 /** The lease that makes this process the one that sends. */
 export interface SenderLease {

@@ -3,6 +3,7 @@
 import type { Json } from "../../../core/json/json.ts";
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { SlackAccount } from "../../../core/person.ts";
+import { dayMs } from "../../../core/time/duration.ts";
 import { actionOf } from "../render/controls.ts";
 import type { SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
@@ -48,7 +49,7 @@ export function decode(body: Json, home: SlackWorkspace): Incoming {
 const editMark = ":edited:";
 
 /** Shorter than deliveries are remembered, or an edit of an older message could run a change a second time. */
-const editableMs = 24 * 3_600_000;
+const editableMs = dayMs;
 
 /**
  * Decodes an author's edit of a command as a new delivery, so that each edit is answered once. `deliveryOf` gives the

@@ -1,5 +1,6 @@
 // Azure Resource Manager client for one data factory: builds its paths and lists its pipeline and activity runs.
 import { type JsonObject, textAt } from "../../../core/json/json.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { JsonRequest } from "../../../integrations/https/json.ts";
 import type { Call } from "../../operator.ts";
 import { readAllPages } from "../common/pages.ts";
@@ -24,7 +25,7 @@ export interface Factory {
 }
 
 /** Azure's clock and the operator's may differ. */
-const skewMs = 5 * 60_000;
+const skewMs = 5 * minuteMs;
 
 export const runPath = (runId: string) => `/pipelineruns/${encodeURIComponent(runId)}`;
 

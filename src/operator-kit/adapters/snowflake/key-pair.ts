@@ -1,12 +1,13 @@
 // Signs in to Snowflake with a key pair, by a JWT that the operator signs itself.
 // Source: "Authenticating to the server" of the SQL API.
 import { createHash, createPrivateKey, createPublicKey, type KeyObject, sign } from "node:crypto";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { SignIn } from "../common/platform.ts";
 import { optionalVariable, type ReadVariable, requiredVariable } from "../common/variables.ts";
 
 /** Snowflake accepts an hour at most. */
 const lastsSeconds = 30 * 60;
-const tokenCacheMs = 20 * 60_000;
+const tokenCacheMs = 20 * minuteMs;
 
 export function keyPair(named: ReadVariable, account: string, now: () => number): SignIn {
   const user = requiredVariable(named, "SNOWFLAKE_USER", "the login name of the key's user", /^.+$/);

@@ -3,10 +3,10 @@
 import type { FollowUp } from "../../../../core/records/follow-up.ts";
 import type { IncidentsConfig } from "../../../../core/records/incident.ts";
 import { type Refusal, refuse } from "../../../../core/refusal.ts";
+import { dayMs, minuteMs } from "../../../../core/time/duration.ts";
 import { momentText, reachedAt } from "../../../../core/time/zone.ts";
 import type { IncidentActionContext } from "../step.ts";
 
-const dayMs = 86_400_000;
 const weekdays = ["sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"];
 
 export const dueText = (ms: number, { timeZone }: IncidentsConfig): string => momentText(ms, timeZone).slice(0, 10);
@@ -50,5 +50,5 @@ export function nextReminder({ dueAt, doneAt, remindedAt = null }: FollowUp, con
   const day = weekdays
     .map((_, index) => first + index * dayMs)
     .find((one) => days.includes(new Date(one).getUTCDay() || 7));
-  return reachedAt((day ?? first) + fromMinute * 60_000, config.timeZone);
+  return reachedAt((day ?? first) + fromMinute * minuteMs, config.timeZone);
 }

@@ -5,6 +5,7 @@ import type { FollowUp } from "../../../../core/records/follow-up.ts";
 import type { IncidentFollowUp } from "../../../../core/records/follow-up-listing.ts";
 import type { Incident } from "../../../../core/records/incident.ts";
 import { isRefusal, type Refusal, refuse } from "../../../../core/refusal.ts";
+import { minuteMs } from "../../../../core/time/duration.ts";
 import type { FollowUpAct, NewFollowUp } from "../follow-ups-port.ts";
 import type { IncidentActionContext } from "../step.ts";
 import { dueText, readDue } from "./dates.ts";
@@ -20,7 +21,7 @@ export interface FollowUpStep {
 
 const maxPerIncident = 100;
 /** How long a call whose answer was lost may still create its ticket. */
-export const settleMs = 15 * 60_000;
+export const settleMs = 15 * minuteMs;
 
 export function addedFollowUp(
   incident: Incident,

@@ -3,10 +3,11 @@
 import type { Picture } from "../../../../core/messages/picture.ts";
 import type { Incident } from "../../../../core/records/incident.ts";
 import { valueText } from "../../../../core/text/value-text.ts";
+import { minuteMs } from "../../../../core/time/duration.ts";
 import { zonedText } from "../message-parts.ts";
 
 /** The time shown before and after the incident, to show what is normal. */
-export const marginMs = 15 * 60_000;
+export const marginMs = 15 * minuteMs;
 
 export const plotName = (id: string, index: number): string => `${id}-plot-${index + 1}.png`;
 

@@ -1,7 +1,7 @@
 // Parses dbt's run_results.json and sources.json into check results.
 // Source: schemas.getdbt.com.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../../core/json/json.ts";
-import { age } from "../../../../kubernetes/age.ts";
+import { formatKubectlAge } from "../../../../core/time/duration.ts";
 import { type CheckResult, momentAt, type Report, rowsIn } from "./report.ts";
 
 /** Empty for any other object. */
@@ -33,7 +33,7 @@ function checkOf(result: Json): readonly CheckResult[] {
   const name = nameOf(textAt(result, "unique_id"));
   if (status === "pass") return [{ name, outcome: "passed", detail: "" }];
   const seconds = at(result, "max_loaded_at_time_ago_in_s");
-  const loaded = typeof seconds === "number" ? `loaded ${age(Math.max(0, seconds) * 1_000)} ago` : "";
+  const loaded = typeof seconds === "number" ? `loaded ${formatKubectlAge(Math.max(0, seconds) * 1_000)} ago` : "";
   const detail = loaded || rowsIn(at(result, "failures")) || (details.get(status) ?? "unknown status");
   return [{ name, outcome: status === "warn" ? "warned" : "failed", detail }];
 }

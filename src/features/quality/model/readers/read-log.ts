@@ -4,6 +4,7 @@ import { mapInSlices } from "../../../../core/async/event-loop.ts";
 import { at, type JsonObject } from "../../../../core/json/json.ts";
 import type { Tally, Validation } from "../../../../core/records/quality.ts";
 import { redact } from "../../../../core/secrets/secrets.ts";
+import { minuteMs } from "../../../../core/time/duration.ts";
 import { dbt } from "./dbt.ts";
 import { documentsIn } from "./documents.ts";
 import { greatExpectations } from "./great-expectations.ts";
@@ -12,7 +13,7 @@ import { type CheckResult, type Format, formats } from "./report.ts";
 export type Result = Pick<Validation, "tally" | "trouble">;
 
 /** The clocks of nodes differ. */
-export const slackMs = 5 * 60_000;
+export const slackMs = 5 * minuteMs;
 const maxFindings = 5;
 const maxNameLength = 100;
 
