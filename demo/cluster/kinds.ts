@@ -20,7 +20,7 @@ export interface Kind {
 }
 
 /** What a CustomResourceDefinition adds. */
-export interface CustomKind {
+interface CustomKind {
   readonly openApi: JsonObject;
   readonly printerColumns: readonly JsonObject[];
   readonly scale: JsonObject | undefined;

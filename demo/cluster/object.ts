@@ -1,7 +1,7 @@
 // The type of a Kubernetes object as the sample cluster stores it, with common accessors.
 import { asObjects, asString, type JsonObject } from "./json.ts";
 
-export interface ObjectMeta extends JsonObject {
+interface ObjectMeta extends JsonObject {
   name: string;
   namespace?: string;
   uid?: string;

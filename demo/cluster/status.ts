@@ -41,7 +41,7 @@ export class ApiError extends Error {
   }
 }
 
-export const qualified = (of: GroupResource): string => (of.group === "" ? of.plural : `${of.plural}.${of.group}`);
+const qualified = (of: GroupResource): string => (of.group === "" ? of.plural : `${of.plural}.${of.group}`);
 
 function detailsOf(of: GroupResource, name: string): JsonObject {
   return { ...(name === "" ? {} : { name }), ...(of.group === "" ? {} : { group: of.group }), kind: of.plural };

@@ -147,6 +147,6 @@ export class Storage {
   }
 }
 
-export function tooOld(asked: number, oldest: number): ApiError {
+function tooOld(asked: number, oldest: number): ApiError {
   return expired(`too old resource version: ${asked} (${oldest})`);
 }

@@ -24,8 +24,8 @@ const COUNTED = new Set([
   "discovery.k8s.io/endpointslices",
 ]);
 
-export const hasStatus = (kind: Kind): boolean => kind.subresources.includes("status");
-export const countsGenerations = (kind: Kind): boolean => kind.custom !== undefined || COUNTED.has(kind.storedAs);
+const hasStatus = (kind: Kind): boolean => kind.subresources.includes("status");
+const countsGenerations = (kind: Kind): boolean => kind.custom !== undefined || COUNTED.has(kind.storedAs);
 
 /** The fields whose change counts as a new generation; annotations count for Deployments, which copy them down. */
 function counted(kind: Kind, object: JsonObject): JsonObject {

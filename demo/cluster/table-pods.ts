@@ -4,7 +4,7 @@ import type { KubeObject } from "./object.ts";
 import { age } from "./table-age.ts";
 
 /** The word `kubectl get pods` shows under STATUS. */
-export function podStatusText(pod: KubeObject): string {
+function podStatusText(pod: KubeObject): string {
   const statuses = asObjects(at(pod, "status", "containerStatuses"));
   let text = asString(at(pod, "status", "reason"), asString(at(pod, "status", "phase"), "Pending"));
   for (const status of [...statuses].reverse()) {

@@ -140,7 +140,7 @@ export type ActionSource =
   | { readonly kind: "home" };
 
 /** As in Slack's view.state.values: block_id → action_id → the element's value. */
-export type ViewStateValues = Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, unknown>>>>>>;
+type ViewStateValues = Readonly<Record<string, Readonly<Record<string, Readonly<Record<string, unknown>>>>>>;
 
 /** `errors`: response_action "errors" of a view_submission, by block_id. `problem`: what Slack would show in red. */
 export interface PageActResult {
@@ -148,6 +148,3 @@ export interface PageActResult {
   readonly problem?: string;
   readonly errors?: Readonly<Record<string, string>>;
 }
-
-/** POST /page/api/upload?as=U…&name=…  with the file's bytes as body → the uploaded file, to be named in `say`. */
-export type PageUploadResult = PageFile;

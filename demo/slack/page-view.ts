@@ -10,7 +10,7 @@ import { textOf } from "./read.ts";
 import type { Channel, Message, StoredFile, User, ViewRecord } from "./records.ts";
 import { BOT_USER, SLACKBOT, TEAM } from "./seed.ts";
 
-export function pageUser(user: User): PageUser {
+function pageUser(user: User): PageUser {
   const { id, name, realName, title, color, isBot } = user;
   return { id, name, realName, title, color, isBot };
 }

@@ -26,7 +26,7 @@ function isSnapshot(value: unknown): value is Snapshot {
   return typeof value === "object" && value !== null && "version" in value && value.version === 1;
 }
 
-export function saveSnapshot(path: string, snapshot: Snapshot): void {
+function saveSnapshot(path: string, snapshot: Snapshot): void {
   mkdirSync(dirname(path), { recursive: true });
   const next = `${path}.next`;
   const file = openSync(next, "w", 0o600);

@@ -16,10 +16,10 @@ import { directChannel } from "./web-api/direct.ts";
 import { fileJson } from "./wire.ts";
 
 /** Where something is used: a message, the person's topmost modal, or their Home. */
-export type Where = { readonly channel: string; readonly ts: string } | "modal" | "home";
+type Where = { readonly channel: string; readonly ts: string } | "modal" | "home";
 
 /** What is typed into a modal: by action_id or block_id, a value or several. */
-export type Fields = Readonly<Record<string, string | readonly string[]>>;
+type Fields = Readonly<Record<string, string | readonly string[]>>;
 
 export interface Person {
   readonly id: string;
@@ -69,7 +69,7 @@ export interface Person {
 
 type Without<T> = T extends { readonly as: string } ? Omit<T, "as"> : never;
 /** A PageAct without its `as`. */
-export type DistributedAct = Without<PageAct>;
+type DistributedAct = Without<PageAct>;
 
 export function personOf(inside: SlackContext, id: string): Person {
   const channelId = (name: string) => {

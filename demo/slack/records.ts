@@ -35,7 +35,7 @@ export interface Enterprise {
   readonly name: string;
 }
 
-export interface Pin {
+interface Pin {
   readonly ts: string;
   readonly by: string;
   readonly at: number;
@@ -69,7 +69,7 @@ export interface Channel {
   readonly canvas?: { readonly id: string; readonly markdown: string };
 }
 
-export interface Reaction {
+interface Reaction {
   readonly name: string;
   readonly users: readonly string[];
 }
@@ -94,7 +94,7 @@ export interface Message {
   readonly ephemeralTo?: string;
 }
 
-export interface FileShare {
+interface FileShare {
   readonly channel: string;
   readonly ts: string;
   readonly threadTs?: string;

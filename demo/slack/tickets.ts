@@ -24,7 +24,7 @@ export interface ResponseTarget {
   readonly original: Message | undefined;
 }
 
-export type Exchange<T> =
+type Exchange<T> =
   | { readonly kind: "given"; readonly value: T }
   | { readonly kind: "expired" }
   | { readonly kind: "used" }

@@ -52,7 +52,7 @@ export interface WriteNotifier {
   listen(heard: (wrote: WriteNotification) => void): void;
 }
 
-export interface WriteNotification {
+interface WriteNotification {
   readonly audit: number;
   /** The jobs that were added. */
   readonly put?: readonly Job[];

@@ -57,7 +57,7 @@ export interface Operations {
   stopping(): void;
 }
 
-export interface Served {
+interface Served {
   readonly store: Store;
   readonly workspace: Workspace;
   readonly clusters: OpenClusters;

@@ -45,10 +45,6 @@ export function hashRecord(event: AuditEvent, previous: ChainHead, at: number): 
   return { record: { ...unhashed, hash }, line: withHash(text, hash) };
 }
 
-export function lineOf(record: AuditRecord): string {
-  return textOf(record);
-}
-
 /** Recomputes a record's hash and its canonical line. Throws on values that are not JSON. */
 export function rehashRecord(record: AuditRecord): { readonly hash: Digest; readonly line: string } {
   const { hash: _, ...unhashed } = record;

@@ -10,7 +10,7 @@ import { checkTlogProof } from "./proof.ts";
 import { proveRequest } from "./prove.ts";
 import { verifyLog } from "./verify.ts";
 
-export const auditUsage = `countersign audit WORDS        [--since 7d] [--until 1d] [--limit N] [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR]
+const auditUsage = `countersign audit WORDS        [--since 7d] [--until 1d] [--limit N] [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR]
 countersign audit verify       [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR]
 countersign audit export       --out FILE [--archive DIR]
 countersign audit prove ID     --out DIR [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR]

@@ -9,7 +9,7 @@ import { tlogProof } from "./proof.ts";
 import { leafHash, MerkleTree } from "./tree.ts";
 import type { Lines } from "./verify.ts";
 
-export interface ProvedRecord {
+interface ProvedRecord {
   readonly seq: number;
   readonly code: string;
   /** The record as exported. */

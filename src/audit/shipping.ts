@@ -3,7 +3,7 @@ import type { AuditRecord } from "../core/records/audit.ts";
 import { prunedSeq } from "./entry.ts";
 import type { Lines } from "./verify.ts";
 
-export interface ShippedRecord {
+interface ShippedRecord {
   readonly seq: number;
   /** null if it was pruned before it was sent. Only its leaf is left. */
   readonly record: AuditRecord | null;
@@ -11,7 +11,7 @@ export interface ShippedRecord {
   readonly line: string;
 }
 
-export interface Batch {
+interface Batch {
   readonly first: number;
   readonly last: number;
   readonly records: readonly ShippedRecord[];

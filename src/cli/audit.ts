@@ -98,7 +98,7 @@ async function defaultsOf(config: Config, argv: readonly string[], env: NodeJS.P
 }
 
 /** Returns null for a snapshot, although it may contain the socket of the bot that it was taken from. */
-export async function botOn(directory: string): Promise<RunningBot | null> {
+async function botOn(directory: string): Promise<RunningBot | null> {
   return isSnapshot(directory) ? null : findBot(directory);
 }
 

@@ -18,7 +18,7 @@ export const groups = s.namesOf<GroupName>();
 export const assurance = s.choice(assurances);
 
 const channelPattern = "^(#[^ #,A-Z]{1,80}|[CGD][A-Z0-9]{2,})$";
-export const channelSchema = { type: "string", pattern: channelPattern, examples: ["#ops"] };
+const channelSchema = { type: "string", pattern: channelPattern, examples: ["#ops"] };
 export const channel = s.kind<string>(channelSchema);
 export const channels = s.namesOf<string>({ items: channelSchema });
 

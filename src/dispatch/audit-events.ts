@@ -5,7 +5,7 @@ import { agentIn, type Person } from "../core/person.ts";
 import type { AuditActor, AuditCode, AuditEvent } from "../core/records/audit.ts";
 import type { Request } from "../core/records/request.ts";
 
-export function actorOf(person: Person): AuditActor {
+function actorOf(person: Person): AuditActor {
   return {
     human: person.human,
     userId: person.account.userId,

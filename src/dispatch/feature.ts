@@ -106,10 +106,10 @@ export interface Feature {
   readonly temporary?: (deps: Deps) => Promise<readonly TemporaryThing[]>;
 }
 
-export type FeatureJob = (handling: CommandDeps, ...job: Parameters<JobHandler>) => ReturnType<JobHandler>;
+type FeatureJob = (handling: CommandDeps, ...job: Parameters<JobHandler>) => ReturnType<JobHandler>;
 
 /** Leaves out what belongs to a private incident that the reader is not in. `idOf` gives the id of the item's request. */
-export interface PrivacyFilter {
+interface PrivacyFilter {
   one<T>(found: T | null, idOf: (one: T) => string): Promise<T | null>;
   some<T>(all: readonly T[], idOf: (one: T) => string): Promise<readonly T[]>;
 }
@@ -125,13 +125,13 @@ export interface ServeContext {
   readonly accountOf: AccountOf;
 }
 
-export interface Served {
+interface Served {
   readonly routes: readonly Route[];
   /** For a path that needs the raw connection. It is asked before the routes, and stopped before the listener closes. */
   readonly endpoint?: { readonly path: string; readonly answer: HttpHandler; stop(): Done };
 }
 
-export interface ChangedSetting {
+interface ChangedSetting {
   readonly setting: PlannedSetting;
   readonly before: Json;
   readonly after: Json;
@@ -162,7 +162,7 @@ export type GoalWatcher<G> = (
 ) => Promise<GoalOutcome>;
 
 /** Hooks into temporary changes. The kernel undoes each one at its end, whatever these do. */
-export interface TemporaryChangeHooks {
+interface TemporaryChangeHooks {
   /** Runs at each poll before the change's end, and can end it early. */
   readonly onPoll?: (deps: Deps, tx: Tx, timed: TemporaryChange) => Done;
   /** Takes the place of the kernel's watch until the change ends. Returns null where the change is not this feature's. */

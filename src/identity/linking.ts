@@ -66,7 +66,7 @@ export function ended(link: AccountLink, now: number): AccountLink {
 }
 
 /** Updates a link after a later sign-in of the same subject. It keeps `linkedAt` and the last step-up. */
-export function refreshed(before: AccountLink, now: Link): AccountLink {
+function refreshed(before: AccountLink, now: Link): AccountLink {
   const { linkedAt, steppedUpAt } = before.link;
   return { ...before, link: { ...now, linkedAt, steppedUpAt }, revision: before.revision + 1 };
 }

@@ -30,7 +30,7 @@ export interface Overlay {
  * Pure. Adds the link's data to a person from the directory. Names and addresses stay unchanged, and are only for
  * display.
  */
-export function withLink(
+function withLink(
   person: Person,
   overlay: Omit<Overlay, "clock" | "groups">,
   now: {

@@ -8,7 +8,7 @@ import { minuteMs } from "../core/time/duration.ts";
 import { formatNewLinkHint, formatSignInResultHint } from "./sign-in-hints.ts";
 
 /** Long enough for two sign-ins with a second factor on a phone. */
-export const signInTimeoutMs = 10 * minuteMs;
+const signInTimeoutMs = 10 * minuteMs;
 
 export type SignInEvent =
   /** A browser took the link up; the same browser may come back to it while it is at Slack. */

@@ -8,7 +8,7 @@ import { orderByTarget, type TargetOrder } from "./target-order.ts";
 import { WaitNotifier } from "./wait-notifier.ts";
 
 /** A claim that is not renewed expires after this. A dead process's jobs wait this long for another one. */
-export const leaseMs = 30_000;
+const leaseMs = 30_000;
 const renewEveryMs = 10_000;
 /** The maximum number of stored executions that are read to order them by target. */
 const maxInLine = 5_000;

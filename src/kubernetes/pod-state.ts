@@ -9,7 +9,7 @@ export interface PodState {
   readonly trouble: PodProblem | null;
 }
 
-export interface PodProblem {
+interface PodProblem {
   /** `CrashLoopBackOff`, `ImagePullBackOff`, `Unschedulable`, `NotReady`, `OOMKilled`, … */
   readonly reason: string;
   /** Milliseconds since the epoch. */

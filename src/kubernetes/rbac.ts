@@ -25,7 +25,7 @@ export interface ListedKind {
   readonly resource: string;
 }
 
-export interface Granted {
+interface Granted {
   /** ClusterRoles and Roles that may be bound in a namespace. */
   readonly clusterRoles: readonly string[];
   readonly roles: readonly string[];

@@ -14,7 +14,7 @@ export interface Serving {
   readonly clock: Clock;
 }
 
-export const callMs = 30_000;
+const callMs = 30_000;
 /** A call lives no longer than its deadline here, and as long again at the platform. */
 export const heldMs = 2 * callMs;
 export const maxAttempts = 5;

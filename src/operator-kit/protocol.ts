@@ -24,9 +24,9 @@ export type KnownRuntime = (typeof knownRuntimes)[number];
 export const isUnderWay = (runtime: KnownRuntime): boolean => runtime === "pending" || runtime === "running";
 
 export const statuses = ["active", "stopping", "deleting", "deleted"] as const;
-export type Status = (typeof statuses)[number];
+type Status = (typeof statuses)[number];
 
-export type Envelope = { readonly protocol: typeof protocol; readonly operator: string; readonly type: string };
+type Envelope = { readonly protocol: typeof protocol; readonly operator: string; readonly type: string };
 export type Place = { readonly workspace: string; readonly name: string };
 
 /** The fields that a resource's manifest declares. */

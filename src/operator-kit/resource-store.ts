@@ -62,7 +62,7 @@ export function openResourceStore(broker: Broker, bucket: string, type: string):
   };
 }
 
-export const neverSeen = ({ workspace, name }: Place): StoredResource => ({
+const neverSeen = ({ workspace, name }: Place): StoredResource => ({
   workspace,
   name,
   status: "deleted",

@@ -27,7 +27,7 @@ export interface ServedOn {
   readonly log: Pick<Log, "warn">;
 }
 
-export const pollEveryMs = 10_000;
+const pollEveryMs = 10_000;
 const reconnectMs = 1_000;
 const limits = { maxMessages: 10_000, duplicateWindowMs: 120_000 };
 

@@ -122,7 +122,7 @@ const nonceBytes = 12;
 const tagBytes = 16;
 
 /** `of` is the associated data: the result decrypts only with the same value. */
-export function encrypt(of: string, text: string, { key, random }: Encryptor): string {
+function encrypt(of: string, text: string, { key, random }: Encryptor): string {
   const nonce = random(nonceBytes);
   const cipher = createCipheriv("aes-256-gcm", key, nonce, { authTagLength: tagBytes });
   cipher.setAAD(Buffer.from(of));

@@ -3,18 +3,18 @@ import type { RequestId } from "../core/ids.ts";
 import type { Transaction } from "./backend.ts";
 import { statementOf } from "./dialect.ts";
 
-export interface HeldLock {
+interface HeldLock {
   readonly key: string;
   readonly owner: string;
 }
 
 /** `a:shop` and `a:shop/deployment/checkout` conflict; `a:shop` and `a:shopping` do not. */
-export function conflicts(one: string, other: string): boolean {
+function conflicts(one: string, other: string): boolean {
   return one === other || one.startsWith(`${other}/`) || other.startsWith(`${one}/`);
 }
 
 /** The other owner that blocks the first conflicting key, in the order given; or null. */
-export function holderOf(keys: readonly string[], owner: string, held: readonly HeldLock[]): string | null {
+function holderOf(keys: readonly string[], owner: string, held: readonly HeldLock[]): string | null {
   for (const key of keys) {
     const lock = held.find((candidate) => candidate.owner !== owner && conflicts(key, candidate.key));
     if (lock !== undefined) return lock.owner;

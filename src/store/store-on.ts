@@ -32,7 +32,7 @@ import { readSetting, writeSetting } from "./settings.ts";
 import { insertSignIn, replaceSignIn, signInReads } from "./sign-ins.ts";
 import { temporaryChangeReads, timedIn } from "./temporary-changes.ts";
 
-export interface Wrote {
+interface Wrote {
   readonly audit: number;
   readonly jobs: number;
   readonly outbox: number;

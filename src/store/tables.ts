@@ -130,7 +130,7 @@ export interface JobTableRow {
   claimed_until: number;
 }
 
-export interface ReviewRow {
+interface ReviewRow {
   id: string;
   request: string;
   /** The person who used break-glass. */
@@ -157,7 +157,7 @@ export interface LinkRow {
   pruned: number;
 }
 
-export interface AuditRow {
+interface AuditRow {
   seq: number;
   at: number;
   code: string;

@@ -2,7 +2,7 @@
 import { asObject, isObject, type JsonObject } from "../json.ts";
 
 /** What stands at one path element: whether the path itself is in the set, and what is below it. */
-export interface FieldNode {
+interface FieldNode {
   member: boolean;
   readonly below: FieldSet;
 }
@@ -32,7 +32,7 @@ export function isEmpty(set: FieldSet): boolean {
 }
 
 export const hasMember = (set: FieldSet, element: string): boolean => set.get(element)?.member === true;
-export const below = (set: FieldSet, element: string): FieldSet => set.get(element)?.below ?? emptySet();
+const below = (set: FieldSet, element: string): FieldSet => set.get(element)?.below ?? emptySet();
 
 /** The result shares what only one side has: nothing is inserted into a set once it is made. */
 function combine(left: FieldSet, right: FieldSet, keeps: (inLeft: boolean, inRight: boolean) => boolean): FieldSet {

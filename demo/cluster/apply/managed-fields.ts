@@ -2,7 +2,7 @@
 import { asObject, asObjects, asString, type Json, type JsonObject } from "../json.ts";
 import { type FieldSet, fromFieldsV1, isEmpty, toFieldsV1 } from "./field-set.ts";
 
-export type Operation = "Apply" | "Update";
+type Operation = "Apply" | "Update";
 
 export interface Owner {
   readonly manager: string;

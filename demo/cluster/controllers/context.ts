@@ -8,7 +8,7 @@ import type { ObjectAccess } from "../objects.ts";
 import type { PodLogs } from "../pods/log-store.ts";
 import type { Registry } from "../registry.ts";
 
-export interface PodTiming {
+interface PodTiming {
   /** From the making of a pod to its being ready, in milliseconds. */
   readonly podReadyMs: number;
   /** The first wait before a crashed container starts again; doubled each time up to thirty times itself. */
@@ -135,7 +135,6 @@ export function record(context: ControllerContext, about: KubeObject, happening:
   );
 }
 
-export const statusOf = (object: KubeObject): JsonObject => asObject(object.status);
 export const specOf = (object: KubeObject): JsonObject => asObject(object.spec);
 export const numberAt = (object: KubeObject, ...path: readonly string[]): number => asNumber(at(object, ...path));
 

@@ -40,7 +40,7 @@ function oldCounts(deployment: KubeObject): Counts {
   };
 }
 
-export function isComplete(deployment: KubeObject, counts: Counts): boolean {
+function isComplete(deployment: KubeObject, counts: Counts): boolean {
   const wanted = numberAt(deployment, "spec", "replicas");
   return counts.updated === wanted && counts.replicas === wanted && counts.available === wanted;
 }

@@ -1,7 +1,6 @@
 // GET of one object and of lists: selectors, pages, and the version a list was taken at.
 import { type Answer, type Backend, type Call, json } from "../call.ts";
 import type { JsonObject } from "../json.ts";
-import { apiVersionOf } from "../kinds.ts";
 import type { KubeObject } from "../object.ts";
 import { represent } from "../represent.ts";
 import { fieldSelector, labelSelector, type Matches } from "../selectors.ts";
@@ -107,9 +106,3 @@ function keepPage(backend: Backend, page: Page): string {
   if (kept.size > KEPT_PAGES && oldest !== undefined) kept.delete(oldest);
   return token;
 }
-
-/** The kind of a list of the kind. */
-export const listKind = (call: Pick<Call, "kind">): JsonObject => ({
-  kind: `${call.kind.kind}List`,
-  apiVersion: apiVersionOf(call.kind),
-});

@@ -21,7 +21,7 @@ import type { DeleteOptions } from "../write-rules.ts";
 import { selection } from "./read.ts";
 
 /** The body, checked for its kind and, as fieldValidation asks, for unknown and duplicate fields. */
-export function checkedBody(call: Call): JsonObject {
+function checkedBody(call: Call): JsonObject {
   const body = bodyObject(call);
   const { kind } = call;
   const apiVersion = asString(body.apiVersion, apiVersionOf(kind));
@@ -48,7 +48,7 @@ export function checkedBody(call: Call): JsonObject {
 }
 
 /** `unknown field "spec.foo"`, `duplicate field "spec.replicas"` */
-export function strictProblems(call: Call, body: JsonObject): readonly string[] {
+function strictProblems(call: Call, body: JsonObject): readonly string[] {
   const { kind } = call;
   if (kind.schema === undefined) return [];
   const unknown = decode(body, kind.schema, kind.kind, kind.version).unknownFields;

@@ -3,7 +3,7 @@ import { asObjects, asString, at, type JsonObject } from "../json.ts";
 import type { KubeObject } from "../object.ts";
 import { qosClass } from "../strategy.ts";
 
-export type ContainerState =
+type ContainerState =
   | { readonly kind: "waiting"; readonly reason: string; readonly message?: string }
   | { readonly kind: "running"; readonly startedAt: string; readonly ready: boolean }
   | { readonly kind: "terminated"; readonly end: Ending };

@@ -14,7 +14,7 @@ import type { KubeObject } from "../object.ts";
 import { defaultPodSpec } from "./pod-defaults.ts";
 
 /** Sets the member when it is not there. */
-export function put(object: JsonObject, name: string, value: Json): void {
+function put(object: JsonObject, name: string, value: Json): void {
   if (object[name] === undefined) object[name] = value;
 }
 

@@ -37,7 +37,7 @@ export function checkScope(inside: SlackContext, scope: string): Obj | undefined
 const families = { public: "channels", private: "groups", im: "im", mpim: "mpim" } as const;
 
 /** Source: the scopes tables of docs.slack.dev/reference/methods/conversations.*. */
-export function channelScope(channel: Channel, verb: "read" | "history" | "write"): string {
+function channelScope(channel: Channel, verb: "read" | "history" | "write"): string {
   if (verb === "write" && channel.kind === "public") return "channels:manage";
   return `${families[channel.kind]}:${verb}`;
 }

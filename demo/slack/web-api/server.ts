@@ -18,7 +18,7 @@ import { team } from "./team.ts";
 import { users } from "./users.ts";
 import { views } from "./views.ts";
 
-export const methods: Methods = {
+const methods: Methods = {
   ...canvases,
   ...channels,
   ...chat,

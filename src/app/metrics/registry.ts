@@ -6,7 +6,7 @@ type Named<Kind extends Family["kind"]> = {
   [Name in FamilyName]: (typeof families)[Name]["kind"] extends Kind ? Name : never;
 }[FamilyName];
 
-export type Labels = Readonly<Record<string, string>>;
+type Labels = Readonly<Record<string, string>>;
 
 export interface Metrics {
   count(name: Named<"counter">, labels?: Labels, by?: number): void;

@@ -27,7 +27,7 @@ const style =
 const styleHash = createHash("sha256").update(style).digest("base64");
 
 /** These pages handle cookies and URLs with secrets, so caching, framing, MIME sniffing and referrers are off. */
-export const pageHeaders: Readonly<Record<string, string>> = {
+const pageHeaders: Readonly<Record<string, string>> = {
   "content-type": "text/html; charset=utf-8",
   "cache-control": "no-store",
   "content-security-policy": `default-src 'none'; style-src 'sha256-${styleHash}'; form-action 'self'; frame-ancestors 'none'; base-uri 'none'`,
@@ -78,7 +78,7 @@ function actionHtml(action: NonNullable<Page["action"]>): string {
 }
 
 /** For text and for quoted attributes alike. */
-export function escaped(text: string): string {
+function escaped(text: string): string {
   return text
     .replaceAll("&", "&amp;")
     .replaceAll("<", "&lt;")

@@ -24,7 +24,7 @@ export type ReadExpression =
   | { readonly kind: "bad"; readonly says: string };
 
 /** An expression too long to read at a glance should be several rules. The limits also bound parsing time. */
-export const maxExpressionLength = 500;
+const maxExpressionLength = 500;
 const maxNodes = 300;
 const maxDepth = 40;
 const maxLoops = 2;

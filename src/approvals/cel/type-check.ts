@@ -27,7 +27,7 @@ export function typeCheck(root: Expr): TypeChecked {
   return { problems, asked };
 }
 
-export function typeOf(expr: Expr, checking: TypeCheckContext): CelType {
+function typeOf(expr: Expr, checking: TypeCheckContext): CelType {
   const { exprKind } = expr;
   switch (exprKind.case) {
     case "constExpr":

@@ -40,7 +40,7 @@ export type CelType =
 export const bool: CelType = { kind: "bool" };
 export const int: CelType = { kind: "int" };
 export const text: CelType = { kind: "text" };
-export const map: CelType = { kind: "map" };
+const map: CelType = { kind: "map" };
 export const open: CelType = { kind: "open" };
 export const listOf = (of: CelType): CelType => ({ kind: "list", of });
 const one = (domain: Domain): CelType => ({ kind: "text", domain });

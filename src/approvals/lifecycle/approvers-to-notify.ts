@@ -7,7 +7,7 @@ import type { Escalation, EscalationLevel } from "./events.ts";
 /** The user ids on call for each group's schedule; null if unknown. A group without a schedule is absent. */
 export type OnCallByGroup = ReadonlyMap<GroupName, ReadonlySet<string> | null>;
 
-export interface EligibleApprover {
+interface EligibleApprover {
   readonly person: PersonRef;
   /** The required groups that the person is in, directly or by delegation. */
   readonly groups: readonly GroupName[];

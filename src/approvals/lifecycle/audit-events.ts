@@ -31,7 +31,7 @@ export function relaxedIn({ powers }: Request): JsonObject {
   return powers?.isUsed === true ? { relaxedIn: powers.incident } : {};
 }
 
-export function actorOf(person: Person): AuditActor {
+function actorOf(person: Person): AuditActor {
   const subject = person.subject === null ? null : `${person.subject.issuer}#${person.subject.subject}`;
   return { ...refOf(person), teamId: person.account.teamId, subject, assurance: person.assurance };
 }

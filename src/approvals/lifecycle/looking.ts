@@ -9,7 +9,7 @@ import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events
 import { requestDetailsHint } from "./messages.ts";
 
 /** The mark expires if the person has not voted within this time. */
-export const lookingMs = 15 * minuteMs;
+const lookingMs = 15 * minuteMs;
 
 type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>;
 

@@ -70,7 +70,7 @@ function formatMismatch(expected: string, decision: Decision): string {
 }
 
 /** "allowed", "refused by year-end: no releases", "asked for 1 of platform" */
-export function formatDecisionOutcome(decision: Decision): string {
+function formatDecisionOutcome(decision: Decision): string {
   switch (decision.kind) {
     case "allow":
       return "allowed";

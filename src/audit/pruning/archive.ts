@@ -4,7 +4,7 @@ import type { OldIncident, OldRequest } from "../../core/ports/pruning.ts";
 import type { StoredLine } from "../../core/ports/store.ts";
 import { writeFileAtomic } from "../write-atomic.ts";
 
-export interface Archived {
+interface Archived {
   readonly file: string;
   /** Of the file's bytes: `sha256:` and hex. */
   readonly sha256: string;

@@ -79,6 +79,6 @@ export function recordedMessage(details: Json): string {
   return withoutStop(textAt(details, "says"));
 }
 
-export const withoutStop = (sentence: string): string => sentence.replace(/\.$/, "");
+const withoutStop = (sentence: string): string => sentence.replace(/\.$/, "");
 export const lowerFirst = (text: string): string =>
   /^[A-Z](?![A-Z])/.test(text) ? text.slice(0, 1).toLowerCase() + text.slice(1) : text;

@@ -24,7 +24,7 @@ export function grantParts(grant: Grant): readonly Piece[] {
   return parts;
 }
 
-export function whenText(grant: Grant): readonly Span[] {
+function whenText(grant: Grant): readonly Span[] {
   switch (grant.state) {
     case "planned": {
       const start: readonly Span[] = grant.notBefore === null ? [", starting"] : [", from ", time(grant.notBefore)];

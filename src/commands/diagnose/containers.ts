@@ -17,7 +17,7 @@ export interface Container {
   readonly end: Ending | null;
 }
 
-export interface Ending {
+interface Ending {
   readonly reason: string;
   readonly exitCode: number;
   readonly message: string;
@@ -78,7 +78,7 @@ export function isFailing(container: Container, now: number): boolean {
 }
 
 /** A container that has run this long since its last termination is healthy again. */
-export const recentMs = 10 * minuteMs;
+const recentMs = 10 * minuteMs;
 
 const youngMs = 2 * hourMs;
 

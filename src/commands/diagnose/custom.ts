@@ -22,7 +22,7 @@ export const reportsOwnState = (object: KubeObject): boolean =>
 const restingReasons = /^(?:Suspended|Paused|ReconcilePaused|Stopped|Hibernated|Completed|Succeeded|VMINotExists)$/i;
 
 /** It is not ready on purpose: switched off, finished, or being deleted. */
-export const isInactive = (object: KubeObject): boolean =>
+const isInactive = (object: KubeObject): boolean =>
   ["suspend", "suspended", "paused"].some((field) => at(object, "spec", field) === true) ||
   textAt(object, "metadata", "deletionTimestamp") !== "" ||
   restingReasons.test(conditionIn(object, "Ready")?.reason ?? "");

@@ -89,7 +89,7 @@ function byRank(a: Ranked, b: Ranked): number {
   );
 }
 
-export const idOf = ({ cause, object, says }: Finding): string => `${keyOf(object)} ${cause} ${says}`;
+const idOf = ({ cause, object, says }: Finding): string => `${keyOf(object)} ${cause} ${says}`;
 
 /** Returns the directly affected objects and everything that depends on them. */
 export function reachOf(world: World, { harmed }: Pick<Finding, "harmed">): ReadonlySet<string> {

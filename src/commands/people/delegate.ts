@@ -66,7 +66,7 @@ interface Terms {
 }
 
 /** `[GROUPS] for DURATION because REASON`; several groups with spaces or commas between them. */
-export function readTerms(text: string, to = "@PERSON"): Terms | Refusal {
+function readTerms(text: string, to = "@PERSON"): Terms | Refusal {
   const words = text.split(" ").filter((word) => word !== "");
   const lower = words.map((word) => word.toLowerCase());
   const because = lower.indexOf("because");

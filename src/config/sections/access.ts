@@ -44,7 +44,7 @@ const role = s.object("A role that people can have for a limited time.", ["name"
   }),
 });
 
-export type Role = s.ValueOf<typeof role>;
+type Role = s.ValueOf<typeof role>;
 
 export const access = s.optional("Access that ends by itself.", {
   roles: s.list("The roles that people can request.", role, { default: [], check: uniqueNames("role") }),

@@ -131,7 +131,7 @@ export interface DatabaseConfig {
 }
 
 export const signingAlgorithms = ["RS256", "PS256", "ES256", "EdDSA"] as const;
-export type SigningAlgorithm = (typeof signingAlgorithms)[number];
+type SigningAlgorithm = (typeof signingAlgorithms)[number];
 
 export interface IdentityConfig {
   /** Where browsers reach the bot: an origin without a slash at its end, `https://ops.example.com`. */

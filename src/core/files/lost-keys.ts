@@ -63,7 +63,7 @@ export function mustHaveKeys(of: KeyLocation, among: readonly KeyName[]): void {
   if (missing.some((name) => !accepted.includes(name))) throw new Error(missingText(of, missing));
 }
 
-export function missingText(of: KeyLocation, missing: readonly KeyName[]): string {
+function missingText(of: KeyLocation, missing: readonly KeyName[]): string {
   return `${lostText(of, missing)} ${putBackText(of, missing)}`;
 }
 

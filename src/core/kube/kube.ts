@@ -38,7 +38,7 @@ export interface ObjectRef extends Locator {
 export type KubeObject = JsonObject;
 
 /** How a write proves that the object is still the one that was read, and how version fields enter the call. */
-export type Guard =
+type Guard =
   /** JSON patch: `test` operations on /metadata/uid and /metadata/resourceVersion come first. */
   | "json-patch-test"
   /** Server-side apply, merge patch, update: metadata.uid and metadata.resourceVersion in the body. */

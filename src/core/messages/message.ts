@@ -25,7 +25,7 @@ export interface Button {
   readonly value: string;
 }
 
-export type ButtonAction =
+type ButtonAction =
   | "open-approve"
   | "open-deny"
   | "withdraw-vote"

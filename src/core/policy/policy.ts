@@ -102,7 +102,7 @@ export interface StepUp {
 
 /** From the fewest mentions to the most. */
 export const pings = ["none", "on-call", "all"] as const;
-export type Ping = (typeof pings)[number];
+type Ping = (typeof pings)[number];
 
 export interface TicketRule {
   /** RE2 syntax; what it finds in the reason is the ticket's id. */

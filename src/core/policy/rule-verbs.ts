@@ -4,7 +4,7 @@
 const systemsWithOlderGrantRules: readonly string[] = ["dataos"];
 
 /** What a rule must have under `verbs` to allow the verbs of this system; null where naming the system is enough. */
-export const verbsToName = (system: string): string | null =>
+const verbsToName = (system: string): string | null =>
   systemsWithOlderGrantRules.includes(system) ? `${system} *` : null;
 
 /** No rule from before the verbs has one that begins with the system's name and a space; `*` does not count. */

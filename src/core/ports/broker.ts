@@ -41,7 +41,7 @@ export interface StreamLimits {
   readonly duplicateWindowMs: number;
 }
 
-export interface Route {
+interface Route {
   readonly stream: string;
   readonly subject: string;
 }

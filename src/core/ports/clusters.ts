@@ -358,7 +358,7 @@ export type GoalOutcome =
   | { readonly kind: "failed"; readonly says: string }
   | { readonly kind: "aborted"; readonly says: string };
 
-export interface ClusterHealth {
+interface ClusterHealth {
   readonly reachable: boolean;
   readonly version: string;
   readonly says: string;

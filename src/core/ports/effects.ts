@@ -41,7 +41,7 @@ export const notReadBack = "What it changed was not read back.";
 /** `REQUEST-INDEX`, stable for the life of the request. It is written into what is created, so that `look` finds it. */
 export type EffectKey = string;
 
-export interface AfterSending {
+interface AfterSending {
   /** What was recorded of the answer to `send`. It outlives the process. */
   readonly says: string;
   readonly clock: Clock;

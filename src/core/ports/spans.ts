@@ -1,7 +1,7 @@
 // The port for tracing spans. Spans describe the bot's work and never contain what people typed.
 import type { RequestId } from "../ids.ts";
 
-export type SpanName =
+type SpanName =
   | "command"
   | "vote"
   | "button"
@@ -12,7 +12,7 @@ export type SpanName =
   | "verification"
   | "recovery";
 
-export interface SpanOf {
+interface SpanOf {
   readonly name: SpanName;
   /** The request, if it is known from the start. The span then joins that request's trace, in every process. */
   readonly request: RequestId | null;

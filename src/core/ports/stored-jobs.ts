@@ -62,7 +62,7 @@ export interface JobRetry {
   readonly failures: number;
 }
 
-export interface JobFilter {
+interface JobFilter {
   readonly kinds: readonly JobKind[];
   /** Due by this time. Claimed jobs are included. */
   readonly by: number;

@@ -63,7 +63,7 @@ export const minGrantMs = 60_000;
  * One permission that the holder lacked before. The cluster is asked about it to confirm that a grant is active or has
  * ended.
  */
-export interface Probe {
+interface Probe {
   readonly cluster: string;
   readonly subject: ClusterNames;
   readonly access: Access;
@@ -97,7 +97,7 @@ export interface HeldMembership {
   readonly member: Member;
 }
 
-export const grantStates = ["planned", "active", "ending", "ended"] as const;
+const grantStates = ["planned", "active", "ending", "ended"] as const;
 /**
  * `planned`: approved, but not yet read back. `active`: the cluster confirms the access.
  * `ending`: its removal has begun, but is not yet confirmed. `ended`: it is gone.

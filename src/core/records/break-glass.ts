@@ -28,7 +28,7 @@ export interface BreakGlass {
   readonly review: ReviewRule;
 }
 
-export interface ReviewRule {
+interface ReviewRule {
   readonly group: GroupName;
   /** How many people must review a use. Whoever used it, requested the change or wrote it never counts. */
   readonly count: number;
@@ -53,7 +53,7 @@ export interface BreakGlassUse {
 
 export type ReviewState = "open" | "ok" | "not-ok";
 
-export interface Verdict {
+interface Verdict {
   readonly by: PersonRef;
   readonly ok: boolean;
   readonly reason: string;

@@ -4,7 +4,7 @@ import type { RequestId } from "../ids.ts";
 export const drillVerb = "drill start";
 
 export const drillStages = ["acknowledge", "diagnose", "mitigate", "recover"] as const;
-export type DrillStage = (typeof drillStages)[number];
+type DrillStage = (typeof drillStages)[number];
 
 export interface DrillsConfig {
   readonly defaultForMs: number;

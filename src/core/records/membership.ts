@@ -4,7 +4,7 @@ import { at, textAt } from "../json/json.ts";
 import type { HeldMembership } from "./access.ts";
 import type { Change, EffectChange, Goal, Plan } from "./plan.ts";
 
-export const membershipEffect = "membership";
+const membershipEffect = "membership";
 
 /** Whether the person is a member before and after the change. */
 export interface MembershipTransition {
@@ -36,7 +36,7 @@ export function membershipIn(change: Change): (HeldMembership & MembershipTransi
 }
 
 /** A membership change as it appears in files, machine-readable records and digests. */
-export interface NamedMembership extends HeldMembership, MembershipTransition {
+interface NamedMembership extends HeldMembership, MembershipTransition {
   readonly kind: "membership";
 }
 
@@ -50,7 +50,7 @@ export interface StoredPlan extends Omit<Plan, "changes" | "goals"> {
   readonly goals: readonly (Goal | MembershipGoal)[];
 }
 
-export function namedMembership(change: Change): NamedMembership | null {
+function namedMembership(change: Change): NamedMembership | null {
   const found = membershipIn(change);
   return found === null ? null : { kind: "membership", ...found };
 }

@@ -3,7 +3,7 @@ import type { RequestId } from "../ids.ts";
 import type { Message } from "../messages/message.ts";
 
 /** Where a message goes. */
-export interface Destination {
+interface Destination {
   readonly channelId: string;
   /** Thread's first message, or the key of an outbox message that starts it; null posts into the channel. */
   readonly thread: { readonly ts: string } | { readonly key: string } | null;

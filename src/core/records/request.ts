@@ -68,7 +68,7 @@ export interface Looking {
 }
 
 /** Who was asked to approve the current version, apart from its card. */
-export interface AskedApprovers {
+interface AskedApprovers {
   /** The last escalation level that was reached. 0 before the first. */
   readonly rung: 0 | 1 | 2 | 3;
   /** Everybody who was asked, by user id. */

@@ -49,7 +49,7 @@ export function requestOfPurpose(purpose: SignInPurpose): RequestId | null {
   }
 }
 
-export const signInStates = [
+const signInStates = [
   "begun", // the link was given in Slack, no browser has it yet
   "at-slack", // bound to a browser, which is proving the Slack account
   "at-provider", // Slack proven; the browser is proving the subject
@@ -57,7 +57,7 @@ export const signInStates = [
   "finished", // done: nothing more can be done with it
   "refused", // a proof was not what it must be
 ] as const;
-export type SignInState = (typeof signInStates)[number];
+type SignInState = (typeof signInStates)[number];
 
 /** The state held between two pages. It is encrypted at rest, and erased when the sign-in ends. */
 export interface SignInProgress {

@@ -39,7 +39,7 @@ export function copiedLine(bytes: Uint8Array, file: string): string {
 }
 
 /** Converts Windows and old Mac line ends to LF. */
-export function plainLineEnds(text: string): string {
+function plainLineEnds(text: string): string {
   return text.includes("\r") ? text.replace(/\r\n?/g, "\n") : text;
 }
 

@@ -119,7 +119,7 @@ export interface OwnAction<P extends Params, N extends PortName> extends ActionB
   ) => Promise<OwnForm | Refusal | null>;
 }
 
-export interface VerbAliases {
+interface VerbAliases {
   /** In lower case: `get operator`. */
   readonly words?: readonly string[];
   /** `apply`, with a manifest that has this `type` and no `kind`. */

@@ -4,7 +4,7 @@
 export type Automation = "agents" | "runbooks" | "schedules";
 
 /** The basic verb whose purpose a change serves. `other`: none does. */
-export type Intent =
+type Intent =
   | "apply"
   | "rollback"
   | "restart"
@@ -22,7 +22,7 @@ export type Intent =
   | "other";
 
 /** The basic reads of a cluster. */
-export type BasicRead = "status" | "get" | "describe" | "logs" | "events" | "top" | "history";
+type BasicRead = "status" | "get" | "describe" | "logs" | "events" | "top" | "history";
 
 export interface ChangeTraits {
   /** Rules and freezes that restrict this verb restrict it too. Rules that allow it do not. */

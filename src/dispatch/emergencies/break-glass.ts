@@ -123,7 +123,7 @@ function questionFor(deps: Deps, request: Request, person: Person): Promise<Ques
 }
 
 /** The name to type as confirmation: the object's or the setting's, or the cluster's if there are several objects. */
-export function targetOf({ changes }: Pick<Plan, "changes">): string {
+function targetOf({ changes }: Pick<Plan, "changes">): string {
   const names = changes.map((change) => changeView(change).typed);
   const clusters = objectChanges(changes).map(({ object }): string => object.cluster);
   const [only, ...more] = [...new Set(names)];

@@ -48,7 +48,7 @@ export async function setSetting(
   return { kind: "stepped", request: set };
 }
 
-export function nameOf({ setting, item }: Pick<SettingChange, "setting" | "item">): string {
+function nameOf({ setting, item }: Pick<SettingChange, "setting" | "item">): string {
   return item === undefined ? `setting ${setting}` : `setting ${setting}/${item}`;
 }
 

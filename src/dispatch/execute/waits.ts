@@ -5,7 +5,7 @@ import type { Deps } from "../deps.ts";
 import { transition } from "../request/transition.ts";
 
 /** Returns the text for the card. */
-export function formatQueueReason(behind: JobWaitReason): string {
+function formatQueueReason(behind: JobWaitReason): string {
   if (behind.kind === "cluster") return `waiting: ${behind.underWay} other changes are running on ${behind.cluster}`;
   const { request } = behind.before;
   return behind.isUnderWay

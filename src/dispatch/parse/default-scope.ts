@@ -40,7 +40,7 @@ export function channelDefaults(
 }
 
 /** Finds the request whose card or command message starts the thread. */
-export async function requestOfThread(
+async function requestOfThread(
   deps: Pick<Deps, "store">,
   origin: Pick<Origin, "channelId" | "threadTs">,
 ): Promise<Request | null> {

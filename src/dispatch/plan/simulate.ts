@@ -84,7 +84,7 @@ function systemNamed({ asks = [] }: SimulatedVerb, { args, places }: QuestionInp
 }
 
 /** A target, or kubectl's --cluster and --namespace. What is about the bot itself, such as `halt`, has neither. */
-export function hasPlace({ params }: Pick<SimulatedVerb, "params">): boolean {
+function hasPlace({ params }: Pick<SimulatedVerb, "params">): boolean {
   return Object.entries(params).some(([key, { place }]) => place === "target" || key === "cluster");
 }
 

@@ -78,7 +78,7 @@ export function replacedCardOf(request: Request, changed: readonly string[]): Ou
   return card(request, replacedCard(request, changed));
 }
 
-export function undoCommand(deps: Pick<Deps, "verbs">, request: Request): string | null {
+function undoCommand(deps: Pick<Deps, "verbs">, request: Request): string | null {
   const { undo } = request.plan;
   if (undo.kind === "none") return null;
   const action = deps.verbs.get(undo.invocation.verb);

@@ -49,7 +49,7 @@ export interface SignInFlow {
   agree(cookie: string | null, formToken: string | null): Promise<PageText | Refusal>;
 }
 
-export interface Bound {
+interface Bound {
   readonly to: URL;
   readonly cookie: string;
 }

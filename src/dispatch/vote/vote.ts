@@ -295,7 +295,7 @@ export async function withdraw(
 }
 
 /** Refused clicks are events too. */
-export async function recordRefused(
+async function recordRefused(
   deps: Deps,
   request: Request,
   voter: Person,

@@ -11,7 +11,7 @@ import type { KnownCaller } from "./http/callers.ts";
 const minTokenLength = 16;
 
 /** Empty if the service is off. Throws if a caller is misconfigured, or could pass for another. */
-export function callersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
+function callersOf(config: Config, secrets: ServeContext["secrets"]): readonly KnownCaller[] {
   const callers = withTokens(config, secrets);
   const why = callers.map((caller) => checkCaller(caller, callers, config)).find((one) => one !== null);
   if (why !== undefined) throw new Error(why);

@@ -10,7 +10,7 @@ import { asHalted, haltNow } from "../../dispatch/request/on-hold.ts";
 import { transition } from "../../dispatch/request/transition.ts";
 import { type Sent, type Taken, takeApprovalCall } from "./take.ts";
 
-export interface Waiting {
+interface Waiting {
   readonly forMs: number;
   readonly signal: AbortSignal;
 }

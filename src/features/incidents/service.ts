@@ -17,7 +17,7 @@ const timeoutMs = 1_500;
 /** More words of a title are not looked up. */
 const maxTitleWords = 12;
 
-export function defaultCluster({ clusters }: Pick<Deps, "clusters">): string | null {
+function defaultCluster({ clusters }: Pick<Deps, "clusters">): string | null {
   const all = clusters.all();
   return (all.length === 1 ? all[0] : all.find(({ isDefault }) => isDefault))?.name ?? null;
 }

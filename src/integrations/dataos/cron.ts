@@ -20,7 +20,7 @@ const named: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Up to `count` moments after `afterMs`; none for what is no cron or no zone. */
-export function nextTimes(cron: string, zone: string, afterMs: number, count = 3): readonly number[] {
+function nextTimes(cron: string, zone: string, afterMs: number, count = 3): readonly number[] {
   const fields = (named.get(cron) ?? cron).trim().split(/\s+/);
   if (fields.length !== 5 || !isZone(zone) || !fields.every((one) => one.split(",").every((piece) => part.test(piece))))
     return [];

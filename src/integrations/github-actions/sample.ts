@@ -6,7 +6,7 @@ export const commitOf = (message: string) => ({
   commit: { message, author: { name: "Ana" } },
 });
 
-export const sampleCommits = ["Release 1.4.1", "Round the tax per line", "Retry the payment provider once"];
+const sampleCommits = ["Release 1.4.1", "Round the tax per line", "Retry the payment provider once"];
 
 export const sampleFiles: Readonly<Record<string, string>> = {
   "ci.yml": "on: [push, workflow_dispatch]\n",
@@ -23,7 +23,7 @@ on:
 `,
 };
 
-export const sampleLog = [
+const sampleLog = [
   "##[group]Run npm test",
   "\u001b[32m✔\u001b[0m adds an item to the cart",
   "\u001b[31m✖\u001b[0m rounds the tax of an order",

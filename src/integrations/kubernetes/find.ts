@@ -223,7 +223,7 @@ async function pages(
   return null;
 }
 
-export function refOf(cluster: ClusterName, kind: Kind, item: unknown): ObjectRef {
+function refOf(cluster: ClusterName, kind: Kind, item: unknown): ObjectRef {
   const object = isJsonObject(item) ? item : {};
   const namespace = at(object, "metadata", "namespace");
   return {

@@ -88,7 +88,7 @@ function linked(cluster: string, mapping: ImpersonationConfig, person: Linked): 
 }
 
 /** Whether the mapping uses groups and the groups from the person's sign-in have expired. */
-export function hasExpiredGroups({ groups }: ImpersonationConfig, { link, isLapsed }: Person): boolean {
+function hasExpiredGroups({ groups }: ImpersonationConfig, { link, isLapsed }: Person): boolean {
   return groups !== null && link !== undefined && isLapsed === true;
 }
 

@@ -10,7 +10,7 @@ import { isExpired } from "./refusals.ts";
 import { maxAnswerBytes, parseClusterJson, readStreamText, type Stream } from "./request.ts";
 import { retryAfterMs } from "./retry-after.ts";
 
-export interface WatchEvent {
+interface WatchEvent {
   readonly type: "ADDED" | "MODIFIED" | "DELETED" | "BOOKMARK";
   readonly object: JsonObject;
 }

@@ -12,7 +12,7 @@ export function refused(title: string, says: string, hint: string = again): Refu
   return refuse("sign-in-refused", `${title} ${says}.`, hint);
 }
 
-export function unavailable(title: string, says: string): Refusal {
+function unavailable(title: string, says: string): Refusal {
   return refuse("sign-in-unavailable", `${title} ${says}.`, later);
 }
 

@@ -8,7 +8,7 @@ import { placeLabels, truncateEnd, truncateMiddle } from "./labels.ts";
 import { daysText, monthText, monthTicks, ticksOf, tickText } from "./times.ts";
 
 /** What a phone shows in its width, at the size in which text can be read there. */
-export const size = { width: 720, height: 405 } as const;
+const size = { width: 720, height: 405 } as const;
 export const fontFamily = "Inter";
 
 /** A palette that colour-blind people can tell apart: Okabe and Ito, “Color universal design”. */

@@ -2,7 +2,7 @@
 import { WebAPIRateLimitedError } from "@slack/web-api";
 import type { Clock } from "../../core/ports/clock.ts";
 
-export interface QueuedCall {
+interface QueuedCall {
   readonly isOfMany: boolean;
   /** The latest time at which the call is still useful. */
   readonly until: number;

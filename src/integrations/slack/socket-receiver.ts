@@ -13,7 +13,7 @@ export interface SocketSettings extends SlackSocketSettings {
 }
 
 /** Slack sends each payload to any one of them. An app may have ten in all: docs.slack.dev/apis/events-api/using-socket-mode */
-export const socketsEach = 2;
+const socketsEach = 2;
 /** Slack renews a socket some hours after it was opened: two that were opened together would go together. */
 const apartMs = 60_000;
 /** Slack closes a socket some ten seconds after it said so. */
@@ -123,7 +123,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
 }
 
 /** Slack refused the app token: an operator must act. */
-export class TokenRefused extends Error {
+class TokenRefused extends Error {
   override readonly name = "TokenRefused";
   readonly code: string;
   constructor(code: string) {

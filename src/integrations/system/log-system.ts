@@ -5,7 +5,7 @@ import type { Fields, NamedFields } from "./log-fields.ts";
 import type { Origin } from "./log-origin.ts";
 
 /** Lines counted together. */
-export interface CountedGroup {
+interface CountedGroup {
   /** The group's origin, or else that of some of its lines. */
   readonly origins: readonly Origin[];
   readonly counts: readonly (readonly [atMs: number, count: number])[];

@@ -20,7 +20,7 @@ export class Unreadable extends Error {
   }
 }
 
-export function formatLocation({ line, path }: SourceLocation): string {
+function formatLocation({ line, path }: SourceLocation): string {
   return path.length === 0 ? `Line ${line}` : `Line ${line}, ${pathText(path)},`;
 }
 

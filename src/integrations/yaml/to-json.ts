@@ -19,7 +19,7 @@ export interface ParsedDocument {
   readonly otherwise: readonly ReinterpretedValue[];
 }
 
-export interface ReinterpretedValue {
+interface ReinterpretedValue {
   readonly path: Path;
   readonly typed: string;
   readonly value: number | boolean;

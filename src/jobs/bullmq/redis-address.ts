@@ -3,12 +3,12 @@
 import type { ConnectionOptions } from "node:tls";
 import { readLimited } from "../../core/files/read-limited.ts";
 
-export interface Node {
+interface Node {
   readonly host: string;
   readonly port: number;
 }
 
-export interface Login {
+interface Login {
   readonly user: string | null;
   /** Kept out of everything that prints an object. */
   readonly password: () => string | null;

@@ -18,7 +18,7 @@ export interface Address {
   readonly applicationName: string;
 }
 
-export const sslModes = ["disable", "require", "verify-ca", "verify-full"] as const;
+const sslModes = ["disable", "require", "verify-ca", "verify-full"] as const;
 type SslMode = (typeof sslModes)[number];
 
 const parameters = ["sslmode", "sslrootcert", "sslcert", "sslkey", "host", "application_name"] as const;

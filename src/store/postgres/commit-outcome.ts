@@ -5,7 +5,7 @@ import type { StatementResult } from "../worker-messages.ts";
 import { beginWrite, type CommitEvidence } from "./round.ts";
 import { command, send } from "./send.ts";
 
-export type CommitOutcome = "committed" | "not-committed" | "unknown";
+type CommitOutcome = "committed" | "not-committed" | "unknown";
 export type LookUpCommit = (evidence: CommitEvidence) => Promise<CommitOutcome>;
 
 export interface LookUpOptions {

@@ -40,7 +40,7 @@ export interface ConnectedDatabase {
   close(): Promise<void>;
 }
 
-export interface OpenOnPostgres extends StoreOptions {
+interface OpenOnPostgres extends StoreOptions {
   /** Where the keys are: the same ones for every replica. */
   readonly directory: string;
   readonly random: RandomBytes;

@@ -20,7 +20,7 @@ function ofSubsets(endpoints: KubeObject): readonly Endpoint[] {
 }
 
 /** `2 ready, 1 not ready` */
-export function readyText(endpoints: readonly Endpoint[]): string {
+function readyText(endpoints: readonly Endpoint[]): string {
   const ready = endpoints.filter(({ isReady }) => isReady).length;
   const others = endpoints.length - ready;
   return others === 0 ? `${ready} ready` : `${ready} ready, ${others} not ready`;

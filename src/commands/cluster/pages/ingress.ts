@@ -13,7 +13,7 @@ export async function ingressPage(cluster: Cluster, ingress: KubeObject): Promis
 }
 
 /** `slices` are the EndpointSlices of the ingress's namespace. */
-export function ingressParts(ingress: KubeObject, slices: RelatedObjects): readonly Part[] {
+function ingressParts(ingress: KubeObject, slices: RelatedObjects): readonly Part[] {
   const other = at(ingress, "spec", "defaultBackend");
   const rules = listAt(ingress, "spec", "rules").flatMap((rule) => {
     const host = textAt(rule, "host") || "any host";

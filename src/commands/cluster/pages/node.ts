@@ -13,7 +13,7 @@ export async function nodePage(cluster: Cluster, node: KubeObject): Promise<read
   return nodeParts(node, pods);
 }
 
-export function nodeParts(node: KubeObject, pods: RelatedObjects): readonly Part[] {
+function nodeParts(node: KubeObject, pods: RelatedObjects): readonly Part[] {
   const labels = mapAt(node, "metadata", "labels");
   const roles = Object.keys(labels).flatMap((key) => /^node-role\.kubernetes\.io\/(.+)$/.exec(key)?.[1] ?? []);
   const address = listAt(node, "status", "addresses").find((one) => textAt(one, "type") === "InternalIP");

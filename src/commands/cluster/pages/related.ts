@@ -20,7 +20,7 @@ export async function listRelated(
   return isRefusal(listed) ? null : cluster.hide(listed.items);
 }
 
-export interface Field {
+interface Field {
   readonly label: string;
   readonly value: Text;
 }

@@ -21,7 +21,7 @@ export async function servicePage(cluster: Cluster, service: KubeObject): Promis
   return serviceParts(service, pods, slices);
 }
 
-export function serviceParts(service: KubeObject, pods: RelatedObjects, slices: RelatedObjects): readonly Part[] {
+function serviceParts(service: KubeObject, pods: RelatedObjects, slices: RelatedObjects): readonly Part[] {
   const type = textAt(service, "spec", "type") || "ClusterIP";
   const selector = selectorText({ matchLabels: mapAt(service, "spec", "selector") });
   const endpoints = (slices ?? []).flatMap(endpointsIn);

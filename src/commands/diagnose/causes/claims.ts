@@ -22,7 +22,7 @@ const claimsOf = (pod: KubeObject): readonly string[] =>
     .filter((name) => name !== "");
 
 /** Returns the pods that use the claim and are not ready. */
-export const usersOf = (world: World, claim: Named): readonly Named[] =>
+const usersOf = (world: World, claim: Named): readonly Named[] =>
   world
     .all("Pod")
     .filter((pod) => isWanted(pod) && !isReady(pod) && textAt(pod, "metadata", "namespace") === claim.namespace)

@@ -8,7 +8,7 @@ import { isWanted } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 
 /** CoreDNS keeps the label of its predecessor. */
-export const dnsLabel = { "k8s-app": "kube-dns" } as const;
+const dnsLabel = { "k8s-app": "kube-dns" } as const;
 const isDns = (pod: KubeObject): boolean =>
   nameOf(pod).namespace === "kube-system" && labelsOf(pod)["k8s-app"] === dnsLabel["k8s-app"] && isWanted(pod);
 

@@ -56,7 +56,7 @@ async function touched(
 }
 
 /** The live values of the fields that a manifest sets: changes by hand show, and the server's defaults do not. */
-export function declaredPart(live: Json | undefined, declared: Json): Json | undefined {
+function declaredPart(live: Json | undefined, declared: Json): Json | undefined {
   if (declared === null) return null;
   if (live === undefined) return isEmpty(declared) ? declared : undefined;
   if (Array.isArray(declared) && Array.isArray(live))

@@ -9,7 +9,7 @@ export interface GrantJob {
 }
 
 /** An active grant is polled at this interval, so that the bot notices if somebody removed it by hand. */
-export const grantPollIntervalMs = 5 * minuteMs;
+const grantPollIntervalMs = 5 * minuteMs;
 
 /**
  * The job is due when the grant expires. For a grant that is already ending it is due at once, under its own id, so

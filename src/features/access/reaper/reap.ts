@@ -3,7 +3,7 @@ import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
 import { type GrantObject, type Verdict, verdictOn } from "./verdict.ts";
 
-export interface Listed {
+interface Listed {
   /** The cluster's own time when it answered, in ms. */
   readonly now: number;
   readonly objects: readonly GrantObject[];
@@ -12,7 +12,7 @@ export interface Listed {
 }
 
 /** The cluster as the reaper needs it. Every method throws what went wrong, in a sentence without secrets. */
-export interface GrantCluster {
+interface GrantCluster {
   list(): Promise<Listed>;
   /**
    * Deletes the object with this uid; succeeds if it is already gone. For a service account, the grant's Secret goes

@@ -34,7 +34,7 @@ export interface ProtocolSettings {
 }
 
 /** A request whose token was checked and whose body was read. */
-export interface Admitted {
+interface Admitted {
   readonly request: Request;
   readonly body: Json;
   readonly call: AgentCall;

@@ -19,7 +19,7 @@ export const instructions = [
   opsNotice,
 ].join("\n");
 
-export const maxWaitSeconds = 30;
+const maxWaitSeconds = 30;
 
 const text = (says: string, most = 1_000) => z.string().min(1).max(most).describe(says);
 const manifest = (says: string) => z.string().min(1).describe(says).optional();

@@ -15,7 +15,7 @@ import { plural } from "../../../core/text/plural.ts";
 import { maxIncidentTitleLength } from "./open.ts";
 import type { IncidentStep } from "./step.ts";
 
-export function proposedSeverity({ severity: label }: FiredAlert, { severityLabels }: IncidentsConfig): Severity {
+function proposedSeverity({ severity: label }: FiredAlert, { severityLabels }: IncidentsConfig): Severity {
   const configured = Object.entries(severityLabels).find(([value]) => value.toLowerCase() === label)?.[1];
   return configured ?? severities.find((one) => one.toLowerCase() === label) ?? "P2";
 }

@@ -10,7 +10,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { addVersion, newestReport, newestVersion, withReport } from "./versions.ts";
 
-export const canvasOf = ({ report, room }: Incident) =>
+const canvasOf = ({ report, room }: Incident) =>
   report?.canvas?.channelId === room.channelId ? report.canvas : undefined;
 
 /** Slack hands Markdown back in its own spelling. */
@@ -26,7 +26,7 @@ async function writtenVersion(tx: Tx, incident: Incident, text: string): Promise
 }
 
 /** Unless it refuses or throws `TryLater`, everything in the canvas is now in a stored version. */
-export async function saveCanvas(deps: Deps, incident: Incident): Promise<Incident | Refusal> {
+async function saveCanvas(deps: Deps, incident: Incident): Promise<Incident | Refusal> {
   const { id, room } = incident;
   const { channelId } = room;
   if (channelId === null || room.isArchived) return incident;

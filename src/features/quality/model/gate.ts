@@ -10,7 +10,7 @@ import { slackMs } from "./readers/read-log.ts";
 
 /** The worst first. */
 export const gateStates = ["quarantined", "failed", "no result", "stale", "unknown", "running", "passed"] as const;
-export type GateState = (typeof gateStates)[number];
+type GateState = (typeof gateStates)[number];
 
 export interface Gate {
   /** The gate is open only in the state `passed`. */

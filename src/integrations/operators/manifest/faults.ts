@@ -14,7 +14,7 @@ export const loadValidation = () => import("../schema/validate.ts");
 export const below = (above: Path, faults: readonly Fault[]): readonly Fault[] =>
   faults.map(({ path, says }) => ({ path: [...above, ...path], says }));
 
-export function pathText(path: Path): string {
+function pathText(path: Path): string {
   const text = path.map((step) => (typeof step === "number" ? `[${step}]` : `.${step}`)).join("");
   return oneLine(text.slice(1), 200) || "The manifest";
 }
@@ -31,7 +31,7 @@ export function refusalFor(faults: readonly Fault[], what: string, hint: string)
 const secretName =
   /(?:password|passwd|pwd|passphrase|secret|(?<!page|idempotency|continuation|next)token|(?:api|access|private|secret|account)key|credentials?)$/;
 
-export const namesSecret = (key: string): boolean => secretName.test(key.toLowerCase().replaceAll(/[^a-z]/g, ""));
+const namesSecret = (key: string): boolean => secretName.test(key.toLowerCase().replaceAll(/[^a-z]/g, ""));
 
 /** The refusal names the paths, never the values. */
 export function credentialIn(value: Json, above: Path = []): Refusal | null {

@@ -10,7 +10,7 @@ export interface Fault {
   readonly says: string;
 }
 
-export const dialect = "https://json-schema.org/draft/2020-12/schema";
+const dialect = "https://json-schema.org/draft/2020-12/schema";
 const limits = { bytes: 65_536, parts: 1_000, depth: 20 };
 
 const holdsOne =

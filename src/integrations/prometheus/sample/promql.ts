@@ -10,7 +10,7 @@ export interface SampleSeries {
   readonly valueAt: (second: number) => number;
 }
 
-export interface Point {
+interface Point {
   readonly labels: Labels;
   readonly value: number;
 }
@@ -93,7 +93,7 @@ export function compilePromql(query: string, held: readonly SampleSeries[]): Eva
 }
 
 const vector = (value: Value): readonly Point[] => (typeof value === "number" ? [{ labels: {}, value }] : value);
-export const unquoted = (text: string): string => text.slice(1, -1).replaceAll(/\\(.)/gs, "$1");
+const unquoted = (text: string): string => text.slice(1, -1).replaceAll(/\\(.)/gs, "$1");
 
 function withoutName({ labels: { __name__: _, ...labels }, value }: Point): Point {
   return { labels, value };

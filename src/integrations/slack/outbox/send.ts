@@ -22,11 +22,6 @@ export interface SendContext extends Pick<OutboxListener, "fileRefused"> {
   readonly sent: OutboxReads["sent"];
 }
 
-export type ThreadState =
-  | { readonly kind: "ready"; readonly ts: string | null }
-  /** The message that starts the thread was not sent yet. */
-  | { readonly kind: "waiting" };
-
 /** Throws Slack's errors; doing it again with `mayHaveArrived` finds what the first try posted. */
 export async function send(
   context: SendContext,

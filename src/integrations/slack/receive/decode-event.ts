@@ -76,7 +76,7 @@ function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
   };
 }
 
-export interface MessageContext {
+interface MessageContext {
   readonly threadTs: string | null;
   readonly isDirect: boolean;
   readonly botUserId: string;
@@ -86,7 +86,7 @@ export interface MessageContext {
  * The command in a message, or null. The same for the `message` and the `app_mention` event of one message, so that whichever
  * comes first means the same.
  */
-export function commandIn(
+function commandIn(
   text: string,
   said: MessageContext,
 ): { readonly text: string; readonly surface: "mention" | "thread" } | null {

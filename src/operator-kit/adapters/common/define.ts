@@ -7,7 +7,7 @@ import type { Reply } from "./platform.ts";
 import { networkVariables, type ReadVariable } from "./variables.ts";
 
 /** A handle holds all that finds its run: the resource's spec may have changed since the start. */
-export interface Runs {
+interface Runs {
   /** `refused`: this attempt started nothing. */
   start(spec: JsonObject, call: ApplyCall): Promise<Started | Refused | Unknown>;
   look(handle: Handle, call: Call): Promise<Observed | Refused | Unknown>;

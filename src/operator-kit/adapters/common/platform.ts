@@ -16,7 +16,7 @@ export interface SignIn {
   forget?(token: string): void;
 }
 
-export type Answer = { readonly kind: "answer"; readonly status: number; readonly body: JsonObject };
+type Answer = { readonly kind: "answer"; readonly status: number; readonly body: JsonObject };
 /** `status` 0: no answer came. */
 export type Reply = Answer | ((Refused | Unknown) & { readonly status: number; readonly body: JsonObject });
 export type Ask = (ask: JsonRequest & { readonly signal: AbortSignal }) => Promise<Reply>;

@@ -1,0 +1,17 @@
+// Tests with knip that no file, export or dependency is unused, and that every imported package is declared.
+//
+// knip.json lists as entries what is started by its file name: threads, tests, benchmarks and one generator.
+// It ignores the font, which is found by its path, and two programs of the operating system.
+import assert from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { test } from "node:test";
+
+test("no file, export or dependency is unused, and every imported package is declared", () => {
+  const knip = ["node_modules/knip/bin/knip.js", "--no-progress", "--treat-config-hints-as-errors"];
+  const { status, stdout, stderr } = spawnSync(process.execPath, knip, { encoding: "utf8" });
+  assert.equal(
+    status,
+    0,
+    `Remove what knip lists, or drop its \`export\`. To check again: npx knip\n${stdout}${stderr}`,
+  );
+});
