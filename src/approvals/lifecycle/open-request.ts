@@ -11,7 +11,7 @@ import type { IncidentPowers } from "../../core/records/incident-powers.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { ParentRun, Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { checkReason } from "../policy/reason.ts";
+import { checkReasonToAsk } from "../policy/reason.ts";
 import { checkTickets, ticketsIn } from "../policy/ticket.ts";
 import { demandsOf } from "../quorum/demands.ts";
 import { formatMissingApprovals, formatNeed, formatRemainingNeed } from "../quorum/format-need.ts";
@@ -59,7 +59,7 @@ export function openRequest(opening: OpenRequestInput): Stepped | Refusal {
   const reason = opening.reason?.trim() === "" ? null : opening.reason;
   if (requirement !== null) {
     const wrong =
-      checkReason(requirement.reasonToAsk, reason, "ask for") ??
+      checkReasonToAsk(requirement.reasonToAsk, reason, opening.invocation.verb) ??
       checkTickets(requirement, reason) ??
       impossible(requirement, now) ??
       unreachable(opening, requirement);

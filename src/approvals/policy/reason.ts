@@ -1,6 +1,7 @@
 // Checks that a reason is given and has the form that the policy requires.
 import { RE2JS } from "re2js";
 import type { ReasonRule } from "../../core/policy/match.ts";
+import { statementVerb } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
 /** Longer reasons are refused: Slack's input blocks hold 3,000 characters. */
@@ -30,25 +31,29 @@ export function findPattern(pattern: string, text: string): string | null {
   }
 }
 
-/** null when the reason is right; `what` is "ask", "approve" or "deny". A pattern that cannot be read refuses. */
+/** null when the reason is right; `what` is a verb such as "approve". A pattern that cannot be read refuses. */
 export function checkReason(rule: ReasonRule, reason: string | null, what: string): Refusal | null {
   const text = (reason ?? "").trim();
   if (text.length > maxReason)
     return refuse("bad-argument", `The reason has ${text.length} characters.`, `Use at most ${maxReason}.`);
   if (rule.kind === "optional") return null;
-  const example = rule.kind === "pattern" ? examplesOf(rule) : "it crashes since 14:00";
-  const hint =
-    what === "ask" ? `Add one at the end of the command, for example: because ${example}` : `For example: ${example}`;
-  if (text === "")
-    return refuse(
-      "reason-required",
-      what === "ask" ? "This needs a reason." : `You need a reason to ${what} this.`,
-      hint,
-    );
+  const hint = `For example: ${exampleFor(rule)}`;
+  if (text === "") return refuse("reason-required", `You need a reason to ${what} this.`, hint);
   if (rule.kind === "required") return null;
   const missing = [rule, ...(rule.also ?? [])].find(({ pattern }) => !isIn(pattern, text));
   if (missing === undefined) return null;
   return refuse("reason-pattern", `The reason “${text}” does not match ${missing.pattern}.`, hint);
+}
+
+/** Checks a requester's reason, and says where a missing one goes. A statement is asked for by HTTP, without a command. */
+export function checkReasonToAsk(rule: ReasonRule, reason: string | null, verb: string): Refusal | null {
+  const refusal = checkReason(rule, reason, "ask for");
+  if (refusal?.code !== "reason-required" || verb === statementVerb) return refusal;
+  return { ...refusal, hint: `Add one at the end of the command, for example: because ${exampleFor(rule)}` };
+}
+
+function exampleFor(rule: ReasonRule): string {
+  return rule.kind === "pattern" ? examplesOf(rule) : "it crashes since 14:00";
 }
 
 function isIn(pattern: string, text: string): boolean {
