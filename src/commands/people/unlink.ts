@@ -4,6 +4,7 @@ import { code, message, person } from "../../core/messages/message.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalRest, wordOf } from "../../core/verbs/params.ts";
+import { reasonIn } from "../../core/verbs/reason.ts";
 
 export const unlink = defineOwn({
   name: "unlink",
@@ -26,8 +27,7 @@ export const unlink = defineOwn({
   },
   needs: ["identity"],
   run: async ({ identity }, args, commandContext) => {
-    const reason = (args.reason ?? "").replace(/^because(\s+|$)/i, "").trim();
-    const ended = await identity.unlink(args.account, commandContext.person, reason === "" ? null : reason);
+    const ended = await identity.unlink(args.account, commandContext.person, reasonIn(args.reason));
     if (isRefusal(ended)) return ended;
     return message("They are signed out.", [
       {
