@@ -83,7 +83,7 @@ class PoolPoller {
       try {
         until = await this.#beginDue();
       } catch (error) {
-        log.warn("due could not read jobs", { error: error instanceof Error ? error : String(error) });
+        log.warn("could not read due jobs", { error: error instanceof Error ? error : String(error) });
       }
       this.#wakesAt = until;
       const napMs = until - clock.now();

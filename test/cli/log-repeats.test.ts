@@ -25,12 +25,12 @@ const refused = () =>
 test("a store that is away is one line with its cause, then one a minute with how often, then none", () => {
   const { log, lines, minute, waiting } = watched();
   for (let times = 0; times < 100; times += 1) {
-    log.warn("due could not read jobs", { error: refused() });
+    log.warn("could not read due jobs", { error: refused() });
     log.error("the outbox could not be read", { error: refused() });
     log.error("a command ended in a fault", { fault: `id-${times}`, error: refused() });
   }
   const why = "the database db:5432/bot refuses connections";
-  assert.deepEqual(lines, [["the database does not answer", { why, noticed: "due could not read jobs" }]]);
+  assert.deepEqual(lines, [["the database does not answer", { why, noticed: "could not read due jobs" }]]);
   minute();
   assert.deepEqual(lines[1], [
     "the database does not answer",
@@ -39,7 +39,7 @@ test("a store that is away is one line with its cause, then one a minute with ho
   minute();
   assert.equal(lines.length, 2);
   assert.equal(waiting(), 0);
-  log.warn("due could not read jobs", { error: refused() });
+  log.warn("could not read due jobs", { error: refused() });
   assert.equal(lines.length, 3);
 });
 
