@@ -7,6 +7,8 @@ import { renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
 import { redact } from "../core/secrets/secrets.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { errorMessage } from "../core/text/error-message.ts";
+import { counted } from "../core/text/plural.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
 import { makeClients } from "../integrations/slack/clients.ts";
@@ -61,7 +63,7 @@ export const doctor: CliRun = async (argv, env) => {
   report(checkTokens({ auth, socket, hasSigningSecret: (env.SLACK_SIGNING_SECRET ?? "") !== "" }));
   if (config !== null) await runChecks(config, { auth, env, tell: report });
   const count = (level: Finding["level"]) => told.filter((finding) => finding.level === level).length;
-  process.stdout.write(`\n${count("ok")} ok, ${plural(count("warn"), "warning")}, ${count("fail")} failed\n`);
+  process.stdout.write(`\n${count("ok")} ok, ${counted(count("warn"), "warning")}, ${count("fail")} failed\n`);
   return count("fail") > 0 ? 1 : 0;
 };
 
@@ -78,7 +80,7 @@ function checkConfigFile(file: string, report: Report): Config | null {
       return null;
     }
     report([
-      ok(what, `${file} is valid: ${plural(config.policy.rules.length, "rule")}, policy ${config.policy.digest}.`),
+      ok(what, `${file} is valid: ${counted(config.policy.rules.length, "rule")}, policy ${config.policy.digest}.`),
     ]);
     report(
       (config.warnings ?? []).map((says) =>
@@ -89,7 +91,7 @@ function checkConfigFile(file: string, report: Report): Config | null {
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
     const fix = "Copy countersign.example.yaml to countersign.yaml and edit it, or use --config FILE.";
-    report([fail(what, isMissing ? `${file} not found.` : says(error), fix)]);
+    report([fail(what, isMissing ? `${file} not found.` : errorMessage(error), fix)]);
     return null;
   }
 }
@@ -157,7 +159,7 @@ async function runChecks(
         await check(context).catch((error: unknown) => [
           fail(
             what,
-            `Check failed: ${says(error)}`,
+            `Check failed: ${errorMessage(error)}`,
             "Fix the problems above first, then run countersign doctor again.",
           ),
         ]),
@@ -177,7 +179,7 @@ function databaseFor(
   } catch (error) {
     return {
       database: null,
-      findings: [fail("database", says(error), "The bot does not start until this is fixed.")],
+      findings: [fail("database", errorMessage(error), "The bot does not start until this is fixed.")],
     };
   }
 }
@@ -207,8 +209,6 @@ async function slackOf(config: Config, auth: SlackProbeResult, env: NodeJS.Proce
   return { auth, open: { api, directory } };
 }
 
-const plural = (count: number, one: string): string => `${count} ${one}${count === 1 ? "" : "s"}`;
-
 const marks = { ok: "ok  ", warn: "warn", fail: "FAIL" } as const;
 
 function lineOf({ level, what, saw, fix }: Finding): string {
@@ -223,8 +223,4 @@ function withoutSecrets(line: string, env: NodeJS.ProcessEnv): string {
     (text, secret) => (secret === undefined || secret === "" ? text : text.replaceAll(secret, "[redacted]")),
     redact(line),
   );
-}
-
-function says(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

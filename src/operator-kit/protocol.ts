@@ -3,6 +3,7 @@
 
 import { at, isJsonObject, type Json, type JsonObject, textAt } from "../core/json/json.ts";
 import { tryJson } from "../core/json/read-json.ts";
+import { minuteMs } from "../core/time/duration.ts";
 import { runtimes } from "./operator.ts";
 
 export const protocol = "countersign.operator/v1";
@@ -23,9 +24,9 @@ export type KnownRuntime = (typeof knownRuntimes)[number];
 export const isUnderWay = (runtime: KnownRuntime): boolean => runtime === "pending" || runtime === "running";
 
 export const statuses = ["active", "stopping", "deleting", "deleted"] as const;
-export type Status = (typeof statuses)[number];
+type Status = (typeof statuses)[number];
 
-export type Envelope = { readonly protocol: typeof protocol; readonly operator: string; readonly type: string };
+type Envelope = { readonly protocol: typeof protocol; readonly operator: string; readonly type: string };
 export type Place = { readonly workspace: string; readonly name: string };
 
 /** The fields that a resource's manifest declares. */
@@ -52,7 +53,7 @@ export type Command = Envelope &
     readonly force?: boolean;
   };
 
-export const commandLifeMs = 15 * 60_000;
+export const commandLifeMs = 15 * minuteMs;
 
 export type Run = {
   /** The key of the command that started it. */

@@ -11,9 +11,10 @@ import type {
 } from "../../core/ports/clusters.ts";
 import type { ComponentHealth } from "../../core/ports/health.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
+import { formatKubectlAge } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { scope, type Target } from "../../core/verbs/params.ts";
-import { age } from "../../kubernetes/age.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { expiriesToShow, withExpiries } from "./workloads/expiries.ts";
@@ -291,10 +292,10 @@ function troubledPods({ troubled }: Overview, isBesideTable: boolean): readonly 
       kind: "text",
       text: [
         code(`${pod.namespace}/${pod.name}`),
-        ` ${pod.reason}, ${pod.restarts} ${pod.restarts === 1 ? "restart" : "restarts"}, for ${age(pod.sinceMs)}`,
+        ` ${pod.reason}, ${counted(pod.restarts, "restart")}, for ${formatKubectlAge(pod.sinceMs)}`,
       ],
     }));
-  const rows = shown.map((pod) => [pod.name, pod.reason, String(pod.restarts), age(pod.sinceMs)]);
+  const rows = shown.map((pod) => [pod.name, pod.reason, String(pod.restarts), formatKubectlAge(pod.sinceMs)]);
   return [{ kind: "table", columns: ["POD", "REASON", "RESTARTS", "SINCE"], rows }];
 }
 

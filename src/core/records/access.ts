@@ -7,6 +7,7 @@ import type { RightsRule } from "../kube/rights.ts";
 import type { Thread } from "../messages/thread.ts";
 import type { PersonRef } from "../person.ts";
 import type { Member } from "../ports/access-targets.ts";
+import { minuteMs } from "../time/duration.ts";
 
 /** How the holder uses a cluster role: with their own credentials, or with a token issued for the grant. */
 export const credentials = ["binding", "token"] as const;
@@ -55,14 +56,14 @@ export const grantedToAnnotation = "countersign.dev/granted-to";
 export const grantReasonAnnotation = "countersign.dev/grant-reason";
 
 /** Kubernetes issues no shorter tokens. Source: kubernetes pkg/apis/authentication/validation, MinTokenAgeSec. */
-export const minTokenMs = 10 * 60_000;
+export const minTokenMs = 10 * minuteMs;
 export const minGrantMs = 60_000;
 
 /**
  * One permission that the holder lacked before. The cluster is asked about it to confirm that a grant is active or has
  * ended.
  */
-export interface Probe {
+interface Probe {
   readonly cluster: string;
   readonly subject: ClusterNames;
   readonly access: Access;
@@ -96,7 +97,7 @@ export interface HeldMembership {
   readonly member: Member;
 }
 
-export const grantStates = ["planned", "active", "ending", "ended"] as const;
+const grantStates = ["planned", "active", "ending", "ended"] as const;
 /**
  * `planned`: approved, but not yet read back. `active`: the cluster confirms the access.
  * `ending`: its removal has begun, but is not yet confirmed. `ended`: it is gone.

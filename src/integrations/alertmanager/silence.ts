@@ -3,15 +3,9 @@
 import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } from "../../core/config/cluster-scope.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
-import {
-  asTyped,
-  durationText,
-  formatDurationArg,
-  readDuration,
-  withExample,
-  withKeyword,
-  wordOf,
-} from "../../core/verbs/params.ts";
+import { counted } from "../../core/text/plural.ts";
+import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
+import { asTyped, readDuration, withExample, withKeyword, wordOf } from "../../core/verbs/params.ts";
 import { narrowed } from "./clusters.ts";
 import { makeSilence } from "./effects.ts";
 import { type Matcher, readMatchers } from "./matchers.ts";
@@ -86,7 +80,7 @@ function tooWide(matchers: readonly Matcher[]): Refusal | null {
 
 function wrongLength(typed: string, ms: number, longestMs: number): Refusal | null {
   if (ms > 0 && ms <= longestMs) return null;
-  const longest = durationText(longestMs);
+  const longest = formatDuration(longestMs);
   return refuse(
     "bad-argument",
     `A silence can last up to ${longest} here.`,
@@ -106,6 +100,6 @@ function hiddenNote(hidden: readonly Alert[], scope: ClusterScope): string {
   if (hidden.length === 0) return "No alert was firing that it hides.";
   const names = hidden.slice(0, maxShown).map((alert) => `${alert.labels.alertname} (${aboutOf(alert, scope)})`);
   const more = hidden.length > maxShown ? `, and ${hidden.length - maxShown} more` : "";
-  const count = hidden.length === 1 ? "1 alert was" : `${hidden.length} alerts were`;
+  const count = counted(hidden.length, "alert was", "alerts were");
   return `${count} firing that it hides: ${names.join(", ")}${more}.`;
 }

@@ -1,9 +1,12 @@
 // Polls DataOS until a change or a run has finished. After a timeout, reports the last state that it saw.
+
+import { backoffMs } from "../../core/async/backoff.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import type { JsonApi } from "../https/json.ts";
 import { findResource, type Runtime, readRuntime } from "./poros.ts";
 import { formatRefPhrase, type Ref, refFlags } from "./ref.ts";
@@ -20,12 +23,12 @@ const slowestMs = 5_000;
 export function watchByPolling(see: () => Promise<PollResult>): NonNullable<Effect["follow"]> {
   return async (signal, progress, { clock }) => {
     let last = "nothing was asked";
-    for (let pauseMs = firstMs; !signal.aborted; pauseMs = Math.min(2 * pauseMs, slowestMs)) {
+    for (let attempt = 0; !signal.aborted; attempt += 1) {
       const seen = await see();
       if (seen.kind !== "waiting") return seen;
       if (seen.says !== last) progress({ done: seen.done, total: seen.total, says: seen.says });
       last = seen.says;
-      await clock.wait(pauseMs, signal);
+      await clock.wait(backoffMs(attempt, { firstMs, maxMs: slowestMs }), signal);
     }
     return { kind: "aborted", says: last };
   };
@@ -54,7 +57,7 @@ export async function settled(api: JsonApi, ref: Ref, { isDone, replicas, next }
   return waiting(`${what} is set to ${replicasText(replicas)}, and its runtime is ${runtime || "unknown"}.`);
 }
 
-export const replicasText = (count: number): string => `${count} ${count === 1 ? "replica" : "replicas"}`;
+export const replicasText = (count: number): string => counted(count, "replica");
 
 export const isUnderWay = ({ status }: Runtime): boolean => /^(running|inprogress|pending)/.test(status);
 

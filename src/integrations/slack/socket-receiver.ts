@@ -1,6 +1,7 @@
 // Keeps two Socket Mode connections to Slack open, and reconnects them at different times.
 // It leaves no promise rejection unhandled.
 import type { App, Receiver } from "@slack/bolt";
+import { backoffMs } from "../../core/async/backoff.ts";
 import { closeSlackSocket, openSlackSocket, type SlackSocket, type SlackSocketSettings } from "./socket.ts";
 import { within } from "./within.ts";
 
@@ -12,7 +13,7 @@ export interface SocketSettings extends SlackSocketSettings {
 }
 
 /** Slack sends each payload to any one of them. An app may have ten in all: docs.slack.dev/apis/events-api/using-socket-mode */
-export const socketsEach = 2;
+const socketsEach = 2;
 /** Slack renews a socket some hours after it was opened: two that were opened together would go together. */
 const apartMs = 60_000;
 /** Slack closes a socket some ten seconds after it said so. */
@@ -60,7 +61,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
       if (signal.aborted) return null;
       if (tried.kind === "open") return opened(tried.line);
       if (tried.kind === "end") throw new TokenRefused(tried.code);
-      await clock.wait(tried.afterMs ?? Math.min(maxBackoffMs, 250 * 2 ** failures), signal);
+      await clock.wait(tried.afterMs ?? backoffMs(failures, { firstMs: 250, maxMs: maxBackoffMs }), signal);
     }
     return null;
   }
@@ -122,7 +123,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
 }
 
 /** Slack refused the app token: an operator must act. */
-export class TokenRefused extends Error {
+class TokenRefused extends Error {
   override readonly name = "TokenRefused";
   readonly code: string;
   constructor(code: string) {

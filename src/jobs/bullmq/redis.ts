@@ -1,6 +1,8 @@
 // Runs the BullMQ job queue on Redis (single server, Sentinel or Cluster), with a producer and a consumer client.
 import { createRedisBackend, withBackend } from "bullmq";
 import { Cluster, type ClusterOptions, Redis, type RedisOptions } from "ioredis";
+import { backoffMs } from "../../core/async/backoff.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
 import { type QueueSource, within } from "../queue.ts";
 import { reportEviction } from "./eviction.ts";
 import { openBullMq } from "./open.ts";
@@ -72,7 +74,7 @@ export function redisClient(
   how: Pick<RedisOptions, "maxRetriesPerRequest" | "enableOfflineQueue" | "commandTimeout">,
 ): RedisClient {
   const { kind, nodes, master, db, login, sentinelLogin, tls } = address;
-  const retry = (times: number): number => Math.min(100 * 2 ** Math.min(times, 5), 2_000);
+  const retry = (times: number): number => backoffMs(times, { firstMs: 100, maxMs: 2_000 });
   const common: RedisOptions = {
     ...how,
     ...loginOf(login),
@@ -144,7 +146,7 @@ function note<C extends RedisClient>(made: RedisClient[], client: C, { says, evi
 
 /** An error of ioredis carries the command that failed, with the password where that was AUTH. */
 export function withoutCommand(error: unknown): Error {
-  return new Error(error instanceof Error ? error.message : String(error));
+  return new Error(errorMessage(error));
 }
 
 /** Connects, or throws the error of the first attempt. */

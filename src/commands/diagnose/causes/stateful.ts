@@ -1,6 +1,8 @@
 // Finds StatefulSets that are blocked by one broken pod, or that lack their headless service.
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { counted } from "../../../core/text/plural.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { linesOf, unresolved } from "../logged.ts";
 import { nameOf } from "../named.ts";
@@ -10,7 +12,7 @@ import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 
 /** Every pod needs a while to start. */
-const startingMs = 2 * 60_000;
+const startingMs = 2 * minuteMs;
 
 const isOrdered = (set: KubeObject): boolean => textAt(set, "spec", "podManagementPolicy") !== "Parallel";
 const ordinalOf = (pod: KubeObject): number => Number(/-(\d+)$/.exec(nameOf(pod).name)?.[1] ?? 0);
@@ -77,7 +79,7 @@ const firstBlocks: Cause = {
           object: nameOf(pod),
           since: brokenSince(pod),
           harmed: [nameOf(pod), nameOf(set)],
-          says: `${nameOf(pod).name} is not ready, and ${missing} more ${missing === 1 ? "pod waits" : "pods wait"} for it`,
+          says: `${nameOf(pod).name} is not ready, and ${counted(missing, "more pod waits", "more pods wait")} for it`,
           evidence: [{ says: "Its pods start in order, each when the one before is ready.", weight: 60 }],
           next: [{ kind: "run", label: "Log", verb: "logs", on: nameOf(pod) }],
         },

@@ -2,6 +2,8 @@
 
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { counted } from "../../../core/text/plural.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import {
   errorOf,
@@ -25,7 +27,7 @@ import { type SparkProblem, sparkStep } from "./problem.ts";
 import { isUnsettled, type Run, runOf } from "./runs.ts";
 
 /** spark-submit takes seconds, and a busy operator has a queue. */
-const submitsWithinMs = 5 * 60_000;
+const submitsWithinMs = 5 * minuteMs;
 
 export function findSparkProblem(world: World, app: KubeObject): SparkProblem | null {
   if (!isUnsettled(app)) return null;
@@ -42,7 +44,7 @@ function rerunWithinCapacity(app: KubeObject): Next {
   const count = runningOf(app);
   return count === 0
     ? sparkStep(app, "Suspend", "suspend")
-    : sparkStep(app, `Re-run with ${count} executor${count === 1 ? "" : "s"}`, "rerun", `--executors ${count}`);
+    : sparkStep(app, `Re-run with ${counted(count, "executor")}`, "rerun", `--executors ${count}`);
 }
 
 function image(run: Run): SparkProblem | null {
