@@ -10,7 +10,7 @@ export interface InputFile {
   readonly content: string;
 }
 
-export interface Line {
+interface Line {
   readonly user: User;
   readonly channel: string;
   readonly text: string;

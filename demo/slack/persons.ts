@@ -19,7 +19,7 @@ import { fileJson } from "./wire.ts";
 type Where = { readonly channel: string; readonly ts: string } | "modal" | "home";
 
 /** What is typed into a modal: by action_id or block_id, a value or several. */
-type Fields = Readonly<Record<string, string | readonly string[]>>;
+export type Fields = Readonly<Record<string, string | readonly string[]>>;
 
 export interface Person {
   readonly id: string;

@@ -1,4 +1,4 @@
-// Checks whether newly accepted settings need a restart, and names the keys that do.
+// Refuses changes while accepted settings still need a restart, and names those settings in the refusal.
 import { normalizeApprovedParts } from "../config/approved-sections.ts";
 import type { Config } from "../core/config/config.ts";
 import type { JsonObject } from "../core/json/json.ts";

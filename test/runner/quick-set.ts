@@ -30,6 +30,7 @@ export const slowFiles: readonly string[] = [
   "test/approvals/several-rules.test.ts",
   "test/approvals/strictest.test.ts",
   "test/approvals/weekly-hours.test.ts",
+  "test/architecture/unused.test.ts",
   "test/audit/checkpointer.test.ts",
   "test/audit/events.test.ts",
   "test/audit/evidence.test.ts",

@@ -1,4 +1,4 @@
-// Wraps the store to time its transactions, and to count audit events once they are committed.
+// Wraps the store to record metrics, and to notify a watcher of commits, outages, audit records and posted messages.
 
 import { textAt } from "../../core/json/json.ts";
 import { type Store, StoreUnavailable, type Tx } from "../../core/ports/store.ts";
