@@ -46,7 +46,10 @@ export interface Feature {
   /** The name of its folder. */
   readonly name: string;
 
-  /** Called once. The result gives one person's ports for one verb. A feature adds its port to `Ports` by declaration merging. */
+  /**
+   * Called once, at the start. Its result is called for each verb, and must read there whatever an accepted configuration
+   * can change. A feature adds its port to `Ports` by declaration merging.
+   */
   readonly ports?: (handling: CommandDeps) => (...forVerb: Parameters<PortsFor>) => Partial<Ports>;
   /** Wraps those of its ports that return requests, so that a read leaves out the private ones. */
   readonly privatePorts?: { readonly [K in keyof Ports]?: (port: Ports[K], filter: PrivacyFilter) => Ports[K] };

@@ -1,4 +1,4 @@
-// Calls those hooks of features whose results must be combined. A missing feature fails closed.
+// Calls those hooks of features whose results must be combined. A change, goal or step without its feature fails.
 
 import type { Question } from "../core/policy/question.ts";
 import type { Tx } from "../core/ports/store.ts";
@@ -6,6 +6,7 @@ import type { RunbookChange } from "../core/records/planned-runbook.ts";
 import type { Request } from "../core/records/request.ts";
 import type { TemporaryChange } from "../core/records/temporary-change.ts";
 import type { Refusal } from "../core/refusal.ts";
+import { refuse } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type { Feature, FeatureGoals, GoalWatcher, InTransition, NextChange } from "./feature.ts";
@@ -26,6 +27,13 @@ export async function withFacts(deps: Deps, question: Question): Promise<Questio
 
 /** Returns the first feature's refusal, or null. */
 export async function checkStart(deps: Deps, request: Request): Promise<Refusal | null> {
+  // Only the feature that runs runbooks knows what else a step waits for.
+  if (request.under !== undefined && firstOf(deps, ({ changes }) => changes?.procedure) === undefined)
+    return refuse(
+      "no-such-verb",
+      "This is a step of a runbook, and this bot runs no runbooks.",
+      "List of commands: `/ops help`",
+    );
   for (const feature of deps.features) {
     const refusal = (await feature.checkStart?.(deps, request)) ?? null;
     if (refusal !== null) return refusal;

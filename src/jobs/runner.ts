@@ -136,9 +136,9 @@ export class JobRunner {
    * Clears this process's claims on jobs that it is not running: the store went down between the commit and its answer.
    * Other processes must wait for such a claim to expire, but this one need not.
    */
-  #seen(jobs: readonly QueuedJob[], commandContext: ReadonlySet<string> = new Set()): readonly QueuedJob[] {
+  #seen(jobs: readonly QueuedJob[], claiming: ReadonlySet<string> = new Set()): readonly QueuedJob[] {
     const { runner } = this.#options;
-    const isInHand = (id: string): boolean => this.#hands.has(id) || (this.#asked.has(id) && !commandContext.has(id));
+    const isInHand = (id: string): boolean => this.#hands.has(id) || (this.#asked.has(id) && !claiming.has(id));
     return jobs.map((job) => (job.claim?.by === runner && !isInHand(job.id) ? { ...job, claim: null } : job));
   }
 

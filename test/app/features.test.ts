@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { type TestContext, test } from "node:test";
-import { accountOf, openBenchDispatch } from "../../bench/support/dispatch.ts";
+import { openBenchDispatch } from "../../bench/support/dispatch.ts";
 import { makeDispatch } from "../../src/app/dispatch.ts";
 import { features } from "../../src/app/features.ts";
 import { verbs } from "../../src/commands/index.ts";
@@ -26,13 +26,25 @@ test("each folder of src/features is in the list once, under its own name", () =
 
 test("each port that a verb needs is given by the kernel or a feature", async (t) => {
   const { handling } = await dispatchWith(t);
-  const person = await handling.deps.people.person(accountOf("U0BENCH01").userId);
+  const person = await handling.deps.people.person("U0BENCH01");
   const missing = [...verbs.values()].flatMap((verb) =>
     verb.needs
       .filter((port) => handling.portsFor(person, verb)[port] === undefined)
       .map((port) => `${verb.name}: ${port}`),
   );
   assert.deepEqual(missing, []);
+});
+
+test("a verb gets the catalogue of roles that is in force now, and not the one of the start", async (t) => {
+  const { deps, close } = await openBenchDispatch(temporaryDirectory(t));
+  t.after(close);
+  let accepted = deps.inForce();
+  const { handling } = makeDispatch({ ...deps, inForce: () => accepted }, { credentialsIn: async () => [] });
+  const person = await deps.people.person("U0BENCH01");
+  const catalogue = () => handling.portsFor(person, verbs.get("grant")).grants.catalogue;
+  assert.equal(catalogue(), accepted.access);
+  accepted = { ...accepted, access: { ...accepted.access, roles: [] } };
+  assert.equal(catalogue(), accepted.access);
 });
 
 test("each kind of job has exactly one handler: the kernel's, or one feature's", async (t) => {
@@ -60,6 +72,7 @@ test("Guarantee (execution): A change or result whose feature is missing fails, 
   assert.deepEqual([change.kind, change.outcome], ["stopped", "failed"]);
   for (const kind of ["procedure", "canary", "access", "validation"])
     assert.equal((await goalWatcher(deps, kind)({ deps }, {}, { signal })).kind, "aborted");
+  assert.equal((await checkStart(deps, { under: { run: "r-0000000" } }))?.code, "no-such-verb");
   assert.equal(verbOf(deps, "runbook create"), undefined);
   assert.equal(verbOf({ features, verbs }, "runbook create")?.name, "runbook create");
 });

@@ -15,10 +15,8 @@ const idOf = ({ id }: { readonly id: string }): string => id;
 
 export const accessFeature: Feature = {
   name: "access",
-  ports(handling) {
-    const grants = grantsPort(handling);
-    return () => ({ grants });
-  },
+  // Built for each verb, because it holds the catalogue of roles that is in force.
+  ports: (handling) => () => ({ grants: grantsPort(handling) }),
   privatePorts: {
     grants: (grants, { one, some }) => ({
       ...grants,

@@ -28,7 +28,7 @@ export async function canI(api: Api, who: Who, access: Access): Promise<Allowed 
     spec: { ...(who === null ? {} : subjectOf(who)), resourceAttributes: attributesOf(access) },
   };
   const path = `${root}/${kind.toLowerCase()}s`;
-  const answer = await api.commandContext(null).send({
+  const answer = await api.as(null).send({
     method: "POST",
     path,
     contentType: "application/json",

@@ -29,7 +29,7 @@ export const defaultTiming: Timing = {
 
 export type Http = Pick<ClusterHttp, "send" | "open">;
 
-/** Makes calls as one identity. `asking` returns a client for another. */
+/** Makes calls as one identity. `as` returns a client for another. */
 export class Api {
   readonly cluster: string;
   readonly timing: Timing;
@@ -43,7 +43,7 @@ export class Api {
     this.#http = http;
   }
 
-  commandContext(who: Who): Api {
+  as(who: Who): Api {
     return new Api(this.cluster, this.#http, this.timing, who);
   }
 

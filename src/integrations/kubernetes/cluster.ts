@@ -99,10 +99,8 @@ function clusterFor(shared: Shared, caller: Caller): Cluster {
   const whoOf = (one: Caller): Who => clusterIdentityOf(info.name, parts.impersonation, one);
   const actor = whoOf(caller);
   // If the caller may not write, reads return that same refusal, so the person learns the real reason at once.
-  const reader = api.commandContext(
-    isRefusal(actor) || caller.kind === "bot" ? actor : whoOf({ ...caller, role: null }),
-  );
-  const writer = api.commandContext(actor);
+  const reader = api.as(isRefusal(actor) || caller.kind === "bot" ? actor : whoOf({ ...caller, role: null }));
+  const writer = api.as(actor);
   const known = knownSecrets(parts.secretTagKey, [info.name, info.environment]);
   const shown = (object: KubeObject): KubeObject => {
     const tagged = tagSecret(object, parts.secretTagKey);

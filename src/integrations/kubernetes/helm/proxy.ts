@@ -83,7 +83,7 @@ async function serve(
     deadlineMs: 30_000,
     signal: left.signal,
   };
-  const answer = await (discovery.test(path) ? api.commandContext(null) : api).open(
+  const answer = await (discovery.test(path) ? api.as(null) : api).open(
     requestId === undefined ? ask : { ...ask, requestId },
   );
   if (isRefusal(answer)) return reply(response, errorReply(answer.message));
