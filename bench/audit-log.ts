@@ -119,15 +119,15 @@ function makeLog(directory: string, count: number) {
 async function intents({ quick }: BenchOptions): Promise<readonly Figure[]> {
   const count = quick ? 300 : 1_500;
   return inTemporaryDirectory(async (directory) => {
-    const desk = await openBenchDispatch(directory);
-    const requests = Array.from({ length: count }, (_, index) => executing(index, desk.deps.runner));
-    for (const request of requests) await desk.store.transact((tx) => tx.requests.insert(request));
+    const benchDispatch = await openBenchDispatch(directory);
+    const requests = Array.from({ length: count }, (_, index) => executing(index, benchDispatch.deps.runner));
+    for (const request of requests) await benchDispatch.store.transact((tx) => tx.requests.insert(request));
     const took: number[] = [];
     for (const request of requests) {
       const startedAt = performance.now();
-      const recorded = await transition(desk.deps, request.id, {
+      const recorded = await transition(benchDispatch.deps, request.id, {
         kind: "step-recorded",
-        runner: desk.deps.runner,
+        runner: benchDispatch.deps.runner,
         fence: 1,
         step: {
           index: 0,
@@ -141,7 +141,7 @@ async function intents({ quick }: BenchOptions): Promise<readonly Figure[]> {
       took.push(performance.now() - startedAt);
       if (isRefusal(recorded)) throw new Error(recorded.message);
     }
-    await desk.close();
+    await benchDispatch.close();
     return [
       { name: "audit-log.intent-before-effect.p50", value: percentile(took, 0.5), unit: "ms" },
       { name: "audit-log.intent-before-effect.p99", value: percentile(took, 0.99), unit: "ms", bound: atMost(25) },

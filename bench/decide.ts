@@ -9,15 +9,15 @@ import { accountOf, type BenchDispatch } from "./support/dispatch.ts";
 const voters = ["U0BENCH01", "U0BENCH02"] as const;
 
 /** Milliseconds; throws when the votes did not decide. */
-export async function timeDecidingVote(desk: BenchDispatch, index: number): Promise<number> {
+export async function timeDecidingVote(benchDispatch: BenchDispatch, index: number): Promise<number> {
   const request = pending(index);
-  await desk.store.transact((tx) => tx.requests.insert(request));
-  const { surface } = makeDispatch(desk.deps, { credentialsIn: async () => [] });
+  await benchDispatch.store.transact((tx) => tx.requests.insert(request));
+  const { surface } = makeDispatch(benchDispatch.deps, { credentialsIn: async () => [] });
   await castBy(surface, request, voters[0]);
   const startedAt = performance.now();
   await castBy(surface, request, voters[1]);
   const tookMs = performance.now() - startedAt;
-  const decided = await desk.store.requests.get(request.id);
+  const decided = await benchDispatch.store.requests.get(request.id);
   if (decided?.state !== "approved") throw new Error(`the votes did not decide: ${decided?.state}`);
   return tookMs;
 }

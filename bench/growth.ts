@@ -57,19 +57,19 @@ async function compared(
   open: (name: "empty" | "full") => Promise<BenchDispatch>,
 ): Promise<readonly Figure[]> {
   const size = quick ? sizes.quick : sizes[on];
-  const desks = { empty: await open("empty"), full: await open("full") };
-  await fill(desks.empty.store, { ended: 0, waiting: shown, grants: 0 });
+  const benchDispatchs = { empty: await open("empty"), full: await open("full") };
+  await fill(benchDispatchs.empty.store, { ended: 0, waiting: shown, grants: 0 });
   const startedAt = performance.now();
-  await fill(desks.full.store, size);
+  await fill(benchDispatchs.full.store, size);
   const filledMs = performance.now() - startedAt;
   const took = { vote: times(), approvals: times() };
   for (let index = 0; index < (quick ? 60 : 200); index += 1) {
     for (const which of ["empty", "full"] as const) {
-      took.vote[which].push(await timeDecidingVote(desks[which], 200_000 + index));
-      took.approvals[which].push(await askApprovals(desks[which], index));
+      took.vote[which].push(await timeDecidingVote(benchDispatchs[which], 200_000 + index));
+      took.approvals[which].push(await askApprovals(benchDispatchs[which], index));
     }
   }
-  for (const desk of Object.values(desks)) await desk.close();
+  for (const benchDispatch of Object.values(benchDispatchs)) await benchDispatch.close();
   return [
     { name: `growth.${on}.filled-in`, value: filledMs / 1_000, unit: "s" },
     ...figuresOf(`growth.${on}.vote`, took.vote),
@@ -112,8 +112,8 @@ function inGroups(count: number, one: (tx: Tx, index: number) => Promise<void>):
   };
 }
 
-async function askApprovals(desk: BenchDispatch, index: number): Promise<number> {
-  const { surface } = makeDispatch(desk.deps, { credentialsIn: async () => [] });
+async function askApprovals(benchDispatch: BenchDispatch, index: number): Promise<number> {
+  const { surface } = makeDispatch(benchDispatch.deps, { credentialsIn: async () => [] });
   const origin = {
     account: accountOf("U0BENCH03"),
     channelId: "C0PAYMENT",

@@ -44,18 +44,18 @@ export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
     const compared = async (
       what: string,
       each: number,
-      work: (desk: BenchDispatch, round: number) => Promise<unknown>,
+      work: (benchDispatch: BenchDispatch, round: number) => Promise<unknown>,
     ): Promise<Figure[]> => {
       const took = new Map<BenchDispatch, number[]>([
         [none, []],
         [sixty, []],
       ]);
       for (let round = 0; round < (quick ? 60 : 300); round += 1)
-        for (const desk of round % 2 === 0 ? [none, sixty] : [sixty, none]) {
+        for (const benchDispatch of round % 2 === 0 ? [none, sixty] : [sixty, none]) {
           const before = process.cpuUsage();
-          await work(desk, round);
+          await work(benchDispatch, round);
           const { user, system } = process.cpuUsage(before);
-          took.get(desk)?.push((user + system) / 1_000 / each);
+          took.get(benchDispatch)?.push((user + system) / 1_000 / each);
         }
       const [without = [], within = []] = took.values();
       return [

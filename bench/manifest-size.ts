@@ -54,8 +54,8 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
     for (let round = 0; round < (quick ? 3 : 7); round += 1)
       for (const size of sizes) {
         const text = texts.get(size) ?? "";
-        took.read[size].push((await timed(async () => read(text))) / size);
-        took.plan[size].push((await timed(async () => plan(bench, text))) / size);
+        took.read[size].push((await temporaryChanges(async () => read(text))) / size);
+        took.plan[size].push((await temporaryChanges(async () => plan(bench, text))) / size);
       }
     return [...figuresOf("read", took.read), ...figuresOf("plan", took.plan), memoryOf(texts)];
   } finally {
@@ -66,7 +66,7 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
 const times = () => ({ 1: [] as number[], 10: [] as number[], 100: [] as number[] });
 
 /** Of the processor, in ms: others use the machine too. */
-async function timed(work: () => Promise<void>): Promise<number> {
+async function temporaryChanges(work: () => Promise<void>): Promise<number> {
   const before = process.cpuUsage();
   await work();
   const { user, system } = process.cpuUsage(before);

@@ -39,11 +39,11 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
 }
 
 async function filled(directory: string, count: number): Promise<BenchDispatch> {
-  const desk = await openBenchDispatch(directory);
+  const benchDispatch = await openBenchDispatch(directory);
   for (let from = 0; from < count; from += 500) {
-    await desk.store.transact(async (tx) => {
+    await benchDispatch.store.transact(async (tx) => {
       for (let index = from; index < Math.min(count, from + 500); index += 1) await tx.requests.insert(pending(index));
     });
   }
-  return desk;
+  return benchDispatch;
 }

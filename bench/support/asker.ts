@@ -37,8 +37,8 @@ await servePart(async () => {
   });
   clusters.start();
   await clusters.whenWarm();
-  const desk = await openBenchDispatch(directory, { kubeconfig, clusters });
-  const { surface } = makeDispatch(desk.deps, { credentialsIn: async () => [] });
+  const benchDispatch = await openBenchDispatch(directory, { kubeconfig, clusters });
+  const { surface } = makeDispatch(benchDispatch.deps, { credentialsIn: async () => [] });
   const dispatcher = new Agent({ connections: requesterIds.length, pipelining: 1 });
   const ask = async ({ text }: Target, person: number, index: number): Promise<number> => {
     const userId = requesterIds[person] ?? "";
@@ -69,7 +69,7 @@ await servePart(async () => {
       table: (detail) => byAll(detail as StatusQueries, fetchTable),
     },
     async stop() {
-      await desk.close();
+      await benchDispatch.close();
       await clusters.close();
     },
   };

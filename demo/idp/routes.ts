@@ -22,7 +22,7 @@ export interface Exchange {
 }
 
 const COOKIE = "demo-idp-browser";
-const MOST_FORM_BYTES = 16 * 1024;
+const MAX_FORM_BYTES = 16 * 1024;
 
 export async function route(inside: IdpContext, exchanged: Exchange): Promise<void> {
   const { request, response } = exchanged;
@@ -179,7 +179,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
   for await (const chunk of request) {
     if (!Buffer.isBuffer(chunk)) continue;
     size += chunk.length;
-    if (size > MOST_FORM_BYTES) throw new TooLarge();
+    if (size > MAX_FORM_BYTES) throw new TooLarge();
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString();

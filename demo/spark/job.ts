@@ -76,7 +76,7 @@ export function submitted(seen: Observed, status: JsonObject): Step {
 export function started(seen: Observed): Step {
   const { app, now } = seen;
   const running = ["Running", { running: { startedAt: apiTime(now) } }] as const;
-  const count = Math.min(20, Math.max(1, sizeOf(mapAt(app, "spec")).executors.least));
+  const count = Math.min(20, Math.max(1, sizeOf(mapAt(app, "spec")).executors.min));
   const prefix = `${textAt(app, "metadata", "name")}-${submissionOf(app).slice(0, 8)}`;
   const names = Array.from({ length: count }, (_, index) => `${prefix}-exec-${index + 1}`);
   const executorState = Object.fromEntries(names.map((name) => [name, "RUNNING"]));

@@ -30,7 +30,7 @@ import { headOfRightStore } from "./store-check.ts";
 export interface OpenedAuditLog {
   readonly store: Store;
   readonly signer: Signer;
-  readonly witness: CheckpointStore;
+  readonly checkpointStore: CheckpointStore;
   /** The time of the newest audit record from before this start; 0 if there was none. */
   readonly newestAt: number;
 }
@@ -62,7 +62,7 @@ export async function openAuditLog({
   // Created before anything is recorded, so that a store with records always has all its keys.
   loadOrCreateKey(directory, "secret-tags.key", randomBytes);
   if (accepted.length > 0) await recordNewKeys(store, directory, accepted);
-  return { store, signer, witness: directoryCheckpointStore(config.audit.checkpoints), newestAt };
+  return { store, signer, checkpointStore: directoryCheckpointStore(config.audit.checkpoints), newestAt };
 }
 
 /** Writes the admin's acceptance of new keys to the audit log. The acceptance works once. */
@@ -76,13 +76,13 @@ async function recordNewKeys(store: Store, directory: string, names: readonly Ke
 /** Resolves when the whole log was verified against the checkpoint store's last checkpoint. */
 export async function startCheckpoints(
   base: AppContext,
-  { store, signer, witness }: OpenedAuditLog,
+  { store, signer, checkpointStore }: OpenedAuditLog,
   channel: string,
 ): Promise<Checkpointer> {
   const { config, clock, log, notifier, closing } = base;
-  const acceptance = fileAcceptance({ file: join(config.dataDirectory, "accept-log"), witness, clock });
+  const acceptance = fileAcceptance({ file: join(config.dataDirectory, "accept-log"), checkpointStore, clock });
   const tell = (note: string, size: number): Promise<void> => postCheckpoint(store, channel, { note, size });
-  const checkpointer = new Checkpointer({ store, signer, witness, acceptance, clock, log, tell });
+  const checkpointer = new Checkpointer({ store, signer, checkpointStore, acceptance, clock, log, tell });
   notifier.listen(({ audit, loss }) => {
     if (loss !== undefined) checkpointer.doubt(loss);
     if (audit > 0) checkpointer.appended(audit);

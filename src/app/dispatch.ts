@@ -133,7 +133,7 @@ function makeSurface(handling: CommandDeps): Surface {
   const parse = cachingParser(deps.verbs);
   const guarded = (work: () => Promise<Reply>): Promise<Reply> => guardedReply(deps, work);
   return {
-    rooms: {
+    incidentChannels: {
       async isIncidentChannel(channelId) {
         const channel = await guard(deps, () => deps.people.channel(channelId));
         return !isRefusal(channel) && channel.isOurs === true;

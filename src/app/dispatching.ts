@@ -90,7 +90,7 @@ export async function openDispatch(
       linkTo: (place) => permalink(workspace.reached.home, place),
       ...(identity.offerStepUp === null ? {} : { offerStepUp: identity.offerStepUp }),
       channelId: (name) => workspace.people.channelId(name),
-      rooms: slackIncidentChannels(workspace.reached),
+      incidentChannels: slackIncidentChannels(workspace.reached),
       freezesNow,
       runner: base.runner,
       nudge: () => notifier.ring({ audit: 0 }),
@@ -109,7 +109,7 @@ export async function openDispatch(
         if (setting === "policy") await accepted();
         if (isHalt(setting)) await operations.checkAgain();
       },
-      audit: auditView({ store: record.store, witness: record.witness, verifier: record.signer }),
+      audit: auditView({ store: record.store, checkpointStore: record.checkpointStore, verifier: record.signer }),
       checkChangesAllowed,
       checkAuditWritable: () => checkpointer.refusal(),
       health: operations.health,

@@ -23,7 +23,7 @@ export function acceptanceLineFor(why: string): string {
 /** Looks for `file`, which must hold the one line that the refusal's hint names; it is renamed to `.done` when used. */
 export function fileAcceptance(of: {
   readonly file: string;
-  readonly witness: CheckpointStore;
+  readonly checkpointStore: CheckpointStore;
   readonly clock: Clock;
 }): Acceptance {
   return {
@@ -35,7 +35,7 @@ export function fileAcceptance(of: {
         throw error;
       });
       if (bytes === null || copiedLine(bytes, of.file) !== acceptanceLineFor(why)) return null;
-      const aside = await of.witness.abandon(of.clock.now());
+      const aside = await of.checkpointStore.abandon(of.clock.now());
       await rename(of.file, `${of.file}.done`);
       return aside;
     },

@@ -19,7 +19,7 @@ export interface CheckpointerOptions {
   readonly store: Store;
   readonly signer: Signer;
   /** The external checkpoint store, which receives every checkpoint. */
-  readonly witness: CheckpointStore;
+  readonly checkpointStore: CheckpointStore;
   readonly acceptance: Acceptance;
   readonly clock: Clock;
   readonly log: Log;
@@ -206,7 +206,7 @@ export class Checkpointer {
       // The order matters: the log is read last, so it holds whatever another replica signs meanwhile. And a known key
       // always has its checkpoint.
       const keyId = await this.#options.store.settings.get("signing-key-id");
-      const outside = await this.#options.witness.latest();
+      const outside = await this.#options.checkpointStore.latest();
       const finding = await this.#find({ keyId, note: outside });
       if (finding === null) await this.#sign();
       else {
@@ -278,13 +278,13 @@ export class Checkpointer {
   }
 
   async #sign(): Promise<void> {
-    const { store, signer, witness, log } = this.#options;
+    const { store, signer, checkpointStore, log } = this.#options;
     this.#standing = { kind: "sound" };
     const { tree } = this.#tree;
     const size = tree.size;
     if (size === 0 || size === this.#signed?.size) return;
     const note = signCheckpoint({ size, root: tree.root() }, signer);
-    await witness.keep(note, size);
+    await checkpointStore.keep(note, size);
     if (!this.#keyIsRecorded) {
       await store.transact((tx) => tx.settings.set("signing-key-id", `${signer.name}+${signer.id}`));
     }

@@ -9,7 +9,7 @@ import { verifyLog } from "./verify.ts";
 
 export function auditView(of: {
   readonly store: Pick<Store, "audit">;
-  readonly witness: CheckpointStore;
+  readonly checkpointStore: CheckpointStore;
   readonly verifier: Verifier;
 }): AuditView {
   return {
@@ -17,7 +17,7 @@ export function auditView(of: {
     async verify() {
       // Checkpoints first: one that is saved while the log is read could cover records that the read missed.
       const checkpoints: string[] = [];
-      for await (const note of of.witness.all()) checkpoints.push(note);
+      for await (const note of of.checkpointStore.all()) checkpoints.push(note);
       return verifyLog({ lines: exportLines(of.store), checkpoints, verifier: of.verifier });
     },
   };

@@ -39,12 +39,12 @@ export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Ad
   // The bot moves an object's version, or its field managers, around a write. That changes nothing.
   if (write.operation === "UPDATE" && write.subresource === "" && fieldsOf(write).length === 0) return true;
   if (write.claim.startsWith("undo-"))
-    return isUndo(await deps.store.timed.get(write.claim.slice("undo-".length)), write);
+    return isUndo(await deps.store.temporaryChanges.get(write.claim.slice("undo-".length)), write);
   if (write.claim.startsWith(stopPrefix)) return isWithdrawal(deps.store, write);
   const id = parseRequestId(write.claim);
   const request = id === null ? null : await deps.store.requests.get(id);
   if (request === null || !(await isApprovedDigest(deps.store, request))) return false;
-  if (request.state === "verifying") return isNextStep(await deps.store.timed.get(request.id), write);
+  if (request.state === "verifying") return isNextStep(await deps.store.temporaryChanges.get(request.id), write);
   if (request.state !== "executing") return false;
   if (request.plan.changes.some((change) => change.kind === "release" && isOfRelease(change, write))) return true;
   const unstable = clusterConfig(deps, write.cluster)?.unstablePaths ?? [];
@@ -122,9 +122,9 @@ function asStored({ resource, after }: Admission): JsonObject | null {
 }
 
 /** A canary takes its later steps while its request is being verified. It stores each before it sends it. */
-function isNextStep(timed: TemporaryChange | null, write: Admission): boolean {
-  const next = timed?.ending === null && timed.outcome === null ? timed.course?.next : null;
-  return timed !== null && !!next && setsWeights(timed, next, write);
+function isNextStep(temporary: TemporaryChange | null, write: Admission): boolean {
+  const next = temporary?.ending === null && temporary.outcome === null ? temporary.course?.next : null;
+  return temporary !== null && !!next && setsWeights(temporary, next, write);
 }
 
 function setsWeights({ object, canary }: TemporaryChange, split: Json, write: Admission): boolean {
@@ -145,14 +145,14 @@ async function isWithdrawal({ requests, audit }: Store, write: Admission): Promi
   return (await audit.list({ request: request.id, code: "termination.intended", limit: 1 })).length > 0;
 }
 
-function isUndo(timed: TemporaryChange | null, write: Admission): boolean {
-  if (timed?.isUndoing !== true || write.operation !== "UPDATE" || !isOf(timed.object, write)) return false;
-  if (timed.canary !== undefined) return setsWeights(timed, timed.before, write);
+function isUndo(temporary: TemporaryChange | null, write: Admission): boolean {
+  if (temporary?.isUndoing !== true || write.operation !== "UPDATE" || !isOf(temporary.object, write)) return false;
+  if (temporary.canary !== undefined) return setsWeights(temporary, temporary.before, write);
   const rest = (object: Json | undefined, [key, ...deeper]: readonly string[]): Json =>
     key === undefined ? null : { ...mapAt(object), [key]: rest(at(object, key), deeper) };
   const others = fieldsOf({
-    before: mapAt(rest(write.before, timed.field)),
-    after: mapAt(rest(write.after, timed.field)),
+    before: mapAt(rest(write.before, temporary.field)),
+    after: mapAt(rest(write.after, temporary.field)),
   });
-  return others.length === 0 && isDeepStrictEqual(at(write.after, ...timed.field) ?? null, timed.before);
+  return others.length === 0 && isDeepStrictEqual(at(write.after, ...temporary.field) ?? null, temporary.before);
 }

@@ -46,7 +46,7 @@ export interface Deps {
   readonly health: Health;
   readonly onCall: OnCall;
   readonly systems: Systems;
-  readonly rooms: IncidentChannels;
+  readonly incidentChannels: IncidentChannels;
   /** The configuration as it was accepted when the bot started. */
   readonly config: Config;
   /** Returns the configuration sections that follow an accepted change at once, such as access roles and limits. */

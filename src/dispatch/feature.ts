@@ -95,7 +95,7 @@ export interface Feature {
   readonly goals?: { readonly [K in keyof FeatureGoals]?: GoalWatcher<FeatureGoals[K]> };
   /** Asked when all goals are reached. A refusal leaves the request unconfirmed; a function runs in the transaction that ends it. */
   readonly confirm?: (deps: Deps, request: Request) => Promise<Refusal | InTransition | null>;
-  readonly timed?: TemporaryChangeHooks;
+  readonly temporaryChanges?: TemporaryChangeHooks;
 
   /** Can replace the answer of a read. */
   readonly afterRead?: (deps: Deps, read: ResolvedCommand, answer: Message | Refusal) => Promise<Message | Refusal>;
@@ -167,13 +167,13 @@ export type GoalWatcher<G> = (
 /** Hooks into temporary changes. The kernel undoes each one at its end, whatever these do. */
 interface TemporaryChangeHooks {
   /** Runs at each poll before the change's end, and can end it early. */
-  readonly onPoll?: (deps: Deps, tx: Tx, timed: TemporaryChange) => Done;
+  readonly onPoll?: (deps: Deps, tx: Tx, temporary: TemporaryChange) => Done;
   /** Takes the place of the kernel's watch until the change ends. Returns null where the change is not this feature's. */
-  readonly watch?: (deps: Deps, timed: TemporaryChange) => Done | null;
+  readonly watch?: (deps: Deps, temporary: TemporaryChange) => Done | null;
   /** The change has begun to end, has ended, or could not be undone. */
-  readonly onChange?: (tx: Tx, timed: TemporaryChange) => Done;
+  readonly onChange?: (tx: Tx, temporary: TemporaryChange) => Done;
   /** Posts a notice in place of the requester's channel. Returns false where it has no other place. */
-  readonly notify?: (deps: Deps, tx: Tx, timed: TemporaryChange, notice: Message) => Promise<boolean>;
+  readonly notify?: (deps: Deps, tx: Tx, temporary: TemporaryChange, notice: Message) => Promise<boolean>;
   /** Runs after each poll. Returns true while the feature still needs the record. */
-  readonly afterPoll?: (deps: Deps, timed: TemporaryChange) => Promise<boolean>;
+  readonly afterPoll?: (deps: Deps, temporary: TemporaryChange) => Promise<boolean>;
 }

@@ -90,8 +90,8 @@ export async function confirmResult(deps: Deps, request: Request): Promise<Refus
   };
 }
 
-export async function onTemporaryChange({ features }: WithFeatures, tx: Tx, timed: TemporaryChange): Promise<void> {
-  for (const feature of features) await feature.timed?.onChange?.(tx, timed);
+export async function onTemporaryChange({ features }: WithFeatures, tx: Tx, temporary: TemporaryChange): Promise<void> {
+  for (const feature of features) await feature.temporaryChanges?.onChange?.(tx, temporary);
 }
 
 /** Asks the features in order, until one has an answer. */

@@ -24,7 +24,7 @@ const rowsAtOnce = 1_000;
 export interface FeederParts {
   readonly options: JobsOptions;
   readonly work: JobRunner;
-  readonly desk: HintConsumer;
+  readonly hintConsumer: HintConsumer;
   readonly keeper: QueueConnection;
   readonly times: FeederTimes;
 }
@@ -53,8 +53,8 @@ export class Feeder {
 
   /** A job of this pool ended, so jobs that waited for its target or its slot may start. */
   ended(): void {
-    const { desk, keeper } = this.#parts;
-    const isMissed = desk.hasMissed(this.#lane);
+    const { hintConsumer, keeper } = this.#parts;
+    const isMissed = hintConsumer.hasMissed(this.#lane);
     if (this.#lane === "executions" || isMissed || keeper.state.kind === "away") this.look();
   }
 

@@ -16,17 +16,17 @@ export interface QueuedJobsOptions extends JobsOptions {
 export function startQueuedJobs(options: QueuedJobsOptions): Jobs {
   const { clock, log, limits, queue, times = defaultFeederTimes } = options;
   const work: JobRunner = new JobRunner(options, (pool) => feeders[pool].ended());
-  const desk = new HintConsumer(options, work);
+  const hintConsumer = new HintConsumer(options, work);
   const pollAll = (): void => {
     for (const feeder of Object.values(feeders)) feeder.look();
   };
   const needs = {
-    take: (pool: JobPool, hint: Parameters<HintConsumer["take"]>[1]) => desk.take(pool, hint),
+    take: (pool: JobPool, hint: Parameters<HintConsumer["take"]>[1]) => hintConsumer.take(pool, hint),
     limits,
     log,
   };
   const keeper: QueueConnection = new QueueConnection(queue, needs, { clock, log, changed: pollAll });
-  const parts = { options, work, desk, keeper, times };
+  const parts = { options, work, hintConsumer, keeper, times };
   const feeders = Object.fromEntries(jobPools.map((pool) => [pool, new Feeder(parts, pool)])) as Record<
     JobPool,
     Feeder

@@ -30,7 +30,7 @@ import { runReads, runsIn, scheduleReads, schedulesIn } from "./runs.ts";
 import { markSeen } from "./seen.ts";
 import { readSetting, writeSetting } from "./settings.ts";
 import { insertSignIn, replaceSignIn, signInReads } from "./sign-ins.ts";
-import { temporaryChangeReads, timedIn } from "./temporary-changes.ts";
+import { temporaryChangeReads, temporaryChangesIn } from "./temporary-changes.ts";
 
 interface Wrote {
   readonly audit: number;
@@ -119,7 +119,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
     quality: { get: (id) => readQualityHistory(database, id) },
     runs: runReads(database),
     incidents: incidentReads(backend),
-    timed: temporaryChangeReads(backend),
+    temporaryChanges: temporaryChangeReads(backend),
     schedules: scheduleReads(database),
     links: linkReads(database),
     signIns: signInReads(database, sealer.key),
@@ -196,8 +196,8 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
       put: (history) => putQualityHistory(transaction, history),
     },
     runs: runsIn(transaction),
-    get timed() {
-      return timedIn(transaction);
+    get temporaryChanges() {
+      return temporaryChangesIn(transaction);
     },
     get incidents() {
       return incidentsIn(transaction);

@@ -13,13 +13,13 @@ export function temporaryChangeReads(of: { readonly database: Database }): Tempo
   };
 }
 
-export function timedIn(transaction: Transaction): TemporaryChangeReads & TemporaryChangeWrites {
+export function temporaryChangesIn(transaction: Transaction): TemporaryChangeReads & TemporaryChangeWrites {
   return {
     ...temporaryChangeReads(transaction),
-    put: async (timed) =>
+    put: async (temporary) =>
       transaction.later({
         sql: "INSERT INTO timed_changes (id, body) VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET body = excluded.body",
-        params: [timed.id, JSON.stringify(timed)],
+        params: [temporary.id, JSON.stringify(temporary)],
       }),
     remove: async (id) => transaction.later({ sql: "DELETE FROM timed_changes WHERE id = ?", params: [id] }),
   };

@@ -16,9 +16,12 @@ const account = accountPerson({ name: "reports", title: "Reports", user: "counte
 const grouped = { ...account, groups: makePerson("x", ["platform", "leads"]).groups };
 
 test("Guarantee (accounts): An automation account can never approve or deny a request", () => {
-  const standings = eligibilityByHuman([...everyone, grouped]);
+  const eligibilities = eligibilityByHuman([...everyone, grouped]);
   for (const choice of ["approve", "deny"] as const)
-    assert.equal(codeOf(step(pending(), ballot(pending(), grouped, choice), context({ standings }))), "not-a-member");
+    assert.equal(
+      codeOf(step(pending(), ballot(pending(), grouped, choice), context({ eligibilities }))),
+      "not-a-member",
+    );
 });
 
 test("Guarantee (accounts): An automation account can never be the requester", () => {

@@ -194,7 +194,7 @@ test("Guarantee (agents): Break-glass never starts an agent's proposal", () => {
     throughFreezes: false,
     startWithinMs: 1,
   } as const;
-  const context = { now: start, standings: new Map(), halted: false };
+  const context = { now: start, eligibilities: new Map(), halted: false };
   assert.equal(codeOf(step(request, event, context)), "breakglass-forbidden");
   assert.equal(codeOf(step({ ...own, state: "pending" }, event, context)), "not refused");
 });

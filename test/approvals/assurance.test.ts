@@ -39,7 +39,7 @@ const topTier = makeRequirement(votes(1, "platform"), { stepUp: fresh });
 function knownAs(person: Person, more: Partial<Eligibility>): ReturnType<typeof context> {
   const sure = everyone.map((one) => [one.human, { ...eligibilityOf(one), assurance: "linked" as const }] as const);
   return context({
-    standings: new Map([...sure, [person.human, { ...eligibilityOf(person), assurance: "linked", ...more }]]),
+    eligibilities: new Map([...sure, [person.human, { ...eligibilityOf(person), assurance: "linked", ...more }]]),
   });
 }
 const said = (result: unknown) => (isRefusal(result) ? `${result.message} ${result.hint}` : "not refused");

@@ -113,11 +113,7 @@ describe("rules whose approvals surprise together", () => {
     ["a wider group beside a narrower one", both, 1],
     ["the very same groups", [approvalRule("one", {}, "platform"), approvalRule("two", {}, "platform")], 0],
     ["different groups", [approvalRule("one", {}, "platform"), approvalRule("two", {}, "security")], 0],
-    [
-      "never at the same place",
-      [approvalRule("one", { environments: ["staging"] }, "platform"), ...both.slice(1)],
-      0,
-    ],
+    ["never at the same place", [approvalRule("one", { environments: ["staging"] }, "platform"), ...both.slice(1)], 0],
   ];
   for (const [name, rules, warnings] of cases)
     test(name, () => {

@@ -36,7 +36,7 @@ function lending(by: Person, groups: readonly string[], more: Partial<Loan> = {}
 const standsIn = (person: Person, ...lent: readonly Loan[]): Person => ({ ...person, lent });
 
 function context(people: readonly Person[]): LifecycleContext {
-  return { now: start, standings: new Map(people.map((one) => [one.human, eligibilityOf(one)])), halted: false };
+  return { now: start, eligibilities: new Map(people.map((one) => [one.human, eligibilityOf(one)])), halted: false };
 }
 
 function pending(requirement: Requirement, more: Partial<Parameters<typeof makeOpening>[2]> = {}): Request {
@@ -83,12 +83,12 @@ describe("a lent right", () => {
     const { id, version, plan } = once;
     const vote = { choice: "approve", reason: "because", request: id, version, digest: plan.digest } as const;
     // Her vote stands under the id that she had then.
-    const standings = new Map([
+    const eligibilities = new Map([
       [dora.human, eligibilityOf(signedIn)],
       [emil.human, eligibilityOf(delegate)],
     ]);
     const event = { kind: "vote", by: delegate, nonce: nonceOf(1), ...vote } as const;
-    const { request } = ok(step(once, event, { now: start, standings, halted: false }));
+    const { request } = ok(step(once, event, { now: start, eligibilities, halted: false }));
     assert.deepEqual([request.state, request.says], ["pending", "1 approval from leads"]);
   });
 

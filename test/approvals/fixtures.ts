@@ -19,7 +19,7 @@ export const both = makeRequirement({ kind: "all", of: [votes(1, "platform"), vo
 export const allow: Decision = { kind: "allow", rules: [], because: [], policy: make.policyDigest };
 
 export function context(more: Partial<LifecycleContext> = {}): LifecycleContext {
-  return { now: start, standings: make.eligibilityByHuman(everyone), halted: false, ...more };
+  return { now: start, eligibilities: make.eligibilityByHuman(everyone), halted: false, ...more };
 }
 
 export function ballot(

@@ -156,7 +156,7 @@ test("a policy without such conditions reads no incident", async () => {
 
 test("Guarantee (incidents): A request that an incident relaxed needs the usual approvals if the incident ends before it starts", async () => {
   const { powers = assert.fail("not relaxed") } = await decided({});
-  const context = { now: start, standings: eligibilityByHuman([ana, ben]), halted: false };
+  const context = { now: start, eligibilities: eligibilityByHuman([ana, ben]), halted: false };
   const { request } = ok(
     step({ ...opened(needs(1).requirement, [ana, ben]), powers }, { kind: "posted", cardTs: "1" }, context),
   );

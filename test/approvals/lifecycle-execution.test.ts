@@ -38,8 +38,8 @@ describe("the last check before execution", () => {
       { ...eligibilityOf(ann), groups: [] },
       { ...eligibilityOf(ann), active: false },
     ]) {
-      const standings = new Map([...make.eligibilityByHuman(everyone), [ann.human, standing]]);
-      const { request, effects } = ok(step(approved(), claim(approved()), context({ standings })));
+      const eligibilities = new Map([...make.eligibilityByHuman(everyone), [ann.human, standing]]);
+      const { request, effects } = ok(step(approved(), claim(approved()), context({ eligibilities })));
       assert.deepEqual([request.state, request.says, request.execution], ["pending", "1 approval from platform", null]);
       assert.deepEqual(codes(effects), ["execution.refused", "vote.voided"]);
     }

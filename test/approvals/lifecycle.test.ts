@@ -89,9 +89,9 @@ describe("who does not count", () => {
   test("somebody outside the groups, somebody unknown, somebody who left", () => {
     const request = pending();
     assert.equal(codeOf(step(request, ballot(request, stranger), context())), "not-eligible");
-    assert.equal(codeOf(step(request, ballot(request, ann), context({ standings: new Map() }))), "not-a-member");
+    assert.equal(codeOf(step(request, ballot(request, ann), context({ eligibilities: new Map() }))), "not-a-member");
     const left = new Map([[ann.human, { ...eligibilityOf(ann), active: false }]]);
-    assert.equal(codeOf(step(request, ballot(request, ann), context({ standings: left }))), "not-a-member");
+    assert.equal(codeOf(step(request, ballot(request, ann), context({ eligibilities: left }))), "not-a-member");
   });
 });
 

@@ -62,8 +62,8 @@ describe("a planned start", () => {
 
   test("at its time votes count as of then; there is time to approve it again", () => {
     const { request } = approve(planned());
-    const gone = new Map([...context().standings].filter(([human]) => human !== ann.human));
-    const back = ok(step(request, claim(request), context({ now: tonight, standings: gone }))).request;
+    const gone = new Map([...context().eligibilities].filter(([human]) => human !== ann.human));
+    const back = ok(step(request, claim(request), context({ now: tonight, eligibilities: gone }))).request;
     assert.deepEqual([back.state, back.says], ["pending", "1 approval from platform"]);
     assert.equal(approve(back, tonight + minute).request.startBy, tonight + 16 * minute);
   });

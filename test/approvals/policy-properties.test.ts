@@ -67,10 +67,10 @@ const limits = fc.option(fc.constantFrom({ objects: 1 }, { replicas: 5 }, { dele
 const rules = fc
   .array(fc.record({ match, effect, limits, replaces: fc.option(fc.nat({ max: 4 })) }), { minLength: 1, maxLength: 5 })
   .map((drawn) =>
-    drawn.map(({ limits: most, replaces, ...one }, index): Rule => {
+    drawn.map(({ limits: max, replaces, ...one }, index): Rule => {
       // Only earlier rules are replaced, so there is no circle.
       const old = replaces !== null && replaces < index ? `r${replaces}` : null;
-      return { ...makeRule(`r${index}`, one.match, one.effect, old), ...(most === undefined ? {} : { limits: most }) };
+      return { ...makeRule(`r${index}`, one.match, one.effect, old), ...(max === undefined ? {} : { limits: max }) };
     }),
   );
 
@@ -122,8 +122,8 @@ function meetsBoth(strict: Requirement, loose: Requirement): void {
   for (const crowd of crowds)
     if (solve(strict.need, crowd).met)
       assert.ok(solve(loose.need, crowd).met, JSON.stringify([strict.need, loose.need]));
-  const least = (one: Requirement) => assurances.indexOf(one.assurance ?? "none");
-  assert.ok(least(strict) >= least(loose));
+  const min = (one: Requirement) => assurances.indexOf(one.assurance ?? "none");
+  assert.ok(min(strict) >= min(loose));
   const ping = (one: Requirement) => (one.ping === undefined ? -1 : pings.indexOf(one.ping));
   assert.ok(ping(strict) >= ping(loose));
   for (const ticket of loose.tickets ?? []) assert.ok(strict.tickets?.some((one) => one.pattern === ticket.pattern));

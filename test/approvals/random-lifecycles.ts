@@ -174,8 +174,8 @@ function standingIn(model: Model, person: Person, index: number): Eligibility {
 }
 
 function contextOf(model: Model): LifecycleContext {
-  const standings = people.map((person, index) => [person.human, standingIn(model, person, index)] as const);
-  return { now: start + model.clock * minute, standings: new Map(standings), halted: model.halted };
+  const eligibilities = people.map((person, index) => [person.human, standingIn(model, person, index)] as const);
+  return { now: start + model.clock * minute, eligibilities: new Map(eligibilities), halted: model.halted };
 }
 
 function play(rules: ModelRules, script: readonly Command[]): number {
@@ -219,7 +219,7 @@ function holdsAlways(
   assert.ok((after.execution?.fence ?? 0) >= (before.execution?.fence ?? 0), where);
   assert.equal(isOver(after), after.endedAt !== null, where);
   if (after.state === "executing" && before.state === "approved") {
-    const { met } = quorumOf(after, context.standings);
+    const { met } = quorumOf(after, context.eligibilities);
     assert.ok(met || activeBreakGlassUse(after) !== null, `${where}: it runs with its votes or with break-glass`);
     assert.equal(after.plan.digest, before.plan.digest, `${where}: what runs is what was approved`);
   }

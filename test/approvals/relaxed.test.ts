@@ -55,7 +55,7 @@ function approved(asked: Requirement, voters: readonly CastVote[]): Request {
 }
 
 function claimed(request: Request, now: Requirement, voters: readonly CastVote[]): Request {
-  const standings = voters.map(({ human, groups: of, assurance }) => {
+  const eligibilities = voters.map(({ human, groups: of, assurance }) => {
     const person = { ...makePerson(human, of), assurance };
     return [human, eligibilityOf(person)] as const;
   });
@@ -68,7 +68,7 @@ function claimed(request: Request, now: Requirement, voters: readonly CastVote[]
     decision,
     drift: [],
   } as const;
-  return ok(step(request, event, { now: start, standings: new Map(standings), halted: false })).request;
+  return ok(step(request, event, { now: start, eligibilities: new Map(eligibilities), halted: false })).request;
 }
 
 describe("a policy that changes while an approval is complete", () => {

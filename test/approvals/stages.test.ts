@@ -84,8 +84,8 @@ describe("stages", () => {
 
   test("at the start a lost vote of the first stage sends it back to that stage", () => {
     const done = [ann, ben].reduce((now, by) => ok(step(now, ballot(now, by), context())).request, pending(staged));
-    const gone = new Map([...context().standings].filter(([human]) => human !== ann.human));
-    const { request } = ok(step(done, claim(done), context({ standings: gone })));
+    const gone = new Map([...context().eligibilities].filter(([human]) => human !== ann.human));
+    const { request } = ok(step(done, claim(done), context({ eligibilities: gone })));
     assert.deepEqual([request.state, request.says], ["pending", "1 approval from platform"]);
   });
 

@@ -15,15 +15,11 @@ import { codeOf, makeOpening, makeRequirement, minute, start, votes } from "./ma
 const approvalRule = (group: string, stepUp?: Partial<StepUp>) =>
   makeRequirement(votes(1, group), stepUp && { stepUp: { maxAgeMs: 5 * minute, acr: [], amr: [], ...stepUp } });
 const known = context({
-  standings: new Map(everyone.map((one) => [one.human, { ...eligibilityOf(one), assurance: "linked" }])),
+  eligibilities: new Map(everyone.map((one) => [one.human, { ...eligibilityOf(one), assurance: "linked" }])),
 });
 
 const cases = [
-  [
-    "sign-ins that exclude each other",
-    approvalRule("platform", { acr: ["a"] }),
-    approvalRule("leads", { acr: ["b"] }),
-  ],
+  ["sign-ins that exclude each other", approvalRule("platform", { acr: ["a"] }), approvalRule("leads", { acr: ["b"] })],
   [
     "a key that they don't have, beside a rule without a sign-in",
     approvalRule("platform"),
@@ -42,7 +38,7 @@ for (const [what, one, other] of cases)
           known,
         ),
       );
-    const asked = stepUpFor(request, { human: cleo.human, assurance: "linked", at: start }, known.standings);
+    const asked = stepUpFor(request, { human: cleo.human, assurance: "linked", at: start }, known.eligibilities);
 
     test("they are asked to sign in first, and what they can show then suffices", () => {
       assert.equal(cast(null), "step-up-required");

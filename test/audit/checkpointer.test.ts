@@ -42,15 +42,15 @@ async function start(t: TestContext, at: Place, over: { readonly signer?: Signer
     committed: (wrote) => checkpointer?.appended(wrote.audit),
   });
   const signer = over.signer ?? openSigner({ folder: join(at.data, "keys"), random });
-  const witness = directoryCheckpointStore(at.outside);
+  const checkpointStore = directoryCheckpointStore(at.outside);
   const told: number[] = [];
   const made = new Checkpointer({
     store,
     signer,
-    witness,
+    checkpointStore,
     clock,
     log: silent,
-    acceptance: fileAcceptance({ file: join(at.data, "audit-accept"), witness, clock }),
+    acceptance: fileAcceptance({ file: join(at.data, "audit-accept"), checkpointStore, clock }),
     tell: async (_, size) => {
       told.push(size);
     },
@@ -61,7 +61,7 @@ async function start(t: TestContext, at: Place, over: { readonly signer?: Signer
     await made.close();
     await store.close();
   };
-  return { store, signer, witness, checkpointer: made, told, clock, stop };
+  return { store, signer, checkpointStore, checkpointer: made, told, clock, stop };
 }
 
 async function append(store: Store, count: number): Promise<void> {
@@ -80,7 +80,7 @@ const codes = async (store: Store) => (await store.audit.list({ limit: 10 })).ma
 
 test("Guarantee (audit): The bot signs the audit log as soon as it has 100 new entries", async (t) => {
   const at = place(t);
-  const { store, signer, checkpointer, witness } = await start(t, at);
+  const { store, signer, checkpointer, checkpointStore } = await start(t, at);
   await append(store, 250);
   // The first may be the round that is under way, which began before the last entries.
   await checkpointer.check();
@@ -89,7 +89,7 @@ test("Guarantee (audit): The bot signs the audit log as soon as it has 100 new e
   assert.equal(sizes.at(-1), 250);
   assert.ok(sizes.length >= 2 && sizes.every((size, index) => index === 0 || size > (sizes[index - 1] ?? 0)));
   assert.ok(Number(sizes[0]) <= 200, "the first was made on the way");
-  const verdict = await auditView({ store, witness, verifier: signer }).verify();
+  const verdict = await auditView({ store, checkpointStore, verifier: signer }).verify();
   assert.ok(verdict.ok, verdict.says);
   await checkpointer.close();
 });
@@ -111,7 +111,7 @@ test("Guarantee (audit): The bot signs new audit log entries every minute", asyn
 
 test("what another replica signs while this one looks is no fork, and no missing checkpoint", async (t) => {
   const at = place(t);
-  const { store, signer, witness, clock, checkpointer: other } = await start(t, at);
+  const { store, signer, checkpointStore, clock, checkpointer: other } = await start(t, at);
   let meanwhile: (() => Promise<void>) | null = null;
   const once = async (): Promise<void> => {
     const work = meanwhile;
@@ -122,12 +122,12 @@ test("what another replica signs while this one looks is no fork, and no missing
     await append(store, 5);
     await other.check();
   };
-  const acceptance = fileAcceptance({ file: join(at.data, "audit-accept"), witness, clock });
+  const acceptance = fileAcceptance({ file: join(at.data, "audit-accept"), checkpointStore, clock });
   const mine = (over: Partial<ConstructorParameters<typeof Checkpointer>[0]>) =>
     new Checkpointer({
       store,
       signer,
-      witness,
+      checkpointStore,
       acceptance,
       clock,
       log: silent,
@@ -146,12 +146,17 @@ test("what another replica signs while this one looks is no fork, and no missing
   assert.equal(first.refusal(), null);
   meanwhile = signMore;
   const second = mine({
-    witness: { ...witness, latest: () => witness.latest().then((found) => once().then(() => found)) },
+    checkpointStore: {
+      ...checkpointStore,
+      latest: () => checkpointStore.latest().then((found) => once().then(() => found)),
+    },
   });
   await second.check();
   assert.equal(second.refusal(), null);
   meanwhile = signMore;
-  const third = mine({ witness: { ...witness, latest: () => once().then(() => witness.latest()) } });
+  const third = mine({
+    checkpointStore: { ...checkpointStore, latest: () => once().then(() => checkpointStore.latest()) },
+  });
   await third.check();
   assert.equal(third.refusal(), null, "what it vouches for is read after it");
   assert.deepEqual(await codes(store).then((all) => all.includes("checkpoint.refused")), false);
@@ -160,10 +165,10 @@ test("what another replica signs while this one looks is no fork, and no missing
 
 test("several replicas keep the same checkpoint at once: it is there once and whole, and nothing is left beside it", async (t) => {
   const at = place(t);
-  const witness = directoryCheckpointStore(at.outside);
-  await Promise.all(Array.from({ length: 20 }, () => witness.keep("a note\n", 7)));
+  const checkpointStore = directoryCheckpointStore(at.outside);
+  await Promise.all(Array.from({ length: 20 }, () => checkpointStore.keep("a note\n", 7)));
   assert.deepEqual(readdirSync(join(at.outside, "000000000000")), ["000000000007.checkpoint"]);
-  assert.equal(await witness.latest(), "a note\n");
+  assert.equal(await checkpointStore.latest(), "a note\n");
 });
 
 test("the channel is told at most once a minute, the second place gets every checkpoint", async (t) => {
@@ -194,15 +199,15 @@ test("a clean stop leaves nothing unvouched, and the next start goes on from the
 
 test("until the first check nothing may be changed", async (t) => {
   const at = place(t);
-  const { store, signer, witness, clock } = await start(t, at);
+  const { store, signer, checkpointStore, clock } = await start(t, at);
   const fresh = new Checkpointer({
     store,
     signer,
-    witness,
+    checkpointStore,
     clock,
     log: silent,
     tell: async () => undefined,
-    acceptance: fileAcceptance({ file: join(at.data, "audit-accept"), witness, clock }),
+    acceptance: fileAcceptance({ file: join(at.data, "audit-accept"), checkpointStore, clock }),
   });
   assert.equal(fresh.refusal()?.code, "audit-unavailable");
   await fresh.check();
@@ -386,8 +391,8 @@ async function overtaken(t: TestContext) {
   const primary = await temporaryStore(t, { directory: at.data, clock });
   const standby = await temporaryStore(t, { clock });
   const signer = openSigner({ folder: join(at.data, "keys"), random });
-  const witness = directoryCheckpointStore(at.outside);
-  const acceptance = fileAcceptance({ file: join(at.data, "audit-accept"), witness, clock });
+  const checkpointStore = directoryCheckpointStore(at.outside);
+  const acceptance = fileAcceptance({ file: join(at.data, "audit-accept"), checkpointStore, clock });
   let now = primary;
   const store: Store = {
     ...primary,
@@ -400,7 +405,7 @@ async function overtaken(t: TestContext) {
     transact: (work) => now.transact(work),
   };
   const tell = async (): Promise<void> => undefined;
-  const checkpointer = new Checkpointer({ store, signer, witness, acceptance, clock, log: silent, tell });
+  const checkpointer = new Checkpointer({ store, signer, checkpointStore, acceptance, clock, log: silent, tell });
   for (const one of [primary, standby]) await append(one, 5);
   await checkpointer.check();
   const key = await primary.settings.get("signing-key-id");

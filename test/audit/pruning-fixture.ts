@@ -63,10 +63,10 @@ async function startOn(
 ): Promise<PruningProcess> {
   const store = over.store ?? (await open({ directory: data, clock }));
   const signer = openSigner({ folder: join(data, "keys"), random });
-  const witness = directoryCheckpointStore(outside);
-  const acceptance = fileAcceptance({ file: join(data, "accept-log"), witness, clock });
+  const checkpointStore = directoryCheckpointStore(outside);
+  const acceptance = fileAcceptance({ file: join(data, "accept-log"), checkpointStore, clock });
   const tell = async () => undefined;
-  const checkpointer = new Checkpointer({ store, signer, witness, acceptance, clock, log: silent, tell });
+  const checkpointer = new Checkpointer({ store, signer, checkpointStore, acceptance, clock, log: silent, tell });
   await checkpointer.check();
   const settings: PrunerSettings = {
     store,

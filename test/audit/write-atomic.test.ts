@@ -29,8 +29,8 @@ test("the draft of a process that was killed goes with the next file; one that i
 test("a second place that takes nothing is named with the reason", async (t) => {
   const directory = join(temporaryDirectory(t), "checkpoints");
   writeFileSync(directory, "a file where the directory should be");
-  const witness = directoryCheckpointStore(directory);
+  const checkpointStore = directoryCheckpointStore(directory);
   const message = `the checkpoint directory ${directory} can't be written: it is not a directory (ENOTDIR)`;
-  await assert.rejects(witness.keep("note", 5), { message });
-  await assert.rejects(witness.latest(), /can't be read: it is not a directory \(ENOTDIR\)/);
+  await assert.rejects(checkpointStore.keep("note", 5), { message });
+  await assert.rejects(checkpointStore.latest(), /can't be read: it is not a directory \(ENOTDIR\)/);
 });

@@ -37,17 +37,21 @@ after(async () => {
 });
 
 /** `countersign login`, with the address that it prints opened in the browser. */
-async function logIn(desk: SlackPage, mcpUrl: string): Promise<void> {
+async function logIn(slackPage: SlackPage, mcpUrl: string): Promise<void> {
   const login = spawn(process.execPath, [cli, "login", mcpUrl], { env, stdio: ["ignore", "pipe", "inherit"] });
   const ended = once(login, "exit");
   for await (const line of createInterface({ input: login.stdout })) {
     if (!line.startsWith("  http")) continue;
-    const tab = await desk.page.context().newPage();
+    const tab = await slackPage.page.context().newPage();
     await tab.goto(line.trim());
-    await press(desk.beside(tab, "agent-login"), "the company asks whose agent it is", /(Sign in|Continue) as Ana/);
+    await press(
+      slackPage.beside(tab, "agent-login"),
+      "the company asks whose agent it is",
+      /(Sign in|Continue) as Ana/,
+    );
     // A tab that is closed while it navigates may never say that it is closed.
     await tab.getByText("You can close this page").waitFor();
-    await desk.page.bringToFront();
+    await slackPage.page.bringToFront();
   }
   assert.deepEqual(await ended, [0, null]);
 }
@@ -55,11 +59,11 @@ async function logIn(desk: SlackPage, mcpUrl: string): Promise<void> {
 test("an agent finds the cause and proposes the rollback, two people approve, and it reads the result", async (t) => {
   const mcpUrl = /http:\S+\/mcp/.exec(demo.output())?.[0] ?? assert.fail(demo.output());
   const context = await browser.newContext({ viewport: { width: 390, height: 844 } });
-  const desk = new SlackPage(await context.newPage(), { folder: pictures, prefix: "agent" });
-  await desk.open(demo.pageUrl, "ana");
-  await desk.closeGreeting();
-  await signIn(desk, "Ana");
-  await logIn(desk, mcpUrl);
+  const slackPage = new SlackPage(await context.newPage(), { folder: pictures, prefix: "agent" });
+  await slackPage.open(demo.pageUrl, "ana");
+  await slackPage.closeGreeting();
+  await signIn(slackPage, "Ana");
+  await logIn(slackPage, mcpUrl);
 
   const agent = new Client({ name: "claude-code", version: "1" });
   await agent.connect(new StdioClientTransport({ command: process.execPath, args: [cli, "mcp"], env }));
@@ -82,21 +86,21 @@ test("an agent finds the cause and proposes the rollback, two people approve, an
   assert.match(textAt(proposed, "structuredContent", "untrusted", "diff"), /^-.*v2\.42\.0[\s\S]*^\+.*v2\.41/m);
   assert.match(textAt(proposed, "structuredContent", "untrusted", "needs"), /^2 approvals/);
 
-  await desk.step("ana sees her agent's card, and can't approve it", async () => {
-    await desk.openChannel("platform-approvals");
-    await cardOf(desk, id).getByText(`'s agent (Claude Code). The agent wrote: “${cause}`).waitFor();
-    await cardOf(desk, id).getByText("Review and approve").click();
-    await desk.page
+  await slackPage.step("ana sees her agent's card, and can't approve it", async () => {
+    await slackPage.openChannel("platform-approvals");
+    await cardOf(slackPage, id).getByText(`'s agent (Claude Code). The agent wrote: “${cause}`).waitFor();
+    await cardOf(slackPage, id).getByText("Review and approve").click();
+    await slackPage.page
       .getByText(/your agent proposed it/)
       .first()
       .waitFor();
   });
-  if (await desk.modal.isVisible()) await desk.closeModal();
-  await desk.step("ben and finn approve", async () => {
+  if (await slackPage.modal.isVisible()) await slackPage.closeModal();
+  await slackPage.step("ben and finn approve", async () => {
     for (const person of ["ben", "finn"] as const) {
-      await desk.be(person);
-      await desk.openChannel("platform-approvals");
-      await approve(desk, id);
+      await slackPage.be(person);
+      await slackPage.openChannel("platform-approvals");
+      await approve(slackPage, id);
     }
   });
 
@@ -111,5 +115,7 @@ test("an agent finds the cause and proposes the rollback, two people approve, an
     ["ben", "finn"],
   );
   assert.match(textOf(await call("diagnose", { target: "checkout" })), /shop\/checkout looks well/);
-  await desk.step("the card says that it is done", () => cardOf(desk, id).getByText("Done and verified").waitFor());
+  await slackPage.step("the card says that it is done", () =>
+    cardOf(slackPage, id).getByText("Done and verified").waitFor(),
+  );
 });

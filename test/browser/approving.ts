@@ -3,18 +3,18 @@ import type { Locator } from "playwright-core";
 import type { SlackPage } from "./slack-page.ts";
 
 /** In #platform-approvals, which must be open. */
-export function cardOf(desk: SlackPage, request: string): Locator {
-  return desk.message(request);
+export function cardOf(slackPage: SlackPage, request: string): Locator {
+  return slackPage.message(request);
 }
 
-export async function openCard(desk: SlackPage, request: string): Promise<void> {
-  await cardOf(desk, request).getByText("Review and approve").click();
-  await desk.page.getByTestId("modal-title").filter({ hasText: request }).waitFor();
+export async function openCard(slackPage: SlackPage, request: string): Promise<void> {
+  await cardOf(slackPage, request).getByText("Review and approve").click();
+  await slackPage.page.getByTestId("modal-title").filter({ hasText: request }).waitFor();
 }
 
-export async function approve(desk: SlackPage, request: string): Promise<void> {
-  await openCard(desk, request);
-  await desk.page.getByTestId("modal-submit").click();
-  await desk.modal.getByText(`Your approval of ${request} is recorded.`).waitFor();
-  await desk.closeModal();
+export async function approve(slackPage: SlackPage, request: string): Promise<void> {
+  await openCard(slackPage, request);
+  await slackPage.page.getByTestId("modal-submit").click();
+  await slackPage.modal.getByText(`Your approval of ${request} is recorded.`).waitFor();
+  await slackPage.closeModal();
 }

@@ -5,8 +5,8 @@ import { approve } from "./approving.ts";
 import { demoOnPhones } from "./phones.ts";
 import type { SlackPage } from "./slack-page.ts";
 
-const look = (desk: SlackPage, step: string, ...message: (string | RegExp)[]) =>
-  desk.step(step, () => desk.message(...message).evaluate((element) => element.scrollIntoView()));
+const look = (slackPage: SlackPage, step: string, ...message: (string | RegExp)[]) =>
+  slackPage.step(step, () => slackPage.message(...message).evaluate((element) => element.scrollIntoView()));
 
 test("a canary passes its first step, fails the second and goes back by itself", async (t) => {
   const phoneOf = await demoOnPhones(t, "canary");
@@ -21,7 +21,7 @@ test("a canary passes its first step, fails the second and goes back by itself",
   await approve(ben, request);
   await ben.openChannel("payments");
   const both = (step: string, ...message: (string | RegExp)[]) =>
-    Promise.all([ana, ben].map((desk) => look(desk, step, ...message)));
+    Promise.all([ana, ben].map((slackPage) => look(slackPage, step, ...message)));
   await Promise.all([
     approve(finn, request),
     both("the first step", "Step 1 of 4", "10/100", "Error rate", "Stop and go back"),

@@ -29,42 +29,46 @@ after(async () => {
 
 test("from “why is checkout broken” to “looks well”", async () => {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
-  const desk = new SlackPage(await context.newPage(), { folder: pictures, prefix: "diagnose" });
-  await desk.open(demo.pageUrl, "ana");
-  await desk.closeGreeting();
-  await desk.openChannel("payments");
-  const answer = await desk.step("ana asks, and reads the cause", async () => {
-    await desk.type("/ops why is checkout broken");
-    const told = desk.message("shop/checkout is failing", "Release 42 ends with exit code 1", "PAYMENTS_API_VERSION");
+  const slackPage = new SlackPage(await context.newPage(), { folder: pictures, prefix: "diagnose" });
+  await slackPage.open(demo.pageUrl, "ana");
+  await slackPage.closeGreeting();
+  await slackPage.openChannel("payments");
+  const answer = await slackPage.step("ana asks, and reads the cause", async () => {
+    await slackPage.type("/ops why is checkout broken");
+    const told = slackPage.message(
+      "shop/checkout is failing",
+      "Release 42 ends with exit code 1",
+      "PAYMENTS_API_VERSION",
+    );
     await told.waitFor();
     return told;
   });
-  await desk.step("the plot is in her direct messages", async () => {
-    await desk.openDirect();
-    const plot = desk.page.getByTestId("messages").locator(".file-image img").last();
+  await slackPage.step("the plot is in her direct messages", async () => {
+    await slackPage.openDirect();
+    const plot = slackPage.page.getByTestId("messages").locator(".file-image img").last();
     await plot.waitFor();
     const isDrawn = await plot.evaluate((image) => (image as unknown as { naturalWidth: number }).naturalWidth > 1_000);
     assert.ok(isDrawn, "it is a picture of its size");
   });
-  const request = await desk.step("the button asks for the way back", async () => {
-    await desk.openChannel("payments");
+  const request = await slackPage.step("the button asks for the way back", async () => {
+    await slackPage.openChannel("payments");
     await answer.getByRole("button", { name: "Roll back to 41" }).click();
-    const asked = desk.message("Roll back checkout", "waiting for 2 approvals");
+    const asked = slackPage.message("Roll back checkout", "waiting for 2 approvals");
     await asked.waitFor();
     return /r-[0-9a-z]{7}/.exec((await asked.textContent()) ?? "")?.[0] ?? "";
   });
-  await desk.step("two approve, and it is done", async () => {
+  await slackPage.step("two approve, and it is done", async () => {
     for (const person of ["ben", "finn"] as const) {
-      await desk.be(person);
-      await desk.openChannel("platform-approvals");
-      await approve(desk, request);
+      await slackPage.be(person);
+      await slackPage.openChannel("platform-approvals");
+      await approve(slackPage, request);
     }
-    await cardOf(desk, request).getByText("Done and verified").waitFor({ timeout: 30_000 });
+    await cardOf(slackPage, request).getByText("Done and verified").waitFor({ timeout: 30_000 });
   });
-  await desk.step("the same question says that all is well", async () => {
-    await desk.be("ana");
-    await desk.openChannel("payments");
-    await desk.type("/ops why is checkout broken");
-    await desk.message("shop/checkout looks well").waitFor();
+  await slackPage.step("the same question says that all is well", async () => {
+    await slackPage.be("ana");
+    await slackPage.openChannel("payments");
+    await slackPage.type("/ops why is checkout broken");
+    await slackPage.message("shop/checkout looks well").waitFor();
   });
 });

@@ -25,23 +25,23 @@ test("the page follows a channel from its creation to the archive", async (t) =>
   };
   await Promise.all([page.waitForResponse(/api\/events/), page.goto(`${slack.pageUrl}?as=${ANA}`)]);
 
-  const rooms = slackIncidentChannels(reached);
-  await rooms.create({ name: "inc-41", isPrivate: true, since: 0 });
-  await rooms.create({ name, isPrivate: false, since: 0 });
+  const incidentChannels = slackIncidentChannels(reached);
+  await incidentChannels.create({ name: "inc-41", isPrivate: true, since: 0 });
+  await incidentChannels.create({ name, isPrivate: false, since: 0 });
   const id = slack.channel(`#${name}`)?.id ?? "";
-  await rooms.invite(id, [BEN]);
+  await incidentChannels.invite(id, [BEN]);
   const { ts = "" } = await slack
     .as(BEN)
     .say(id, "The draft", { fileIds: [slack.as(BEN).upload("report.md", report).id] });
-  await rooms.setTopic(id, "SEV1 · investigating · commander Ben");
-  await rooms.pin(id, ts);
-  await rooms.bookmark(id, [{ title: "Dashboard", url: "https://grafana.example/d/1" }]);
-  await rooms.writeCanvas(id, report);
+  await incidentChannels.setTopic(id, "SEV1 · investigating · commander Ben");
+  await incidentChannels.pin(id, ts);
+  await incidentChannels.bookmark(id, [{ title: "Dashboard", url: "https://grafana.example/d/1" }]);
+  await incidentChannels.writeCanvas(id, report);
 
   await page.getByTestId("open-sidebar").click();
   await page.getByTestId(`channel-${name}`).waitFor();
   assert.equal(await page.getByTestId("channel-inc-41").count(), 0);
-  await rooms.invite(slack.channel("#inc-41")?.id ?? "", [ANA]);
+  await incidentChannels.invite(slack.channel("#inc-41")?.id ?? "", [ANA]);
   await page.getByTestId("channel-inc-41").locator(".icon-lock").waitFor();
   await picture("sidebar");
   await page.getByTestId(`channel-${name}`).click();
@@ -68,9 +68,9 @@ test("the page follows a channel from its creation to the archive", async (t) =>
   await page.getByLabel("Markdown").fill("# Edited");
   await button("Save").click();
   await button("Close").click();
-  assert.equal(await rooms.readCanvas(id), "# Edited");
+  assert.equal(await incidentChannels.readCanvas(id), "# Edited");
 
-  await rooms.archive(id);
+  await incidentChannels.archive(id);
   await page.getByText("This channel is archived.").waitFor();
   assert.equal(await page.getByTestId("compose").count(), 0);
 });

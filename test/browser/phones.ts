@@ -18,14 +18,14 @@ export async function demoOnPhones(t: TestContext, story: string) {
   });
   return async (name: PersonName, channel: string): Promise<SlackPage> => {
     const context = await browser.newContext({ viewport: { width: 390, height: 844 } });
-    const desk = new SlackPage(await context.newPage(), {
+    const slackPage = new SlackPage(await context.newPage(), {
       folder: process.env.PICTURES ?? directory,
       prefix: `${story}-${name}`,
     });
-    desk.page.setDefaultTimeout(60_000);
-    await desk.open(demo.pageUrl, name);
-    await desk.closeGreeting();
-    await desk.openChannel(channel);
-    return desk;
+    slackPage.page.setDefaultTimeout(60_000);
+    await slackPage.open(demo.pageUrl, name);
+    await slackPage.closeGreeting();
+    await slackPage.openChannel(channel);
+    return slackPage;
   };
 }

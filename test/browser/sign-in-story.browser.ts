@@ -48,61 +48,66 @@ test("the demo's page of docs tells a newcomer to type exactly what is played he
   for (const text of [typed.login, typed.remove, typed.grant, typed.temp]) assert.ok(greeted.includes(text), text);
 });
 
-let desk: SlackPage;
+let slackPage: SlackPage;
 let context: BrowserContext;
 /** Of the ten-minute grant. */
 let granted: { readonly id: string; readonly token: string; readonly server: string };
 
 test("two people sign in, and whoever has not is told what it takes", async () => {
   context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
-  desk = new SlackPage(await context.newPage(), { folder: pictures, prefix: "sign-in" });
-  await desk.open(demo.pageUrl, "ana");
-  await desk.step("the page greets with the sign-in too", async () => {
-    await desk.page.getByTestId("step-7").waitFor();
+  slackPage = new SlackPage(await context.newPage(), { folder: pictures, prefix: "sign-in" });
+  await slackPage.open(demo.pageUrl, "ana");
+  await slackPage.step("the page greets with the sign-in too", async () => {
+    await slackPage.page.getByTestId("step-7").waitFor();
   });
-  await desk.closeGreeting();
-  await desk.step("who has not signed in reads the shop, and is told what grants take", async () => {
-    await desk.openChannel("general");
-    await desk.type("/ops status checkout");
-    await desk.message("production:shop/checkout").waitFor();
-    await desk.type(typed.grant);
-    await desk.message("You are not signed in", "login").waitFor();
+  await slackPage.closeGreeting();
+  await slackPage.step("who has not signed in reads the shop, and is told what grants take", async () => {
+    await slackPage.openChannel("general");
+    await slackPage.type("/ops status checkout");
+    await slackPage.message("production:shop/checkout").waitFor();
+    await slackPage.type(typed.grant);
+    await slackPage.message("You are not signed in", "login").waitFor();
   });
-  await signIn(desk, "Ana");
-  await desk.step("whoami says which human she is", async () => {
-    await desk.type("/ops whoami");
-    await desk.message("acme-1001", "your sign-in (linked)").waitFor();
+  await signIn(slackPage, "Ana");
+  await slackPage.step("whoami says which human she is", async () => {
+    await slackPage.type("/ops whoami");
+    await slackPage.message("acme-1001", "your sign-in (linked)").waitFor();
   });
-  await desk.step("the cluster says what she lacks, by her own name", async () => {
-    await desk.type("/ops get pods -n data");
-    await desk.message(lacks).waitFor();
+  await slackPage.step("the cluster says what she lacks, by her own name", async () => {
+    await slackPage.type("/ops get pods -n data");
+    await slackPage.message(lacks).waitFor();
   });
-  await desk.be("finn");
-  await desk.openChannel("general");
-  await signIn(desk, "Finn");
+  await slackPage.be("finn");
+  await slackPage.openChannel("general");
+  await signIn(slackPage, "Finn");
 });
 
 test("ten minutes of what she lacks: countersigned by two, and the kubeconfig comes once, on a page of hers", async () => {
-  await desk.be("ana");
-  await desk.openChannel("general");
-  const id = await desk.step("she asks for it for ten minutes", async () => {
-    await desk.type(typed.grant);
-    const answer = desk.message("Grant ana read-logs in data", "for 10m", "waiting for 2");
+  await slackPage.be("ana");
+  await slackPage.openChannel("general");
+  const id = await slackPage.step("she asks for it for ten minutes", async () => {
+    await slackPage.type(typed.grant);
+    const answer = slackPage.message("Grant ana read-logs in data", "for 10m", "waiting for 2");
     await answer.waitFor();
     return requestIn(answer);
   });
-  await countersigned(desk, id, ["ben", "finn"]);
-  const tab = await desk.step("a direct message brings the button, and the button a link for her alone", async () => {
-    await desk.be("ana");
-    await desk.openDirect();
-    const told = desk.message(id, "You have read-logs in data");
-    await told.getByRole("button", { name: "Get your kubeconfig" }).click();
-    const link = desk.message(`The page shows the kubeconfig once`).getByRole("link", { name: "Sign in and get" });
-    await link.waitFor();
-    const opened = context.waitForEvent("page");
-    await link.click();
-    return opened;
-  });
+  await countersigned(slackPage, id, ["ben", "finn"]);
+  const tab = await slackPage.step(
+    "a direct message brings the button, and the button a link for her alone",
+    async () => {
+      await slackPage.be("ana");
+      await slackPage.openDirect();
+      const told = slackPage.message(id, "You have read-logs in data");
+      await told.getByRole("button", { name: "Get your kubeconfig" }).click();
+      const link = slackPage
+        .message(`The page shows the kubeconfig once`)
+        .getByRole("link", { name: "Sign in and get" });
+      await link.waitFor();
+      const opened = context.waitForEvent("page");
+      await link.click();
+      return opened;
+    },
+  );
   const pages = new SlackPage(tab, { folder: pictures, prefix: "kubeconfig" });
   await throughBoth(pages, "Ana");
   await press(pages, "the page says what it is and until when", "Show my kubeconfig");
@@ -117,43 +122,43 @@ test("ten minutes of what she lacks: countersigned by two, and the kubeconfig co
   const leftMs = Date.parse(`${until[1]}T${until[2]}Z`) - Date.now();
   assert.ok(Math.abs(leftMs - 600_000) < 120_000, `it ends at ${until[0]}`);
   assert.equal(await podsBy(granted), 200, "the kubeconfig's token works");
-  await desk.step("temp says when it ends, and so does the home", async () => {
-    await desk.openChannel("general");
-    await desk.type(typed.temp);
-    await desk.message(id, "read-logs in data").waitFor();
-    await desk.openHome();
-    const home = desk.page.getByTestId("home");
+  await slackPage.step("temp says when it ends, and so does the home", async () => {
+    await slackPage.openChannel("general");
+    await slackPage.type(typed.temp);
+    await slackPage.message(id, "read-logs in data").waitFor();
+    await slackPage.openHome();
+    const home = slackPage.page.getByTestId("home");
     await home.getByText("My access").waitFor();
     await home.getByText("read-logs in data").first().waitFor();
   });
 });
 
 test("a delete is approved with a key: the match code stands in Slack and in the browser, and then it runs", async () => {
-  await desk.openChannel("general");
-  const id = await desk.step("ana asks to delete", async () => {
-    await desk.type(typed.remove);
-    const answer = desk.message("Delete", "checkout-settings", "waiting for 1");
+  await slackPage.openChannel("general");
+  const id = await slackPage.step("ana asks to delete", async () => {
+    await slackPage.type(typed.remove);
+    const answer = slackPage.message("Delete", "checkout-settings", "waiting for 1");
     await answer.waitFor();
     return requestIn(answer);
   });
-  await desk.step("finn's home shows what waits for him", async () => {
-    await desk.be("finn");
-    await desk.openHome();
-    await desk.page.getByTestId("home").getByText(id).first().waitFor();
+  await slackPage.step("finn's home shows what waits for him", async () => {
+    await slackPage.be("finn");
+    await slackPage.openHome();
+    await slackPage.page.getByTestId("home").getByText(id).first().waitFor();
   });
-  const shown = await desk.step(
+  const shown = await slackPage.step(
     "his approval opens a sign-in with a match code, and approves nothing yet",
     async () => {
-      await desk.openChannel("platform-approvals");
-      await openCard(desk, id);
-      await desk.page.getByTestId("modal-submit").click();
-      await desk.modal.getByText("Not approved yet").waitFor();
-      return /Match code:\s*([A-Z0-9]{3}-[A-Z0-9]{3})/.exec((await desk.modal.textContent()) ?? "")?.[1] ?? "";
+      await slackPage.openChannel("platform-approvals");
+      await openCard(slackPage, id);
+      await slackPage.page.getByTestId("modal-submit").click();
+      await slackPage.modal.getByText("Not approved yet").waitFor();
+      return /Match code:\s*([A-Z0-9]{3}-[A-Z0-9]{3})/.exec((await slackPage.modal.textContent()) ?? "")?.[1] ?? "";
     },
   );
   assert.notEqual(shown, "", "a match code in Slack");
   const opened = context.waitForEvent("page");
-  await desk.modal.getByRole("link", { name: `Sign in and approve ${id}` }).click();
+  await slackPage.modal.getByRole("link", { name: `Sign in and approve ${id}` }).click();
   const tab = await opened;
   const pages = new SlackPage(tab, { folder: pictures, prefix: "step-up" });
   await pages.step("the page shows the same code", () => tab.getByText(`Match code: ${shown}`).waitFor());
@@ -162,41 +167,41 @@ test("a delete is approved with a key: the match code stands in Slack and in the
   await press(pages, "he approves it", `Approve ${id}`);
   await pages.step("it is approved by him", () => tab.getByText(`You approved ${id}`).first().waitFor());
   await tab.close();
-  await desk.step("the card says that it is done", async () => {
-    await desk.closeModal();
-    await cardOf(desk, id).getByText("Done and verified").waitFor({ timeout: 30_000 });
-    await desk.be("ana");
-    await desk.openChannel("general");
-    await desk.type("/ops get configmap/checkout-settings -n shop");
-    await desk.message("No configmaps checkout-settings").waitFor();
+  await slackPage.step("the card says that it is done", async () => {
+    await slackPage.closeModal();
+    await cardOf(slackPage, id).getByText("Done and verified").waitFor({ timeout: 30_000 });
+    await slackPage.be("ana");
+    await slackPage.openChannel("general");
+    await slackPage.type("/ops get configmap/checkout-settings -n shop");
+    await slackPage.message("No configmaps checkout-settings").waitFor();
   });
 });
 
 test("a minute by her own credentials: she may, and when it is over she may no longer", async () => {
-  const id = await desk.step("she asks for it for a minute", async () => {
-    await desk.type(typed.minute);
-    const answer = desk.message("Grant ana read-logs in data", "for 1m", "waiting for 2");
+  const id = await slackPage.step("she asks for it for a minute", async () => {
+    await slackPage.type(typed.minute);
+    const answer = slackPage.message("Grant ana read-logs in data", "for 1m", "waiting for 2");
     await answer.waitFor();
     return requestIn(answer);
   });
-  await countersigned(desk, id, ["ben", "finn"]);
-  await desk.step("ana reads the pods of data", async () => {
-    await desk.be("ana");
-    await desk.openChannel("general");
-    await desk.type("/ops get pods -n data");
-    await desk.message("etl-", "Running").waitFor();
-    await desk.type(typed.temp);
-    await desk.message(id, "read-logs").waitFor();
+  await countersigned(slackPage, id, ["ben", "finn"]);
+  await slackPage.step("ana reads the pods of data", async () => {
+    await slackPage.be("ana");
+    await slackPage.openChannel("general");
+    await slackPage.type("/ops get pods -n data");
+    await slackPage.message("etl-", "Running").waitFor();
+    await slackPage.type(typed.temp);
+    await slackPage.message(id, "read-logs").waitFor();
   });
-  await desk.step("it ends by itself, and the cluster says no again", async () => {
-    await ended(desk, id, 90_000);
-    await desk.openChannel("general");
-    await desk.type("/ops get pods -n data");
-    await desk.page.getByTestId("messages").getByText(lacks).nth(1).waitFor();
+  await slackPage.step("it ends by itself, and the cluster says no again", async () => {
+    await ended(slackPage, id, 90_000);
+    await slackPage.openChannel("general");
+    await slackPage.type("/ops get pods -n data");
+    await slackPage.page.getByTestId("messages").getByText(lacks).nth(1).waitFor();
   });
-  await desk.step("her home shows what she asked for, and what she still holds", async () => {
-    await desk.openHome();
-    const home = desk.page.getByTestId("home");
+  await slackPage.step("her home shows what she asked for, and what she still holds", async () => {
+    await slackPage.openHome();
+    const home = slackPage.page.getByTestId("home");
     await home.getByText("My requests").waitFor();
     await home.getByText(id).first().waitFor();
     await home.getByText(granted.id).first().waitFor();
@@ -206,15 +211,15 @@ test("a minute by her own credentials: she may, and when it is over she may no l
 test("the ten minutes end by themselves: the cluster refuses the token, and everybody is told", async () => {
   assert.equal(await podsBy(granted), 200, "it works until then");
   demo.signal("SIGUSR2");
-  await desk.step("it has ended", () => ended(desk, granted.id, 60_000));
+  await slackPage.step("it has ended", () => ended(slackPage, granted.id, 60_000));
   assert.equal(await podsBy(granted), 401);
-  await desk.step("a direct message says so too", async () => {
-    await desk.openDirect();
-    await desk.message("read-logs in data on production has ended", "it expired").waitFor();
+  await slackPage.step("a direct message says so too", async () => {
+    await slackPage.openDirect();
+    await slackPage.message("read-logs in data on production has ended", "it expired").waitFor();
   });
-  await desk.step("nothing of it is left on her home", async () => {
-    await desk.openHome();
-    await desk.page.getByTestId("home").getByText("You have no temporary access.").waitFor();
+  await slackPage.step("nothing of it is left on her home", async () => {
+    await slackPage.openHome();
+    await slackPage.page.getByTestId("home").getByText("You have no temporary access.").waitFor();
   });
 });
 
@@ -224,23 +229,23 @@ async function podsBy({ server, token }: typeof granted): Promise<number> {
   return (await fetch(`${server}/api/v1/namespaces/data/pods`, { headers })).status;
 }
 
-async function countersigned(desk: SlackPage, id: string, names: readonly ("ben" | "finn")[]): Promise<void> {
+async function countersigned(slackPage: SlackPage, id: string, names: readonly ("ben" | "finn")[]): Promise<void> {
   for (const name of names)
-    await desk.step(`${name} countersigns`, async () => {
-      await desk.be(name);
-      await desk.openChannel("platform-approvals");
-      await approve(desk, id);
+    await slackPage.step(`${name} countersigns`, async () => {
+      await slackPage.be(name);
+      await slackPage.openChannel("platform-approvals");
+      await approve(slackPage, id);
     });
-  await desk.step("the card says that it is active", async () => {
-    await cardOf(desk, id).getByText("Done and verified").waitFor({ timeout: 30_000 });
+  await slackPage.step("the card says that it is active", async () => {
+    await cardOf(slackPage, id).getByText("Done and verified").waitFor({ timeout: 30_000 });
   });
 }
 
 /** Its request's story says so. */
-async function ended(desk: SlackPage, id: string, withinMs: number): Promise<void> {
-  await desk.openChannel("platform-approvals");
-  await cardOf(desk, id).getByTestId("replies").click();
-  await desk.page.getByTestId("thread-messages").getByText("has ended").waitFor({ timeout: withinMs });
+async function ended(slackPage: SlackPage, id: string, withinMs: number): Promise<void> {
+  await slackPage.openChannel("platform-approvals");
+  await cardOf(slackPage, id).getByTestId("replies").click();
+  await slackPage.page.getByTestId("thread-messages").getByText("has ended").waitFor({ timeout: withinMs });
 }
 
 async function requestIn(answer: Locator): Promise<string> {

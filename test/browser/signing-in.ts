@@ -3,14 +3,14 @@ import type { Locator, Page } from "playwright-core";
 import type { SlackPage } from "./slack-page.ts";
 
 /** As somebody clicks it: the link of the answer in a tab of its own, both sign-ins, and the consent. */
-export async function signIn(desk: SlackPage, firstName: string): Promise<void> {
-  const tab = await desk.step(`${firstName} gets a link to sign in`, async () => {
-    await desk.type("/ops login");
-    const opened = desk.page.context().waitForEvent("page");
-    await desk.message("first with Slack, then with Acme sign-in").getByRole("link", { name: "Sign in" }).click();
+export async function signIn(slackPage: SlackPage, firstName: string): Promise<void> {
+  const tab = await slackPage.step(`${firstName} gets a link to sign in`, async () => {
+    await slackPage.type("/ops login");
+    const opened = slackPage.page.context().waitForEvent("page");
+    await slackPage.message("first with Slack, then with Acme sign-in").getByRole("link", { name: "Sign in" }).click();
     return opened;
   });
-  const pages = desk.beside(tab, `pages-${firstName}`);
+  const pages = slackPage.beside(tab, `pages-${firstName}`);
   await throughBoth(pages, firstName);
   await press(pages, "both accounts are named", "Yes, link them");
   await pages.step("the accounts are linked", () => tab.getByText("You are signed in").first().waitFor());

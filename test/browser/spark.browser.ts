@@ -28,30 +28,30 @@ after(async () => {
 
 test("the demo's Spark job completes with the advised memory", async () => {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
-  const desk = new SlackPage(await context.newPage(), { folder: pictures, prefix: "spark" });
-  await desk.open(demo.pageUrl, "ana");
-  await desk.closeGreeting();
-  await desk.openChannel("payments");
-  const request = await desk.step("ana reads the cause and asks for more memory", async () => {
-    await desk.type("/ops diagnose orders-rollup");
-    const told = desk.message("data/orders-rollup is failing", "3 executors were killed");
+  const slackPage = new SlackPage(await context.newPage(), { folder: pictures, prefix: "spark" });
+  await slackPage.open(demo.pageUrl, "ana");
+  await slackPage.closeGreeting();
+  await slackPage.openChannel("payments");
+  const request = await slackPage.step("ana reads the cause and asks for more memory", async () => {
+    await slackPage.type("/ops diagnose orders-rollup");
+    const told = slackPage.message("data/orders-rollup is failing", "3 executors were killed");
     await told.getByRole("button", { name: "Re-run with 2g overhead" }).click();
-    const asked = desk.message("Re-run Spark application", "waiting for 2 approvals");
+    const asked = slackPage.message("Re-run Spark application", "waiting for 2 approvals");
     await asked.waitFor();
     return /r-[0-9a-z]{7}/.exec((await asked.textContent()) ?? "")?.[0] ?? "";
   });
-  await desk.step("two approve, and the run completes", async () => {
+  await slackPage.step("two approve, and the run completes", async () => {
     for (const person of ["ben", "finn"] as const) {
-      await desk.be(person);
-      await desk.openChannel("platform-approvals");
-      await approve(desk, request);
+      await slackPage.be(person);
+      await slackPage.openChannel("platform-approvals");
+      await approve(slackPage, request);
     }
-    await cardOf(desk, request).getByText("The run completed").waitFor({ timeout: 60_000 });
+    await cardOf(slackPage, request).getByText("The run completed").waitFor({ timeout: 60_000 });
   });
-  await desk.step("ana sees what it cost", async () => {
-    await desk.be("ana");
-    await desk.openChannel("payments");
-    await desk.type("/ops spark status orders-rollup");
-    await desk.message("COMPLETED", "An hour costs 0.38 EUR").waitFor();
+  await slackPage.step("ana sees what it cost", async () => {
+    await slackPage.be("ana");
+    await slackPage.openChannel("payments");
+    await slackPage.type("/ops spark status orders-rollup");
+    await slackPage.message("COMPLETED", "An hour costs 0.38 EUR").waitFor();
   });
 });

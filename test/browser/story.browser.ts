@@ -15,80 +15,80 @@ after(async () => {
 });
 
 test("a newcomer follows the greeting, and a rollback is asked for, countersigned by two, carried out and recorded", async () => {
-  const desk = await stage.desk("story", "ana");
-  const { page } = desk;
-  await desk.step("the page greets with the first things to type", async () => {
+  const slackPage = await stage.slackPage("story", "ana");
+  const { page } = slackPage;
+  await slackPage.step("the page greets with the first things to type", async () => {
     for (const step of ["step-1", "step-2", "step-3"]) await page.getByTestId(step).waitFor();
-    await desk.closeGreeting();
+    await slackPage.closeGreeting();
   });
-  await desk.step("ana sees what is wrong with checkout", async () => {
-    await desk.openChannel("payments");
-    await desk.type("/ops status checkout");
-    const answer = desk.message("production:shop/checkout", "checkout:v2.42.0", "3 of 5 pods ready for 4 wanted");
+  await slackPage.step("ana sees what is wrong with checkout", async () => {
+    await slackPage.openChannel("payments");
+    await slackPage.type("/ops status checkout");
+    const answer = slackPage.message("production:shop/checkout", "checkout:v2.42.0", "3 of 5 pods ready for 4 wanted");
     await answer.getByText("Plan a rollback of checkout").waitFor();
   });
-  const request = await desk.step("ana asks for the way back", async () => {
-    await desk.type("/ops rollback checkout because checkout fails since 42");
-    const answer = desk.message("Roll back checkout", "waiting for 2 approvals from payments-leads or platform");
+  const request = await slackPage.step("ana asks for the way back", async () => {
+    await slackPage.type("/ops rollback checkout because checkout fails since 42");
+    const answer = slackPage.message("Roll back checkout", "waiting for 2 approvals from payments-leads or platform");
     await answer.waitFor();
     return requestIn(answer);
   });
-  await desk.step("ana can not approve her own request", async () => {
-    await desk.openChannel("platform-approvals");
-    await cardOf(desk, request).getByText("Review and approve").click();
-    await desk.modal.getByText(`You can't approve ${request}: you requested it.`).waitFor();
-    await desk.closeModal();
+  await slackPage.step("ana can not approve her own request", async () => {
+    await slackPage.openChannel("platform-approvals");
+    await cardOf(slackPage, request).getByText("Review and approve").click();
+    await slackPage.modal.getByText(`You can't approve ${request}: you requested it.`).waitFor();
+    await slackPage.closeModal();
   });
-  await desk.step("ben's home shows what waits for him", async () => {
-    await desk.be("ben");
-    await desk.openHome();
+  await slackPage.step("ben's home shows what waits for him", async () => {
+    await slackPage.be("ben");
+    await slackPage.openHome();
     const home = page.getByTestId("home");
     await home.getByText("Waiting for me").waitFor();
     await home.getByText(request).waitFor();
     await home.getByText("Roll back checkout").waitFor();
   });
-  await desk.step("ben reads what exactly he would approve", async () => {
-    await desk.openChannel("platform-approvals");
-    await openCard(desk, request);
+  await slackPage.step("ben reads what exactly he would approve", async () => {
+    await slackPage.openChannel("platform-approvals");
+    await openCard(slackPage, request);
     assert.equal(await page.getByTestId("modal-title").textContent(), `Approve ${request}`);
-    const text = await textOf(desk.modal);
+    const text = await textOf(slackPage.modal);
     assert.match(text, /Roll back checkout in shop on production from revision 42 to 41/);
     assert.match(text, /checkout:v2\.42\.0 →\s+registry\.acme\.example\/shop\/checkout:v2\.41\.3/);
     assert.match(text, /sha256:[0-9a-f]{64}/);
     assert.match(text, /checkout fails since 42/);
     // What is approved is in sight at once, not scrolled away.
-    assert.ok(await isInSight(desk.modal.getByText("Roll back checkout in shop").first()));
+    assert.ok(await isInSight(slackPage.modal.getByText("Roll back checkout in shop").first()));
   });
-  await desk.step("ben approves, and one is still needed", async () => {
+  await slackPage.step("ben approves, and one is still needed", async () => {
     await page.getByTestId("modal-submit").click();
-    await desk.modal.getByText(`Your approval of ${request} is recorded.`).waitFor();
-    await desk.closeModal();
-    await cardOf(desk, request).getByText("Waiting for 1 approval from payments-leads or platform").waitFor();
+    await slackPage.modal.getByText(`Your approval of ${request} is recorded.`).waitFor();
+    await slackPage.closeModal();
+    await cardOf(slackPage, request).getByText("Waiting for 1 approval from payments-leads or platform").waitFor();
   });
-  await desk.step("finn approves, and it rolls back with its progress shown", async () => {
-    await desk.be("finn");
-    await desk.openChannel("platform-approvals");
-    await approve(desk, request);
-    await cardOf(desk, request)
+  await slackPage.step("finn approves, and it rolls back with its progress shown", async () => {
+    await slackPage.be("finn");
+    await slackPage.openChannel("platform-approvals");
+    await approve(slackPage, request);
+    await cardOf(slackPage, request)
       .getByText(/▰{7}▱{3} 3\/4/)
       .waitFor();
   });
-  await desk.step("the card says done and verified", async () => {
-    await cardOf(desk, request).getByText("Done and verified").waitFor({ timeout: 30_000 });
-    const card = await textOf(cardOf(desk, request));
+  await slackPage.step("the card says done and verified", async () => {
+    await cardOf(slackPage, request).getByText("Done and verified").waitFor({ timeout: 30_000 });
+    const card = await textOf(cardOf(slackPage, request));
     assert.match(card, /@ben approved/);
     assert.match(card, /@finn approved/);
   });
-  await desk.step("checkout is well again", async () => {
-    await desk.be("ana");
-    await desk.openChannel("payments");
-    await desk.type("/ops status checkout");
-    await desk.message("production:shop/checkout", "checkout:v2.41.3", "4 of 4 pods ready for 4 wanted").waitFor();
+  await slackPage.step("checkout is well again", async () => {
+    await slackPage.be("ana");
+    await slackPage.openChannel("payments");
+    await slackPage.type("/ops status checkout");
+    await slackPage.message("production:shop/checkout", "checkout:v2.41.3", "4 of 4 pods ready for 4 wanted").waitFor();
   });
-  await desk.step("the audit channel holds every step", async () => {
-    await desk.be("eve");
-    await desk.openChannel("countersign-audit");
-    await desk.message("request.created", request).getByTestId("replies").click();
+  await slackPage.step("the audit channel holds every step", async () => {
+    await slackPage.be("eve");
+    await slackPage.openChannel("countersign-audit");
+    await slackPage.message("request.created", request).getByTestId("replies").click();
     const thread = page.getByTestId("thread-messages");
     await thread.getByText("execution.ended").waitFor();
     assert.deepEqual(codesIn(await textOf(thread)), [
@@ -108,18 +108,18 @@ test("a newcomer follows the greeting, and a rollback is asked for, countersigne
 });
 
 test("slash commands are completed as one types", async () => {
-  const desk = await stage.desk("completion", "ana");
-  await desk.closeGreeting();
-  await desk.step("the verbs that begin with ro are offered", async () => {
-    await desk.openChannel("payments");
-    await desk.page.getByTestId("compose").click();
-    await desk.page.keyboard.type("/ops ro");
-    await desk.page.getByTestId("completion-option").filter({ hasText: "rollback" }).first().waitFor();
+  const slackPage = await stage.slackPage("completion", "ana");
+  await slackPage.closeGreeting();
+  await slackPage.step("the verbs that begin with ro are offered", async () => {
+    await slackPage.openChannel("payments");
+    await slackPage.page.getByTestId("compose").click();
+    await slackPage.page.keyboard.type("/ops ro");
+    await slackPage.page.getByTestId("completion-option").filter({ hasText: "rollback" }).first().waitFor();
   });
 });
 
 test("an approver on a phone reads a change and countersigns it", async () => {
-  const asker = await stage.desk("phone-asker", "dev");
+  const asker = await stage.slackPage("phone-asker", "dev");
   await asker.closeGreeting();
   const request = await asker.step("dev asks for another number of replicas", async () => {
     await asker.openChannel("payments");
@@ -128,7 +128,7 @@ test("an approver on a phone reads a change and countersigns it", async () => {
     await answer.waitFor();
     return requestIn(answer);
   });
-  const phone = await stage.desk("phone", "chloe", "phone");
+  const phone = await stage.slackPage("phone", "chloe", "phone");
   await phone.closeGreeting();
   await phone.step("chloe sees on her phone what is wrong", async () => {
     await phone.openChannel("payments");
@@ -158,35 +158,35 @@ test("an approver on a phone reads a change and countersigns it", async () => {
 });
 
 test("a manifest goes through the form, with a diff of every object before anybody votes", async () => {
-  const desk = await stage.desk("apply", "ana");
-  await desk.closeGreeting();
-  await desk.step("the form asks for a manifest", async () => {
-    await desk.openChannel("payments");
-    await desk.type("/ops apply");
-    await desk.modal.waitFor();
-    const manifest = desk.modal.locator('[data-block-id="manifest"] textarea');
+  const slackPage = await stage.slackPage("apply", "ana");
+  await slackPage.closeGreeting();
+  await slackPage.step("the form asks for a manifest", async () => {
+    await slackPage.openChannel("payments");
+    await slackPage.type("/ops apply");
+    await slackPage.modal.waitFor();
+    const manifest = slackPage.modal.locator('[data-block-id="manifest"] textarea');
     await manifest.fill(
       "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: banner\n  namespace: shop\ndata:\n  text: closed on Sunday\n",
     );
-    await desk.modal.locator('[data-block-id="reason"] input').fill("the shop is closed on Sunday");
+    await slackPage.modal.locator('[data-block-id="reason"] input').fill("the shop is closed on Sunday");
   });
-  const request = await desk.step("the request is asked for", async () => {
-    await desk.page.getByTestId("modal-submit").click();
-    await desk.modal.getByText("waiting for 2").waitFor();
-    const id = await requestIn(desk.modal);
-    await desk.closeModal();
+  const request = await slackPage.step("the request is asked for", async () => {
+    await slackPage.page.getByTestId("modal-submit").click();
+    await slackPage.modal.getByText("waiting for 2").waitFor();
+    const id = await requestIn(slackPage.modal);
+    await slackPage.closeModal();
     return id;
   });
   for (const name of ["ben", "finn"] as const)
-    await desk.step(`${name} approves it`, async () => {
-      await desk.be(name);
-      await desk.openChannel("platform-approvals");
-      await approve(desk, request);
+    await slackPage.step(`${name} approves it`, async () => {
+      await slackPage.be(name);
+      await slackPage.openChannel("platform-approvals");
+      await approve(slackPage, request);
     });
-  await desk.step("it is applied", async () => {
-    await cardOf(desk, request).getByText("Done and verified").waitFor({ timeout: 30_000 });
-    await desk.type("/ops get configmap/banner -n shop");
-    await desk.message("banner").waitFor();
+  await slackPage.step("it is applied", async () => {
+    await cardOf(slackPage, request).getByText("Done and verified").waitFor({ timeout: 30_000 });
+    await slackPage.type("/ops get configmap/banner -n shop");
+    await slackPage.message("banner").waitFor();
   });
 });
 
@@ -214,7 +214,7 @@ async function isInSight(of: Locator): Promise<boolean> {
 }
 
 /** Nothing makes the page itself wider than the phone. */
-async function assertNoSideways(desk: SlackPage): Promise<void> {
-  const wide = await desk.page.locator("html").evaluate((element) => element.scrollWidth - element.clientWidth);
+async function assertNoSideways(slackPage: SlackPage): Promise<void> {
+  const wide = await slackPage.page.locator("html").evaluate((element) => element.scrollWidth - element.clientWidth);
   assert.ok(wide <= 0, `the page is ${wide} pixels wider than the screen`);
 }

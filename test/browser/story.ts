@@ -13,7 +13,7 @@ const pictures = fileURLToPath(new URL("./out/", import.meta.url));
 export interface BrowserEnv {
   readonly demo: DemoProcess;
   /** A new browser window of its own, as that person. */
-  desk(prefix: string, name: PersonName, screen?: "desktop" | "phone"): Promise<SlackPage>;
+  slackPage(prefix: string, name: PersonName, screen?: "desktop" | "phone"): Promise<SlackPage>;
   close(): Promise<void>;
 }
 
@@ -37,7 +37,7 @@ export async function openBrowserEnv(): Promise<BrowserEnv> {
     closing.push(async () => {
       await demo.stop();
     });
-    return { demo, desk: (prefix, name, screen) => openDesk(browser, demo, { prefix, name, screen }), close };
+    return { demo, slackPage: (prefix, name, screen) => openDesk(browser, demo, { prefix, name, screen }), close };
   } catch (error) {
     await close();
     throw error;
@@ -50,7 +50,7 @@ async function openDesk(
   of: { readonly prefix: string; readonly name: PersonName; readonly screen: "desktop" | "phone" | undefined },
 ): Promise<SlackPage> {
   const context = await browser.newContext(screens[of.screen ?? "desktop"]);
-  const desk = new SlackPage(await context.newPage(), { folder: pictures, prefix: of.prefix });
-  await desk.open(demo.pageUrl, of.name);
-  return desk;
+  const slackPage = new SlackPage(await context.newPage(), { folder: pictures, prefix: of.prefix });
+  await slackPage.open(demo.pageUrl, of.name);
+  return slackPage;
 }

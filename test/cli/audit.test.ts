@@ -42,13 +42,13 @@ async function installation(t: TestContext) {
     minFreeBytes: 0,
   });
   const signer = openSigner({ folder: join(data, "keys"), random });
-  const witness = directoryCheckpointStore(outside);
+  const checkpointStore = directoryCheckpointStore(outside);
   const tree = new LogTree(store, signer);
   const sign = async () => {
     await tree.catchUp();
     const size = tree.tree.size;
     const note = signCheckpoint({ size, root: tree.tree.root() }, signer);
-    await witness.keep(note, size);
+    await checkpointStore.keep(note, size);
     return { note, size, key: vkeyOf(signer) };
   };
   const append = (from: number, until: number) =>

@@ -33,9 +33,9 @@ export async function findToolchain(
 }
 
 /** Whether a dotted version such as `1.26.8` is the same as or newer than another. Suffixes such as `rc1` count as 0. */
-export function isAtLeast(version: string, least: string): boolean {
+export function isAtLeast(version: string, min: string): boolean {
   const parts = (text: string) => text.split(".").map((part) => Number.parseInt(part, 10) || 0);
-  const [have, want] = [parts(version), parts(least)];
+  const [have, want] = [parts(version), parts(min)];
   for (let place = 0; place < Math.max(have.length, want.length); place++) {
     const difference = (have[place] ?? 0) - (want[place] ?? 0);
     if (difference !== 0) return difference > 0;

@@ -32,9 +32,9 @@ class FakeLogSearch implements LogSearch {
   constructor(all: readonly LogLine[] = [line("timeout after 20 ms")]) {
     this.all = all;
   }
-  async lines(sought: LogSearchQuery, most: number) {
+  async lines(sought: LogSearchQuery, max: number) {
     this.asked.push(sought);
-    return { found: this.all.slice(0, most), warnings: [] };
+    return { found: this.all.slice(0, max), warnings: [] };
   }
   async perMinute() {
     return this.lost ?? { found: [0, this.all.length], warnings: [] };
@@ -203,8 +203,8 @@ test("lines that differ only in numbers, ids and times are one pattern", async (
 
 test("a rise begins where lines first came three times as often, and not where they always did", () => {
   const quiet = [2, 1, 2, 3, 2, 1, 2, 2];
-  assert.deepEqual(riseIn([...quiet, 9, 0, 30, 12]), { minute: 8, before: 2, most: 30 });
-  assert.deepEqual(riseIn([...quiet, 40, 0, 0, 0, 0, 9]), { minute: 13, before: 2, most: 9 });
+  assert.deepEqual(riseIn([...quiet, 9, 0, 30, 12]), { minute: 8, before: 2, max: 30 });
+  assert.deepEqual(riseIn([...quiet, 40, 0, 0, 0, 0, 9]), { minute: 13, before: 2, max: 9 });
   for (const none of [quiet, quiet.map((count) => count + 50), [], [0, 0, 1], [50, 40, 1, 1, 1]])
     assert.equal(riseIn(none), null);
 });

@@ -31,8 +31,8 @@ test("the mapping is read as it is written", () => {
       unlinked: { user: "guest", groups: ["guests"] },
     },
   );
-  const least = { user: { claim: "sub", prefix: "x:" }, groups: null, uidClaim: null, extra: {}, unlinked: null };
-  assert.deepEqual(load(`{ user: { claim: sub, prefix: "x:" } }`), least);
+  const min = { user: { claim: "sub", prefix: "x:" }, groups: null, uidClaim: null, extra: {}, unlinked: null };
+  assert.deepEqual(load(`{ user: { claim: sub, prefix: "x:" } }`), min);
 });
 
 const wrong: readonly (readonly [string, RegExp])[] = [

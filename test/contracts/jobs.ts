@@ -209,11 +209,11 @@ export function jobsContract(name: string, open: OpenJobs): void {
 
   rule("two runners never have one job at once, and each job is done once", async (bed) => {
     const ran = new Map<string, number>();
-    let most = 0;
+    let max = 0;
     const underWay = new Map<string, number>();
     const handlers = handledBy(async ({ id }) => {
       underWay.set(id, (underWay.get(id) ?? 0) + 1);
-      most = Math.max(most, underWay.get(id) ?? 0);
+      max = Math.max(max, underWay.get(id) ?? 0);
       ran.set(id, (ran.get(id) ?? 0) + 1);
       await new Promise((resolve) => setImmediate(resolve));
       underWay.set(id, (underWay.get(id) ?? 0) - 1);
@@ -224,7 +224,7 @@ export function jobsContract(name: string, open: OpenJobs): void {
     const ids = Array.from({ length: 60 }, (_, index) => `j${index}`);
     for (const id of ids) await put(bed.store, aJob(id, bed.now()), aJob(id, bed.now()));
     await until("no row is left", () => isEmpty(bed));
-    assert.equal(most, 1);
+    assert.equal(max, 1);
     assert.deepEqual([...ran.keys()].toSorted(), ids.toSorted());
     assert.ok([...ran.values()].every((count) => count === 1));
   });
@@ -232,11 +232,11 @@ export function jobsContract(name: string, open: OpenJobs): void {
   rule("on one target one after another in the order of their places, whoever runs them", async (bed) => {
     const order: string[] = [];
     let underWay = 0;
-    let most = 0;
+    let max = 0;
     const handlers = handledBy(async ({ id }) => {
       order.push(id);
       underWay += 1;
-      most = Math.max(most, underWay);
+      max = Math.max(max, underWay);
       await new Promise((resolve) => setImmediate(resolve));
       underWay -= 1;
       return undefined;
@@ -250,7 +250,7 @@ export function jobsContract(name: string, open: OpenJobs): void {
     await bed.start({ handlers });
     await bed.start({ handlers });
     await until("no row is left", () => isEmpty(bed));
-    assert.equal(most, 1);
+    assert.equal(max, 1);
     assert.deepEqual(
       order,
       jobs.map(({ id }) => id),

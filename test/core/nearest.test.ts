@@ -23,10 +23,10 @@ for (const [typed, expected] of cases)
 
 test("law: a name is nearest to itself, and no more come back than asked", () => {
   fc.assert(
-    fc.property(fc.constantFrom(...verbs), fc.integer({ min: 1, max: 4 }), (name, most) => {
-      const found = nearest(name, verbs, most);
+    fc.property(fc.constantFrom(...verbs), fc.integer({ min: 1, max: 4 }), (name, max) => {
+      const found = nearest(name, verbs, max);
       assert.equal(found[0], name);
-      assert.ok(found.length <= most);
+      assert.ok(found.length <= max);
     }),
   );
 });

@@ -13,13 +13,13 @@ const kind = { group: "acme.example", version: "v1", resource: "things", namespa
 const object = { cluster: "production", kind, namespace: "storefront", name: "gallery", uid: "" } as ObjectRef;
 
 function admits(
-  { state = "verifying", changes = [] as object[], timed = {}, goals = [] as object[], isRecorded = true },
+  { state = "verifying", changes = [] as object[], temporary = {}, goals = [] as object[], isRecorded = true },
   write: Partial<Admission>,
 ) {
   const store = {
     requests: { get: async () => ({ id, state, plan: { digest: "d", changes, goals } }) },
     audit: { list: async () => (isRecorded ? [{ digest: "d", outcome: "ok" }] : []) },
-    timed: { get: async () => timed },
+    temporaryChanges: { get: async () => temporary },
   };
   const deps = { store, config: { clusters: [] } } as unknown as Parameters<typeof isAdmitted>[0];
   const usual = { claim: id, operation: "UPDATE", subresource: "", before: null, after: null };
@@ -39,20 +39,20 @@ test("Guarantee (delivery): The admission webhook admits a canary's next step an
     course: { next: splitOf(route(25), to) },
   };
   const undoing = { ...running, ending: {}, isUndoing: true };
-  for (const [timed, other, claim, percent] of [
+  for (const [temporary, other, claim, percent] of [
     [running, undoing, id, 25],
     [undoing, running, `undo-${id}`, 0],
   ] as const) {
     const write = { claim, before: route(10), after: route(percent) };
-    assert.equal(await admits({ timed }, write), true);
-    assert.equal(await admits({ timed: other }, write), false);
+    assert.equal(await admits({ temporary }, write), true);
+    assert.equal(await admits({ temporary: other }, write), false);
     for (const wrong of [
       { after: route(100) },
       { after: route(percent, { timeout: "1s" }) },
       { after: null },
       { name: "other" },
     ])
-      assert.equal(await admits({ timed }, { ...write, ...wrong }), false);
+      assert.equal(await admits({ temporary }, { ...write, ...wrong }), false);
   }
 });
 

@@ -48,17 +48,17 @@ interface Here {
 
 /** Whatever is asked for is allowed at once; jobs run when a test says so. */
 async function here(t: TestContext): Promise<Here> {
-  const desk = await openBenchDispatch(temporaryDirectory(t));
-  t.after(() => desk.close());
+  const benchDispatch = await openBenchDispatch(temporaryDirectory(t));
+  t.after(() => benchDispatch.close());
   const system = new FakeSystem();
   const clock = new JumpClock();
   const deps: Deps = {
-    ...desk.deps,
+    ...benchDispatch.deps,
     clock,
-    freezesNow: freezesInStore(desk.store, clock),
+    freezesNow: freezesInStore(benchDispatch.store, clock),
     verbs: new Map(effectVerbs.map((verb) => [verb.name, { ...verb, system: "notices" }])),
     effects: { get: (name) => (name === "notices" ? system : null) },
-    policy: () => ({ ...desk.deps.policy(), rules: [allowed] }),
+    policy: () => ({ ...benchDispatch.deps.policy(), rules: [allowed] }),
   };
   const dispatch = makeDispatch(deps, { credentialsIn: async () => [] });
   t.after(() => dispatch.stop());

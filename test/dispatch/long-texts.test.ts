@@ -4,13 +4,13 @@ import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 
-const most = 40_000;
+const max = 40_000;
 
 for (const verb of ["", "why ", "changes ", "metrics ", "search "])
   test(`a text as long as Slack takes is read at once after “${verb}”`, () => {
     for (const part of ["a", "a ", "?", "a-", "."]) {
       const began = performance.now();
-      parse(`${verb}${part.repeat((most - 10) / part.length)}!x`, verbs);
+      parse(`${verb}${part.repeat((max - 10) / part.length)}!x`, verbs);
       assert.ok(performance.now() - began < 1_000, part);
     }
   });

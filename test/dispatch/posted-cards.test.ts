@@ -130,24 +130,24 @@ test("a store that is away is asked again; a request that cannot be recorded kee
 });
 
 test("the bot has started, and takes votes, before it is done; told to stop, it stops", async (t) => {
-  const desk = await openBenchDispatch(temporaryDirectory(t));
+  const benchDispatch = await openBenchDispatch(temporaryDirectory(t));
   const asked = Promise.withResolvers<void>();
   const answer = Promise.withResolvers<readonly Request[]>();
   const unplaced: Store["requests"]["unplaced"] = () => {
     asked.resolve();
     return answer.promise;
   };
-  const { store } = desk.deps;
+  const { store } = benchDispatch.deps;
   const dispatch = makeDispatch(
-    { ...desk.deps, store: { ...store, requests: { ...store.requests, unplaced } } },
+    { ...benchDispatch.deps, store: { ...store, requests: { ...store.requests, unplaced } } },
     { credentialsIn: async () => [] },
   );
   await dispatch.start();
   await asked.promise;
   await store.transact((tx) => tx.requests.insert(sampleVote(7)));
-  await timeDecidingVote(desk, 200_007);
+  await timeDecidingVote(benchDispatch, 200_007);
   const stopped = dispatch.stop();
   answer.resolve(Array.from({ length: 50 }, (_, index) => sampleVote(index)));
   await stopped;
-  await desk.close();
+  await benchDispatch.close();
 });

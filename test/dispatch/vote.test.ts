@@ -137,7 +137,7 @@ test("the job of a planned start that comes too early waits for it, and holds no
   const free = opened(null, everyone);
   const request = { ...free, plan: { ...makePlan("one"), notBefore }, startBy: notBefore + 15 * minute };
   assert.equal(
-    ok(step(request, { kind: "posted", cardTs: "1" }, { now: start, standings: new Map(), halted: false })).request
+    ok(step(request, { kind: "posted", cardTs: "1" }, { now: start, eligibilities: new Map(), halted: false })).request
       .state,
     "approved",
   );

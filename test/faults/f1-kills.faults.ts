@@ -38,7 +38,7 @@ const slowMs = 10_000;
 /** After that every card that was on its way when a bot was killed has been made sure of. */
 const doubtedMs = 125_000;
 
-interface Timed {
+interface Timings {
   readonly servingMs: number[];
   readonly settledMs: number[];
 }
@@ -48,25 +48,25 @@ for (const backend of backends) {
     const all = chosen(seededRandom(seed));
     // Two towns: while one bot starts, the other's story goes on.
     const half = Math.ceil(all.length / 2);
-    const timed: Timed = { servingMs: [], settledMs: [] };
+    const timings: Timings = { servingMs: [], settledMs: [] };
     const findings = await Promise.all(
-      [all.slice(0, half), all.slice(half)].map((some, lane) => killed(t, { backend, some, lane, timed })),
+      [all.slice(0, half), all.slice(half)].map((some, lane) => killed(t, { backend, some, lane, timings })),
     );
     report(t, {
       part: "F1",
       backend: backend.name,
       seed,
       figures: [
-        atLeast("kills (of 80 on both)", sized(40, 8), timed.servingMs.length),
+        atLeast("kills (of 80 on both)", sized(40, 8), timings.servingMs.length),
         atLeast("named points", sized(15, 5), new Set(all.filter((kill) => kill.afterMs === undefined)).size),
         count(
           "lost, doubled or untold (I1 to I8)",
           0,
           findings.reduce((sum, some) => sum + some, 0),
         ),
-        within("killed, then serving, p50", 3_000, percentile(timed.servingMs, 0.5)),
-        within("killed, then serving, longest", 3_000, percentile(timed.servingMs, 1)),
-        within("serving, then reconciled, longest", 10_000, percentile(timed.settledMs, 1)),
+        within("killed, then serving, p50", 3_000, percentile(timings.servingMs, 0.5)),
+        within("killed, then serving, longest", 3_000, percentile(timings.servingMs, 1)),
+        within("serving, then reconciled, longest", 10_000, percentile(timings.settledMs, 1)),
       ],
     });
   });
@@ -76,11 +76,11 @@ interface Lane {
   readonly backend: Backend;
   readonly some: readonly Kill[];
   readonly lane: number;
-  readonly timed: Timed;
+  readonly timings: Timings;
 }
 
 /** One town, one record, one kill after the other. */
-async function killed(t: TestContext, { backend, some, lane, timed }: Lane): Promise<number> {
+async function killed(t: TestContext, { backend, some, lane, timings }: Lane): Promise<number> {
   const record = await backend.open(t);
   let ahead = 0;
   const now = () => Date.now() + ahead;
@@ -117,11 +117,11 @@ async function killed(t: TestContext, { backend, some, lane, timed }: Lane): Pro
     recorder.clockMoved();
     await bot.start();
     recorder.bot("serving");
-    timed.servingMs.push(performance.now() - began);
+    timings.servingMs.push(performance.now() - began);
     const card = await driveRequestWithRetries(recorder, scene.name, `killed ${kill.name}, seed ${seed}`);
     assert.match(card.text, /is done and verified/, `killed ${kill.name}, seed ${seed}`);
     const settledMs = performance.now() - began;
-    timed.settledMs.push(settledMs);
+    timings.settledMs.push(settledMs);
     if (settledMs > slowMs) t.diagnostic(`${Math.round(settledMs)} ms until reconciled: killed ${kill.name}`);
     await recorder.readHead();
   }

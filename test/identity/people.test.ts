@@ -191,7 +191,7 @@ test("who asked before linking, or by an account that was linked to the same sub
     const voter = await person(people, userId);
     const standing = eligibilityOf(voter);
     const ballot = { human: voter.human, name: voter.name, choice: "approve" } as const;
-    const refused = checkVote(request, ballot, { now: start, standings: new Map([[voter.human, standing]]) });
+    const refused = checkVote(request, ballot, { now: start, eligibilities: new Map([[voter.human, standing]]) });
     assert.equal(refused?.code, own ? "own-request" : undefined, `${userId} with ${links.length} links`);
   }
 });
@@ -207,7 +207,7 @@ test("whoever linked their account since asking may still take their request bac
       step(
         request,
         { kind: "cancel", by: await person(people, userId), reason: null },
-        { now: start, standings: new Map(), halted: false },
+        { now: start, eligibilities: new Map(), halted: false },
       ),
     );
   assert.deepEqual([await cancelled("U1"), await cancelled("U2")], ["not refused", "not-yours"]);
@@ -262,8 +262,8 @@ test("Guarantee (approvals): All Slack accounts of one person count as one appro
           request = { ...request, votes: [...request.votes, cast] };
         }
       }
-      const { standings } = await lookUpVoters(people, request);
-      const counted = countingVotes(request, "approve", standings);
+      const { eligibilities } = await lookUpVoters(people, request);
+      const counted = countingVotes(request, "approve", eligibilities);
       const humans = counted.map(({ voter }) => sets.get(voter.userId));
       assert.equal(new Set(humans).size, humans.length, "two votes of one human count");
       const voted = new Set(request.votes.map(({ voter }) => sets.get(voter.userId)));

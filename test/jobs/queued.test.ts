@@ -40,12 +40,12 @@ function lyingQueue({ gives, refuses, added }: Lies): QueueSource {
 async function bed(t: TestContext, lies: Lies, times = { sweepMs: 100, waitLimitMs: 250, horizonMs: 60_000 }) {
   const ran: string[] = [];
   let underWay = 0;
-  let most = 0;
+  let max = 0;
   let jobs: Jobs | null = null;
   const store = await temporaryStore(t, { clock: systemClock, committed: (wrote) => jobs?.nudge(wrote.put) });
   const handlers = handledBy(async ({ id }) => {
     underWay += 1;
-    most = Math.max(most, underWay);
+    max = Math.max(max, underWay);
     ran.push(id);
     await pause(1);
     underWay -= 1;
@@ -64,7 +64,7 @@ async function bed(t: TestContext, lies: Lies, times = { sweepMs: 100, waitLimit
   const allOnce = async (): Promise<void> => {
     await until("no row is left", async () => (await store.jobs.next()) === null);
     assert.deepEqual(ran.toSorted(), ids.toSorted());
-    assert.ok(most <= 4, "no more at once than the lane has hands");
+    assert.ok(max <= 4, "no more at once than the lane has hands");
   };
   return { store, jobs: started, ran, putAll, allOnce };
 }

@@ -87,7 +87,7 @@ function listsOf({ items = {}, minItems = 0 }: Schema, where: Where): readonly S
 function objectsOf(schema: Schema, where: Where): readonly Sample[] {
   const { properties = {}, required = [], additionalProperties, minProperties = 0 } = schema;
   const under = (key: string): Where => ({ ...where, at: where.at === "" ? key : `${where.at}.${key}` });
-  const least: JsonObject = Object.fromEntries(
+  const min: JsonObject = Object.fromEntries(
     required.flatMap((key) => {
       const [smallest] = samplesOf(properties[key] ?? {}, under(key));
       return smallest === undefined ? [] : [[key, smallest.value]];
@@ -95,7 +95,7 @@ function objectsOf(schema: Schema, where: Where): readonly Sample[] {
   );
   const free = typeof additionalProperties === "object" ? { name: additionalProperties } : {};
   const more = Object.entries({ ...properties, ...free }).flatMap(([key, part]) =>
-    samplesOf(part, under(key)).map(({ at, value }) => ({ at, value: { ...least, [key]: value } })),
+    samplesOf(part, under(key)).map(({ at, value }) => ({ at, value: { ...min, [key]: value } })),
   );
-  return minProperties > 0 ? more : [{ at: where.at, value: least }, ...more];
+  return minProperties > 0 ? more : [{ at: where.at, value: min }, ...more];
 }

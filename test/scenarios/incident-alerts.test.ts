@@ -152,18 +152,20 @@ test("Guarantee (incidents): Forty simultaneous incidents stay within Slack's ra
   const { slack, clock } = testEnv;
   now = () => clock.now();
   const names = Array.from({ length: 40 }, (_, index) => `app${index + 1}`);
-  const rooms = () => names.flatMap((name, index) => slack.channel(`#inc-${index + 1}-${name}`) ?? []);
+  const incidentChannels = () => names.flatMap((name, index) => slack.channel(`#inc-${index + 1}-${name}`) ?? []);
   await testEnv.fire(names.map((name) => alertOn(name, { cluster: "elsewhere" })));
   await until(
     testEnv,
-    () => slack.calls().filter(({ method }) => method === "conversations.create").length > rooms().length,
+    () => slack.calls().filter(({ method }) => method === "conversations.create").length > incidentChannels().length,
   );
-  assert.ok(rooms().length < 40);
+  assert.ok(incidentChannels().length < 40);
   await until(testEnv, () => slack.directMessages(ben).length > 0);
   const hand = setInterval(() => clock.jump(3_000), 100);
   t.after(async () => clearInterval(hand));
   const isReady = ({ id, members }) =>
     members.includes(ben) && slack.messages(id).some(({ text }) => /^inc-\d+: P1/.test(text));
-  await slack.waitUntil(() => rooms().filter(isReady)[39], "forty channels", 90_000).finally(() => clearInterval(hand));
+  await slack
+    .waitUntil(() => incidentChannels().filter(isReady)[39], "forty channels", 90_000)
+    .finally(() => clearInterval(hand));
   assert.ok(names.every((name, index) => slack.channel(`#inc-${index + 1}-${name}_2`) === undefined));
 });

@@ -56,7 +56,11 @@ export async function startS3(secrets: Readonly<Record<string, string>>): Promis
 }
 
 /** S3's code for what is wrong with the request's signature, or null. Computed from what came, not by the code under test. */
-function checkSignature(request: IncomingMessage, body: string, secrets: Readonly<Record<string, string>>): string | null {
+function checkSignature(
+  request: IncomingMessage,
+  body: string,
+  secrets: Readonly<Record<string, string>>,
+): string | null {
   const pattern =
     /^AWS4-HMAC-SHA256 Credential=([^/]+)\/(\d{8})\/([^/]+)\/s3\/aws4_request,SignedHeaders=([^,]+),Signature=(\w+)$/;
   const found = pattern.exec(request.headers.authorization ?? "");

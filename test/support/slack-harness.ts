@@ -76,7 +76,7 @@ export function fakeSurface(answers: Partial<Surface> = {}): FakeSurface {
   });
   return {
     asked,
-    ...(answers.rooms === undefined ? {} : { rooms: answers.rooms }),
+    ...(answers.incidentChannels === undefined ? {} : { incidentChannels: answers.incidentChannels }),
     ready: (input) => answers.ready?.(input) ?? null,
     command: async (input) => {
       asked.commands.push(input);

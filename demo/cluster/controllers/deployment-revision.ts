@@ -44,7 +44,7 @@ export function byAge(sets: readonly KubeObject[]): readonly KubeObject[] {
 }
 
 export function maxRevision(sets: readonly KubeObject[]): number {
-  return sets.reduce((most, set) => Math.max(most, revisionOf(set)), 0);
+  return sets.reduce((max, set) => Math.max(max, revisionOf(set)), 0);
 }
 
 /** The annotations a new ReplicaSet should carry, given those it has. */

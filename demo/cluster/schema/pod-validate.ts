@@ -61,8 +61,8 @@ function resourceErrors(resources: JsonObject, where: string): readonly FieldErr
   const limits = asObject(resources.limits);
   return Object.entries(asObject(resources.requests)).flatMap(([name, request]) => {
     const asked = quantityValue(asString(request));
-    const most = quantityValue(asString(limits[name]));
-    if (asked === undefined || most === undefined || asked <= most) return [];
+    const max = quantityValue(asString(limits[name]));
+    if (asked === undefined || max === undefined || asked <= max) return [];
     return [
       wrongValue(
         `${where}.requests`,

@@ -4,7 +4,7 @@ import { el, fill } from "./dom.js";
 import { icon } from "./icons.js";
 
 /** Three, so that with one stream of events each a browser's six connections are not used up. */
-export const MOST_COLUMNS = 3;
+export const MAX_COLUMNS = 3;
 
 /** @param {{ user(id: string): import("../page-protocol.ts").PageUser | undefined, close(id: string): void }} on */
 export function createColumns(on) {

@@ -1,7 +1,7 @@
 // Starts the page: who one is, the parts and where they stand, and which change redraws which part.
 import { fetchState, openEvents } from "./api.js";
 import { createApp } from "./app.js";
-import { createColumns, MOST_COLUMNS } from "./columns.js";
+import { createColumns, MAX_COLUMNS } from "./columns.js";
 import { el, fill } from "./dom.js";
 import { createGreeting } from "./greeting.js";
 import { createMainView } from "./main-view.js";
@@ -24,7 +24,7 @@ let columns = embedded
   : (query.get("columns") ?? "")
       .split(",")
       .filter((id) => id !== "")
-      .slice(0, MOST_COLUMNS);
+      .slice(0, MAX_COLUMNS);
 
 const store = createStore();
 const stream = createStream(store, { fetchState, openEvents, onChange: () => drawRedBar(), onProblem: toast });
@@ -84,7 +84,7 @@ function firstColumns() {
 
 /** One person more or less; when three are shown the oldest makes room. @param {string} id */
 function toggleColumn(id) {
-  setColumns(columns.includes(id) ? columns.filter((one) => one !== id) : [...columns, id].slice(-MOST_COLUMNS));
+  setColumns(columns.includes(id) ? columns.filter((one) => one !== id) : [...columns, id].slice(-MAX_COLUMNS));
 }
 
 /** @param {string[]} next */

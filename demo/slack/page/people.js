@@ -5,11 +5,11 @@ import { icon } from "./icons.js";
 
 /** @typedef {import("../page-protocol.ts").PageUser} PageUser */
 
-const MOST_PEOPLE = 6;
+const MAX_PEOPLE = 6;
 
 /** The people one can be. @param {readonly PageUser[]} users */
 export function playable(users) {
-  return users.filter((user) => !user.isBot).slice(0, MOST_PEOPLE);
+  return users.filter((user) => !user.isBot).slice(0, MAX_PEOPLE);
 }
 
 /**

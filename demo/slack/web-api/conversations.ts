@@ -32,7 +32,7 @@ function kindsOf(inside: SlackContext, args: Obj): Kinds {
 }
 
 /** Source: the `limit` of conversations.list and users.conversations, "an integer under 1000". */
-const MOST_LISTED = 999;
+const MAX_LISTED = 999;
 
 /**
  * Conversations of these kinds that the app can see and `keep` lets through, by pages. Archived ones are left out of a page that is
@@ -41,14 +41,14 @@ const MOST_LISTED = 999;
 export function listChannels(inside: SlackContext, args: Obj, keep: (channel: Channel) => boolean): Obj {
   const asked = kindsOf(inside, args);
   if (asked.kind === "no") return asked.reply;
-  if (numberOf(args.limit, 100) > MOST_LISTED) return no("invalid_limit");
+  if (numberOf(args.limit, 100) > MAX_LISTED) return no("invalid_limit");
   const seen = [...inside.state.channels.values()].filter(
     (channel) =>
       asked.kinds.includes(channel.kind) &&
       (channel.kind === "public" || channel.members.includes(BOT_USER)) &&
       keep(channel),
   );
-  const page = pageOf(seen, args, { usual: 100, most: MOST_LISTED });
+  const page = pageOf(seen, args, { usual: 100, max: MAX_LISTED });
   if (page === undefined) return no("invalid_cursor");
   const shown = page.items.filter((channel) => !(channel.archived && truthy(args.exclude_archived)));
   return ok({ channels: shown.map(channelJson), response_metadata: { next_cursor: page.nextCursor } });
@@ -64,7 +64,7 @@ function info(inside: SlackContext, args: Obj): Obj {
 function members(inside: SlackContext, args: Obj): Obj {
   const sought = findChannelFor(inside, args, "read");
   if (sought.kind === "no") return sought.reply;
-  const page = pageOf(sought.channel.members, args, { usual: 100, most: 1000 });
+  const page = pageOf(sought.channel.members, args, { usual: 100, max: 1000 });
   if (page === undefined) return no("invalid_cursor");
   return ok({ members: page.items, response_metadata: { next_cursor: page.nextCursor } });
 }
@@ -81,7 +81,7 @@ function within(args: Obj): (message: Message) => boolean {
 }
 
 function answerMessages(inside: SlackContext, channel: Channel, found: readonly Message[], args: Obj): Obj {
-  const page = pageOf(found, args, { usual: 100, most: 999 });
+  const page = pageOf(found, args, { usual: 100, max: 999 });
   if (page === undefined) return no("invalid_cursor");
   const include = truthy(args.include_all_metadata) ? "metadata" : undefined;
   return ok({

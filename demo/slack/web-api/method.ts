@@ -96,7 +96,7 @@ export interface Page<T> {
 export function pageOf<T>(
   all: readonly T[],
   args: Obj,
-  limits: { readonly usual: number; readonly most: number },
+  limits: { readonly usual: number; readonly max: number },
 ): Page<T> | undefined {
   const cursor = textOf(args.cursor);
   const start =
@@ -109,7 +109,7 @@ export function pageOf<T>(
           10,
         );
   if (!Number.isInteger(start)) return undefined;
-  const limit = Math.min(Math.max(1, numberOf(args.limit, limits.usual)), limits.most);
+  const limit = Math.min(Math.max(1, numberOf(args.limit, limits.usual)), limits.max);
   const end = start + limit;
   const nextCursor = end < all.length ? Buffer.from(`next:${end}`).toString("base64") : "";
   return { items: all.slice(start, end), nextCursor };

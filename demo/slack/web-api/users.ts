@@ -31,7 +31,7 @@ export const users: Methods = {
     tier: 2,
     run: (inside, args) => {
       const everybody = [...inside.state.users.values()].filter((user) => !user.isStranger);
-      const page = pageOf(everybody, args, { usual: 999, most: 999 });
+      const page = pageOf(everybody, args, { usual: 999, max: 999 });
       if (page === undefined) return no("invalid_cursor");
       return ok({
         members: page.items.map((user) => shown(inside, user)),

@@ -9,7 +9,7 @@ export type Stopwatch = () => number;
 type Kind = "command" | "ready" | "vote" | "form" | "button" | "home";
 
 export function measuredSurface(surface: Surface, metrics: Metrics, stopwatch: Stopwatch): Surface {
-  const timed = async <T>(kind: Kind, work: Promise<T>, isRefused: (done: T) => boolean): Promise<T> => {
+  const temporary = async <T>(kind: Kind, work: Promise<T>, isRefused: (done: T) => boolean): Promise<T> => {
     const from = stopwatch();
     const done = await work;
     metrics.observe("countersign_answer_seconds", (stopwatch() - from) / 1_000, { surface: kind });
@@ -21,14 +21,14 @@ export function measuredSurface(surface: Surface, metrics: Metrics, stopwatch: S
   return {
     ready(input) {
       const reply = surface.ready(input);
-      return reply === null ? null : timed("ready", reply, refused);
+      return reply === null ? null : temporary("ready", reply, refused);
     },
-    command: (input) => timed("command", surface.command(input), refused),
-    openVote: (...of) => timed("form", surface.openVote(...of), isRefusal),
-    vote: (input) => timed("vote", surface.vote(input), refused),
-    press: (...of) => timed("button", surface.press(...of), refused),
-    home: (account) => timed("home", surface.home(account), isRefusal),
-    ...(surface.rooms === undefined ? {} : { rooms: surface.rooms }),
+    command: (input) => temporary("command", surface.command(input), refused),
+    openVote: (...of) => temporary("form", surface.openVote(...of), isRefusal),
+    vote: (input) => temporary("vote", surface.vote(input), refused),
+    press: (...of) => temporary("button", surface.press(...of), refused),
+    home: (account) => temporary("home", surface.home(account), isRefusal),
+    ...(surface.incidentChannels === undefined ? {} : { incidentChannels: surface.incidentChannels }),
     postAltered: (...of) => surface.postAltered(...of),
   };
 }

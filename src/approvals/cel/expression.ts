@@ -127,12 +127,12 @@ function messageOf(error: unknown): string {
 }
 
 function nesting(text: string): number {
-  let [depth, most] = [0, 0];
+  let [depth, max] = [0, 0];
   for (const sign of text) {
-    if ("([{".includes(sign)) most = Math.max(most, ++depth);
+    if ("([{".includes(sign)) max = Math.max(max, ++depth);
     else if (")]}".includes(sign)) depth -= 1;
   }
-  return most;
+  return max;
 }
 
 interface Size {

@@ -18,7 +18,7 @@ type Of<K extends LifecycleEvent["kind"]> = Extract<LifecycleEvent, { kind: K }>
 export function breakGlass(request: Request, event: Of<"break-glass">, context: LifecycleContext): Stepped | Refusal {
   const refusal = checkBreakable(request, event, context);
   if (refusal !== null) return refusal;
-  const { now, standings } = context;
+  const { now, eligibilities } = context;
   const { by, reason, throughFreezes } = event;
   const startWithinMs = Math.min(event.startWithinMs, request.requirement?.startWithinMs ?? freeStartWithinMs);
   const startsAt = startAt(request.plan, now);
@@ -31,7 +31,7 @@ export function breakGlass(request: Request, event: Of<"break-glass">, context: 
     voidedAt: null,
     version: request.version,
     digest: request.plan.digest,
-    skipped: stillNeeded(request, standings),
+    skipped: stillNeeded(request, eligibilities),
   };
   const next: Request = {
     ...request,
@@ -50,7 +50,7 @@ export function breakGlass(request: Request, event: Of<"break-glass">, context: 
 function checkBreakable(
   request: Request,
   event: Of<"break-glass">,
-  { now, standings }: LifecycleContext,
+  { now, eligibilities }: LifecycleContext,
 ): Refusal | null {
   if (request.requester.agent !== undefined) return noBreakGlassForAgents();
   if (request.state === "executing" || request.state === "verifying")
@@ -66,7 +66,7 @@ function checkBreakable(
       `${request.id} changed: you confirmed version ${event.version}, and it is now version ${request.version}.`,
       `Read the new plan and confirm again: \`/ops breakglass ${request.id} because …\``,
     );
-  const [denial] = countingVotes(request, "deny", standings);
+  const [denial] = countingVotes(request, "deny", eligibilities);
   if (denial === undefined) return null;
   return refuse(
     "breakglass-denied",

@@ -164,7 +164,7 @@ export function eligibilityOf(person: Person): Eligibility {
 export interface LifecycleContext {
   readonly now: number;
   /** The eligibility of all past voters and the current one. A voter missing here does not count (fail closed). */
-  readonly standings: ReadonlyMap<HumanId, Eligibility>;
+  readonly eligibilities: ReadonlyMap<HumanId, Eligibility>;
   /** The kill switch. */
   readonly halted: boolean;
   /** Which halt is in force, if `halted`. Absent: the halt of all changes. */

@@ -28,9 +28,9 @@ export function claim(request: Request, event: Of<"claim">, context: LifecycleCo
   if (refusal !== null) return refusal;
   const held = underBothPolicies(request, event.decision);
   const powers = powersAfter(request, event.decision);
-  if (isDenied(held, context.standings)) return tallyVotes(held, [], context);
-  if (!quorumOf(held, context.standings).met && !isOpenedByBreakGlass(held, event))
-    return backToPending(held, { missing: stillNeeded(held, context.standings), event, powers }, context);
+  if (isDenied(held, context.eligibilities)) return tallyVotes(held, [], context);
+  if (!quorumOf(held, context.eligibilities).met && !isOpenedByBreakGlass(held, event))
+    return backToPending(held, { missing: stillNeeded(held, context.eligibilities), event, powers }, context);
   const { now } = context;
   const execution: Execution = {
     runner: event.runner,
@@ -100,10 +100,10 @@ interface Lacking {
 function backToPending(
   request: Request,
   { missing, event, powers }: Lacking,
-  { now, standings }: LifecycleContext,
+  { now, eligibilities }: LifecycleContext,
 ): Stepped {
-  const lost = activeVotes(request).filter((vote) => invalidVoteReason(request, vote, standings) !== null);
-  const why = lost.map((vote) => `${vote.voter.name} ${invalidVoteReason(request, vote, standings)}`).join("; ");
+  const lost = activeVotes(request).filter((vote) => invalidVoteReason(request, vote, eligibilities) !== null);
+  const why = lost.map((vote) => `${vote.voter.name} ${invalidVoteReason(request, vote, eligibilities)}`).join("; ");
   const glass =
     activeBreakGlassUse(request) === null
       ? ""

@@ -46,7 +46,7 @@ export function vote(request: Request, cast: VoteCast, context: LifecycleContext
 function voteOf(
   request: Request,
   { by, choice, reason, stepUp }: VoteCast,
-  { now, standings }: LifecycleContext,
+  { now, eligibilities }: LifecycleContext,
 ): Vote {
   return {
     human: by.human,
@@ -58,7 +58,7 @@ function voteOf(
     digest: request.plan.digest,
     withdrawnAt: null,
     voidedAt: null,
-    assurance: standings.get(by.human)?.assurance ?? "none",
+    assurance: eligibilities.get(by.human)?.assurance ?? "none",
     ...(stepUp === undefined ? {} : { stepUp }),
   };
 }
@@ -68,9 +68,9 @@ function castDetails({ choice, reason, assurance = "none", stepUp }: Vote): Json
   return { choice, reason, assurance, ...shown };
 }
 
-function stagesOpen(request: Request, { standings }: LifecycleContext): number {
+function stagesOpen(request: Request, { eligibilities }: LifecycleContext): number {
   if (request.requirement === null) return 0;
-  return countOpen(request.requirement.need, approversOf(request, standings));
+  return countOpen(request.requirement.need, approversOf(request, eligibilities));
 }
 
 /** A vote can be withdrawn until execution starts. */
@@ -91,9 +91,9 @@ export function withdraw(request: Request, { by }: Of<"withdraw">, context: Life
 
 /** Counts the votes and moves the request to denied, approved or pending. */
 export function tallyVotes(request: Request, before: readonly Effect[], context: LifecycleContext): Stepped {
-  const { now, standings } = context;
-  if (isDenied(request, standings)) {
-    const denials = countingVotes(request, "deny", standings);
+  const { now, eligibilities } = context;
+  if (isDenied(request, eligibilities)) {
+    const denials = countingVotes(request, "deny", eligibilities);
     const by = denials.map((denial) => denial.voter.name).join(", ");
     const denied: Request = { ...request, state: "denied", endedAt: now, startBy: null, says: `denied by ${by}` };
     const deniers = denials.map((denial) => denial.voter.userId);
@@ -101,17 +101,17 @@ export function tallyVotes(request: Request, before: readonly Effect[], context:
     const event = audit("request.denied", denied, { outcome: "refused", details });
     return { request: denied, effects: [...before, event, { kind: "free-locks" }, { kind: "card" }] };
   }
-  if (!quorumOf(request, standings).met) {
+  if (!quorumOf(request, eligibilities).met) {
     // Under break-glass it needs no approval, but any valid denial revokes that.
     const opened = request.state === "approved" && activeBreakGlassUse(request) !== null;
-    if (opened && countingVotes(request, "deny", standings).length === 0)
+    if (opened && countingVotes(request, "deny", eligibilities).length === 0)
       return { request, effects: [...before, { kind: "card" }] };
     const waiting: Request = {
       ...voidBreakGlassUse(request, now),
       state: "pending",
       quorumAt: null,
       startBy: null,
-      says: stillNeeded(request, standings),
+      says: stillNeeded(request, eligibilities),
     };
     return { request: waiting, effects: [...before, { kind: "free-locks" }, { kind: "card" }] };
   }
@@ -120,11 +120,11 @@ export function tallyVotes(request: Request, before: readonly Effect[], context:
 }
 
 /** The time in which it must start begins when the approvals are complete, or at the planned start if that is later. */
-function approved(request: Request, before: readonly Effect[], { now, standings }: LifecycleContext): Stepped {
+function approved(request: Request, before: readonly Effect[], { now, eligibilities }: LifecycleContext): Stepped {
   const [startsAt, startBy] = [startAt(request.plan, now), startBefore(request, now)];
   const says = startsAt > now ? "approved; waiting for its planned start" : "approved; waiting to start";
   const done: Request = { ...request, state: "approved", quorumAt: now, startBy, onHold: false, says };
-  const votes = countingVotes(request, "approve", standings).map(({ voter }) => voter.userId);
+  const votes = countingVotes(request, "approve", eligibilities).map(({ voter }) => voter.userId);
   const event = audit("request.approved", done, {
     details: { approvers: votes, rules: request.rules, ...relaxedIn(request) },
   });
@@ -185,7 +185,7 @@ function checkVoter(request: Request, cast: VoteCast, context: LifecycleContext)
   if (choice === "deny") return checkReason({ kind: "required" }, cast.reason, "deny");
   return (
     checkReason(request.requirement?.reasonToApprove ?? { kind: "optional" }, cast.reason, "approve") ??
-    checkFreshSignIn(request, voteOf(request, cast, context), context.standings)
+    checkFreshSignIn(request, voteOf(request, cast, context), context.eligibilities)
   );
 }
 

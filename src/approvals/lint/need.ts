@@ -127,7 +127,7 @@ function peopleOf(groups: readonly GroupConfig[], need: Need): readonly Voter[] 
     if (group !== null) known.add(group);
     people.set(who, known);
   };
-  const most = maxPeople(need) + 1;
+  const max = maxPeople(need) + 1;
   for (const group of groups) {
     // A member of a group is also a member of every group that contains it.
     const joinAll = (who: string) => {
@@ -135,9 +135,9 @@ function peopleOf(groups: readonly GroupConfig[], need: Need): readonly Voter[] 
     };
     for (const member of group.members) joinAll(`slack:${member}`);
     for (const source of [group.slackUserGroup ?? [], group.idpGroups ?? []].flat())
-      for (let index = 0; index < most; index += 1) joinAll(`member ${index} of ${source}`);
+      for (let index = 0; index < max; index += 1) joinAll(`member ${index} of ${source}`);
   }
-  if (asksAnybody(need)) for (let index = 0; index < most; index += 1) join(`anybody ${index}`, null);
+  if (asksAnybody(need)) for (let index = 0; index < max; index += 1) join(`anybody ${index}`, null);
   return [...people].map(([who, joined]) => ({ human: asHumanId(who), groups: [...joined] }));
 }
 

@@ -156,10 +156,10 @@ export function checkBreakGlassDuration(
 ): Refusal | null {
   if (maxForMs === null) return forbidden(`${what}, and break-glass can't give access.`, "Wait for its approvals.");
   if (lengthMs <= maxForMs) return null;
-  const most = formatDuration(maxForMs);
+  const max = formatDuration(maxForMs);
   return forbidden(
-    `${what}, and break-glass gives at most ${most}.`,
-    `Request it for ${most}, or wait for its approvals.`,
+    `${what}, and break-glass gives at most ${max}.`,
+    `Request it for ${max}, or wait for its approvals.`,
   );
 }
 

@@ -64,7 +64,7 @@ function stepsOf({ nodes, loops, searches }: Expression, question: Question): nu
   const labels = places.map((place) => Object.keys(place.labels).length);
   const people = [who, beneficiary].flatMap(({ groups, onCall = [] }) => [groups.length, onCall.length]);
   const sizes = [places.length, risks.length, ...people, Object.keys(args).length];
-  const longest = [...labels, ...sizes, nodes].reduce((most, size) => Math.max(most, size), 1);
+  const longest = [...labels, ...sizes, nodes].reduce((max, size) => Math.max(max, size), 1);
   return (nodes + searches * searchSteps) * longest ** loops;
 }
 

@@ -56,10 +56,10 @@ export function peopleConditions(match: Match, { who, beneficiary }: Question, d
  */
 export function withVerifiedGroups(match: Match, question: Question): Question {
   const { who, beneficiary } = question;
-  const asker = sureAs(match, who);
+  const requester = sureAs(match, who);
   const gainer = sureAs(match.beneficiary ?? {}, beneficiary ?? who);
-  if (gainer === (beneficiary ?? who)) return asker === who ? question : { ...question, who: asker };
-  return { ...question, who: asker, beneficiary: gainer };
+  if (gainer === (beneficiary ?? who)) return requester === who ? question : { ...question, who: requester };
+  return { ...question, who: requester, beneficiary: gainer };
 }
 
 function sureAs(match: Pick<PersonMatch, "assurance">, who: PolicyRequester): PolicyRequester {

@@ -26,6 +26,6 @@ export function planNumbers(places: readonly Place[]): PlanNumbers {
     namespaces: new Set(inNamespaces.map((place) => `${place.cluster}\n${place.namespace}`)).size,
     deletions: all.filter((place) => place.operation === "delete").length,
     replicas: { before: sum("before"), after: sum("after") },
-    maxReplicas: all.reduce((most, place) => Math.max(most, place.replicas?.after ?? 0), 0),
+    maxReplicas: all.reduce((max, place) => Math.max(max, place.replicas?.after ?? 0), 0),
   };
 }

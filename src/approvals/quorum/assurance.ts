@@ -10,8 +10,8 @@ const clockSkewMs = 30_000;
 
 export type AssuranceDemands = Pick<Requirement, "assurance" | "stepUp">;
 
-export function isAtLeast(given: Assurance, least: Assurance): boolean {
-  return assurances.indexOf(given) >= assurances.indexOf(least);
+export function isAtLeast(given: Assurance, min: Assurance): boolean {
+  return assurances.indexOf(given) >= assurances.indexOf(min);
 }
 
 /** A step-up (a sign-in for each vote) needs a linked account, so it raises the minimum to `linked`. */
@@ -34,8 +34,8 @@ export function verifiedGroups(
 
 /** Whether the person is linked as required. A fresh sign-in is checked only at the vote, not again at the start. */
 export function meetsAssurance(demands: AssuranceDemands, now: Assurance): boolean {
-  const least = minAssurance(demands);
-  return isAtLeast(now, isAtLeast(least, "linked") ? "linked" : least);
+  const min = minAssurance(demands);
+  return isAtLeast(now, isAtLeast(min, "linked") ? "linked" : min);
 }
 
 /** Whether a vote was cast with the required assurance. Votes older than account linking have none. */

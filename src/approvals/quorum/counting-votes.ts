@@ -27,20 +27,20 @@ export function mayStop(requirement: Requirement, groups: readonly GroupName[]):
 }
 
 /** Votes that count now, one per human. */
-export function countingVotes(request: Request, choice: Vote["choice"], standings: Eligibilities): readonly Vote[] {
+export function countingVotes(request: Request, choice: Vote["choice"], eligibilities: Eligibilities): readonly Vote[] {
   const seen = new Set<HumanId>();
   return activeVotes(request).filter((vote) => {
-    const ids = [vote.human, ...(standings.get(vote.human)?.alsoKnownAs ?? [])];
+    const ids = [vote.human, ...(eligibilities.get(vote.human)?.alsoKnownAs ?? [])];
     const isSeen = ids.some((id) => seen.has(id));
-    const counts = vote.choice === choice && !isSeen && invalidVoteReason(request, vote, standings) === null;
+    const counts = vote.choice === choice && !isSeen && invalidVoteReason(request, vote, eligibilities) === null;
     if (counts) for (const id of ids) seen.add(id);
     return counts;
   });
 }
 
 /** Why a vote that was cast no longer counts, or null. */
-export function invalidVoteReason(request: Request, vote: Vote, standings: Eligibilities): string | null {
-  const standing = standings.get(vote.human);
+export function invalidVoteReason(request: Request, vote: Vote, eligibilities: Eligibilities): string | null {
+  const standing = eligibilities.get(vote.human);
   if (isOwn(request, vote.human, standing?.alsoKnownAs)) return "can't approve their own change";
   if (standing?.active !== true) return "is no longer an active member";
   const { requirement } = request;
@@ -68,12 +68,12 @@ function checkIsApproval(request: RequestWithRequirement, vote: Vote, standing: 
 }
 
 /** Those whose approvals count now, with the groups by which they do. */
-export function approversOf(request: Request, standings: Eligibilities): readonly Voter[] {
+export function approversOf(request: Request, eligibilities: Eligibilities): readonly Voter[] {
   const { requirement } = request;
   if (requirement === null) return [];
-  return countingVotes(request, "approve", standings).flatMap((vote) => {
+  return countingVotes(request, "approve", eligibilities).flatMap((vote) => {
     const { human } = vote;
-    const standing = standings.get(human);
+    const standing = eligibilities.get(human);
     if (standing === undefined) return [];
     const ways = voteModesOf(requirement).filter(
       ({ asked }) => checkIsApproval({ ...request, requirement: asked }, vote, standing) === null,
@@ -83,25 +83,25 @@ export function approversOf(request: Request, standings: Eligibilities): readonl
 }
 
 /** Are the approvals enough now? A request that needs none is met. */
-export function quorumOf(request: Request, standings: Eligibilities): Solved {
+export function quorumOf(request: Request, eligibilities: Eligibilities): Solved {
   if (request.requirement === null) return { met: true, missing: [] };
-  return solve(request.requirement.need, approversOf(request, standings));
+  return solve(request.requirement.need, approversOf(request, eligibilities));
 }
 
 /** "1 of platform, then 1 of security" */
-export function stillNeeded(request: Request, standings: Eligibilities): string {
+export function stillNeeded(request: Request, eligibilities: Eligibilities): string {
   if (request.requirement === null) return "nothing more";
-  return formatRemainingNeed(request.requirement.need, approversOf(request, standings));
+  return formatRemainingNeed(request.requirement.need, approversOf(request, eligibilities));
 }
 
 /** Enough denials, or one by somebody with a veto. */
-export function isDenied(request: Request, standings: Eligibilities): boolean {
+export function isDenied(request: Request, eligibilities: Eligibilities): boolean {
   const { requirement } = request;
   if (requirement === null) return false;
-  const denials = countingVotes(request, "deny", standings);
+  const denials = countingVotes(request, "deny", eligibilities);
   if (denials.length >= requirement.denyThreshold) return true;
   return denials.some((vote) => {
-    const standing = standings.get(vote.human);
+    const standing = eligibilities.get(vote.human);
     return standing !== undefined && isVetoer(requirement, rightsOn(request, vote.human, standing).all);
   });
 }

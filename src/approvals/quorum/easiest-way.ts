@@ -10,8 +10,8 @@ export function easiestWay(need: Need, voters: readonly Voter[], able: (way: Nee
     const { missing } = solve(openPart(way, voters), voters);
     return { way, missing: missing.reduce((sum, { count }) => sum + count, 0) };
   });
-  const least = Math.min(...measured.map(({ missing }) => missing));
-  const nearest = measured.filter(({ missing }) => missing === least).map(({ way }) => way);
+  const min = Math.min(...measured.map(({ missing }) => missing));
+  const nearest = measured.filter(({ missing }) => missing === min).map(({ way }) => way);
   if (nearest.length === 1) return nearest[0] ?? need;
   return nearest.map((way) => ({ way, able: able(way) })).reduce((a, b) => (b.able > a.able ? b : a)).way;
 }

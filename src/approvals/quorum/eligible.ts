@@ -40,10 +40,10 @@ export interface Waiting {
  * separately.
  */
 export function waitingFor(request: Request, candidates: readonly Candidate[]): Waiting {
-  const standings = new Map(candidates.map(({ person, ...standing }) => [person.human, standing]));
+  const eligibilities = new Map(candidates.map(({ person, ...standing }) => [person.human, standing]));
   const { requirement } = request;
-  if (requirement === null || quorumOf(request, standings).met) return nothingMore;
-  const voters = approversOf(request, standings);
+  if (requirement === null || quorumOf(request, eligibilities).met) return nothingMore;
+  const voters = approversOf(request, eligibilities);
   const open = openPart(requirement.need, voters);
   const voted = new Set(voters.map((voter) => voter.human));
   const others = candidates.filter(

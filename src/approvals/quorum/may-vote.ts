@@ -22,13 +22,13 @@ export interface Ballot {
   readonly deed?: string;
 }
 
-type Facts = Pick<LifecycleContext, "now" | "standings">;
+type Facts = Pick<LifecycleContext, "now" | "eligibilities">;
 
 /** Returns null if the person may cast this vote. The fresh sign-in is checked last, by `checkFreshSignIn`. */
-export function checkVote(request: Request, ballot: Ballot, { now, standings }: Facts): Refusal | null {
+export function checkVote(request: Request, ballot: Ballot, { now, eligibilities }: Facts): Refusal | null {
   const { requirement } = request;
   const { human, choice, deed = choice } = ballot;
-  const standing = standings.get(human);
+  const standing = eligibilities.get(human);
   const cannot = `You can't ${deed} ${request.id}`;
   const needed = `Still needed: ${request.says}.`;
   const own = checkNotOwn(request, human, standing?.alsoKnownAs);
@@ -50,7 +50,7 @@ export function checkVote(request: Request, ballot: Ballot, { now, standings }: 
   const refusals = ways.map((way) => {
     const asked = { request, requirement: way.asked, now };
     const voter = { standing, rights: rightsOn({ ...request, requirement: way.asked }, human, standing) };
-    return checkAssurance(asked, voter) ?? checkStage(asked, { ...voter, way, standings }) ?? checkHours(asked);
+    return checkAssurance(asked, voter) ?? checkStage(asked, { ...voter, way, eligibilities }) ?? checkHours(asked);
   });
   return refusals.includes(null) ? null : (refusals[0] ?? null);
 }
@@ -101,11 +101,14 @@ function checkAssurance(
 interface VoterContext {
   readonly rights: Rights;
   readonly way: VoteMode;
-  readonly standings: Facts["standings"];
+  readonly eligibilities: Facts["eligibilities"];
 }
 
-function checkStage({ request, requirement }: VoteContext, { rights, way, standings }: VoterContext): Refusal | null {
-  const approvers = approversOf(request, standings);
+function checkStage(
+  { request, requirement }: VoteContext,
+  { rights, way, eligibilities }: VoterContext,
+): Refusal | null {
+  const approvers = approversOf(request, eligibilities);
   const open = openPart(request.requirement?.need ?? requirement.need, approvers);
   if (canFill(way.only(open), approvingGroups(rights))) return null;
   return refuse(
@@ -141,13 +144,13 @@ function whose({ need }: Requirement): string {
 
 function formatVoteConditions(asked: Requirement, each: string): readonly string[] {
   const { stepUp } = asked;
-  const least = minAssurance(asked);
+  const min = minAssurance(asked);
   const words: string[] = [];
   if (stepUp !== undefined)
     words.push(`${each} needs a fresh sign-in, at most ${formatDurationInOneUnit(stepUp.maxAgeMs)} old.`);
-  else if (least === "linked-step-up") words.push(`${each} needs a fresh sign-in.`);
-  else if (least === "linked") words.push("Only people who are signed in can approve (`/ops login`).");
-  if (least === "linked" || least === "linked-step-up") words.push("Slack's user groups do not count for it.");
+  else if (min === "linked-step-up") words.push(`${each} needs a fresh sign-in.`);
+  else if (min === "linked") words.push("Only people who are signed in can approve (`/ops login`).");
+  if (min === "linked" || min === "linked-step-up") words.push("Slack's user groups do not count for it.");
   return words;
 }
 

@@ -19,10 +19,10 @@ type Cast = Pick<Vote, "human" | "assurance" | "stepUp" | "at">;
 export function checkFreshSignIn(
   request: Request,
   vote: Cast & Pick<Vote, "choice">,
-  standings: Eligibilities,
+  eligibilities: Eligibilities,
 ): Refusal | null {
   if (vote.choice === "deny") return null;
-  const { lacking: ways, counts } = waysOf(request, vote, standings);
+  const { lacking: ways, counts } = waysOf(request, vote, eligibilities);
   // Signing in again would prove no more. If the vote counts for other rules, it is accepted for those.
   const [lacking] = counts && ways.every(({ asked }) => isFreshFor(asked, vote)) ? [] : ways;
   if (lacking === undefined) return null;
@@ -38,8 +38,8 @@ export function checkFreshSignIn(
  * What this voter's sign-in must prove; null if no rule requires one. Asks for all demands of their rules at once, and
  * for the first of any that exclude each other. A sign-in that meets only some rules counts for those.
  */
-export function stepUpFor(request: Request, vote: Cast, standings: Eligibilities): StepUp | null {
-  const { lacking, counts } = waysOf(request, vote, standings);
+export function stepUpFor(request: Request, vote: Cast, eligibilities: Eligibilities): StepUp | null {
+  const { lacking, counts } = waysOf(request, vote, eligibilities);
   const asked = lacking.flatMap((way) => way.asked.stepUp ?? []);
   const all = asked.reduce<StepUp | null>((before, stepUp) => {
     const both = before === null ? stepUp : stricterVoteConditions({ stepUp: before }, { stepUp }).stepUp;
@@ -57,16 +57,16 @@ interface Ways {
   readonly counts: boolean;
 }
 
-function waysOf(request: Request, vote: Cast, standings: Eligibilities): Ways {
+function waysOf(request: Request, vote: Cast, eligibilities: Eligibilities): Ways {
   const { requirement } = request;
-  const standing = standings.get(vote.human);
+  const standing = eligibilities.get(vote.human);
   if (requirement === null || standing === undefined) return { lacking: [], counts: false };
   const { all } = rightsOn(request, vote.human, standing);
   const ways = voteModesOf(requirement).filter(({ asked }) => canFill(asked.need, all));
   const lacking = ways.filter(({ asked }) => !voteMeetsAssurance(asked, vote));
   if (lacking.length === ways.length) return { lacking, counts: false };
   const self = canonicalHumanId(vote.human, standing.alsoKnownAs);
-  const others = approversOf(request, standings).filter(({ human }) => human !== self);
+  const others = approversOf(request, eligibilities).filter(({ human }) => human !== self);
   const open = openPart(requirement.need, others);
   const helps = (way: VoteMode): boolean =>
     canHelp(open, others, slotsOn({ ...request, requirement }, { human: vote.human, standing, ways: [way] }));

@@ -11,10 +11,10 @@ import {
   texts,
 } from "./event-kind.ts";
 
-const campaign = text("The access review's id.");
+const review = text("The access review's id.");
 const says = text("How it stands, in a sentence.");
 const ofItem = {
-  campaign,
+  campaign: review,
   item: text("The item's id."),
   what: text("Who holds which access."),
   state: oneOf(["unanswered", "kept", "revocation not confirmed", "revoked", "not revoked"], "How the item stands."),
@@ -36,7 +36,7 @@ const item = { campaign: "ar-4a7c21", item: "ar-4a7c21-3", what: "dev:shop/roleb
 export const accessReviewEvents = {
   "campaign.started": {
     details: {
-      campaign,
+      campaign: review,
       reviewers: text("The group that reviews."),
       until: count("The deadline, in ms since 1970."),
       unanswered: oneOf(["keep", "revoke"], "What happens without an answer."),
@@ -71,7 +71,7 @@ export const accessReviewEvents = {
     }),
   },
   "campaign.ended": {
-    details: { campaign, says },
+    details: { campaign: review, says },
     required: ["campaign", "says"],
     success: byBot({
       code: "campaign.ended",

@@ -28,8 +28,8 @@ export function groupedParts(objects: readonly PreviewedChange[]): readonly Part
 
 function names(all: readonly PreviewedChange[]): string {
   // The approver of a drain decides about its pods, so more of them are named.
-  const most = all.some(({ call }) => isEviction(call)) ? maxListedObjects : namesShown;
-  const rest = all.length - most;
-  const shown = all.slice(0, most).map(({ object }) => object.name);
+  const max = all.some(({ call }) => isEviction(call)) ? maxListedObjects : namesShown;
+  const rest = all.length - max;
+  const shown = all.slice(0, max).map(({ object }) => object.name);
   return rest > 0 ? `${shown.join(", ")} and ${rest} more` : shown.join(", ");
 }

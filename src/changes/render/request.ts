@@ -177,8 +177,10 @@ export function diffAttachment(plan: Plan, name: string): readonly Attachment[] 
 }
 
 /** "@ana", or "@ana's agent (Claude Code)". */
-export function requesterText(asker: PersonRef): Text {
-  return asker.agent === undefined ? [person(asker.userId)] : [person(asker.userId), formatAgentSuffix(asker)];
+export function requesterText(requester: PersonRef): Text {
+  return requester.agent === undefined
+    ? [person(requester.userId)]
+    : [person(requester.userId), formatAgentSuffix(requester)];
 }
 
 export function requestFields(request: Request): Part {

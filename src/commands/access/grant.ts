@@ -131,9 +131,9 @@ async function startFor(
 ): Promise<number | null | Refusal> {
   if (text === undefined) return null;
   // Look up the requester's time zone, so that a later replan by anybody reads the same time.
-  const asker = await people.person(commandContext.person.account.userId);
-  if (isRefusal(asker)) return asker;
-  return parseGrantStart(text, { now: commandContext.requestedAt, zone: asker.zone });
+  const requester = await people.person(commandContext.person.account.userId);
+  if (isRefusal(requester)) return requester;
+  return parseGrantStart(text, { now: commandContext.requestedAt, zone: requester.zone });
 }
 
 interface GrantArgs {

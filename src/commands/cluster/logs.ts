@@ -40,8 +40,8 @@ export const logs = defineRead({
     const read = await readLiveLog(clusters, args);
     const isGone = isRefusal(read) && (read.code === "no-such-target" || read.code === "no-logs");
     if (!isGone || args.previous) return read;
-    const most = args.grep === undefined ? (args.tail ?? defaultTail) : 1_000;
-    const wanted = { object: args.target, since: args.since, most, person, requestedAt };
+    const max = args.grep === undefined ? (args.tail ?? defaultTail) : 1_000;
+    const wanted = { object: args.target, since: args.since, max, person, requestedAt };
     const found = await readStoredLog({ clusters, systems, policy }, wanted);
     if (found === null) return read;
     const { pod, others, text, more, server, warnings } = found;

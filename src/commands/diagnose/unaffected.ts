@@ -44,9 +44,9 @@ const isWellNode = (node: KubeObject): boolean => isTrue(node, "Ready") && !pres
 export function fullest(quota: KubeObject): { readonly name: string; readonly share: number } {
   const hard = mapAt(quota, "status", "hard");
   const shares = Object.keys(hard).map((name) => {
-    const [used, most] = [quantity(textAt(quota, "status", "used", name)), quantity(textAt(hard, name))];
+    const [used, max] = [quantity(textAt(quota, "status", "used", name)), quantity(textAt(hard, name))];
     // A limit of 0 forbids a thing on purpose.
-    return { name, share: used === null || most === null || most === 0 ? 0 : used / most };
+    return { name, share: used === null || max === null || max === 0 ? 0 : used / max };
   });
   return shares.toSorted((a, b) => b.share - a.share || (a.name < b.name ? -1 : 1))[0] ?? { name: "", share: 0 };
 }

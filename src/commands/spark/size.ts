@@ -96,6 +96,6 @@ function hintsOf(spec: JsonObject, { executor, executors }: RunSize): readonly s
           `${spec.type} runs outside the heap, where it has ${sparkAmount(outside)}. Spark's default is 0.4 × ${sparkAmount(executor.heap)} = ${sparkAmount(usual)}.`,
         ]
       : []),
-    ...(executors.most === null ? ["Dynamic allocation has no maxExecutors, so the cost has no upper bound."] : []),
+    ...(executors.max === null ? ["Dynamic allocation has no maxExecutors, so the cost has no upper bound."] : []),
   ];
 }

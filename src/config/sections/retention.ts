@@ -44,10 +44,10 @@ export function retentionProblems(config: Config): readonly s.Problem[] {
     says: `“${written(key)}” is too short: ${why}.`,
     came: written(key),
   });
-  const least = `at least ${formatWholeDaysOrHours(floor.ms)}, ${floor.what}`;
+  const min = `at least ${formatWholeDaysOrHours(floor.ms)}, ${floor.what}`;
   const found = [
-    ...(requestsMs < floor.ms ? [problem("requests", least)] : []),
-    ...(recordsMs !== null && recordsMs < floor.ms ? [problem("records", least)] : []),
+    ...(requestsMs < floor.ms ? [problem("requests", min)] : []),
+    ...(recordsMs !== null && recordsMs < floor.ms ? [problem("records", min)] : []),
   ];
   if (recordsMs === null || recordsMs >= requestsMs || found.length > 0) return found;
   return [problem("records", `at least as long as retention.requests, “${written("requests")}”`)];

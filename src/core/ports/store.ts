@@ -44,7 +44,7 @@ export interface Store {
   readonly reviews: ReviewReads;
   readonly runs: RunReads;
   readonly incidents: IncidentReads;
-  readonly timed: TemporaryChangeReads;
+  readonly temporaryChanges: TemporaryChangeReads;
   readonly schedules: ScheduleReads;
   readonly links: LinkReads;
   readonly signIns: SignInReads;
@@ -131,7 +131,7 @@ export interface Tx {
   };
   readonly runs: Pick<RunReads, "get" | "list"> & RunWrites;
   readonly incidents: IncidentReads & IncidentWrites;
-  readonly timed: TemporaryChangeReads & TemporaryChangeWrites;
+  readonly temporaryChanges: TemporaryChangeReads & TemporaryChangeWrites;
   readonly schedules: Pick<ScheduleReads, "get"> & { put(schedule: Schedule): Promise<void> };
   readonly links: LinkReads & {
     /** False, and nothing changed, when the account or the subject has a link that has not ended. */

@@ -114,7 +114,7 @@ export interface CardOrigin {
 
 export interface Surface {
   /** Absent where there are no channels. */
-  readonly rooms?: IncidentChannelListener;
+  readonly incidentChannels?: IncidentChannelListener;
   /**
    * The answer of a read that comes from caches, so that it can travel in the acknowledgement; null for any other command. It
    * is usually there at once; the surface waits for it within its own bound and then answers as for `command`.

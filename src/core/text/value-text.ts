@@ -29,7 +29,7 @@ export function valueText(value: number, unit: Unit): string {
     return value !== 0 && Math.abs(value) < 1 ? `${digits(value * 1_000)} ms` : `${digits(value)} s`;
   // Counts are read as they are, as long as they are short.
   if (Number.isInteger(value) && Math.abs(value) < 100_000) return String(value);
-  const [size, prefix] = units.find(([least]) => Math.abs(value) >= least) ?? [1, ""];
+  const [size, prefix] = units.find(([min]) => Math.abs(value) >= min) ?? [1, ""];
   return `${digits(value / size)}${prefix}`;
 }
 

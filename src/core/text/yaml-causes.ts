@@ -63,13 +63,13 @@ function indentation(text: string, above: readonly string[]): YamlMistake | null
 /** Where the lines above begin that are still open; null when the last one opens a level of its own. */
 function openColumns(above: readonly string[], column: number): ReadonlySet<number> | null {
   const open = new Set<number>();
-  let least = Number.POSITIVE_INFINITY;
+  let min = Number.POSITIVE_INFINITY;
   for (const line of above.toReversed()) {
     const [, indent = "", dashes = "", rest = ""] = /^( *)((?:- +)*)(.*)$/.exec(line) ?? [];
-    if (rest === "" || rest.startsWith("#") || indent.length >= least) continue;
+    if (rest === "" || rest.startsWith("#") || indent.length >= min) continue;
     if (open.size === 0 && /:\s*(#.*)?$/.test(rest) && column > indent.length + dashes.length) return null;
-    least = indent.length;
-    for (let at = 0; at <= dashes.length; at += 1) if (at === dashes.length || dashes[at] === "-") open.add(least + at);
+    min = indent.length;
+    for (let at = 0; at <= dashes.length; at += 1) if (at === dashes.length || dashes[at] === "-") open.add(min + at);
   }
   return open.size === 0 ? null : open;
 }

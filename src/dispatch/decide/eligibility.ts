@@ -15,7 +15,7 @@ import { activeVotes, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 export interface VoterLookup {
-  readonly standings: ReadonlyMap<HumanId, RequestStatus>;
+  readonly eligibilities: ReadonlyMap<HumanId, RequestStatus>;
   /** Everybody who was looked up, found or not. */
   readonly userIds: ReadonlySet<string>;
   /** Set if somebody's identity could not be looked up. Whatever depends on them must wait. */
@@ -26,14 +26,14 @@ export interface VoterLookup {
 export async function lookUpVoters(people: People, request: Request, alsoUserId?: string): Promise<VoterLookup> {
   const userIds = new Set(votersOf(request));
   if (alsoUserId !== undefined) userIds.add(alsoUserId);
-  const standings = new Map<HumanId, RequestStatus>();
+  const eligibilities = new Map<HumanId, RequestStatus>();
   let unknown: Refusal | null = null;
   for (const userId of userIds) {
     const person = await people.person(userId);
-    if (!isRefusal(person)) for (const id of idsIn(request, person)) standings.set(id, eligibilityOf(person));
+    if (!isRefusal(person)) for (const id of idsIn(request, person)) eligibilities.set(id, eligibilityOf(person));
     else if (person.code === "identity-unknown") unknown = person;
   }
-  return { standings, userIds, unknown };
+  return { eligibilities, userIds, unknown };
 }
 
 /** Linking an account after voting changes a person's id. The vote stays theirs and counts once. */

@@ -62,7 +62,7 @@ async function lastToReach({ store }: Deps, request: Request): Promise<Request |
 /** Whether the request has an end, or writes a field that the bot will put back. An equal value then lasts for another time. */
 async function isTemporary({ store }: Deps, { plan }: Request): Promise<boolean> {
   if (plan.end !== undefined) return true;
-  const running = (await store.timed.all()).filter(({ outcome }) => outcome === null);
+  const running = (await store.temporaryChanges.all()).filter(({ outcome }) => outcome === null);
   return objectChanges(plan.changes).some(({ object, before, after }) =>
     running.some(
       ({ object: held, field }) =>

@@ -120,9 +120,9 @@ async function checkStillAllowed(deps: Deps, request: Request): Promise<Refusal 
   const asked = decision.kind === "approvals" ? decision.requirement : null;
   const { requirement } = request;
   const needed = requirement === null || asked === null ? (requirement ?? asked) : meetingEach(requirement, asked);
-  const { standings, unknown } = await lookUpVoters(deps.people, request);
+  const { eligibilities, unknown } = await lookUpVoters(deps.people, request);
   if (unknown !== null) return unknown;
-  if (quorumOf({ ...request, requirement: needed }, standings).met) return null;
+  if (quorumOf({ ...request, requirement: needed }, eligibilities).met) return null;
   if (activeBreakGlassUse(request) !== null) return recheckBreakGlass(deps, request, request.plan);
   return refuse("not-eligible", "The approvals no longer count.", formatRequestAgainHint(deps.verbs, request));
 }

@@ -11,14 +11,14 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
   const named = runbook === null ? {} : { runbook: runbook.name };
   const first = repeat?.times[0];
   const back = repeat === null || first === undefined ? null : backAt(repeat.timing, first);
-  const timed = (at: number | undefined) => (at === undefined ? {} : { at });
+  const temporary = (at: number | undefined) => (at === undefined ? {} : { at });
   const all = steps.flatMap(({ asks, alsoAsks = [], role }): readonly StepQuestion[] => {
     if (asks === null) return [];
     return [asks, ...alsoAsks].map((one) => ({
       ...one,
       args: one.verbKind === "change" ? { ...one.args, ...named } : one.args,
       ...(one.implied && { implied: one.implied.map((part) => ({ ...part, args: { ...part.args, ...named } })) }),
-      ...timed(role === "finally" ? (back ?? first) : first),
+      ...temporary(role === "finally" ? (back ?? first) : first),
     }));
   });
   // Rules about starting a runbook hold for a schedule that starts it.
@@ -33,7 +33,7 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
       verbKind: "change",
       ...about,
       ...(implied.length === 0 ? {} : { implied }),
-      ...timed(first),
+      ...temporary(first),
     });
   }
   return [...new Map(all.map((one) => [JSON.stringify({ ...one, step: "" }), one])).values()];

@@ -8,14 +8,14 @@ import type { Deps } from "../deps.ts";
 
 /** Slack is asked each time, so whoever was removed from the channel is out at once. Without its answer nobody is in. */
 export async function isMember(
-  { rooms }: Pick<Deps, "rooms">,
+  { incidentChannels }: Pick<Deps, "incidentChannels">,
   { room, people }: Incident,
   userId: string,
 ): Promise<boolean> {
   if (room.channelId === null || (people.includes(userId) && !room.invited.includes(userId)))
     return people.includes(userId);
   try {
-    const members = await rooms.members(room.channelId);
+    const members = await incidentChannels.members(room.channelId);
     // Its follow-ups and its report outlast the channel. `people` then holds the last members.
     return isRefusal(members) ? room.isArchived && people.includes(userId) : members.includes(userId);
   } catch (error) {
@@ -26,7 +26,7 @@ export async function isMember(
 
 /** Whether an answer to this person, in this channel, may mention the incident. */
 export async function mayKnow(
-  deps: Pick<Deps, "rooms">,
+  deps: Pick<Deps, "incidentChannels">,
   incident: Incident,
   commandContext: Pick<CommandContext, "person" | "channelId" | "isShared">,
 ): Promise<boolean> {

@@ -12,11 +12,11 @@ type Reader = Pick<CommandContext, "person" | "channelId" | "isShared">;
 
 /** Made for one answer: it asks Slack once for each incident. */
 export class Visibility {
-  readonly #deps: Pick<Deps, "store" | "rooms">;
+  readonly #deps: Pick<Deps, "store" | "incidentChannels">;
   readonly #reader: Reader;
   readonly #known = new Map<string, Promise<boolean>>();
 
-  constructor(deps: Pick<Deps, "store" | "rooms">, reader: Reader) {
+  constructor(deps: Pick<Deps, "store" | "incidentChannels">, reader: Reader) {
     this.#deps = deps;
     // What an account reads is posted in a channel.
     this.#reader = reader.person.runsAs === undefined ? reader : { ...reader, isShared: true };

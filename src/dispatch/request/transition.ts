@@ -95,7 +95,7 @@ async function stepStored(
     const halt = request.requester.agent === undefined ? ofAll : await haltFor(tx, request.requester);
     const context: LifecycleContext = {
       now: deps.clock.now(),
-      standings: looked?.standings ?? new Map(),
+      eligibilities: looked?.eligibilities ?? new Map(),
       halted: halt !== null,
       halt: haltKindOf(halt),
     };

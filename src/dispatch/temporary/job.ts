@@ -14,30 +14,33 @@ export async function advanceTemporaryChange(
   { request: id }: Job,
 ): Promise<undefined | { readonly againAt: number }> {
   const { store, clock } = deps;
-  const timed = await store.transact(async (tx) => {
-    const stored = await tx.timed.get(id);
+  const temporary = await store.transact(async (tx) => {
+    const stored = await tx.temporaryChanges.get(id);
     if (stored === null || stored.ending !== null) return stored;
     if (clock.now() >= stored.endsAt) await endEarly(deps, tx, stored, "The time is over.");
-    else for (const feature of deps.features) await feature.timed?.onPoll?.(deps, tx, stored);
-    return tx.timed.get(id);
+    else for (const feature of deps.features) await feature.temporaryChanges?.onPoll?.(deps, tx, stored);
+    return tx.temporaryChanges.get(id);
   });
-  if (timed === null) return undefined;
-  if (timed.outcome === null) await (timed.ending === null ? watch : undoTemporaryChange)(deps, timed);
-  const now = await store.timed.get(id);
+  if (temporary === null) return undefined;
+  if (temporary.outcome === null) await (temporary.ending === null ? watch : undoTemporaryChange)(deps, temporary);
+  const now = await store.temporaryChanges.get(id);
   if (now === null) return undefined;
   // It ended during this look, so the undo is due at once.
-  if (timed.ending === null && now.ending !== null) return { againAt: clock.now() };
+  if (temporary.ending === null && now.ending !== null) return { againAt: clock.now() };
   if ((await isNeeded(deps, now)) || now.outcome === null) return { againAt: clock.now() + pollIntervalMs };
-  await store.transact((tx) => tx.timed.remove(id));
+  await store.transact((tx) => tx.temporaryChanges.remove(id));
   return undefined;
 }
 
-function watch(deps: Deps, timed: TemporaryChange): Promise<void> {
-  return firstOf(deps, (feature) => feature.timed?.watch?.(deps, timed)) ?? watchTemporaryChange(deps, timed);
+function watch(deps: Deps, temporary: TemporaryChange): Promise<void> {
+  return (
+    firstOf(deps, (feature) => feature.temporaryChanges?.watch?.(deps, temporary)) ??
+    watchTemporaryChange(deps, temporary)
+  );
 }
 
-async function isNeeded(deps: Deps, timed: TemporaryChange): Promise<boolean> {
+async function isNeeded(deps: Deps, temporary: TemporaryChange): Promise<boolean> {
   let needed = false;
-  for (const feature of deps.features) if (await feature.timed?.afterPoll?.(deps, timed)) needed = true;
+  for (const feature of deps.features) if (await feature.temporaryChanges?.afterPoll?.(deps, temporary)) needed = true;
   return needed;
 }

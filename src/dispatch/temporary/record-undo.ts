@@ -20,31 +20,31 @@ const fieldText = ({ field, object, canary }: TemporaryChange): string =>
 const beforeText = ({ before, canary }: TemporaryChange): string =>
   canary === undefined ? JSON.stringify(before) : splitText(before);
 
-export async function recordIntent(deps: Deps, timed: TemporaryChange): Promise<TemporaryChange> {
-  await whileOpen(deps, timed, async (now, tx) => {
+export async function recordIntent(deps: Deps, temporary: TemporaryChange): Promise<TemporaryChange> {
+  await whileOpen(deps, temporary, async (now, tx) => {
     if (now.isUndoing) return;
-    await tx.timed.put({ ...now, isUndoing: true });
+    await tx.temporaryChanges.put({ ...now, isUndoing: true });
     const says = `${now.ending?.why} The bot sets ${fieldText(now)} back to ${beforeText(now)}.`;
     await appendAudit(tx, eventOf("undo.intended", now, says), deps.channels.audit);
   });
-  return { ...timed, isUndoing: true };
+  return { ...temporary, isUndoing: true };
 }
 
-export function recordOutcome(deps: Deps, timed: TemporaryChange, kind: TemporaryChangeOutcome): Promise<void> {
+export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: TemporaryChangeOutcome): Promise<void> {
   const says = {
     undone:
-      timed.canary !== undefined
-        ? `The weights are back at ${beforeText(timed)}.`
-        : `Undone and verified: ${fieldText(timed)} is back at ${beforeText(timed)}.`,
-    changed: `Somebody changed ${fieldText(timed)}, so the bot leaves it as it is.`,
-    gone: `${fullName(timed.object)} was deleted, so there is nothing to undo.`,
-    "never-made": `${fullName(timed.object)} is unchanged, so there is nothing to undo.`,
-    kept: `Every step passed. The weights stay at ${splitText(timed.during)}.`,
+      temporary.canary !== undefined
+        ? `The weights are back at ${beforeText(temporary)}.`
+        : `Undone and verified: ${fieldText(temporary)} is back at ${beforeText(temporary)}.`,
+    changed: `Somebody changed ${fieldText(temporary)}, so the bot leaves it as it is.`,
+    gone: `${fullName(temporary.object)} was deleted, so there is nothing to undo.`,
+    "never-made": `${fullName(temporary.object)} is unchanged, so there is nothing to undo.`,
+    kept: `Every step passed. The weights stay at ${splitText(temporary.during)}.`,
   }[kind];
-  return whileOpen(deps, timed, async (now, tx) => {
-    if (isOvertaken(timed, now)) return;
+  return whileOpen(deps, temporary, async (now, tx) => {
+    if (isOvertaken(temporary, now)) return;
     const ended = { ...now, outcome: { kind, at: deps.clock.now(), says } };
-    await tx.timed.put(ended);
+    await tx.temporaryChanges.put(ended);
     await appendAudit(tx, eventOf(kind === "kept" ? "canary.passed" : "undo.ended", now, says), deps.channels.audit);
     await onTemporaryChange(deps, tx, ended);
     if (now.canary !== undefined && now.trouble === null) return;
@@ -58,12 +58,12 @@ function isOvertaken(seen: TemporaryChange, now: TemporaryChange): boolean {
   return now.canary !== undefined && place(seen) !== place(now);
 }
 
-export function recordUndoProblem(deps: Deps, timed: TemporaryChange, why: string): Promise<void> {
-  return whileOpen(deps, timed, async (now, tx) => {
+export function recordUndoProblem(deps: Deps, temporary: TemporaryChange, why: string): Promise<void> {
+  return whileOpen(deps, temporary, async (now, tx) => {
     const at = deps.clock.now();
     if (now.trouble !== null && at < now.trouble.at + remindEveryMs) return;
     const troubled = { ...now, trouble: { at, says: why } };
-    await tx.timed.put(troubled);
+    await tx.temporaryChanges.put(troubled);
     await onTemporaryChange(deps, tx, troubled);
     await appendAudit(tx, { ...eventOf("undo.delayed", now, why), outcome: "failed" }, deps.channels.audit);
     const byHand = `To do it by hand, set ${fieldText(now)} to ${beforeText(now)}.`;
@@ -82,7 +82,7 @@ function whileOpen(
   work: (now: TemporaryChange, tx: Tx) => Promise<void>,
 ): Promise<void> {
   return store.transact(async (tx) => {
-    const now = await tx.timed.get(id);
+    const now = await tx.temporaryChanges.get(id);
     if (now?.outcome === null) await work(now, tx);
   });
 }
@@ -101,10 +101,14 @@ function eventOf(
 }
 
 /** The approvers and the requester are notified of a failing undo, and of its end. */
-async function notify(deps: Deps, tx: Tx, timed: TemporaryChange, said: Message): Promise<void> {
+async function notify(deps: Deps, tx: Tx, temporary: TemporaryChange, said: Message): Promise<void> {
   let isPosted = false;
-  for (const feature of deps.features) isPosted ||= (await feature.timed?.notify?.(deps, tx, timed, said)) ?? false;
-  const alarmed = timed.trouble === null ? [] : [deps.channels.approvals, timed.as.person.account.userId];
-  for (const to of new Set([...alarmed, ...(isPosted ? [] : [timed.channelId])]))
-    await tx.outbox.put({ ...postTo(to, `undo:${timed.id}:${deps.clock.now()}:${to}`, said), request: timed.id });
+  for (const feature of deps.features)
+    isPosted ||= (await feature.temporaryChanges?.notify?.(deps, tx, temporary, said)) ?? false;
+  const alarmed = temporary.trouble === null ? [] : [deps.channels.approvals, temporary.as.person.account.userId];
+  for (const to of new Set([...alarmed, ...(isPosted ? [] : [temporary.channelId])]))
+    await tx.outbox.put({
+      ...postTo(to, `undo:${temporary.id}:${deps.clock.now()}:${to}`, said),
+      request: temporary.id,
+    });
 }

@@ -26,11 +26,11 @@ export const temporaryChangeJob = (id: RequestId, dueAt: number): Job => ({
  * Refuses a second temporary change on an object, which would restore the first one's value instead of the original.
  */
 export async function checkNoTemporaryChange(
-  timed: TemporaryChangeReads,
+  temporary: TemporaryChangeReads,
   object: ObjectRef,
   request: string | undefined,
 ): Promise<Refusal | null> {
-  const other = (await timed.all())
+  const other = (await temporary.all())
     .filter(({ canary, outcome }) => canary === undefined || outcome === null)
     .find((one) => one.id !== request && fullName(one.object) === fullName(object));
   if (other === undefined) return null;
@@ -58,10 +58,10 @@ export async function storeTemporaryChange(
   const [change] = objectChanges(plan.changes);
   if (change === undefined || plan.changes.length > 1) throw new Error(`${id} must change exactly one object`);
   const { object, call } = change;
-  const taken = await checkNoTemporaryChange(tx.timed, object, id);
+  const taken = await checkNoTemporaryChange(tx.temporaryChanges, object, id);
   if (taken !== null) return taken;
   const now = deps.clock.now();
-  await tx.timed.put({
+  await tx.temporaryChanges.put({
     ...end,
     id,
     title,
@@ -93,26 +93,26 @@ const writes: Readonly<Record<StepRecord["state"], TemporaryChange["write"]>> = 
 
 /** In the transaction of each step of a request. */
 export async function syncTemporaryChange(deps: Deps, tx: Tx, request: Request): Promise<void> {
-  const timed = request.plan.end === undefined ? null : await tx.timed.get(request.id);
-  if (timed === null) return;
+  const temporary = request.plan.end === undefined ? null : await tx.temporaryChanges.get(request.id);
+  if (temporary === null) return;
   const write = writes[request.execution?.steps.at(-1)?.state ?? "not-started"];
   // A canary runs only as long as its request.
   const isCutShort =
-    request.state === "superseded" || (isOver(request) && (write !== "made" || timed.canary !== undefined));
-  if (isCutShort) return endEarly(deps, tx, { ...timed, write }, "Its request did not finish.");
-  if (write === timed.write) return;
-  await tx.timed.put({ ...timed, write });
-  await tx.jobs.put(temporaryChangeJob(timed.id, deps.clock.now()));
+    request.state === "superseded" || (isOver(request) && (write !== "made" || temporary.canary !== undefined));
+  if (isCutShort) return endEarly(deps, tx, { ...temporary, write }, "Its request did not finish.");
+  if (write === temporary.write) return;
+  await tx.temporaryChanges.put({ ...temporary, write });
+  await tx.jobs.put(temporaryChangeJob(temporary.id, deps.clock.now()));
 }
 
 /** `why` is a sentence. The first one stays. */
-export async function endEarly(deps: Deps, tx: Tx, timed: TemporaryChange, why: string): Promise<void> {
+export async function endEarly(deps: Deps, tx: Tx, temporary: TemporaryChange, why: string): Promise<void> {
   const { clock } = deps;
-  if (timed.canary !== undefined && timed.outcome !== null) return;
-  const ended = { ...timed, ending: timed.ending ?? { at: clock.now(), why } };
-  await tx.timed.put(ended);
+  if (temporary.canary !== undefined && temporary.outcome !== null) return;
+  const ended = { ...temporary, ending: temporary.ending ?? { at: clock.now(), why } };
+  await tx.temporaryChanges.put(ended);
   await onTemporaryChange(deps, tx, ended);
-  await tx.jobs.put(temporaryChangeJob(timed.id, clock.now()));
+  await tx.jobs.put(temporaryChangeJob(temporary.id, clock.now()));
 }
 
 export async function checkTimeNotOver(
@@ -120,13 +120,13 @@ export async function checkTimeNotOver(
   { id, plan, execution }: Request,
 ): Promise<Refusal | null> {
   if (plan.end === undefined || execution === null) return null;
-  const timed = await store.timed.get(id);
-  if (timed?.ending === null && clock.now() < timed.endsAt) return null;
+  const temporary = await store.temporaryChanges.get(id);
+  if (temporary?.ending === null && clock.now() < temporary.endsAt) return null;
   return refuse("expired", "The time of this change is over.", `See what happened: \`/ops audit ${id}\``);
 }
 
 export async function temporaryChangeThings({ store }: Deps): Promise<readonly TemporaryThing[]> {
-  return (await store.timed.all())
+  return (await store.temporaryChanges.all())
     .filter(({ outcome }) => outcome === null)
     .map(({ id, title, trouble, ending, endsAt, as }) => ({
       id,

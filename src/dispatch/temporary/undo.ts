@@ -35,26 +35,28 @@ export const holds = (live: KubeObject, { field, canary }: TemporaryChange, valu
   canonicalJson(value);
 
 /** Returns null while the change is still in place. */
-export function outcomeOf(timed: TemporaryChange, live: KubeObject | null): TemporaryChangeOutcome | null {
+export function outcomeOf(temporary: TemporaryChange, live: KubeObject | null): TemporaryChangeOutcome | null {
   if (live === null) return "gone";
-  if (holds(live, timed, timed.during)) return null;
-  if (timed.course?.next && holds(live, timed, timed.course.next)) return null;
-  if (!holds(live, timed, timed.before)) return "changed";
-  if (timed.isUndoing) return "undone";
-  return timed.write === "made" ? "changed" : "never-made";
+  if (holds(live, temporary, temporary.during)) return null;
+  if (temporary.course?.next && holds(live, temporary, temporary.course.next)) return null;
+  if (!holds(live, temporary, temporary.before)) return "changed";
+  if (temporary.isUndoing) return "undone";
+  return temporary.write === "made" ? "changed" : "never-made";
 }
 
 /** Before the end. Once somebody has changed the field it is theirs, also if they later set the same value again. */
-export async function watchTemporaryChange(deps: Deps, timed: TemporaryChange): Promise<void> {
-  if (timed.write !== "made") return;
-  const seen = await readTemporaryTarget(deps, timed);
-  const outcome = isRefusal(seen) ? null : outcomeOf(timed, seen.live);
-  if (outcome !== null) await recordOutcome(deps, timed, outcome);
+export async function watchTemporaryChange(deps: Deps, temporary: TemporaryChange): Promise<void> {
+  if (temporary.write !== "made") return;
+  const seen = await readTemporaryTarget(deps, temporary);
+  const outcome = isRefusal(seen) ? null : outcomeOf(temporary, seen.live);
+  if (outcome !== null) await recordOutcome(deps, temporary, outcome);
 }
 
-export async function undoTemporaryChange(deps: Deps, timed: TemporaryChange): Promise<void> {
-  const end = timed.write === "none" && !timed.isUndoing ? "never-made" : await putBack(deps, timed);
-  await (typeof end === "string" ? recordOutcome(deps, timed, end) : recordUndoProblem(deps, timed, end.message));
+export async function undoTemporaryChange(deps: Deps, temporary: TemporaryChange): Promise<void> {
+  const end = temporary.write === "none" && !temporary.isUndoing ? "never-made" : await putBack(deps, temporary);
+  await (typeof end === "string"
+    ? recordOutcome(deps, temporary, end)
+    : recordUndoProblem(deps, temporary, end.message));
 }
 
 /** A controller that writes the status in between makes a write stale. */
@@ -65,19 +67,19 @@ async function putBack(
   deps: Deps,
   stored: TemporaryChange,
 ): Promise<TemporaryChangeOutcome | Pick<Refusal, "message">> {
-  let timed = stored;
+  let temporary = stored;
   for (let round = 1; round <= maxRounds; round += 1) {
-    const seen = await readTemporaryTarget(deps, timed);
+    const seen = await readTemporaryTarget(deps, temporary);
     if (isRefusal(seen)) return seen;
     const { cluster, live: fresh } = seen;
     if (fresh === null) return "gone";
-    const outcome = outcomeOf(timed, fresh);
+    const outcome = outcomeOf(temporary, fresh);
     if (outcome !== null && outcome !== "never-made") return outcome;
-    if (outcome === null) timed = await recordIntent(deps, timed);
+    if (outcome === null) temporary = await recordIntent(deps, temporary);
     // The change may still be on its way. A new version of the object keeps it from landing.
     const sent = await (outcome === null
-      ? send(cluster, timed, fresh)
-      : fence(cluster, { change: timed, fresh, request: timed }));
+      ? send(cluster, temporary, fresh)
+      : fence(cluster, { change: temporary, fresh, request: temporary }));
     if (sent.kind === "refused") return sent.refusal;
     if (sent.kind === "written" && outcome !== null) return outcome;
   }

@@ -107,8 +107,8 @@ async function checkMayOpenVote(
   }
   if (!(await isOwnCard(deps, request, card))) return forged(request.id);
   if (request.isUnreadable === true && choice === "approve") return unreadable(request);
-  const { standings } = await lookUpVoters(deps.people, request, voter.account.userId);
-  return checkVote(request, { human: voter.human, choice }, { now: deps.clock.now(), standings });
+  const { eligibilities } = await lookUpVoters(deps.people, request, voter.account.userId);
+  return checkVote(request, { human: voter.human, choice }, { now: deps.clock.now(), eligibilities });
 }
 
 /** A copy or a moved card shows its buttons a moment before the store knows where it stands. */
@@ -196,8 +196,8 @@ export async function vote(deps: Deps, voter: Person, input: VoteInput, proof?: 
 }
 
 async function demandsOf({ people, clock }: Deps, request: Request, voter: Person): Promise<StepUp | null> {
-  const { standings } = await lookUpVoters(people, request, voter.account.userId);
-  return stepUpFor(request, { human: voter.human, assurance: voter.assurance, at: clock.now() }, standings);
+  const { eligibilities } = await lookUpVoters(people, request, voter.account.userId);
+  return stepUpFor(request, { human: voter.human, assurance: voter.assurance, at: clock.now() }, eligibilities);
 }
 
 async function signInOffered(deps: Deps, asked: PendingStepUp): Promise<Reply> {

@@ -33,20 +33,20 @@ export async function advanceAccessReview(
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
   const [, id = "", answeredAt] = job.id.split(":");
-  const campaign = await storedAccessReview(deps.store);
-  if (campaign?.id !== accessReviewIdOf(id) || campaign.state === "over") return undefined;
+  const review = await storedAccessReview(deps.store);
+  if (review?.id !== accessReviewIdOf(id) || review.state === "over") return undefined;
   const now = deps.clock.now();
   if (deps.checkChangesAllowed() !== null) return { againAt: now + retryMs };
-  if (answeredAt !== undefined) return advanceRevocation(handling, campaign, { id, at: Number(answeredAt) });
-  if (campaign.state === "gathering") {
-    await gather(handling, campaign);
+  if (answeredAt !== undefined) return advanceRevocation(handling, review, { id, at: Number(answeredAt) });
+  if (review.state === "gathering") {
+    await gather(handling, review);
     return { againAt: now };
   }
-  if (now < campaign.until) return { againAt: await remind(deps, campaign, now) };
-  if (campaign.state === "open") await step(deps, campaign, (tx, current) => close(deps, tx, current));
-  else if (now >= (campaign.closedAt ?? 0) + graceMs)
-    await step(deps, campaign, (tx, current) => endAccessReview(deps, tx, current, null));
-  return { againAt: (campaign.closedAt ?? now) + graceMs };
+  if (now < review.until) return { againAt: await remind(deps, review, now) };
+  if (review.state === "open") await step(deps, review, (tx, current) => close(deps, tx, current));
+  else if (now >= (review.closedAt ?? 0) + graceMs)
+    await step(deps, review, (tx, current) => endAccessReview(deps, tx, current, null));
+  return { againAt: (review.closedAt ?? now) + graceMs };
 }
 
 /** Does nothing if the review has moved on since it was read. */
@@ -64,12 +64,12 @@ async function step(
 }
 
 /** This completes the approved request, so it reads with the requester's rights. */
-async function gather({ deps, portsFor }: CommandDeps, campaign: AccessReview): Promise<void> {
-  const person = await requesterOf(deps, { requester: campaign.by });
+async function gather({ deps, portsFor }: CommandDeps, review: AccessReview): Promise<void> {
+  const person = await requesterOf(deps, { requester: review.by });
   const read = isRefusal(person)
     ? { found: [], gaps: [person.message] }
-    : await gatherAccess({ person, ports: portsFor(person, { kind: "read", name: "access review" }) }, campaign);
-  const { id, reviewers, until, unanswered } = campaign;
+    : await gatherAccess({ person, ports: portsFor(person, { kind: "read", name: "access review" }) }, review);
+  const { id, reviewers, until, unanswered } = review;
   const items = read.found
     .slice(0, maxAccessReviewItems)
     .map((one, index): AccessReviewItem => ({ ...one, id: `${id}-${index + 1}`, state: "unanswered" }));
@@ -77,7 +77,7 @@ async function gather({ deps, portsFor }: CommandDeps, campaign: AccessReview): 
     ...read.gaps,
     ...(items.length < read.found.length ? [`Only ${items.length} of ${read.found.length} items are reviewed.`] : []),
   ];
-  const open: AccessReview = { ...campaign, state: "open", items, gaps };
+  const open: AccessReview = { ...review, state: "open", items, gaps };
   const details = {
     campaign: id,
     reviewers,
@@ -86,7 +86,7 @@ async function gather({ deps, portsFor }: CommandDeps, campaign: AccessReview): 
     gaps,
     says: `${formatAccessReviewSummary(open)} ${formatUnansweredRule(open)}`,
   };
-  await step(deps, campaign, async (tx) => {
+  await step(deps, review, async (tx) => {
     const event = plainEvent("campaign.started", {
       actor: isRefusal(person) ? null : person,
       outcome: gaps.length > 0 ? "failed" : "ok",
@@ -98,15 +98,15 @@ async function gather({ deps, portsFor }: CommandDeps, campaign: AccessReview): 
 }
 
 /** Reminds at the start, at half time and shortly before the end. Returns when to run again. */
-async function remind(deps: Deps, campaign: AccessReview, now: number): Promise<number> {
-  const { id, from, until, remindedAt } = campaign;
+async function remind(deps: Deps, review: AccessReview, now: number): Promise<number> {
+  const { id, from, until, remindedAt } = review;
   const times = [0, 0.5, 0.9].map((part) => Math.round(from + part * (until - from)));
   const next = times.find((at) => at > now) ?? until;
   if (!times.some((at) => remindedAt < at && at <= now)) return next;
-  const members = await deps.people.members(campaign.reviewers);
+  const members = await deps.people.members(review.reviewers);
   if (isRefusal(members)) return now + retryMs;
   const people = await Promise.all(members.map(({ userId }) => deps.people.person(userId)));
-  await step(deps, campaign, async (tx, current) => {
+  await step(deps, review, async (tx, current) => {
     for (const person of people) {
       if (isRefusal(person)) continue;
       const { length } = current.items.filter(
@@ -122,12 +122,12 @@ async function remind(deps: Deps, campaign: AccessReview, now: number): Promise<
   return next;
 }
 
-async function close(deps: Deps, tx: Tx, campaign: AccessReview): Promise<void> {
+async function close(deps: Deps, tx: Tx, review: AccessReview): Promise<void> {
   // If the bot was down throughout, nobody was asked, and silence means nothing.
-  const revokes = campaign.unanswered === "revoke" && campaign.remindedAt > 0;
+  const revokes = review.unanswered === "revoke" && review.remindedAt > 0;
   const silence = { choice: "revoke", by: null, reason: "nobody answered in time", isPressed: false } as const;
   const items: AccessReviewItem[] = [];
-  for (const item of campaign.items)
+  for (const item of review.items)
     items.push(revokes && item.state === "unanswered" ? await decideItem(deps, tx, item, silence) : item);
-  await storeAccessReview(deps, tx, { ...campaign, items, state: "closing", closedAt: deps.clock.now() });
+  await storeAccessReview(deps, tx, { ...review, items, state: "closing", closedAt: deps.clock.now() });
 }

@@ -13,12 +13,12 @@ import { decideItem, endAccessReview, storeAccessReview, storedAccessReview, wit
 const toList = "See what is left: `/ops access review`";
 
 export function accessReviewsPort(deps: Deps): AccessReviews {
-  const change = async <T>(work: (tx: Tx, campaign: AccessReview) => Promise<T | Refusal>): Promise<T | Refusal> => {
+  const change = async <T>(work: (tx: Tx, review: AccessReview) => Promise<T | Refusal>): Promise<T | Refusal> => {
     const done =
       deps.checkAuditWritable() ??
       (await deps.store.transact(async (tx) => {
-        const campaign = await running(tx);
-        return isRefusal(campaign) ? campaign : work(tx, campaign);
+        const review = await running(tx);
+        return isRefusal(review) ? review : work(tx, review);
       }));
     deps.nudge();
     return done;
@@ -27,67 +27,67 @@ export function accessReviewsPort(deps: Deps): AccessReviews {
     async toReplace() {
       // Read first: if another review begins in between, these terms no longer match and nothing is replaced.
       const terms = entryOf(await deps.store.settings.get("access-review"), "latest");
-      const campaign = await running(deps.store);
-      return isRefusal(campaign)
+      const review = await running(deps.store);
+      return isRefusal(review)
         ? terms
         : refuse(
             "already-so",
-            `Access review ${campaign.id} is still running, and only one runs at a time.`,
+            `Access review ${review.id} is still running, and only one runs at a time.`,
             "Wait for its end, or type `/ops access review stop`",
           );
     },
     async waitingFor(person) {
-      const campaign = await running(deps.store);
-      if (isRefusal(campaign)) return campaign;
-      const items = campaign.items.filter(
+      const review = await running(deps.store);
+      if (isRefusal(review)) return review;
+      const items = review.items.filter(
         (one) => needsAnswer(one) && checkNotOwnAccess(one, person, deps.clusterNamesOf) === null,
       );
-      return checkIsAccessReviewer(campaign, person) ?? checkOpen(deps, campaign) ?? { campaign, items };
+      return checkIsAccessReviewer(review, person) ?? checkOpen(deps, review) ?? { campaign: review, items };
     },
     answer: (id, answer) =>
-      change(async (tx, campaign) => {
-        const closed = checkIsAccessReviewer(campaign, answer.by) ?? checkOpen(deps, campaign);
+      change(async (tx, review) => {
+        const closed = checkIsAccessReviewer(review, answer.by) ?? checkOpen(deps, review);
         if (closed !== null) return closed;
-        const item = campaign.items.find((one) => one.id === id);
-        if (item === undefined) return refuse("no-review", `Access review ${campaign.id} has no item “${id}”.`, toList);
+        const item = review.items.find((one) => one.id === id);
+        if (item === undefined) return refuse("no-review", `Access review ${review.id} has no item “${id}”.`, toList);
         const own = checkNotOwnAccess(item, answer.by, deps.clusterNamesOf);
         if (own !== null) return own;
         if (!needsAnswer(item)) return refuse("already-so", `${id} is already answered: ${item.state}.`, toList);
         const decided = await decideItem(deps, tx, item, answer);
-        await storeAccessReview(deps, tx, withItem(campaign, decided));
+        await storeAccessReview(deps, tx, withItem(review, decided));
         return decided;
       }),
     stop: (by) =>
-      change(async (tx, campaign) => {
+      change(async (tx, review) => {
         const isAdmin = by.groups.some((group) => deps.inForce().access.admins.includes(group));
-        if (!isAdmin && !isHuman(by, campaign.by.human))
+        if (!isAdmin && !isHuman(by, review.by.human))
           return refuse(
             "not-yours",
-            `Only ${campaign.by.name} and access admins can stop ${campaign.id}.`,
+            `Only ${review.by.name} and access admins can stop ${review.id}.`,
             "Ask them to type `/ops access review stop`",
           );
         // Otherwise a holder could stop the review to save their own access.
         const isSaved =
-          campaign.unanswered === "revoke" &&
-          campaign.items.some(
+          review.unanswered === "revoke" &&
+          review.items.some(
             (one) =>
               one.state === "unanswered" && checkNotOwnAccess(one, by, deps.clusterNamesOf)?.code === "own-request",
           );
         if (isSaved)
           return refuse(
             "own-request",
-            `You can't stop ${campaign.id} while your own access waits for an answer.`,
+            `You can't stop ${review.id} while your own access waits for an answer.`,
             "Ask another access admin to type `/ops access review stop`",
           );
-        await endAccessReview(deps, tx, campaign, by);
-        return campaign;
+        await endAccessReview(deps, tx, review, by);
+        return review;
       }),
   };
 }
 
 async function running(from: Pick<Store, "settings">): Promise<AccessReview | Refusal> {
-  const campaign = await storedAccessReview(from);
-  if (campaign !== null && campaign.state !== "over") return campaign;
+  const review = await storedAccessReview(from);
+  if (review !== null && review.state !== "over") return review;
   return refuse(
     "no-review",
     "No access review is running.",

@@ -4,25 +4,25 @@ import { notRead } from "../../changes/render/gaps.ts";
 import { type Message, message, type Part, person, time } from "../../core/messages/message.ts";
 import { type AccessReview, formatAccessReviewScope, formatUnansweredRule } from "../../core/records/access-review.ts";
 
-export function formatAccessReviewSummary(campaign: AccessReview): string {
-  const counts = [...Map.groupBy(campaign.items, ({ state }) => state)]
+export function formatAccessReviewSummary(review: AccessReview): string {
+  const counts = [...Map.groupBy(review.items, ({ state }) => state)]
     .sort(([a], [b]) => a.localeCompare(b))
     .map(([state, all]) => `${all.length} ${state}`);
   const stands = { gathering: "begins", open: "is open", closing: "waits for revocations", over: "is over" }[
-    campaign.state
+    review.state
   ];
-  return `Access review ${campaign.id} of ${formatAccessReviewScope(campaign)} ${stands}: ${counts.join(", ") || "no items"}.`;
+  return `Access review ${review.id} of ${formatAccessReviewScope(review)} ${stands}: ${counts.join(", ") || "no items"}.`;
 }
 
-export function accessReviewMessage(campaign: AccessReview, says = formatAccessReviewSummary(campaign)): Message {
+export function accessReviewMessage(review: AccessReview, says = formatAccessReviewSummary(review)): Message {
   const question: Part[] = [
     {
       kind: "text",
       text: [
-        person(campaign.by.userId),
-        ` asks ${campaign.reviewers} to answer by `,
-        time(campaign.until),
-        `. ${formatUnansweredRule(campaign)}`,
+        person(review.by.userId),
+        ` asks ${review.reviewers} to answer by `,
+        time(review.until),
+        `. ${formatUnansweredRule(review)}`,
       ],
     },
     {
@@ -32,7 +32,7 @@ export function accessReviewMessage(campaign: AccessReview, says = formatAccessR
   ];
   return message(says, [
     { kind: "text", icon: "info", text: [says] },
-    ...notRead(campaign.gaps),
-    ...(campaign.state === "open" ? question : []),
+    ...notRead(review.gaps),
+    ...(review.state === "open" ? question : []),
   ]);
 }

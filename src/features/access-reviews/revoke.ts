@@ -46,15 +46,15 @@ const transientCodes: readonly Refusal["code"][] = [
 
 export async function advanceRevocation(
   handling: CommandDeps,
-  campaign: AccessReview,
+  review: AccessReview,
   of: { readonly id: string; readonly at: number },
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
   const isIt = (one: AccessReviewItem): boolean => one.id === of.id && one.answer?.at === of.at && isRevoking(one);
-  const item = campaign.items.find(isIt);
+  const item = review.items.find(isIt);
   if (item?.answer === undefined) return undefined;
   const { access, answer } = item;
-  const revoking = { handling, campaign, item, answer };
+  const revoking = { handling, campaign: review, item, answer };
   const next = {
     ...item,
     ...(await (access.kind === "grant" ? endGrant(revoking, access.id) : deleteBinding(revoking, access))),

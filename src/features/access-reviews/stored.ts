@@ -24,7 +24,7 @@ export async function storedAccessReview({ settings }: Pick<Store, "settings">):
   return (await settings.get("campaign")) as unknown as AccessReview | null;
 }
 
-const put = (tx: Tx, campaign: AccessReview): Promise<void> => tx.settings.set("campaign", campaign as unknown as Json);
+const put = (tx: Tx, review: AccessReview): Promise<void> => tx.settings.set("campaign", review as unknown as Json);
 
 /** Runs in the transaction that stores the approved terms. */
 export async function beginAccessReview({ clock }: Deps, tx: Tx, request: Request, approved: Json): Promise<void> {
@@ -44,22 +44,22 @@ export async function beginAccessReview({ clock }: Deps, tx: Tx, request: Reques
   await tx.jobs.put({ id: `campaign:${terms.id}`, kind: "campaign", request: request.id, dueAt: from });
 }
 
-export const withItem = (campaign: AccessReview, item: AccessReviewItem): AccessReview => ({
-  ...campaign,
-  items: campaign.items.map((one) => (one.id === item.id ? item : one)),
+export const withItem = (review: AccessReview, item: AccessReviewItem): AccessReview => ({
+  ...review,
+  items: review.items.map((one) => (one.id === item.id ? item : one)),
 });
 
 /** Ends the review when nothing is left to wait for. */
-export async function storeAccessReview(deps: Deps, tx: Tx, campaign: AccessReview): Promise<void> {
-  const { state, items } = campaign;
+export async function storeAccessReview(deps: Deps, tx: Tx, review: AccessReview): Promise<void> {
+  const { state, items } = review;
   if (!items.some(isRevoking) && (state === "closing" || !items.some(needsAnswer)))
-    return endAccessReview(deps, tx, campaign, null);
-  await put(tx, campaign);
-  await show(tx, campaign);
+    return endAccessReview(deps, tx, review, null);
+  await put(tx, review);
+  await show(tx, review);
 }
 
-export async function endAccessReview(deps: Deps, tx: Tx, campaign: AccessReview, actor: Person | null): Promise<void> {
-  const over: AccessReview = { ...campaign, state: "over" };
+export async function endAccessReview(deps: Deps, tx: Tx, review: AccessReview, actor: Person | null): Promise<void> {
+  const over: AccessReview = { ...review, state: "over" };
   for (const item of over.items) await recordItem(tx, item);
   const says = `${formatAccessReviewSummary(over)}${actor === null ? "" : ` ${actor.name} stopped it.`}`;
   await appendAudit(
@@ -72,9 +72,9 @@ export async function endAccessReview(deps: Deps, tx: Tx, campaign: AccessReview
   await put(tx, { ...over, items: [] });
 }
 
-function show(tx: Tx, campaign: AccessReview): Promise<void> {
+function show(tx: Tx, review: AccessReview): Promise<void> {
   return tx.outbox.put({
-    ...postTo(campaign.channelId, `campaign:${campaign.id}`, accessReviewMessage(campaign)),
+    ...postTo(review.channelId, `campaign:${review.id}`, accessReviewMessage(review)),
     living: true,
   });
 }

@@ -88,8 +88,8 @@ function checkShorten(request: Request, { by, lengthMs }: ShortenInput, now: num
       `${request.id} is already approved, so it can't be shortened.`,
       `To end it early: \`/ops revoke ${request.id}\``,
     );
-  const standings = new Map([[by.human, eligibilityOf(by)]]);
-  const refusal = checkVote(request, { human: by.human, choice: "approve", deed: "shorten" }, { now, standings });
+  const eligibilities = new Map([[by.human, eligibilityOf(by)]]);
+  const refusal = checkVote(request, { human: by.human, choice: "approve", deed: "shorten" }, { now, eligibilities });
   if (refusal !== null) return refusal;
   if (lengthMs < access.lengthMs) return null;
   const asked = formatDuration(access.lengthMs);

@@ -19,7 +19,7 @@ export const agentsFeature: Feature = {
       bearerOf,
       lacksScope,
       verbs,
-      desk: makeAgentService(handling, accountOf),
+      agentService: makeAgentService(handling, accountOf),
       newId: () => randomBytes(8).toString("hex"),
       maxBodyBytes: bodyLimit(config.limits.manifestBytes),
       baseUrl: () => {

@@ -52,10 +52,10 @@ function signing(deps: Deps, of: Signing, key: string): Effect | null {
 
 /** It names the approvals that count at this moment, and no others. */
 async function sign(deps: Deps, seen: Request, { caller, change }: Signing): Promise<SendOutcome> {
-  const { standings, unknown } = await lookUpVoters(deps.people, seen);
+  const { eligibilities, unknown } = await lookUpVoters(deps.people, seen);
   if (unknown !== null) return { kind: "unknown", says: unknown.message };
-  const votes = countingVotes(seen, "approve", standings);
-  if (votes.length === 0 || !quorumOf(seen, standings).met)
+  const votes = countingVotes(seen, "approve", eligibilities);
+  if (votes.length === 0 || !quorumOf(seen, eligibilities).met)
     return refused(refuse("not-eligible", "Its approvals no longer count.", "The caller must ask again."));
   const refusal = await deps.store.transact(async (tx) => {
     const request = await tx.requests.get(seen.id);

@@ -24,40 +24,41 @@ type Running = TemporaryChange & { readonly canary: PlannedCanary; readonly cour
 /** These refusals may be transient, so the step waits as it does for missing data. */
 const transientCodes = ["identity-unknown", "freezes-unknown"];
 
-export async function advanceCanary(deps: Deps, timed: TemporaryChange): Promise<void> {
-  const { canary, course } = timed;
-  if (canary === undefined || timed.write !== "made") return;
-  if (course === undefined) return beginStep(deps, timed, null);
-  const running = { ...timed, canary, course };
-  const seen = await readTemporaryTarget(deps, timed);
+export async function advanceCanary(deps: Deps, temporary: TemporaryChange): Promise<void> {
+  const { canary, course } = temporary;
+  if (canary === undefined || temporary.write !== "made") return;
+  if (course === undefined) return beginStep(deps, temporary, null);
+  const running = { ...temporary, canary, course };
+  const seen = await readTemporaryTarget(deps, temporary);
   if (isRefusal(seen)) return void (await judge(deps, running, seen.message));
   const { live } = seen;
-  const outcome = outcomeOf(timed, live);
-  if (outcome !== null || live === null) return recordOutcome(deps, timed, outcome ?? "gone");
-  if (course.next !== null && holds(live, timed, course.next)) return beginStep(deps, timed, course.next);
+  const outcome = outcomeOf(temporary, live);
+  if (outcome !== null || live === null) return recordOutcome(deps, temporary, outcome ?? "gone");
+  if (course.next !== null && holds(live, temporary, course.next)) return beginStep(deps, temporary, course.next);
   return checkStep(deps, running, live);
 }
 
-async function checkStep(deps: Deps, timed: Running, live: KubeObject): Promise<void> {
-  const { canary, course, object: route } = timed;
-  const request = await deps.store.requests.get(timed.id);
-  if (request === null) return goBack(deps, timed, "Its request is no longer stored.");
+async function checkStep(deps: Deps, temporary: Running, live: KubeObject): Promise<void> {
+  const { canary, course, object: route } = temporary;
+  const request = await deps.store.requests.get(temporary.id);
+  if (request === null) return goBack(deps, temporary, "Its request is no longer stored.");
   const person = await stillAllowed(deps, request);
   if (isRefusal(person))
-    return void (await (transientCodes.includes(person.code) ? judge : goBack)(deps, timed, person.message));
+    return void (await (transientCodes.includes(person.code) ? judge : goBack)(deps, temporary, person.message));
   const cluster = clustersAs(deps.clusters, person, request.plan.verb).get(route.cluster);
   const untilMs = deps.clock.now();
   const isKnown = typeof course.readings.at(-1)?.errors === "number";
-  if (cluster === null || (isKnown && !isDue(timed, untilMs))) return;
+  if (cluster === null || (isKnown && !isDue(temporary, untilMs))) return;
   const served = await measureCanary(deps, canary, { cluster, route, person, fromMs: course.countsFrom, untilMs });
-  if (typeof served !== "string" && "broken" in served) return goBack(deps, timed, served.broken);
+  if (typeof served !== "string" && "broken" in served) return goBack(deps, temporary, served.broken);
   const waits = checkRouteAccepted(live);
-  if (waits !== null) return void (await judge(deps, { ...timed, course: { ...course, countsFrom: untilMs } }, waits));
-  if (!(await judge(deps, timed, served, untilMs))) return;
+  if (waits !== null)
+    return void (await judge(deps, { ...temporary, course: { ...course, countsFrom: untilMs } }, waits));
+  if (!(await judge(deps, temporary, served, untilMs))) return;
   const percent = canary.steps[course.step + 1];
   return percent === undefined
-    ? recordOutcome(deps, timed, "kept")
-    : shift(deps, timed, { cluster, live, request, percent });
+    ? recordOutcome(deps, temporary, "kept")
+    : shift(deps, temporary, { cluster, live, request, percent });
 }
 
 /** Long steps ask Prometheus and update Slack less often. */
@@ -68,23 +69,23 @@ function isDue({ canary, course }: Running, now: number): boolean {
 /** Stores the reading. True if the step has passed. */
 async function judge(
   deps: Deps,
-  timed: Running,
+  temporary: Running,
   served: Parameters<typeof verdictOf>[2],
   now = deps.clock.now(),
 ): Promise<boolean> {
-  const { canary, course } = timed;
+  const { canary, course } = temporary;
   const { kind, says } = verdictOf(canary, { ...course, now }, served);
   const reading = {
     at: now,
     percent: canary.steps[course.step] ?? 0,
     errors: typeof served === "string" ? null : served.errors,
   };
-  const isStored = await inSameStep(deps, timed, async (stored, tx) => {
-    const isNews = says !== course.says || isDue(timed, now);
+  const isStored = await inSameStep(deps, temporary, async (stored, tx) => {
+    const isNews = says !== course.says || isDue(temporary, now);
     const readings = isNews ? [...thinned(course.readings), reading] : course.readings;
     const read = { ...stored, course: { ...course, next: stored.course?.next ?? null, readings, says } };
     if (kind === "fail") return endEarly(deps, tx, read, says);
-    return isNews ? store(tx, read) : tx.timed.put(read);
+    return isNews ? store(tx, read) : tx.temporaryChanges.put(read);
   });
   return isStored && kind === "pass";
 }
@@ -101,27 +102,27 @@ interface Shift {
 }
 
 /** `live` was read before the intent is stored, and its version guards the write. So a late write can't land after the undo. */
-async function shift(deps: Deps, timed: Running, { cluster, live, request, percent }: Shift): Promise<void> {
-  const { id, canary, call, object } = timed;
+async function shift(deps: Deps, temporary: Running, { cluster, live, request, percent }: Shift): Promise<void> {
+  const { id, canary, call, object } = temporary;
   const next = splitAt(live, canary.to, percent);
   // Prometheus may have taken seconds. The next look acts on a refusal.
   if (isRefusal(await stillAllowed(deps, request))) return;
-  const isIntended = await inSameStep(deps, timed, async (stored, tx) => {
+  const isIntended = await inSameStep(deps, temporary, async (stored, tx) => {
     if (stored.course?.next !== null) return;
-    await tx.timed.put({ ...stored, course: { ...stored.course, next } });
+    await tx.temporaryChanges.put({ ...stored, course: { ...stored.course, next } });
     const details = { object: fullName(object), says: `${stored.course.says} ${canary.to} gets ${percent}% next.` };
     await appendAudit(tx, { ...plainEvent("canary.step", { actor: null, details }), request: id }, deps.channels.audit);
   });
   if (!isIntended) return;
   const body = splitPatch(live, canary.to, next);
   const sent = await cluster.write({ ...call, body }, { fresh: live, requestId: id, deadlineMs: writeDeadlineMs });
-  if (sent.kind === "refused") await goBack(deps, timed, sent.refusal.message);
-  if (sent.kind === "written" && holds(sent.stored ?? {}, timed, next)) await beginStep(deps, timed, next);
+  if (sent.kind === "refused") await goBack(deps, temporary, sent.refusal.message);
+  if (sent.kind === "written" && holds(sent.stored ?? {}, temporary, next)) await beginStep(deps, temporary, next);
 }
 
 /** `written` is null for the first step, which the request wrote. */
-async function beginStep(deps: Deps, timed: TemporaryChange, written: Split | null): Promise<void> {
-  await inSameStep(deps, timed, (stored, tx) => {
+async function beginStep(deps: Deps, temporary: TemporaryChange, written: Split | null): Promise<void> {
+  await inSameStep(deps, temporary, (stored, tx) => {
     const now = deps.clock.now();
     const { step = -1, readings = [] } = stored.course ?? {};
     const course = {
@@ -136,13 +137,13 @@ async function beginStep(deps: Deps, timed: TemporaryChange, written: Split | nu
   });
 }
 
-async function goBack(deps: Deps, timed: TemporaryChange, why: string): Promise<void> {
-  await inSameStep(deps, timed, (stored, tx) => endEarly(deps, tx, stored, why));
+async function goBack(deps: Deps, temporary: TemporaryChange, why: string): Promise<void> {
+  await inSameStep(deps, temporary, (stored, tx) => endEarly(deps, tx, stored, why));
 }
 
-async function store(tx: Tx, timed: TemporaryChange): Promise<void> {
-  await tx.timed.put(timed);
-  await showCanary(tx, timed);
+async function store(tx: Tx, temporary: TemporaryChange): Promise<void> {
+  await tx.temporaryChanges.put(temporary);
+  await showCanary(tx, temporary);
 }
 
 /** False if somebody stopped the canary, or another replica moved it on. */
@@ -152,7 +153,7 @@ function inSameStep(
   work: (stored: TemporaryChange, tx: Tx) => Promise<void>,
 ): Promise<boolean> {
   return deps.store.transact(async (tx) => {
-    const stored = await tx.timed.get(seen.id);
+    const stored = await tx.temporaryChanges.get(seen.id);
     if (stored?.ending !== null || stored.outcome !== null || stored.course?.step !== seen.course?.step) return false;
     await work(stored, tx);
     return true;

@@ -11,8 +11,8 @@ export const canaryFeature: Feature = {
     ({ deps }) =>
     (person) => ({ canaries: canariesPort(deps, person) }),
   goals: { canary: ({ deps }, _goal, { request, signal }) => watchCanary(deps, request, signal) },
-  timed: {
-    watch: (deps, timed) => (timed.canary === undefined ? null : advanceCanary(deps, timed)),
+  temporaryChanges: {
+    watch: (deps, temporary) => (temporary.canary === undefined ? null : advanceCanary(deps, temporary)),
     onChange: showCanary,
     afterPoll: isCanaryAwaited,
   },

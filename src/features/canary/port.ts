@@ -13,7 +13,7 @@ import type { Canaries } from "./model/port.ts";
 
 export function canariesPort(deps: Deps, person: Person): Canaries {
   return {
-    checkRouteFree: (route, request) => checkNoTemporaryChange(deps.store.timed, route, request),
+    checkRouteFree: (route, request) => checkNoTemporaryChange(deps.store.temporaryChanges, route, request),
     serverFor(cluster, instance) {
       const [server, other] = deps.systems
         .gauges()
@@ -37,9 +37,9 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
     },
     async stop(id) {
       const refusal = await deps.store.transact(async (tx) => {
-        const timed = await tx.timed.get(id);
-        const request = timed?.canary === undefined ? null : await tx.requests.get(timed.id);
-        if (request === null || timed?.outcome !== null)
+        const temporary = await tx.temporaryChanges.get(id);
+        const request = temporary?.canary === undefined ? null : await tx.requests.get(temporary.id);
+        if (request === null || temporary?.outcome !== null)
           return refuse("request-over", `No canary is running as “${id}”.`, "See what runs: `/ops temporary`");
         // A runbook's step was approved with the runbook.
         const approved = request.requirement === null ? (request.under?.request ?? request.id) : request.id;
@@ -50,14 +50,14 @@ export function canariesPort(deps: Deps, person: Person): Canaries {
             `Only its requester or its approvers can stop ${id}.`,
             "To stop all changes: `/ops halt because REASON`",
           );
-        if (timed.ending !== null) return null;
-        const details = { object: fullName(timed.object), says: `${person.name} stopped it.` };
+        if (temporary.ending !== null) return null;
+        const details = { object: fullName(temporary.object), says: `${person.name} stopped it.` };
         await appendAudit(
           tx,
-          { ...plainEvent("canary.stopped", { actor: person, details }), request: timed.id },
+          { ...plainEvent("canary.stopped", { actor: person, details }), request: temporary.id },
           deps.channels.audit,
         );
-        await endEarly(deps, tx, timed, details.says);
+        await endEarly(deps, tx, temporary, details.says);
         return null;
       });
       deps.nudge();

@@ -17,25 +17,25 @@ import { stopButton } from "../../dispatch/render/canary-button.ts";
 import { formatShare } from "./verdict.ts";
 
 /** Does nothing for other temporary changes. */
-export async function showCanary(tx: Tx, timed: TemporaryChange): Promise<void> {
-  const { id, canary, channelId, course, outcome } = timed;
-  if (canary === undefined || timed.write === "none") return;
+export async function showCanary(tx: Tx, temporary: TemporaryChange): Promise<void> {
+  const { id, canary, channelId, course, outcome } = temporary;
+  if (canary === undefined || temporary.write === "none") return;
   const where = { to: { channelId, thread: null }, request: id, lane: "card" } as const;
-  await tx.outbox.put({ ...where, key: `canary:${id}`, living: true, message: canaryMessage(timed, canary) });
+  await tx.outbox.put({ ...where, key: `canary:${id}`, living: true, message: canaryMessage(temporary, canary) });
   if (outcome === null || course === undefined || course.readings.every(({ errors }) => errors === null)) return;
-  const plot = plotOf(timed, canary, course.readings);
+  const plot = plotOf(temporary, canary, course.readings);
   const said = message(plot.title, [{ kind: "small", text: [`${plot.title} in `, code(id)] }], [plot]);
   await tx.outbox.put({ ...where, key: `canary-plot:${id}`, living: false, message: said });
 }
 
-function canaryMessage(timed: TemporaryChange, canary: PlannedCanary): Message {
-  const { id, title, course, ending, outcome } = timed;
-  const [icon, state] = stateOf(timed, canary);
+function canaryMessage(temporary: TemporaryChange, canary: PlannedCanary): Message {
+  const { id, title, course, ending, outcome } = temporary;
+  const [icon, state] = stateOf(temporary, canary);
   const isRunning = ending === null && outcome === null;
   return message(`${title}: ${state} (canary ${id})`, [
     { kind: "heading", icon, text: title },
-    { kind: "text", text: [bold(`${state}.`), ` ${isRunning ? course?.says : formatCanaryEnd(timed)}`] },
-    ...bar(timed, canary),
+    { kind: "text", text: [bold(`${state}.`), ` ${isRunning ? course?.says : formatCanaryEnd(temporary)}`] },
+    ...bar(temporary, canary),
     ...sparkline(course?.readings ?? [], canary),
     ...(isRunning ? [{ kind: "buttons", buttons: [stopButton(id)] } as const] : []),
     { kind: "small", text: [`${stepsText(canary)} · `, code(id)] },

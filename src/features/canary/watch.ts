@@ -9,9 +9,9 @@ const pollIntervalMs = 1_000;
 
 export async function watchCanary({ store, clock }: Deps, { id }: Request, signal: AbortSignal): Promise<GoalOutcome> {
   while (!signal.aborted) {
-    const timed = await store.timed.get(id);
-    if (timed?.outcome)
-      return { kind: timed.outcome.kind === "kept" ? "reached" : "failed", says: formatCanaryEnd(timed) };
+    const temporary = await store.temporaryChanges.get(id);
+    if (temporary?.outcome)
+      return { kind: temporary.outcome.kind === "kept" ? "reached" : "failed", says: formatCanaryEnd(temporary) };
     await clock.wait(pollIntervalMs, signal);
   }
   return { kind: "aborted", says: "The weights are not back yet. The bot keeps trying: `/ops temporary`" };

@@ -15,7 +15,7 @@ export const archivePublicChannel: TaskHandler = async ({ deps }, { id, endedAt,
       : null,
   );
   for (const channelId of formerChannels) {
-    const refusal = await deps.rooms.archive(channelId);
+    const refusal = await deps.incidentChannels.archive(channelId);
     if (refusal !== null) deps.log.warn("a channel was not archived", { incident: id, why: refusal.message });
   }
   return undefined;

@@ -43,11 +43,11 @@ export const createIncidentChannel: TaskHandler = async ({ deps }, incident) => 
 };
 
 async function newChannel(
-  { rooms }: Deps,
+  { incidentChannels }: Deps,
   { room, isPrivate }: Incident,
 ): Promise<{ readonly channelId: string } | Refusal> {
   for (let attempt = 1; attempt <= namesToTry; attempt += 1) {
-    const made = await rooms.create({
+    const made = await incidentChannels.create({
       name: attempt === 1 ? room.name : `${room.name}_${attempt}`,
       isPrivate,
       since: room.wantedAt,
@@ -85,7 +85,12 @@ export const setTopic: TaskHandler = async ({ deps }, incident) => {
   const { room } = incident;
   const topic = topicOf(incident);
   if (room.channelId === null || room.isArchived || room.topic === topic) return undefined;
-  await reportChannelProblem(deps, incident, "set the topic", await deps.rooms.setTopic(room.channelId, topic));
+  await reportChannelProblem(
+    deps,
+    incident,
+    "set the topic",
+    await deps.incidentChannels.setTopic(room.channelId, topic),
+  );
   await changeIfSameChannel(deps, incident, (now) => ({ incident: { ...now, room: { ...now.room, topic } } }));
   return undefined;
 };
@@ -94,7 +99,7 @@ export const invitePeople: TaskHandler = async ({ deps }, incident) => {
   const { room, people } = incident;
   const wanted = people.filter((userId) => !room.invited.includes(userId));
   if (room.channelId === null || room.isArchived || wanted.length === 0) return undefined;
-  const missed = await deps.rooms.invite(room.channelId, wanted);
+  const missed = await deps.incidentChannels.invite(room.channelId, wanted);
   if (isRefusal(missed)) await reportChannelProblem(deps, incident, "invite people", missed);
   await changeIfSameChannel(deps, incident, (now) => {
     const left = isRefusal(missed) ? [] : missed.filter((userId) => !now.room.invited.includes(userId));
@@ -120,7 +125,12 @@ export const pinSummary: TaskHandler = async ({ deps }, incident) => {
   if (room.channelId === null || room.isArchived) return undefined;
   const sent = await deps.store.outbox.sent(summaryKey(incident));
   if (sent !== null)
-    return reportChannelProblem(deps, incident, "pin the summary", await deps.rooms.pin(room.channelId, sent.ts));
+    return reportChannelProblem(
+      deps,
+      incident,
+      "pin the summary",
+      await deps.incidentChannels.pin(room.channelId, sent.ts),
+    );
   const now = deps.clock.now();
   return { againAt: now + Math.round(Math.min(60_000, Math.max(300, (now - room.wantedAt) / 20))) };
 };
@@ -134,7 +144,7 @@ export const archiveIncidentChannel: TaskHandler = async (handling, incident) =>
   const againAt = await postFinalReport(handling, incident);
   if (againAt !== null) return { againAt };
   // Slack may not list an archived channel, and the bot may have missed that somebody was removed.
-  const members = incident.isPrivate && !room.isArchived ? await deps.rooms.members(room.channelId) : null;
+  const members = incident.isPrivate && !room.isArchived ? await deps.incidentChannels.members(room.channelId) : null;
   const last = isRefusal(members) ? [] : members;
   // Stored first: whoever reopens it from now on gets a new channel.
   const closed = await changeIfSameChannel(deps, incident, (now) =>
@@ -150,7 +160,7 @@ export const archiveIncidentChannel: TaskHandler = async (handling, incident) =>
         },
   );
   if (isRefusal(closed) || (closed.room.name === room.name && !closed.room.isArchived)) return undefined;
-  const refusal = await deps.rooms.archive(room.channelId);
+  const refusal = await deps.incidentChannels.archive(room.channelId);
   if (refusal !== null) deps.log.warn("a channel was not archived", { incident: incident.id, why: refusal.message });
   return undefined;
 };

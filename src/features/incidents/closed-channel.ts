@@ -16,10 +16,10 @@ import { inNewChannel } from "./model/open.ts";
 export async function leaveClosedChannel(deps: Deps, incident: Incident): Promise<void> {
   const { channelId, isArchived } = incident.room;
   if (channelId === null || isArchived) return;
-  const state = await deps.rooms.state(channelId);
+  const state = await deps.incidentChannels.state(channelId);
   // Once the bot is out of a private channel, it can't know who may still be invited.
   if (state !== "archived" && (state !== "gone" || incident.isPrivate)) return;
-  const members = incident.isPrivate ? await deps.rooms.members(channelId) : [];
+  const members = incident.isPrivate ? await deps.incidentChannels.members(channelId) : [];
   const closed = `Somebody ${state === "gone" ? "deleted" : "archived"} the channel of ${incident.id}.`;
   await changeIfSameChannel(deps, incident, async (before, tx) => {
     if (before.room.isArchived) return null;

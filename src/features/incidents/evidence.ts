@@ -122,7 +122,12 @@ export const postAlert: TaskHandler = async (handling, incident) => {
   }
   const links = [...linksOf(alert), ...pagesOf(systems, incident)];
   if (room.channelId === null || links.length === 0) return undefined;
-  return reportChannelProblem(deps, incident, "add bookmarks", await deps.rooms.bookmark(room.channelId, links));
+  return reportChannelProblem(
+    deps,
+    incident,
+    "add bookmarks",
+    await deps.incidentChannels.bookmark(room.channelId, links),
+  );
 };
 
 async function worstAbout(

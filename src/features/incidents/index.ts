@@ -50,16 +50,16 @@ export const incidentsFeature: Feature = {
     await noteRequestInIncident(deps, tx, request, records);
     await bindToIncident(deps, tx, request);
   },
-  timed: {
+  temporaryChanges: {
     onPoll: endDrillFaultIfNeeded,
-    async notify(deps, tx, timed, notice) {
-      const before = timed.incident === undefined ? null : await tx.incidents.get(timed.incident);
+    async notify(deps, tx, temporary, notice) {
+      const before = temporary.incident === undefined ? null : await tx.incidents.get(temporary.incident);
       if (before === null) return false;
       const happened = [{ kind: "evidence", text: notice.summary } as const];
       await storeIncidentStep(deps, tx, { incident: before, happened, says: [notice] }, { actor: null, before });
       return true;
     },
-    afterPoll: async (deps, timed) => !(await advanceDrill(deps, timed)),
+    afterPoll: async (deps, temporary) => !(await advanceDrill(deps, temporary)),
   },
   async afterRead(deps, { commandContext, parsed }, given) {
     const answer = asFinding(given, commandContext);

@@ -72,11 +72,14 @@ async function marked(
 }
 
 async function fetched(
-  { rooms }: Deps,
+  { incidentChannels }: Deps,
   { channelId, ts, userId }: { readonly channelId: string; readonly ts: string; readonly userId: string },
 ): Promise<ChatMessage | Refusal | null> {
   try {
-    const [members, found] = await Promise.all([rooms.members(channelId), rooms.message(channelId, ts)]);
+    const [members, found] = await Promise.all([
+      incidentChannels.members(channelId),
+      incidentChannels.message(channelId, ts),
+    ]);
     if (isRefusal(members)) return members;
     return members.includes(userId) ? found : null;
   } catch (error) {

@@ -68,10 +68,10 @@ function searching(api: JsonApi, { index, textFields }: Settings): LogSystem {
         Object.keys(mapAt(types)).some((type) => /keyword|wildcard/.test(type)) ? [name] : [],
       );
     },
-    async lines(sought, found, most) {
+    async lines(sought, found, max) {
       const wanted = ["@timestamp", ...placeFields(found), ...textFields];
       const answer = await search(sought, found, {
-        size: most,
+        size: max,
         _source: false,
         sort: [{ "@timestamp": "desc" }],
         fields: wanted.map((field) => (field === "@timestamp" ? { field, format: "epoch_millis" } : { field })),

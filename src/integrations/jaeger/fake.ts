@@ -13,15 +13,15 @@ function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
   const asked = (name: string): string => query.get(`query.${name}`) ?? "";
   const [fromMs, untilMs] = [Date.parse(asked("start_time_min")), Date.parse(asked("start_time_max"))];
   if (Number.isNaN(fromMs) || Number.isNaN(untilMs)) return failed(400, "start time min and max are required");
-  const most = Number(asked("num_traces"));
-  if (!(most > 0)) return failed(500, "search depth must be greater than 0");
+  const max = Number(asked("num_traces"));
+  if (!(max > 0)) return failed(500, "search depth must be greater than 0");
   const attributes = JSON.parse(asked("attributes") || "{}") as Readonly<Record<string, string>>;
   const found = tracesLike({
     service: asked("service_name"),
     operation: asked("operation_name"),
     fromMs,
     untilMs,
-    most,
+    max,
     minMs: Number(/^(\d+)us$/.exec(asked("duration_min"))?.[1] ?? 0) / 1_000,
     hasFailed: attributes.error === "true" ? true : null,
     namespace: attributes["k8s.namespace.name"] ?? "",

@@ -53,7 +53,7 @@ function searching(api: JsonApi, page: string | undefined): TraceSystem {
 }
 
 function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
-  const { service, operation, fromMs, untilMs, minMs, isFailed, most } = wanted;
+  const { service, operation, fromMs, untilMs, minMs, isFailed, max } = wanted;
   const attributes = {
     ...(isFailed ? { error: "true" } : {}),
     ...wanted.attributes,
@@ -63,7 +63,7 @@ function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
     ...(operation === null ? {} : { "query.operation_name": operation }),
     "query.start_time_min": new Date(fromMs).toISOString(),
     "query.start_time_max": new Date(untilMs).toISOString(),
-    "query.num_traces": String(most),
+    "query.num_traces": String(max),
     ...(minMs === 0 ? {} : { "query.duration_min": `${Math.floor(minMs * 1_000)}us` }),
     // Versions before 2.19 ignore attributes, so the answer may hold other traces.
     ...(Object.keys(attributes).length === 0 ? {} : { "query.attributes": JSON.stringify(attributes) }),

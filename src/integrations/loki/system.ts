@@ -54,15 +54,15 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
         ? [...names, "detected_level"]
         : names;
     },
-    async lines(sought, found, most) {
+    async lines(sought, found, max) {
       const { fromMs, untilMs } = sought;
       const times = { start: nanoseconds(fromMs), end: nanoseconds(untilMs) };
-      const answer = await range(queryOf(sought, found), { ...times, limit: String(most), direction: "backward" });
+      const answer = await range(queryOf(sought, found), { ...times, limit: String(max), direction: "backward" });
       if (isRefusal(answer)) return answer;
       const lines = resultOf(answer, "streams")?.flatMap((stream) => linesOf(stream, found));
       if (lines === undefined) return api.unreachable("its answer is not understood");
       // Sorted only within each stream.
-      const newest = lines.toSorted((a, b) => (a.at === b.at ? 0 : a.at > b.at ? -1 : 1)).slice(0, most);
+      const newest = lines.toSorted((a, b) => (a.at === b.at ? 0 : a.at > b.at ? -1 : 1)).slice(0, max);
       return kept(
         answer,
         newest.map(({ line }) => line),

@@ -11,8 +11,8 @@ const maxTicks = 7;
 
 /** Round times, or midnights where it spans more than a few days. */
 export function ticksOf({ fromMs, untilMs, zone }: Span): readonly number[] {
-  const least = (untilMs - fromMs) / minuteMs / maxTicks;
-  const step = stepsInMinutes.find((one) => one >= least) ?? Math.ceil(least / dayMinutes) * dayMinutes;
+  const min = (untilMs - fromMs) / minuteMs / maxTicks;
+  const step = stepsInMinutes.find((one) => one >= min) ?? Math.ceil(min / dayMinutes) * dayMinutes;
   const { year, month, day, minute } = zonedAt(fromMs, zone);
   const first = Math.ceil(minute / step);
   const ticks = Array.from({ length: maxTicks + 1 }, (_, index) =>

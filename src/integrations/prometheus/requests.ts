@@ -73,10 +73,10 @@ export interface RequestQueries {
 /** `known`: the metric names that exist. Queries that need other metrics are left out. */
 export function requestQueries(place: Place, known: readonly string[], window = "5m"): Partial<RequestQueries> {
   const counted = families.find(({ counter }) => known.includes(counter));
-  const timed = families.find(({ buckets }) => known.includes(buckets));
+  const temporary = families.find(({ buckets }) => known.includes(buckets));
   return {
     ...(counted && countedBy(place, counted, window)),
-    ...(timed && { latency: latencyOf(place, timed, window) }),
+    ...(temporary && { latency: latencyOf(place, temporary, window) }),
   };
 }
 

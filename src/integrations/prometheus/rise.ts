@@ -3,7 +3,7 @@ import type { Sample } from "./series.ts";
 
 export interface Limits {
   /** Lower values are never too high. */
-  readonly least: number;
+  readonly min: number;
   /** Higher values always are. */
   readonly surely: number;
   /** If true, nothing is reported without a baseline, as for something new. */
@@ -24,14 +24,14 @@ const minInARow = 2;
 export function riseOf(
   samples: readonly Sample[],
   { fromMs, untilMs, stepMs }: { readonly fromMs: number; readonly untilMs: number; readonly stepMs: number },
-  { least, surely, needsBaseline }: Limits,
+  { min, surely, needsBaseline }: Limits,
 ): Rise | null {
   const known = samples.filter(([, value]) => Number.isFinite(value));
   const last = known.at(-1);
   if (last === undefined || last[0] < untilMs - 3 * stepMs) return null;
   const usual = median(known.filter(([at]) => at < fromMs).map(([, value]) => value));
   if (usual === null && needsBaseline) return null;
-  const high = Math.min(surely, Math.max(least, timesUsual * (usual ?? 0)));
+  const high = Math.min(surely, Math.max(min, timesUsual * (usual ?? 0)));
   const before = known.findLastIndex(([, value]) => value < high);
   if (known.length - 1 - before < minInARow) return null;
   return { value: last[1], since: before === -1 ? null : (known[before + 1]?.[0] ?? null) };

@@ -26,7 +26,7 @@ interface Watched {
 const errors: Watched = {
   title: "failed requests",
   unit: "share",
-  limits: { least: 0.02, surely: 0.2, needsBaseline: false },
+  limits: { min: 0.02, surely: 0.2, needsBaseline: false },
   says: (value) => `${value} of requests fail`,
   harmed: (value) => value,
 };
@@ -35,7 +35,7 @@ const errors: Watched = {
 const latency: Watched = {
   title: "response time, 95th percentile",
   unit: "seconds",
-  limits: { least: 0.25, surely: Number.POSITIVE_INFINITY, needsBaseline: true },
+  limits: { min: 0.25, surely: Number.POSITIVE_INFINITY, needsBaseline: true },
   says: (value) => `One of 20 requests takes over ${value}`,
   harmed: () => 1 / 20,
 };

@@ -14,7 +14,7 @@ export function throttledQuery(place: Place): string {
 }
 
 /** Over a quarter, as in kubernetes-mixin's CPUThrottlingHigh, and three times the usual share; or over half. */
-const limits: Limits = { least: 0.25, surely: 0.5, needsBaseline: false };
+const limits: Limits = { min: 0.25, surely: 0.5, needsBaseline: false };
 const stepMs = 120_000;
 
 export async function throttling(

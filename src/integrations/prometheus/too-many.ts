@@ -49,8 +49,8 @@ export function checkPointCount(
   const time = untilMs - fromMs;
   const points = Math.floor(time / stepMs) + 1;
   if (points <= maxPoints) return null;
-  const [least, longest] = [time / (maxPoints - 1), (maxPoints - 1) * stepMs];
-  const fits = roundedUp(least);
+  const [min, longest] = [time / (maxPoints - 1), (maxPoints - 1) * stepMs];
+  const fits = roundedUp(min);
   const shorter = Math.floor(longest / unitFor(longest)) * unitFor(longest);
   return refuse(
     "bad-argument",

@@ -42,9 +42,9 @@ export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): Us
   }
 
   /** Resolves the lookups of the users on the pages, and adds their ids to `found`. */
-  async function readPages(asked: Waiting, found: Set<string>, most: number): Promise<void> {
+  async function readPages(asked: Waiting, found: Set<string>, max: number): Promise<void> {
     let cursor = "";
-    for (let page = 1; page <= most && found.size < asked.size; page += 1) {
+    for (let page = 1; page <= max && found.size < asked.size; page += 1) {
       const askedAt = clock.now();
       const answer = await api.call("users.list", { limit: pageSize, ...(cursor === "" ? {} : { cursor }) });
       for (const user of listAt(answer, "members")) {
@@ -60,10 +60,10 @@ export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): Us
   }
 
   async function askAll(asked: Waiting): Promise<void> {
-    const most = asked.size < minBatch ? 0 : Math.min(maxPages, Math.floor(asked.size / lookupsPerPage));
+    const max = asked.size < minBatch ? 0 : Math.min(maxPages, Math.floor(asked.size / lookupsPerPage));
     const found = new Set<string>();
     // Where pages fail, the rest is asked for one by one, and fails by itself.
-    if (pagesOfAll <= most) await readPages(asked, found, most).catch(() => undefined);
+    if (pagesOfAll <= max) await readPages(asked, found, max).catch(() => undefined);
     const by = asked.size < minBatch ? api : api.ofMany;
     await Promise.all([...asked].map(([userId, answer]) => (found.has(userId) ? null : askOne(by, userId, answer))));
   }

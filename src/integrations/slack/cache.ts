@@ -15,12 +15,12 @@ export interface Cache<T> {
 export interface CacheSettings<T> {
   readonly clock: Clock;
   readonly maxAgeMs: () => number;
-  readonly most: number;
+  readonly max: number;
   readonly ask: (key: string) => Promise<T>;
 }
 
 export function makeCache<T>(settings: CacheSettings<T>): Cache<T> {
-  const { clock, maxAgeMs, most, ask } = settings;
+  const { clock, maxAgeMs, max, ask } = settings;
   const kept = new Map<string, { readonly value: T; readonly at: number }>();
   const inFlight = new Map<string, Promise<T>>();
 
@@ -44,7 +44,7 @@ export function makeCache<T>(settings: CacheSettings<T>): Cache<T> {
     kept.delete(key);
     kept.set(key, { value, at });
     const oldest = kept.keys().next();
-    if (kept.size > most && oldest.done !== true) kept.delete(oldest.value);
+    if (kept.size > max && oldest.done !== true) kept.delete(oldest.value);
   }
 
   return {

@@ -38,7 +38,7 @@ export function withCommandPrefix(surface: Surface, command: string): Surface {
       const start = commandPrefix(command, null);
       return isRefusal(shown) ? refusalAs(shown, start) : messageAs(shown, start);
     },
-    ...(surface.rooms === undefined ? {} : { rooms: surface.rooms }),
+    ...(surface.incidentChannels === undefined ? {} : { incidentChannels: surface.incidentChannels }),
     postAltered: (...altered) => surface.postAltered(...altered),
   };
 }

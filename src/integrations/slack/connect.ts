@@ -125,7 +125,7 @@ export async function connectSlack(
   const ended = Promise.withResolvers<string>();
   const works = makeBackgroundTasks(500, clock, log);
   const leaving = new AbortController();
-  const desk = {
+  const receiveContext = {
     talk: { ...makeSlackContext(slackSession, surface), leaving: leaving.signal },
     seen: makeSeen(maxRememberedDeliveries, hourMs),
     works,
@@ -148,7 +148,7 @@ export async function connectSlack(
   const taking = new Set<Promise<void>>();
   handleAllPayloads(app, {
     handle: (body, ack) => {
-      const one = handle(desk, body, ack).finally(() => taking.delete(one));
+      const one = handle(receiveContext, body, ack).finally(() => taking.delete(one));
       taking.add(one);
       return one;
     },

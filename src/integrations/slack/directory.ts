@@ -75,13 +75,13 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   const users = makeCache<Json>({
     clock,
     maxAgeMs: () => userMaxAgeMs,
-    most: 20_000,
+    max: 20_000,
     ask: async (userId) => factsOf(await many.ask(userId)),
   });
   const channels = makeCache<Json>({
     clock,
     maxAgeMs: () => userMaxAgeMs,
-    most: 10_000,
+    max: 10_000,
     ask: async (channel) => at(await api.call("conversations.info", { channel }), "channel") ?? null,
   });
   const groups = makeUserGroups({ api, clock, maxAgeMs: groupMaxAgeMs });

@@ -31,7 +31,7 @@ export function makeUserGroups(settings: {
   const answers = makeCache<ReadonlyMap<string, readonly string[]>>({
     clock,
     maxAgeMs,
-    most: 1,
+    max: 1,
     ask: async () => byName(listAt(await api.call("usergroups.list", { include_users: true }), "usergroups")),
   });
   return {

@@ -15,15 +15,15 @@ const plainName = /^[a-z0-9][a-z0-9.-]{0,252}$/;
 export function searchWithoutRows(logs: LogSearch): LogSearch {
   return {
     perMinute: logs.perMinute,
-    async lines(sought, most) {
-      const kept = await logs.lines(sought, most);
+    async lines(sought, max) {
+      const kept = await logs.lines(sought, max);
       if (isRefusal(kept)) return kept;
       const isClear = await clearPods(logs, sought, kept.found);
       const isHidden = (line: LogLine) => isOfResult(line.text) || (isOfDocument(line.text) && !isClear(line));
       return { ...kept, found: kept.found.map((line) => (isHidden(line) ? { ...line, text: leftOut } : line)) };
     },
-    async patterns(sought, most) {
-      const kept = await logs.patterns(sought, most);
+    async patterns(sought, max) {
+      const kept = await logs.patterns(sought, max);
       if (kept === null || isRefusal(kept)) return kept;
       const shown = kept.found.filter(({ text }) => !isOfResult(text));
       const whole = shown.filter(({ text }) => !isOfDocument(text));

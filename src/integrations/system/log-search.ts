@@ -49,9 +49,9 @@ function wholeSearchIn(system: LogSystem, named: NamedFields): Logs {
       const asked = await system.lines(emptyLogQuery, found, 1);
       return isRefusal(asked) ? asked : null;
     },
-    lines: (sought, most) => within(sought, (found) => checkedLines(system, { sought, fields: found }, most)),
+    lines: (sought, max) => within(sought, (found) => checkedLines(system, { sought, fields: found }, max)),
     perMinute: (sought) => within(sought, (found) => checkedCounts(system, { sought, fields: found })),
-    patterns: (sought, most) => within(sought, (found) => checkedPatterns(system, { sought, fields: found }, most)),
+    patterns: (sought, max) => within(sought, (found) => checkedPatterns(system, { sought, fields: found }, max)),
   };
 }
 

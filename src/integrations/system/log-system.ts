@@ -19,7 +19,7 @@ export interface LogSystem {
   readonly title: string;
   /** The field names in recent lines. */
   fieldNames(named: NamedFields): Promise<readonly string[] | Refusal>;
-  lines(sought: LogSearchQuery, fields: Fields, most: number): Promise<Answer<LogLine & Origin>>;
+  lines(sought: LogSearchQuery, fields: Fields, max: number): Promise<Answer<LogLine & Origin>>;
   perMinute(sought: LogSearchQuery, fields: Fields): Promise<Answer<CountedGroup>>;
-  patterns(sought: LogSearchQuery, fields: Fields, most: number): Promise<Answer<LogPattern & Origin> | null>;
+  patterns(sought: LogSearchQuery, fields: Fields, max: number): Promise<Answer<LogPattern & Origin> | null>;
 }

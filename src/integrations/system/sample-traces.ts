@@ -28,7 +28,7 @@ export interface SampleTraceQuery {
   readonly hasFailed: boolean | null;
   readonly fromMs: number;
   readonly untilMs: number;
-  readonly most: number;
+  readonly max: number;
   readonly trouble?: FakeSystemCall["trouble"];
 }
 
@@ -92,7 +92,7 @@ export function sampleTraces({
   });
 }
 
-type SpanAsked = Omit<SampleTraceQuery, "fromMs" | "untilMs" | "most">;
+type SpanAsked = Omit<SampleTraceQuery, "fromMs" | "untilMs" | "max">;
 
 export function isLike(
   span: SampleSpan,
@@ -112,7 +112,7 @@ export function isLike(
 export function tracesLike(asked: SampleTraceQuery): readonly SampleSpan[][] {
   return sampleTraces(asked)
     .filter((trace) => trace.some((span) => isLike(span, asked)))
-    .slice(0, asked.most);
+    .slice(0, asked.max);
 }
 
 function spansOf(

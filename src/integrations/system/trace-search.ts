@@ -14,7 +14,7 @@ export interface WantedTraces extends TraceSearchQuery {
   /** Only those in which a span of the service failed. */
   readonly isFailed: boolean;
   /** The most traces to return, newest first. */
-  readonly most: number;
+  readonly max: number;
 }
 
 /** The adapter of one trace system. It builds the query. */
@@ -51,7 +51,7 @@ export function tracesIn(system: TraceSystem): Traces {
   return {
     [checked]: true,
     services: () => system.services(),
-    async find(given, most) {
+    async find(given, max) {
       const { service, operation, namespace } = given;
       if (namespace !== null && !/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(namespace))
         return refuse("bad-argument", `“${namespace}” is not the name of a namespace.`, "Write it as -n NAMESPACE.");
@@ -59,11 +59,11 @@ export function tracesIn(system: TraceSystem): Traces {
       const sought = { ...given, service: named(service), operation: operation === null ? null : named(operation) };
       const [failed, slow] = await Promise.all([
         read(system, { ...sought, minMs: 0, isFailed: true }),
-        slowest(system, sought, most),
+        slowest(system, sought, max),
       ]);
       if (isRefusal(failed)) return failed;
       if (isRefusal(slow)) return slow;
-      return sorted(system, sought, { failed, slow, most });
+      return sorted(system, sought, { failed, slow, max });
     },
   };
 }
@@ -71,7 +71,7 @@ export function tracesIn(system: TraceSystem): Traces {
 async function sorted(
   system: TraceSystem,
   sought: TraceSearchQuery,
-  { failed, slow, most }: { readonly failed: Read; readonly slow: Read; readonly most: number },
+  { failed, slow, max }: { readonly failed: Read; readonly slow: Read; readonly max: number },
 ): Promise<FoundTraces> {
   const all = [...new Map([...slow.found, ...failed.found].map((trace) => [trace.id, trace])).values()];
   const newest = all.toSorted((a, b) => b.span.startMs - a.span.startMs);
@@ -87,7 +87,7 @@ async function sorted(
     return traces.map((one) => ({ ...one, page: system.page(one) }));
   };
   const first = async (traces: readonly Trace[]): Promise<readonly FoundTrace[]> =>
-    (await Promise.all(traces.slice(0, most).map(shown))).flat();
+    (await Promise.all(traces.slice(0, max).map(shown))).flat();
   const [failedFirst, slowFirst] = await Promise.all([first(thatFailed), first(others)]);
   return {
     failed: failedFirst,
@@ -100,7 +100,7 @@ async function sorted(
 }
 
 /** A search gives the newest. Where there are more, it is repeated for those at least as slow as the slowest so far. */
-async function slowest(system: TraceSystem, sought: TraceSearchQuery, most: number): Promise<Read | Refusal> {
+async function slowest(system: TraceSystem, sought: TraceSearchQuery, max: number): Promise<Read | Refusal> {
   const found = new Map<string, Trace>();
   const warnings: string[] = [];
   const answer = (isAll: boolean): Read => ({ found: [...found.values()], warnings, isAll });
@@ -112,14 +112,14 @@ async function slowest(system: TraceSystem, sought: TraceSearchQuery, most: numb
     warnings.push(...more.warnings);
     if (more.isAll) return answer(true);
     const times = [...found.values()].map(({ span }) => span.tookMs);
-    const next = times.toSorted((a, b) => b - a)[most - 1] ?? 0;
+    const next = times.toSorted((a, b) => b - a)[max - 1] ?? 0;
     if (next <= minMs) break;
     minMs = next;
   }
   return answer(false);
 }
 
-type Search = Omit<WantedTraces, "most" | "attributes">;
+type Search = Omit<WantedTraces, "max" | "attributes">;
 
 /** Jaeger and Zipkin take one value for an attribute, so each value of the cluster label has its own search. */
 async function read(system: TraceSystem, search: Search): Promise<Read | Refusal> {
@@ -138,17 +138,17 @@ async function read(system: TraceSystem, search: Search): Promise<Read | Refusal
 }
 
 /** If the response is too large, retries with fewer traces, down to the newest alone. */
-async function readOnce(system: TraceSystem, wanted: Omit<WantedTraces, "most">): Promise<Read | Refusal> {
-  for (let most = maxPerSearch; ; most = Math.ceil(most / 10)) {
-    const answer = await system.search({ ...wanted, most });
+async function readOnce(system: TraceSystem, wanted: Omit<WantedTraces, "max">): Promise<Read | Refusal> {
+  for (let max = maxPerSearch; ; max = Math.ceil(max / 10)) {
+    const answer = await system.search({ ...wanted, max });
     if (isRefusal(answer)) {
-      if (most > 1 && answer.message.includes(tooLarge)) continue;
+      if (max > 1 && answer.message.includes(tooLarge)) continue;
       return answer;
     }
     const given = new Set(answer.found.map(({ traceId }) => traceId)).size;
     const own = new Set(answer.found.filter((span) => isReadable(span, wanted)).map(({ traceId }) => traceId)).size;
     const warnings = [...answer.warnings, ...(own < given ? [leftOutWarning(system, wanted)] : [])];
-    return { found: tracesOf(answer.found, wanted), warnings, isAll: given < most };
+    return { found: tracesOf(answer.found, wanted), warnings, isAll: given < max };
   }
 }
 

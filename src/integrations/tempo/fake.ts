@@ -29,7 +29,7 @@ function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
     cluster: given("resource.cluster="),
     minMs: Number.parseInt(given("duration>=") || "0", 10) / 1_000,
   };
-  const traces = tracesLike({ ...asked, trouble, fromMs, untilMs, most: Number(query.get("limit") ?? 20) }).map(
+  const traces = tracesLike({ ...asked, trouble, fromMs, untilMs, max: Number(query.get("limit") ?? 20) }).map(
     (trace) => {
       const traceID = (trace[0]?.traceId ?? "").replace(/^0+/, "");
       found.set(traceID, trace);

@@ -55,17 +55,17 @@ function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceS
       return isRefusal(names) ? names : listAt(names, "tagValues").map((one) => textAt(one, "value"));
     },
     async search(wanted) {
-      const { fromMs, untilMs, most } = wanted;
+      const { fromMs, untilMs, max } = wanted;
       // In whole seconds: none of the time that is asked for may be left out.
       const times = { start: String(Math.floor(fromMs / 1_000)), end: String(Math.ceil(untilMs / 1_000)) };
-      const answer = await read("search", { q: queryOf(wanted), ...times, limit: String(most), spss: maxSpans });
+      const answer = await read("search", { q: queryOf(wanted), ...times, limit: String(max), spss: maxSpans });
       if (isRefusal(answer)) return answer;
       // Tempo omits the list if it found no trace.
       if ((at(answer, "traces") ?? at(answer, "metrics")) === undefined)
         return api.unreachable("its answer is not understood");
       const traces = listAt(answer, "traces");
       const found = traces.flatMap((trace) => hitsOf(trace, wanted));
-      return { found, warnings: traces.length < most ? leftOut(answer, api.system) : [] };
+      return { found, warnings: traces.length < max ? leftOut(answer, api.system) : [] };
     },
     async whole(id) {
       const answer = await api.read(`/api/v2/traces/${encodeURIComponent(id)}`, { headers });

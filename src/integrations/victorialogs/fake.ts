@@ -74,8 +74,8 @@ function hitsOf({ fields, rows }: Group): unknown {
   };
 }
 
-function topOf(all: readonly Row[], most: number, by: readonly string[]): readonly Row[] {
+function topOf(all: readonly Row[], max: number, by: readonly string[]): readonly Row[] {
   const collapsed = all.map((row) => ({ ...row, _msg: (row._msg ?? "").replaceAll(/\b\d+/g, "<N>") }));
   const counted = groupsOf(collapsed, by).map(({ fields, rows }) => ({ ...fields, hits: String(rows.length) }));
-  return counted.toSorted((a, b) => Number(b.hits) - Number(a.hits)).slice(0, most);
+  return counted.toSorted((a, b) => Number(b.hits) - Number(a.hits)).slice(0, max);
 }

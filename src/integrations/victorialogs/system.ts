@@ -64,10 +64,10 @@ function searching(api: JsonApi, tenant = "0:0"): LogSystem {
       }
       return [];
     },
-    async lines(sought, found, most) {
+    async lines(sought, found, max) {
       const wanted = quotedFields(["_time", "_msg", found.namespace, found.pod, ...originFields(sought, found)]);
       const query = `${filterOf(sought, found)} | fields ${wanted}`;
-      const rows = await ask("query", query, sought, found, { limit: String(most) });
+      const rows = await ask("query", query, sought, found, { limit: String(max) });
       if (isRefusal(rows)) return rows;
       const lines = rows.map((row) => ({
         atMs: Date.parse(textAt(row, "_time")),
@@ -91,9 +91,9 @@ function searching(api: JsonApi, tenant = "0:0"): LogSystem {
         }));
       return whole(groups);
     },
-    async patterns(sought, found, most) {
+    async patterns(sought, found, max) {
       const by = ["_msg", ...quotedFields(originFields(sought, found))];
-      const query = `${filterOf(sought, found)} | collapse_nums prettify | top ${most} by (${by})`;
+      const query = `${filterOf(sought, found)} | collapse_nums prettify | top ${max} by (${by})`;
       const rows = await ask("query", query, sought, found);
       if (isRefusal(rows)) return rows;
       const patterns = rows.map((row) => ({

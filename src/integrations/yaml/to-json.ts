@@ -124,8 +124,8 @@ function count(
   const { limits } = walk;
   walk.nodes += nodes;
   walk.deepest = Math.max(walk.deepest, levels);
-  const most = Math.max(limits.nodes, walk.text.length);
-  if (walk.nodes > most) throw overLimit(spot, `more than ${most} values`);
+  const max = Math.max(limits.nodes, walk.text.length);
+  if (walk.nodes > max) throw overLimit(spot, `more than ${max} values`);
   if (levels > limits.depth) throw overLimit({ line: spot.line, path: [] }, `more than ${limits.depth} levels`);
 }
 

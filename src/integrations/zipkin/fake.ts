@@ -26,7 +26,7 @@ function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
   if (path.startsWith("/zipkin/traces/")) return { status: 200, text: "Zipkin shows the trace here." };
   if (path !== "/api/v2/traces") return { status: 404, text: "" };
   const numbers = ["endTs", "lookback", "limit", "minDuration"].map((name) => Number(query.get(name) ?? 1));
-  const [untilMs = 0, lookback = 0, most = 0, least = 0] = numbers;
+  const [untilMs = 0, lookback = 0, max = 0, min = 0] = numbers;
   if (!numbers.every((one) => one > 0)) return { status: 400, text: "lookback <= 0" };
   const tags = new Map(
     (query.get("annotationQuery") ?? "").split(" and ").map((tag) => tag.split("=") as [string, string | undefined]),
@@ -36,13 +36,13 @@ function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
     service: (query.get("serviceName") ?? "").toLowerCase(),
     operation: "",
     untilMs,
-    most: Number.MAX_VALUE,
+    max: Number.MAX_VALUE,
     fromMs: untilMs - lookback,
-    minMs: least / 1_000,
+    minMs: min / 1_000,
     hasFailed: tags.has("error") ? true : null,
     namespace: tags.get("k8s.namespace.name") ?? "",
     cluster: tags.get("cluster") ?? "",
     trouble,
   }).filter((trace) => trace.some(({ name }) => name.toLowerCase() === (operation || name).toLowerCase()));
-  return { status: 200, body: found.slice(0, most).map((trace) => trace.map(zipkinSpan)) };
+  return { status: 200, body: found.slice(0, max).map((trace) => trace.map(zipkinSpan)) };
 }

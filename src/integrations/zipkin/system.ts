@@ -51,7 +51,7 @@ function searching(api: JsonApi, page: string | undefined): TraceSystem {
 }
 
 function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
-  const { service, operation, attributes, fromMs, untilMs, minMs, isFailed, most } = wanted;
+  const { service, operation, attributes, fromMs, untilMs, minMs, isFailed, max } = wanted;
   const tags = [...(isFailed ? ["error"] : []), ...Object.entries(attributes).map((tag) => tag.join("="))];
   return {
     serviceName: service,
@@ -59,7 +59,7 @@ function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
     // In ms, while durations are in µs.
     endTs: String(untilMs),
     lookback: String(untilMs - fromMs),
-    limit: String(most),
+    limit: String(max),
     ...(minMs === 0 ? {} : { minDuration: String(Math.floor(minMs * 1_000)) }),
     ...(tags.length === 0 ? {} : { annotationQuery: tags.join(" and ") }),
   };

@@ -23,7 +23,7 @@ export interface PodSize {
 
 export interface RunSize extends Readonly<Record<Role, PodSize>> {
   /** `most` is null under dynamic allocation without a maximum. */
-  readonly executors: { readonly least: number; readonly most: number | null; readonly isDynamic: boolean };
+  readonly executors: { readonly min: number; readonly max: number | null; readonly isDynamic: boolean };
   /** A sentence for each value that Spark would refuse. With any, the numbers mean nothing. */
   readonly misread: readonly string[];
 }
@@ -74,8 +74,8 @@ function podSize(spec: JsonObject, role: Role, read: Reader): PodSize {
       "memoryOverheadFactor",
     ]) ?? (spec.type === "Python" || spec.type === "R" ? 0.4 : 0.1);
   const isBefore4 = /^v?[23]\./.test(textAt(spec, "sparkVersion"));
-  const least = (isBefore4 ? null : read.memory(`spark.${role}.minMemoryOverhead`)) ?? 384;
-  const overhead = set ?? Math.max(Math.trunc(factor * heap), least);
+  const min = (isBefore4 ? null : read.memory(`spark.${role}.minMemoryOverhead`)) ?? 384;
+  const overhead = set ?? Math.max(Math.trunc(factor * heap), min);
   const isExecutor = role === "executor";
   const offHeap = isExecutor && read.isOn("spark.memory.offHeap.enabled") ? read.bytes("spark.memory.offHeap.size") : 0;
   const python = isExecutor && spec.type === "Python" ? read.memory("spark.executor.pyspark.memory") : 0;
@@ -88,7 +88,7 @@ function podSize(spec: JsonObject, role: Role, read: Reader): PodSize {
     python: python ?? 0,
     request,
     cores,
-    overheadFormula: set === null ? `max(${factor} × ${sparkAmount(heap)}, ${sparkAmount(least)})` : "",
+    overheadFormula: set === null ? `max(${factor} × ${sparkAmount(heap)}, ${sparkAmount(min)})` : "",
     limit: read.memory([role, "memoryLimit"]) ?? request,
     requestedCores: read.cpu([role, "coreRequest"], `spark.kubernetes.${role}.request.cores`) ?? cores,
     gpus: read.count([role, "gpu", "quantity"], `spark.${role}.resource.gpu.amount`) ?? 0,
@@ -99,10 +99,10 @@ function countOf(spec: JsonObject, read: Reader): RunSize["executors"] {
   const hasFields = at(spec, "dynamicAllocation", "enabled") === true;
   if (!hasFields && !read.isOn("spark.dynamicAllocation.enabled")) {
     const count = read.count(["executor", "instances"], "spark.executor.instances") ?? 1;
-    return { least: count, most: count, isDynamic: false };
+    return { min: count, max: count, isDynamic: false };
   }
   // The operator passes on the fields only with `enabled`.
   const bound = (name: string) =>
     read.count(...(hasFields ? [["dynamicAllocation", name]] : []), `spark.dynamicAllocation.${name}`);
-  return { least: bound("minExecutors") ?? 0, most: bound("maxExecutors"), isDynamic: true };
+  return { min: bound("minExecutors") ?? 0, max: bound("maxExecutors"), isDynamic: true };
 }

@@ -27,7 +27,7 @@ async function resolved(t: TestContext, over: object = {}) {
     config: { jobs: { limits: { people: 4 } } },
     random: () => Uint8Array.of(0),
     systems: { gauges: () => [] },
-    rooms: { archive },
+    incidentChannels: { archive },
     ...over,
   };
   const run = (task: string) =>
@@ -73,7 +73,7 @@ test("the bot's own text is no edit, even in Slack's spelling and after a lost a
     text = markdown.replaceAll("\n- ", "\n* ");
     throw new TryLater("no answer", 1);
   };
-  const { store, run } = await resolved(t, { rooms: { readCanvas: async () => text, writeCanvas } });
+  const { store, run } = await resolved(t, { incidentChannels: { readCanvas: async () => text, writeCanvas } });
   await run("report");
   assert.ok(await run("canvas"));
   assert.equal(await run("canvas"), undefined);
@@ -85,7 +85,9 @@ test("the bot's own text is no edit, even in Slack's spelling and after a lost a
 
 test("a canvas that can't be read is not written, and the file is still posted", async (t) => {
   const readCanvas = async () => refuse("slack-rejects", "The plan has no canvas.", "Ask a workspace owner.");
-  const { run, waiting } = await resolved(t, { rooms: { readCanvas, writeCanvas: () => assert.fail("written") } });
+  const { run, waiting } = await resolved(t, {
+    incidentChannels: { readCanvas, writeCanvas: () => assert.fail("written") },
+  });
   await run("report");
   await run("canvas");
   assert.match(JSON.stringify(await waiting()), /inc-1-report-v1.md.*The plan has no canvas/);
@@ -99,15 +101,18 @@ test("a diagnosis that throws is named in the channel, and is not tried for ever
 
 test("the last members of a private incident keep it when Slack no longer lists its archived channel", async (t) => {
   let members: unknown = ["U2"];
-  const rooms = { members: async () => members, archive: async () => null };
-  const { store, clock, run } = await resolved(t, { rooms });
+  const incidentChannels = { members: async () => members, archive: async () => null };
+  const { store, clock, run } = await resolved(t, { incidentChannels });
   await store.transact(async ({ incidents }) => incidents.put({ ...(await incidents.get("inc-1")), isPrivate: true }));
   await run("archive");
   clock.set(clock.now() + 3_600_000);
   await run("archive");
   members = refuse("slack-rejects", "It is not in the channel.", "Invite it.");
   const incident = await store.incidents.get("inc-1");
-  assert.deepEqual(await Promise.all(["U1", "U2"].map((one) => isMember({ rooms }, incident, one))), [false, true]);
+  assert.deepEqual(await Promise.all(["U1", "U2"].map((one) => isMember({ incidentChannels }, incident, one))), [
+    false,
+    true,
+  ]);
 });
 
 test("Guarantee (incidents): Hanging data sources never occupy all the workers that incident channels and escalation need", async (t) => {

@@ -41,7 +41,7 @@ test("Guarantee (incidents): A private incident's audit log entries stay hidden 
   });
   assert.equal(await store.transact((tx) => tx.leftovers.prune(Number.MAX_SAFE_INTEGER, 9)), 2);
   const sight = new Visibility(
-    { store, rooms: {} as IncidentChannels },
+    { store, incidentChannels: {} as IncidentChannels },
     { person: personNamed("dev"), channelId: "C" },
   );
   const shown = await sight.records(await store.audit.list({ limit: 9 }));

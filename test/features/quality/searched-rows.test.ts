@@ -22,7 +22,7 @@ const found = ({ text, pods }: LogSearchQuery) =>
 const system: LogSystem = {
   title: "Logs",
   fieldNames: async () => ["namespace", "pod", "message", "level"],
-  lines: async (sought, _fields, most) => ({ found: found(sought).slice(0, most), warnings: [] }),
+  lines: async (sought, _fields, max) => ({ found: found(sought).slice(0, max), warnings: [] }),
   perMinute: async () => ({ found: [], warnings: [] }),
   patterns: async (sought) => ({
     found: found(sought).map(({ text }) => ({ text, count: 1, namespace: "data" })),

@@ -57,10 +57,10 @@ test("the half minute begins when it was asked, not when the server got round to
 
 test("of many who ask for the same at once, one asks the cluster; at most sixteen questions are under way", async () => {
   let running = 0;
-  let most = 0;
+  let max = 0;
   const { calls, reviews } = asked(async () => {
     running += 1;
-    most = Math.max(most, running);
+    max = Math.max(max, running);
     await new Promise((resolve) => setImmediate(resolve));
     running -= 1;
     return { allowed: true, reason: "" };
@@ -68,7 +68,7 @@ test("of many who ask for the same at once, one asks the cluster; at most sixtee
   const places = Array.from({ length: 100 }, (_, index) => ({ ...pods, namespace: `n${index % 50}` }));
   await Promise.all(places.map((access) => reviews.of(ana).allowed(access)));
   assert.equal(calls.length, 50);
-  assert.equal(most, 16);
+  assert.equal(max, 16);
 });
 
 test("what the cluster did not answer is not kept, and a clock that was put back makes all of it old", async () => {

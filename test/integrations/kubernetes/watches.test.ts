@@ -109,11 +109,11 @@ describe("kubernetes watches", () => {
     assert.equal(pods.lists(), 2);
   });
 
-  for (const [code, headers, least] of [
+  for (const [code, headers, min] of [
     [429, { "retry-after": "7" }, 7_000],
     [401, {}, 250],
   ] as const) {
-    test(`a watch answered with ${code} is tried again, not before ${least} ms`, async () => {
+    test(`a watch answered with ${code} is tried again, not before ${min} ms`, async () => {
       const pods = playPods(() => [pod("a", "5")]);
       let refusing = true;
       at.server.script((heard, response) => {
@@ -123,9 +123,9 @@ describe("kubernetes watches", () => {
       at.clusters.start();
       await at.clusters.whenWarm();
       await eventually(() => !overview().live);
-      await eventually(() => at.clock.waits.some((ms) => ms >= least && ms < least + 500));
+      await eventually(() => at.clock.waits.some((ms) => ms >= min && ms < min + 500));
       refusing = false;
-      at.clock.advance(least - 1);
+      at.clock.advance(min - 1);
       assert.equal(pods.watches.length, 0);
       at.clock.advance(1_000);
       await eventually(() => pods.watches.length === 1 && overview().live);

@@ -98,12 +98,11 @@ test("small thresholds are drawn each at its own height", () => {
 });
 
 test("the axis of a share ends at 100 %, unless a value is higher", () => {
-  const marks = (most: number) => {
-    const points = [0.5, most].map((value, at) => [fromMs + at * 60_000, value] as const);
+  const marks = (max: number) => {
+    const points = [0.5, max].map((value, at) => [fromMs + at * 60_000, value] as const);
     return textsIn(svgOf(picture({ series: [{ name: "orders", points }] }))).filter((text) => text.endsWith("%"));
   };
-  for (const most of [0.8, 0.85, 0.9, 0.91, 1])
-    assert.ok(Number.parseInt(marks(most).at(-1) ?? "", 10) <= 100, `${most}`);
+  for (const max of [0.8, 0.85, 0.9, 0.91, 1]) assert.ok(Number.parseInt(marks(max).at(-1) ?? "", 10) <= 100, `${max}`);
   assert.deepEqual(marks(1), ["0 %", "25 %", "50 %", "75 %", "100 %"]);
   assert.equal(marks(1.1).at(-1), "120 %");
 });

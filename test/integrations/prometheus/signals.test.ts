@@ -11,8 +11,8 @@ import { portOf, serveFake } from "../../support/serve-fake.ts";
 
 const minute = 60_000;
 const range = { fromMs: 120 * minute, untilMs: 180 * minute, stepMs: 2 * minute };
-const errors = { least: 0.02, surely: 0.2, needsBaseline: false };
-const latency = { least: 0.25, surely: Number.POSITIVE_INFINITY, needsBaseline: true };
+const errors = { min: 0.02, surely: 0.2, needsBaseline: false };
+const latency = { min: 0.25, surely: Number.POSITIVE_INFINITY, needsBaseline: true };
 
 /** A value each two minutes for three hours: `usual`, and from the minute `since` on `value`. */
 const course = (usual: number, value: number, since: number) =>

@@ -66,12 +66,12 @@ function ofNode(node: Live, pods: readonly Live[]): Verdict {
     );
   const limits = pods.flatMap(containersOf).map((one) => limitOf(one, "memory"));
   const shares = [
-    { what: "CPU requests", is: requested("cpu"), most: fullFrom },
-    { what: "memory requests", is: requested("memory"), most: fullFrom },
-    { what: "memory limits", is: share("memory", limits), most: overcommittedFrom },
+    { what: "CPU requests", is: requested("cpu"), max: fullFrom },
+    { what: "memory requests", is: requested("memory"), max: fullFrom },
+    { what: "memory limits", is: share("memory", limits), max: overcommittedFrom },
   ];
   if (shares.some(({ is }) => !Number.isFinite(is))) return { unchecked: `${key} reports no capacity.` };
-  const over = shares.filter(({ is, most }) => is >= most);
+  const over = shares.filter(({ is, max }) => is >= max);
   const says = `${key}: ${over.map(({ what, is }) => `${what} are ${percent(is)}`).join(" and ")} of its capacity`;
   const how = over.map(({ what }) => what).join();
   return { key, problem: how === "" ? null : { says, how, ...fixForNode(node, how.includes("limits")) } };

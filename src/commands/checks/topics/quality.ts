@@ -15,7 +15,7 @@ export const quality: Check = {
     if (denied !== null) return [{ unchecked: denied }];
     const found = await findDatasets(ports, scope);
     if (isRefusal(found)) return [{ unchecked: found.message }];
-    return [...found.gaps.map((unchecked) => ({ unchecked })), ...found.standings.map(verdictOf)];
+    return [...found.gaps.map((unchecked) => ({ unchecked })), ...found.statuses.map(verdictOf)];
   }),
 };
 

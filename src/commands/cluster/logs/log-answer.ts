@@ -42,10 +42,10 @@ function formatSearchHint({ text, level }: LogSearchQuery): string {
 }
 
 function trendParts(minutes: readonly number[], fromMs: number): readonly Part[] {
-  const [rise, most] = [riseIn(minutes), Math.max(...minutes)];
-  const bars = code(formatSparkline(minutes, { low: 0, high: most }));
-  if (rise === null) return [{ kind: "small", text: [bars, ` at most ${most} a minute`] }];
-  const from = `, from ${rise.before} to at most ${rise.most} a minute `;
+  const [rise, max] = [riseIn(minutes), Math.max(...minutes)];
+  const bars = code(formatSparkline(minutes, { low: 0, high: max }));
+  if (rise === null) return [{ kind: "small", text: [bars, ` at most ${max} a minute`] }];
+  const from = `, from ${rise.before} to at most ${rise.max} a minute `;
   return [{ kind: "text", icon: "high", text: ["They rose at ", time(fromMs + rise.minute * minuteMs), from, bars] }];
 }
 

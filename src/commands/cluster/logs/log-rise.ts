@@ -6,7 +6,7 @@ export interface Rise {
   /** The median lines per minute before the rise. */
   readonly before: number;
   /** The highest lines per minute since the rise. */
-  readonly most: number;
+  readonly max: number;
 }
 
 /** A rise ends after more than this many quiet minutes. */
@@ -25,7 +25,7 @@ export function riseIn(minutes: readonly number[]): Rise | null {
     }
   }
   if (began === 0) return null;
-  return { minute: began, before: quantileOf(minutes.slice(0, began), 1 / 2), most: Math.max(...minutes.slice(began)) };
+  return { minute: began, before: quantileOf(minutes.slice(0, began), 1 / 2), max: Math.max(...minutes.slice(began)) };
 }
 
 /** Returns the quantile `part` of the counts. */

@@ -29,12 +29,12 @@ const varying: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Finds the most frequent patterns, for servers that can't do so themselves. */
-export async function patternsIn(texts: readonly string[], most: number): Promise<readonly LogPattern[]> {
+export async function patternsIn(texts: readonly string[], max: number): Promise<readonly LogPattern[]> {
   const counts = new Map<string, number>();
   for (const text of await mapInSlices(texts, plainLine)) {
     const pattern = varying.reduce((line, [each, name]) => line.replaceAll(each, name), text);
     counts.set(pattern, (counts.get(pattern) ?? 0) + 1);
   }
   const found = [...counts].map(([text, count]) => ({ text, count }));
-  return found.toSorted((a, b) => b.count - a.count).slice(0, most);
+  return found.toSorted((a, b) => b.count - a.count).slice(0, max);
 }

@@ -28,7 +28,7 @@ export interface StoredLog {
 export interface StoredLogQuery {
   readonly object: ObjectRef;
   readonly since: number | undefined;
-  readonly most: number;
+  readonly max: number;
   readonly person: Person;
   readonly requestedAt: number;
 }
@@ -38,7 +38,7 @@ const defaultSinceMs = dayMs;
 /** Returns null if no log system serves this cluster alone, the person may not read it, or it has no lines. */
 export async function readStoredLog(
   { clusters, systems, policy }: Pick<Ports, "clusters" | "systems" | "policy">,
-  { object, since = defaultSinceMs, most, person, requestedAt }: StoredLogQuery,
+  { object, since = defaultSinceMs, max, person, requestedAt }: StoredLogQuery,
 ): Promise<StoredLog | null> {
   const { cluster, namespace } = object;
   const server = logServerFor(systems, { cluster });
@@ -55,7 +55,7 @@ export async function readStoredLog(
     pods: podsOf(object),
     ...recentRange(since, requestedAt),
   };
-  const found = await waitingFor(server.title, server.logs.lines(sought, most));
+  const found = await waitingFor(server.title, server.logs.lines(sought, max));
   if (isRefusal(found)) return null;
   const { found: lines, warnings } = found;
   const [newest] = lines;
@@ -72,7 +72,7 @@ export async function readStoredLog(
       .map(({ text }) => text)
       .filter((text, at, all) => text !== leftOut || all[at - 1] !== leftOut)
       .join("\n"),
-    more: lines.length >= most,
+    more: lines.length >= max,
   };
 }
 

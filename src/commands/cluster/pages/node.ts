@@ -73,11 +73,11 @@ function fullness(node: KubeObject, pods: RelatedObjects): readonly Part[] {
     return [name, show(String(requested)), show(allocatable(resource)), percent(requested, all)];
   };
   const sum = (resource: string) => running.reduce((total, pod) => total + requestOf(pod, resource), 0);
-  const most = allocatable("pods");
+  const max = allocatable("pods");
   const rows = [
     row("CPU", sum("cpu"), "cpu"),
     row("Memory", sum("memory"), "memory"),
-    ["Pods", String(running.length), most, percent(running.length, Number(most))],
+    ["Pods", String(running.length), max, percent(running.length, Number(max))],
   ];
   return [{ kind: "table", columns: ["", "REQUESTED", "ALLOCATABLE", "%"], rows }];
 }

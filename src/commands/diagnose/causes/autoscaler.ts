@@ -96,13 +96,13 @@ const atMaximum: Cause = {
       const limited = conditionIn(autoscaler, "ScalingLimited");
       const load = loadOf(autoscaler);
       if (limited?.isTrue !== true || limited.reason !== "TooManyReplicas" || load === null) return [];
-      const most = numberAt(autoscaler, 1, "spec", "maxReplicas");
-      const enough = Math.max(most + 1, Math.ceil(most * load.ratio));
+      const max = numberAt(autoscaler, 1, "spec", "maxReplicas");
+      const enough = Math.max(max + 1, Math.ceil(max * load.ratio));
       const { namespace, name } = nameOf(autoscaler);
       return [
         {
           ...onScaled(autoscaler, limited.since),
-          says: `Its pods are too busy, and its autoscaler may not go beyond ${most}`,
+          says: `Its pods are too busy, and its autoscaler may not go beyond ${max}`,
           evidence: [{ says: `${load.name} is at ${load.current}; the target is ${load.target}.`, weight: 55 }],
           next: [
             {

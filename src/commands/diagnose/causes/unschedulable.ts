@@ -106,9 +106,9 @@ function requestOf(world: World, pod: KubeObject, resource: string): readonly Ev
     .map((one) => textAt(one, "resources", "requests", resource))
     .filter((text) => text !== "");
   if (asked.length === 0) return [];
-  const most = maxAllocatable(world.all("Node"), amountIn, resource);
+  const max = maxAllocatable(world.all("Node"), amountIn, resource);
   const text = `Each pod requests ${asked.join(" + ")} ${resource}`;
-  return most !== null && asked.reduce((sum, one) => sum + amountIn(one), 0) > most
+  return max !== null && asked.reduce((sum, one) => sum + amountIn(one), 0) > max
     ? [{ says: `${text}, which is more than any node has.`, weight: 10 }]
     : [{ says: `${text}.`, weight: 0 }];
 }

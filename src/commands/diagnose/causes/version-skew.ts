@@ -23,11 +23,11 @@ export const versionSkew: Cause = {
       .all("Node")
       .map((node) => ({ node, minor: minorOf(node) }))
       .filter(({ minor }) => minor > 0);
-    const most = Math.max(...all.map(({ minor }) => minor));
-    const newest = all.find(({ minor }) => minor === most)?.node;
+    const max = Math.max(...all.map(({ minor }) => minor));
+    const newest = all.find(({ minor }) => minor === max)?.node;
     if (newest === undefined) return [];
     return all
-      .filter(({ minor }) => most - minor > maxMinorSkew)
+      .filter(({ minor }) => max - minor > maxMinorSkew)
       .map(({ node }) => ({
         object: nameOf(node),
         since: null,

@@ -70,10 +70,10 @@ function image(run: Run): SparkProblem | null {
 const quotaError = /exceeded quota: ([\w.-]+), requested: \S+ used: \S+ limited: [\w.,=/-]*\w/;
 
 function quota({ app, log, pods }: Run): SparkProblem | null {
-  const { least, most } = sizeOf(runSpecOf(app)).executors;
+  const { min, max } = sizeOf(runSpecOf(app)).executors;
   const ofDriver = hasFailed(app) ? quotaError.exec(errorOf(app)) : null;
   // The driver continues with the executors that it has, and only its log shows the refusal.
-  const isShort = stateOf(app) === "RUNNING" && runningOf(app) < (most ?? Math.max(least, runningOf(app) + 1));
+  const isShort = stateOf(app) === "RUNNING" && runningOf(app) < (max ?? Math.max(min, runningOf(app) + 1));
   const [said, name] = ofDriver ?? (isShort ? quotaError.exec(log) : null) ?? [];
   if (said === undefined) return null;
   return {

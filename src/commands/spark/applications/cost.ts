@@ -12,17 +12,17 @@ function requested({ driver, executor }: RunSize, count: number): Requested {
 
 /** `0.30 EUR`. Under dynamic allocation a range: nothing records how long each executor lived. */
 export function costOf(size: RunSize, prices: Prices, hours = 1): string {
-  const { least, most } = size.executors;
+  const { min, max } = size.executors;
   const at = (count: number) => formatMoney(costPerHour(requested(size, count), prices) * hours, prices);
-  if (most === null) return `at least ${at(least)}`;
-  return at(least) === at(most) ? at(least) : `${at(least)} to ${at(most)}`;
+  if (max === null) return `at least ${at(min)}`;
+  return at(min) === at(max) ? at(min) : `${at(min)} to ${at(max)}`;
 }
 
 /** Formats the hourly cost as a whole sentence. */
 export function hourlyCost(size: RunSize, prices: Prices | null): string {
   if (prices === null) return "No cost is shown: the configuration has no section prices.";
-  const { least, most, isDynamic } = size.executors;
-  const count = most ?? least;
+  const { min, max, isDynamic } = size.executors;
+  const count = max ?? min;
   const formula = costFormula(requested(size, count), prices);
   return `An hour costs ${costOf(size, prices)}${isDynamic ? `. With ${count} executors` : ""}: ${formula}.`;
 }

@@ -7,13 +7,13 @@ import { sparkAmount, sparkMiB } from "../../../kubernetes/spark/memory.ts";
 import { sizeOf } from "../../../kubernetes/spark/size.ts";
 
 /** Spark refuses a heap under 450m. The upper bound catches bytes typed as MiB. */
-const limitsMiB = { heap: 450, overhead: 1, most: 4096 * 1024 };
+const limitsMiB = { heap: 450, overhead: 1, max: 4096 * 1024 };
 
 function memoryFlag(role: Role, part: "heap" | "overhead") {
   const read = (text: string): string | Refusal => {
     const mib = sparkMiB(text);
-    if (mib !== null && mib >= limitsMiB[part] && mib <= limitsMiB.most) return sparkAmount(mib);
-    const range = `${sparkAmount(limitsMiB[part])} to ${sparkAmount(limitsMiB.most)}`;
+    if (mib !== null && mib >= limitsMiB[part] && mib <= limitsMiB.max) return sparkAmount(mib);
+    const range = `${sparkAmount(limitsMiB[part])} to ${sparkAmount(limitsMiB.max)}`;
     return refuse(
       "bad-argument",
       `“${text}” can't be the ${role} ${part}: it takes a whole number with Spark's unit m or g, from ${range}.`,
@@ -76,11 +76,11 @@ function ofRole(role: Role, args: Resize): JsonObject {
 
 function ofCount(spec: JsonObject, { executors }: Resize): JsonObject {
   if (executors === undefined) return {};
-  const { isDynamic, least } = sizeOf(spec).executors;
+  const { isDynamic, min } = sizeOf(spec).executors;
   if (!isDynamic) return { executor: { instances: executors } };
   // Spark refuses to start if any of these settings asks for more executors than the maximum.
-  const first = Math.min(Math.max(least, 1), executors);
-  const bounds = { minExecutors: Math.min(least, executors), initialExecutors: first, maxExecutors: executors };
+  const first = Math.min(Math.max(min, 1), executors);
+  const bounds = { minExecutors: Math.min(min, executors), initialExecutors: first, maxExecutors: executors };
   const isByField = at(spec, "dynamicAllocation", "enabled") === true;
   const keys = Object.entries(bounds).map(([key, value]) => [`spark.dynamicAllocation.${key}`, String(value)]);
   return {

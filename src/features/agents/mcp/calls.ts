@@ -34,7 +34,7 @@ export async function read(serving: ToolContext, tool: ReadTool & { readonly ver
   });
   const command = readCommand(action, Object.fromEntries(values), verbs);
   if (isRefusal(command)) return counted(serving, action.name, command);
-  const answer = await serving.desk.read(serving.call, command, manifest === null ? null : `${manifest}`);
+  const answer = await serving.agentService.read(serving.call, command, manifest === null ? null : `${manifest}`);
   return isRefusal(answer) ? answer : answerResult(serving, asked, answer);
 }
 
@@ -42,7 +42,7 @@ export async function propose(serving: ToolContext, given: unknown): Promise<Pla
   const input = planInputs.propose_change.safeParse(given);
   if (!input.success) return counted(serving, "propose_change", wrongArguments("propose_change", input.error));
   const { command, manifest = null, reason, idempotency_key: key = null } = input.data;
-  return serving.desk.propose(serving.call, { command, manifest, reason, key });
+  return serving.agentService.propose(serving.call, { command, manifest, reason, key });
 }
 
 export async function getPlan(serving: ToolContext, given: unknown): Outcome {
@@ -51,14 +51,14 @@ export async function getPlan(serving: ToolContext, given: unknown): Outcome {
   const { plan_id, wait_seconds = 0, cursor } = input.data;
   if (cursor !== undefined) return furtherPage(serving, pagedCallOf(serving, "get_plan", { plan_id }), cursor);
   const wait = wait_seconds === 0 ? undefined : { ms: wait_seconds * 1_000, signal: serving.signal };
-  const plan = await serving.desk.plan(serving.call, plan_id, wait);
+  const plan = await serving.agentService.plan(serving.call, plan_id, wait);
   return isRefusal(plan) ? plan : firstOfPlan(serving, plan);
 }
 
 export async function withdraw(serving: ToolContext, given: unknown): Outcome {
   const input = planInputs.withdraw_plan.safeParse(given);
   if (!input.success) return counted(serving, "withdraw_plan", wrongArguments("withdraw_plan", input.error));
-  const plan = await serving.desk.withdraw(serving.call, input.data.plan_id, input.data.reason ?? null);
+  const plan = await serving.agentService.withdraw(serving.call, input.data.plan_id, input.data.reason ?? null);
   return isRefusal(plan) ? plan : firstOfPlan(serving, plan);
 }
 
@@ -67,8 +67,8 @@ const furtherPage = (serving: ToolContext, asked: PagedCall, cursor: string): Ou
   counted(serving, asked.tool, serving.kept.page(asked, cursor));
 
 /** A call that never reaches the agent service still counts against the limits. */
-async function counted<T>({ desk, call }: ToolContext, tool: string, answer: T): Promise<T | Refusal> {
-  return (await desk.admit(call, scopeOfTool(tool) ?? call.bearer.scopes[0] ?? "read")) ?? answer;
+async function counted<T>({ agentService, call }: ToolContext, tool: string, answer: T): Promise<T | Refusal> {
+  return (await agentService.admit(call, scopeOfTool(tool) ?? call.bearer.scopes[0] ?? "read")) ?? answer;
 }
 
 /** It names arguments and never repeats a value: that may be a credential. */

@@ -24,7 +24,7 @@ import { type PlanTasks, planTasks } from "./tasks.ts";
 import { instructions, listedTools, type ReadTool, readTools } from "./tools.ts";
 
 export interface ProtocolSettings {
-  readonly desk: AgentService;
+  readonly agentService: AgentService;
   readonly verbs: Verbs;
   readonly version: string;
   readonly clock: Clock;
@@ -50,7 +50,7 @@ interface Offered extends ProtocolSettings {
 }
 
 export function openProtocol(settings: ProtocolSettings): Protocol {
-  const { desk, verbs, newId, log } = settings;
+  const { agentService, verbs, newId, log } = settings;
   const reads = readTools(verbs);
   const offered = { ...settings, reads, listed: listedTools(verbs, reads) };
   const kept = makePageCache(settings);
@@ -63,7 +63,9 @@ export function openProtocol(settings: ProtocolSettings): Protocol {
       at(body, "params", "_meta", PROTOCOL_VERSION_META_KEY) === undefined
     )
       request.headers.set("mcp-protocol-version", "2026-07-28");
-    const handler = createMcpHandler(() => serverFor(offered, { desk, call, kept, newId, signal }), { onerror });
+    const handler = createMcpHandler(() => serverFor(offered, { agentService, call, kept, newId, signal }), {
+      onerror,
+    });
     return handler.fetch(request, { parsedBody: body });
   };
 }

@@ -13,7 +13,7 @@ import { messageLines, refusalLines } from "./render.ts";
 
 /** The context of one request of one agent. */
 export interface ToolContext {
-  readonly desk: AgentService;
+  readonly agentService: AgentService;
   readonly call: AgentCall;
   readonly kept: PageCache;
   /** Random letters and digits. */

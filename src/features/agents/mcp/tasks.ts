@@ -22,10 +22,10 @@ export interface PlanTasks {
 }
 
 export function planTasks(serving: ToolContext): PlanTasks {
-  const { desk, call } = serving;
+  const { agentService, call } = serving;
   let proposed: PlanView | null = null;
   const find = async (id: string): Promise<PlanView | null> => {
-    const plan = await desk.plan(call, id);
+    const plan = await agentService.plan(call, id);
     if (!isRefusal(plan)) return plan;
     if (plan.code === "no-such-request") return null;
     throw asError(serving, plan);
@@ -42,7 +42,7 @@ export function planTasks(serving: ToolContext): PlanTasks {
     // A plan never asks its client anything, so no answer is looked at.
     update: async (id) => (await find(id)) !== null,
     async cancel(id) {
-      const withdrawn = await desk.withdraw(call, id, null);
+      const withdrawn = await agentService.withdraw(call, id, null);
       if (!isRefusal(withdrawn)) return true;
       const plan = await find(id);
       if (plan === null) return false;

@@ -21,7 +21,7 @@ export const instructions = [
 
 const maxWaitSeconds = 30;
 
-const text = (says: string, most = 1_000) => z.string().min(1).max(most).describe(says);
+const text = (says: string, max = 1_000) => z.string().min(1).max(max).describe(says);
 const manifest = (says: string) => z.string().min(1).describe(says).optional();
 const cursor = text("For a further page: the cursor that the page before gave.", 100).optional();
 const planId = text("As propose_change gave it, such as r-4k7m2qx.", 100);

@@ -16,42 +16,42 @@ import { changeIncident, storeIncidentStep } from "../record/store-step.ts";
 import { handOverAlerts } from "./alerts.ts";
 
 /** Ends the fault early if the drill has ended or a real incident is open on the service. */
-export async function endDrillFaultIfNeeded(deps: Deps, tx: Tx, timed: TemporaryChange): Promise<void> {
-  if (timed.drill === undefined) return;
+export async function endDrillFaultIfNeeded(deps: Deps, tx: Tx, temporary: TemporaryChange): Promise<void> {
+  if (temporary.drill === undefined) return;
   const open = await ongoingIncidents(tx);
-  if (timed.incident !== undefined && !open.some(({ id }) => id === timed.incident))
-    await endEarly(deps, tx, timed, "The drill has ended.");
-  else if (realIncidentOn(open, timed.object) !== undefined)
-    await endEarly(deps, tx, timed, "A real incident is open on the service.");
+  if (temporary.incident !== undefined && !open.some(({ id }) => id === temporary.incident))
+    await endEarly(deps, tx, temporary, "The drill has ended.");
+  else if (realIncidentOn(open, temporary.object) !== undefined)
+    await endEarly(deps, tx, temporary, "A real incident is open on the service.");
 }
 
 /** True when no drill needs the temporary change any more. */
-export async function advanceDrill(deps: Deps, timed: TemporaryChange): Promise<boolean> {
-  const { incident: id } = timed;
-  if (id === undefined) return !(await openDrill(deps, timed));
-  const isReady = timed.outcome !== null && (await hasRecovered(deps, timed));
+export async function advanceDrill(deps: Deps, temporary: TemporaryChange): Promise<boolean> {
+  const { incident: id } = temporary;
+  if (id === undefined) return !(await openDrill(deps, temporary));
+  const isReady = temporary.outcome !== null && (await hasRecovered(deps, temporary));
   const incident = await changeIncident(deps, { id, actor: null }, (stored) =>
-    drillStep(stored, { ...timed, isReady }, deps.clock.now()),
+    drillStep(stored, { ...temporary, isReady }, deps.clock.now()),
   );
   if (isRefusal(incident)) return true;
-  return (await handOverAlerts(deps, incident, timed)) && incident.drill?.result !== null;
+  return (await handOverAlerts(deps, incident, temporary)) && incident.drill?.result !== null;
 }
 
 async function openDrill(deps: Deps, { id, drill, write, ending, channelId }: TemporaryChange): Promise<boolean> {
   if (drill === undefined || write !== "made" || ending !== null) return false;
   const announcedIn = await announcementChannel(deps, channelId);
   await deps.store.transact(async (tx) => {
-    const timed = await tx.timed.get(id);
-    if (timed === null || timed.incident !== undefined) return;
-    const actor = timed.as.person;
+    const temporary = await tx.temporaryChanges.get(id);
+    if (temporary === null || temporary.incident !== undefined) return;
+    const actor = temporary.as.person;
     const occasion = occasionOf(deps, actor);
-    const declared = { title: drill.title, service: serviceOfObject(timed.object), announcedIn, isDrill: true };
+    const declared = { title: drill.title, service: serviceOfObject(temporary.object), announcedIn, isDrill: true };
     const step = openIncident(await tx.incidents.nextId(), declared, occasion);
     const incident: Incident = {
       ...step.incident,
       drill: {
         request: id,
-        endsAt: timed.endsAt,
+        endsAt: temporary.endsAt,
         targets: occasion.config.drills.targets,
         diagnosedAt: null,
         mendedAt: null,
@@ -60,13 +60,13 @@ async function openDrill(deps: Deps, { id, drill, write, ending, channelId }: Te
       },
     };
     await storeIncidentStep(deps, tx, { ...step, incident }, { actor, before: null });
-    await tx.timed.put({ ...timed, incident: incident.id });
+    await tx.temporaryChanges.put({ ...temporary, incident: incident.id });
   });
   return true;
 }
 
-async function hasRecovered(deps: Deps, timed: TemporaryChange): Promise<boolean> {
-  const seen = await readTemporaryTarget(deps, timed);
+async function hasRecovered(deps: Deps, temporary: TemporaryChange): Promise<boolean> {
+  const seen = await readTemporaryTarget(deps, temporary);
   if (isRefusal(seen)) return false;
   const count = (...path: string[]) => numberAt(seen.live, 0, ...path);
   const isCurrent = count("status", "observedGeneration") >= count("metadata", "generation");

@@ -21,7 +21,7 @@ export function drillsPort(deps: Deps): Drills {
     config: () => deps.inForce().incidents.drills,
     async checkAllowed(object, request) {
       const real = realIncidentOn(await ongoingIncidents(store), object);
-      if (real === undefined) return checkNoTemporaryChange(store.timed, object, request);
+      if (real === undefined) return checkNoTemporaryChange(store.temporaryChanges, object, request);
       return refuse(
         "bad-argument",
         `No drill can start on ${fullName(object)} while a real incident is open on it.`,

@@ -30,7 +30,7 @@ async function saveCanvas(deps: Deps, incident: Incident): Promise<Incident | Re
   const { id, room } = incident;
   const { channelId } = room;
   if (channelId === null || room.isArchived) return incident;
-  const text = (await deps.rooms.readCanvas(channelId)) ?? "";
+  const text = (await deps.incidentChannels.readCanvas(channelId)) ?? "";
   if (isRefusal(text)) return text;
   const digest = hash("sha256", text);
   return changeIncident(deps, { id, actor: null }, async (now, tx) => {
@@ -63,7 +63,8 @@ export async function fillCanvas(deps: Deps, before: Incident): Promise<Refusal 
   const report = await newestReport(deps.store, incident);
   if (canvas === undefined || report === null || canvas.version === report.version || incident.room.isArchived)
     return null;
-  const done = (await deps.rooms.writeCanvas(canvas.channelId, report.markdown)) ?? (await saveCanvas(deps, incident));
+  const done =
+    (await deps.incidentChannels.writeCanvas(canvas.channelId, report.markdown)) ?? (await saveCanvas(deps, incident));
   return isRefusal(done) ? done : null;
 }
 

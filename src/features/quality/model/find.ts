@@ -18,7 +18,7 @@ export interface DatasetStatus {
 
 export interface FoundDatasets {
   /** The worst first. */
-  readonly standings: readonly DatasetStatus[];
+  readonly statuses: readonly DatasetStatus[];
   /** What could not be read, and why. */
   readonly gaps: readonly string[];
 }
@@ -40,7 +40,7 @@ export async function readDatasetStatus(
 export async function findDatasets(ports: Reading, target: Target): Promise<FoundDatasets | Refusal> {
   if (target.kind === "object") {
     const dataset = await readDataset(ports.clusters, target.object);
-    return isRefusal(dataset) ? dataset : { standings: [await readDatasetStatus(ports, dataset)], gaps: [] };
+    return isRefusal(dataset) ? dataset : { statuses: [await readDatasetStatus(ports, dataset)], gaps: [] };
   }
   const only = clusterIn(target);
   const names = only === null ? ports.clusters.all().map(({ name }) => name) : [only];
@@ -56,9 +56,9 @@ export async function findDatasets(ports: Reading, target: Target): Promise<Foun
     }),
   );
   const all = lists.flatMap(({ items }) => items);
-  const standings = await mapConcurrently(all.slice(0, maxDatasets), atOnce, (one) => readDatasetStatus(ports, one));
+  const statuses = await mapConcurrently(all.slice(0, maxDatasets), atOnce, (one) => readDatasetStatus(ports, one));
   const over = all.length > maxDatasets ? [`${all.length - maxDatasets} datasets after the first ${maxDatasets}.`] : [];
-  return { standings: standings.toSorted(worstFirst), gaps: [...lists.flatMap(({ gaps }) => gaps), ...over] };
+  return { statuses: statuses.toSorted(worstFirst), gaps: [...lists.flatMap(({ gaps }) => gaps), ...over] };
 }
 
 const worstFirst = (a: DatasetStatus, b: DatasetStatus): number =>

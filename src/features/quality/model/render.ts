@@ -28,42 +28,40 @@ const maxGaps = 10;
 const maxRows = 10;
 
 export function render(shown: Shown): Message {
-  const { standings, gaps, isOne, now } = shown;
+  const { statuses, gaps, isOne, now } = shown;
   const summary = summaryOf(shown);
-  const closed = standings.filter(({ gate }) => gate.state !== "passed");
-  const isWell = standings.length > 0 && closed.length + gaps.length === 0;
-  const rows = (isOne ? standings : closed).map(detailsOf);
+  const closed = statuses.filter(({ gate }) => gate.state !== "passed");
+  const isWell = statuses.length > 0 && closed.length + gaps.length === 0;
+  const rows = (isOne ? statuses : closed).map(detailsOf);
   const toSee = "To see them, name a namespace: `/ops quality NAMESPACE`";
   const list: Part[] = rows.length === 0 ? [] : [{ kind: "list", rows, toSee }];
   const parts: Part[] = [
     { kind: "heading", icon: isWell ? "ok" : "warn", text: summary },
     ...gaps.slice(0, maxGaps).map((gap): Part => ({ kind: "small", text: [`Not read: ${gap}`] })),
-    ...(isOne ? [...list, ...historyOf(standings[0]?.ended ?? [], now)] : [...tableOf(standings, now), ...list]),
+    ...(isOne ? [...list, ...historyOf(statuses[0]?.ended ?? [], now)] : [...tableOf(statuses, now), ...list]),
   ];
   if (gaps.length > maxGaps) parts.push({ kind: "small", text: [`${gaps.length - maxGaps} more were not read.`] });
-  if (standings.length + gaps.length === 0)
+  if (statuses.length + gaps.length === 0)
     parts.push({
       kind: "text",
       text: ["A CronJob is listed once it has a label like ", code(`${qualityLabel}: dbt`), "."],
     });
-  return message(summary, parts, plotOf(standings, shown));
+  return message(summary, parts, plotOf(statuses, shown));
 }
 
-function summaryOf({ standings, gaps, isOne }: Shown): string {
-  const [first] = standings;
+function summaryOf({ statuses, gaps, isOne }: Shown): string {
+  const [first] = statuses;
   if (first === undefined) return gaps.length === 0 ? "No datasets found" : "Data quality: unknown";
   if (isOne)
     return `The gate of ${shortName(first.dataset.ref)} is ${first.gate.state === "passed" ? "open" : "closed"}`;
-  const counts = [...Map.groupBy(standings, ({ gate }) => gate.state)].map(
-    ([state, some]) => `${some.length} ${state}`,
-  );
+  const counts = [...Map.groupBy(statuses, ({ gate }) => gate.state)].map(([state, some]) => `${some.length} ${state}`);
   return `Data quality${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ")}`;
 }
 
 /** Four narrow columns fit a phone. */
-function tableOf(standings: readonly DatasetStatus[], now: number): readonly Part[] {
-  const rows = standings.map(({ dataset: { ref }, gate, ended }) => [
-    standings.filter((one) => one.dataset.ref.name === ref.name).length > 1
+function tableOf(statuses: readonly DatasetStatus[], now: number): readonly Part[] {
+  const rows = statuses.map(({ dataset: { ref }, gate, ended }) => [
+    statuses.filter((one) => one.dataset.ref.name === ref.name).length > 1
       ? `${ref.cluster}:${shortName(ref)}`
       : ref.name,
     gate.state,

@@ -93,7 +93,7 @@ const cronSizes = (cluster: Json) => scalingCronsOf(cluster).map((one) => number
 const maxPods = (resource: Json): number =>
   leavesOf(resource)
     .filter(([path]) => /\.(replicas|(min|max)Replicas|instanceCount|maxInstanceCount)$/i.test(path))
-    .reduce((most, [, value]) => Math.max(most, Math.ceil(Math.min(Number(value) || 0, 2 ** 31))), 0);
+    .reduce((max, [, value]) => Math.max(max, Math.ceil(Math.min(Number(value) || 0, 2 ** 31))), 0);
 
 /** DataOS may mask what it holds, so a secret value always counts as changed. */
 function differences(live: JsonObject | null, resource: JsonObject) {

@@ -36,7 +36,7 @@ export async function handleButton(talk: SlackContext, press: ButtonPress): Prom
 /** A card with replies names itself as its thread. In an incident's channel its answers still belong in the channel. */
 async function replyOrigin(talk: SlackContext, { origin, card }: ButtonPress): Promise<Origin> {
   const isIncidentChannel =
-    origin.threadTs === card.ts && (await talk.surface.rooms?.isIncidentChannel(origin.channelId)) === true;
+    origin.threadTs === card.ts && (await talk.surface.incidentChannels?.isIncidentChannel(origin.channelId)) === true;
   return isIncidentChannel ? { ...origin, threadTs: null } : origin;
 }
 

@@ -11,11 +11,11 @@ import { sendFiles } from "./send-files.ts";
 const readyWithinMs = 700;
 
 export async function handleCommand(
-  desk: InboundService,
+  receiveContext: InboundService,
   incoming: Extract<Incoming, { kind: "command" }>,
   ack: Ack,
 ): Promise<void> {
-  const { talk, works } = desk;
+  const { talk, works } = receiveContext;
   const { origin, trigger } = incoming;
   if (incoming.command.replace(/^\//, "") !== talk.command) {
     return ack({

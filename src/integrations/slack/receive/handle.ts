@@ -18,31 +18,31 @@ import { overloadRefusal } from "./reply-timeout.ts";
 import { handleSubmission } from "./submission.ts";
 
 /** Handles one payload. It is always acknowledged, even if its type is unknown. */
-export async function handle(desk: InboundService, body: Json, ack: Ack): Promise<void> {
-  const { talk } = desk;
-  forwardTimelineEvent(desk, body);
+export async function handle(receiveContext: InboundService, body: Json, ack: Ack): Promise<void> {
+  const { talk } = receiveContext;
+  forwardTimelineEvent(receiveContext, body);
   const incoming = decode(body, talk.home);
   if (incoming.kind === "ignored") {
     talk.log.debug("nothing to do for a payload", { because: incoming.because });
     return ack();
   }
-  if (incoming.kind === "foreign") return refuseForeign(desk, incoming, ack);
+  if (incoming.kind === "foreign") return refuseForeign(receiveContext, incoming, ack);
   // A repetition is acknowledged, so that Slack stops repeating it, and does nothing.
-  if (!desk.seen.first(keyOf(incoming), talk.clock.now())) return ack();
+  if (!receiveContext.seen.first(keyOf(incoming), talk.clock.now())) return ack();
   switch (incoming.kind) {
     case "command":
-      return handleCommand(desk, incoming, ack);
+      return handleCommand(receiveContext, incoming, ack);
     case "submission":
-      return handleSubmission(desk, incoming, ack);
+      return handleSubmission(receiveContext, incoming, ack);
     default:
       await ack();
       if (
         incoming.kind === "message" &&
         needsIncidentChannel(incoming.origin) &&
-        !(await talk.surface.rooms?.isIncidentChannel(incoming.origin.channelId))
+        !(await talk.surface.incidentChannels?.isIncidentChannel(incoming.origin.channelId))
       )
         return;
-      if (!desk.works.start(incoming.kind, () => handleAfterAck(desk, incoming))) {
+      if (!receiveContext.works.start(incoming.kind, () => handleAfterAck(receiveContext, incoming))) {
         talk.log.warn("too many requests at once: a payload was refused", { kind: incoming.kind });
         if ("origin" in incoming)
           await answer(talk, { kind: "refusal", refusal: overloadRefusal }, ...whereTo(incoming));
@@ -52,10 +52,10 @@ export async function handle(desk: InboundService, body: Json, ack: Ack): Promis
 
 /** Duplicate events are passed on too: the listener detects them, also across restarts. */
 function forwardTimelineEvent({ talk, works }: InboundService, body: Json): void {
-  const { rooms } = talk.surface;
-  if (rooms === undefined) return;
+  const { incidentChannels } = talk.surface;
+  if (incidentChannels === undefined) return;
   const event = decodeTimelineEvent(body, talk.home);
-  if (event !== null && !works.start("event", () => rooms.heard(event)))
+  if (event !== null && !works.start("event", () => incidentChannels.heard(event)))
     talk.log.warn("too many requests at once: a payload was refused", { kind: event.kind });
 }
 
@@ -66,8 +66,8 @@ function whereTo(incoming: Extract<Later, { origin: Origin }>): readonly [Origin
   return [incoming.origin, "trigger" in incoming ? incoming.trigger : { triggerId: "", responseUrl: "" }];
 }
 
-async function handleAfterAck(desk: InboundService, incoming: Later): Promise<void> {
-  const { talk } = desk;
+async function handleAfterAck(receiveContext: InboundService, incoming: Later): Promise<void> {
+  const { talk } = receiveContext;
   switch (incoming.kind) {
     case "message":
       return handleMessage(talk, incoming);
@@ -100,16 +100,19 @@ function keyOf(incoming: Exclude<Incoming, { kind: "ignored" | "foreign" }>): st
 }
 
 async function refuseForeign(
-  desk: InboundService,
+  receiveContext: InboundService,
   incoming: Extract<Incoming, { kind: "foreign" }>,
   ack: Ack,
 ): Promise<void> {
   await ack();
-  desk.talk.log.warn("refused a user of another workspace", { user: incoming.userId });
+  receiveContext.talk.log.warn("refused a user of another workspace", { user: incoming.userId });
   if (incoming.trigger.responseUrl === "") return;
   const said = ackBody({ kind: "refusal", refusal: notAMember });
   if (said !== null)
-    desk.works.start("foreign", async () => void (await desk.talk.respond(incoming.trigger.responseUrl, said.body)));
+    receiveContext.works.start(
+      "foreign",
+      async () => void (await receiveContext.talk.respond(incoming.trigger.responseUrl, said.body)),
+    );
 }
 
 const notAMember = refuse(

@@ -117,7 +117,9 @@ export async function sayToAll(talk: SlackContext, message: Message, question: Q
   const { channelId, threadTs, deliveryKey } = question.origin;
   // In an incident's channel everybody should see the plot without opening a thread.
   const isInChannel =
-    threadTs === null && hasPlot(message) && (await talk.surface.rooms?.isIncidentChannel(channelId)) === true;
+    threadTs === null &&
+    hasPlot(message) &&
+    (await talk.surface.incidentChannels?.isIncidentChannel(channelId)) === true;
   const toAll = hasPlot(message) && !isInChannel ? withNote(message, ["The plot follows in this thread."]) : message;
   const fitted = checked(fit(sanitizeMessage(toAll), messageBudget));
   let ts: string;

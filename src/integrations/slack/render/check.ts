@@ -10,8 +10,8 @@ export type Checked = "message" | "view";
 /** What is over a limit, in words; empty when nothing is. */
 export function checkBlocks(blocks: readonly KnownBlock[], where: Checked): readonly string[] {
   const wrong: string[] = [];
-  const most = where === "message" ? limits.blocksPerMessage : limits.blocksPerView;
-  if (blocks.length > most) wrong.push(`${blocks.length} blocks, at most ${most}`);
+  const max = where === "message" ? limits.blocksPerMessage : limits.blocksPerView;
+  if (blocks.length > max) wrong.push(`${blocks.length} blocks, at most ${max}`);
   const size = sizeOf(blocks);
   if (where === "message" && size > limits.blocksChars)
     wrong.push(`${size} bytes of blocks, at most ${limits.blocksChars}`);

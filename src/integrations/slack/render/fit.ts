@@ -80,12 +80,12 @@ interface Shown {
 
 function largestMovable(shown: readonly Shown[], laid: readonly { readonly parts: readonly Part[] }[]): Shown | null {
   let largest: Shown | null = null;
-  let most = 0;
+  let max = 0;
   for (const [index, entry] of shown.entries()) {
     if (entry.step >= 2 || !canMove(entry.part)) continue;
     const size = JSON.stringify(laid[index]?.parts ?? []).length;
-    if (size > most) {
-      most = size;
+    if (size > max) {
+      max = size;
       largest = entry;
     }
   }

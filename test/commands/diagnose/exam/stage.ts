@@ -8,7 +8,7 @@ import { ago, days, type ExamCase, placeOf } from "./exam.ts";
 const MINUTE = 60_000;
 
 /** Times relative to now, also inside messages. */
-function timed<T extends Json>(value: T, nowMs: number): T {
+function temporaryChanges<T extends Json>(value: T, nowMs: number): T {
   const text = JSON.stringify(value)
     .replaceAll(/\$ago (-?[\d.]+)/g, (_, minutes) => apiTime(nowMs - Number(minutes) * MINUTE))
     .replaceAll(/\$micro-ago (-?[\d.]+)/g, (_, minutes) => microTime(nowMs - Number(minutes) * MINUTE));
@@ -55,7 +55,7 @@ export interface Staged {
 export async function stage(one: ExamCase): Promise<Staged> {
   const nowMs = Date.now();
   const clock = { kind: "stepped", startMs: nowMs } as const;
-  const objects = one.objects.map((object) => timed(object, nowMs));
+  const objects = one.objects.map((object) => temporaryChanges(object, nowMs));
   const given = new Map(objects.map((object) => [keyOf(object), object]));
   const checked = await startSampleCluster({ name: "production", clock, tokens });
   const spaces = new Set(objects.map((object) => asString(asObject(object.metadata).namespace)));
@@ -67,7 +67,7 @@ export async function stage(one: ExamCase): Promise<Staged> {
   await checked.stop();
   const state = Object.entries(kept.state.objects).map(([resource, stored]) => [
     resource,
-    stored.map((object) => timed(asGiven(object, given.get(keyOf(object))), nowMs)),
+    stored.map((object) => temporaryChanges(asGiven(object, given.get(keyOf(object))), nowMs)),
   ]);
   const from = { ...kept, state: { ...kept.state, objects: Object.fromEntries(state) } };
   const cluster = await startSampleCluster({ name: "production", clock, tokens, from });

@@ -29,7 +29,7 @@ function waiting(count: number) {
     await once(given.signal, "abort");
     return plan;
   };
-  return { desk: { plan: wait }, all: all.promise };
+  return { agentService: { plan: wait }, all: all.promise };
 }
 
 const long = { plan_id: plan.id, wait_seconds: 30 };
@@ -145,8 +145,8 @@ test("no stream stays open, and a batch is short", async (t) => {
 });
 
 test("a client that hangs up ends its wait, in both eras", async (t) => {
-  const { desk, all } = waiting(2);
-  const { ana } = await startMcpHarness(t, desk);
+  const { agentService, all } = waiting(2);
+  const { ana } = await startMcpHarness(t, agentService);
   const client = new AbortController();
   const speakers = [ana, { ...ana, era: "2025" as const }];
   const calls = speakers.map((one) => assert.rejects(callTool({ ...one, signal: client.signal }, "get_plan", long)));
@@ -156,8 +156,8 @@ test("a client that hangs up ends its wait, in both eras", async (t) => {
 });
 
 test("one person has few calls open, and the bot's stop answers them all", async (t) => {
-  const { desk, all } = waiting(maxOpenRequests);
-  const { ana, endpoint } = await startMcpHarness(t, desk);
+  const { agentService, all } = waiting(maxOpenRequests);
+  const { ana, endpoint } = await startMcpHarness(t, agentService);
   const calls = Array.from({ length: maxOpenRequests }, (_, index) =>
     callTool({ ...ana, token: `ana.${index}`, ...(index % 2 === 0 && { era: "2025" }) }, "get_plan", long),
   );

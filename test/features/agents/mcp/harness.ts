@@ -55,7 +55,7 @@ export async function startMcpHarness(
       asked.push({ what, call, args });
       return work(call, ...args);
     };
-  const desk: AgentService = {
+  const agentService: AgentService = {
     read: noted("read", answers.read ?? (async () => logOf("a line"))),
     propose: noted("propose", answers.propose ?? (async () => plan)),
     plan: noted("plan", answers.plan ?? (async () => plan)),
@@ -67,7 +67,7 @@ export async function startMcpHarness(
   };
   const clock = new HandClock();
   const endpoint = mcpEndpoint({
-    desk,
+    agentService,
     verbs,
     clock,
     version: "1.2.3",
