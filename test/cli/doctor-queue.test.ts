@@ -37,7 +37,7 @@ for (const [says, lines, level, saw] of cases)
     assert.match(first?.[1] ?? "", saw);
   });
 
-const retryOptions = (url: string): CheckContext =>
+const contextFor = (url: string): CheckContext =>
   ({
     config: { jobs: jobsConfig(readSetting(jobs, {})) },
     secrets: { named: () => url },
@@ -45,13 +45,13 @@ const retryOptions = (url: string): CheckContext =>
   }) as unknown as CheckContext;
 
 test("doctor: no Redis, one that is not there, an address that is none", async () => {
-  const [none] = await checkQueue(retryOptions(""));
+  const [none] = await checkQueue(contextFor(""));
   assert.equal(none?.level, "ok");
   const [port] = await freePorts(1);
-  const [away] = await checkQueue(retryOptions(`redis://u:secret@127.0.0.1:${port}`));
+  const [away] = await checkQueue(contextFor(`redis://u:secret@127.0.0.1:${port}`));
   assert.equal(away?.level, "fail");
   assert.match(away?.saw ?? "", /is unreachable: connect ECONNREFUSED/);
-  const [wrong] = await checkQueue(retryOptions("redis:secret"));
+  const [wrong] = await checkQueue(contextFor("redis:secret"));
   assert.match(wrong?.saw ?? "", /REDIS_URL is not a valid Redis address/);
   assert.doesNotMatch(JSON.stringify([away, wrong]), /secret/);
 });

@@ -400,8 +400,8 @@ test("sign-in: what lacks for it is named, and a provider that names itself is r
 
 test("more than five seconds of skew fail, in either direction", async () => {
   const at = async (aheadMs: number) => {
-    const retryOptions = { slack: { auth: { aheadMs } }, clusters: [] } as unknown as CheckContext;
-    return (await checkClocks(retryOptions)).map(({ level, saw }) => [level, saw]);
+    const checkContext = { slack: { auth: { aheadMs } }, clusters: [] } as unknown as CheckContext;
+    return (await checkClocks(checkContext)).map(({ level, saw }) => [level, saw]);
   };
   assert.deepEqual(await at(600), [["ok", "The difference is under 1 s."]]);
   assert.deepEqual(await at(5_400), [["ok", "The difference is under 6 s."]]);

@@ -18,8 +18,13 @@ test("every thread of the bot has its file", () => {
   assert.deepEqual(workers.map((worker) => worker.in).toSorted(), threads.toSorted());
 });
 
-/** They look for files too, and the browser tier tries them on the installed package. `generate.ts` is not part of it. */
-const triedElsewhere = ["demo/cluster/schema/generate.ts", "demo/slack/page.ts", "src/cli/node-24.ts"];
+/** They look for files too, and the browser tier tries them on the installed package. The first two are not part of it. */
+const triedElsewhere = [
+  "demo/cluster/schema/generate.ts",
+  "demo/say/main.ts",
+  "demo/slack/page.ts",
+  "src/cli/node-24.ts",
+];
 
 test("threads and what is loaded late work in a folder without packages", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "countersign-bundle-"));

@@ -1,6 +1,7 @@
 // Tests that nothing is changed without a fresh, valid list of freezes.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { features } from "../../src/app/features.ts";
 import { freezeTimesOf } from "../../src/approvals/freezes/freeze-times.ts";
 import { settleFreeze } from "../../src/commands/emergencies/restrictions/freeze-args.ts";
 import type { Json } from "../../src/core/json/json.ts";
@@ -25,7 +26,7 @@ const question = makeQuestion({ verb: "restart", places: [makePlace({ environmen
 const policy = makePolicy([makeRule("all", {}, { kind: "allow" })]);
 
 async function decided(freezesNow: Deps["freezesNow"], asked = question): Promise<string> {
-  const deps = { freezesNow, clock: manualClock(), log: silent, policy: () => policy } as unknown as Deps;
+  const deps = { features, freezesNow, clock: manualClock(), log: silent, policy: () => policy } as unknown as Deps;
   const decision = await decideNow(deps, asked);
   if (isRefusal(decision)) return `${decision.code}: ${decision.message}`;
   return decision.kind === "deny" ? decision.code : decision.kind;

@@ -68,9 +68,9 @@ async function appendMany(store: Store, count: number, me: string): Promise<void
 
 const [url = "", directory = "", what = "", count = "0", me = "1", all = "2"] = process.argv.slice(2);
 const everybody = Number(all);
-const retryOptions = { lockWithinMs: 20_000, answerWithinMs: 20_000 };
+const longTimeouts = { lockWithinMs: 20_000, answerWithinMs: 20_000 };
 const database = await connectDatabase({
-  settings: settingsFor(url, retryOptions),
+  settings: settingsFor(url, longTimeouts),
   name: "DATABASE_URL",
   local: localClock,
   log: silent,

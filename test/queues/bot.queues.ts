@@ -69,11 +69,11 @@ test("Redis that is gone is said in status and told once, and so is its return",
 test("doctor looks at a real Redis", async (t) => {
   const redis = await startRedis(process.env, ["--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru"]);
   t.after(() => redis.stop());
-  const retryOptions = {
+  const checkContext = {
     config: { jobs: jobsConfig(readSetting(jobs, {})) },
     secrets: { named: () => redis.url },
   } as unknown as CheckContext;
-  const findings = await checkQueue(retryOptions);
+  const findings = await checkQueue(checkContext);
   assert.deepEqual(
     findings.map(({ level }) => level),
     ["fail"],

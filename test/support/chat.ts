@@ -34,9 +34,9 @@ export async function sendCommandUntilSettled(
   text: string,
   stillUnderWay: RegExp,
 ): Promise<string> {
-  const retryOptions = Date.now() + 60_000;
+  const giveUpAt = Date.now() + 60_000;
   let answer = await sendCommand(testEnv, user, text);
-  for (; stillUnderWay.test(answer) && Date.now() < retryOptions; answer = await sendCommand(testEnv, user, text))
+  for (; stillUnderWay.test(answer) && Date.now() < giveUpAt; answer = await sendCommand(testEnv, user, text))
     await longPause();
   return answer;
 }

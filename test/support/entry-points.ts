@@ -84,7 +84,8 @@ async function answerTo(
     slack
       .messages("#general")
       .slice(posted)
-      .find(({ threadTs }) => threadTs !== undefined);
+      // The diff of an earlier request can arrive late in its card's thread. It has no text.
+      .find((one) => one.threadTs !== undefined && messageText(one) !== "");
   const next = async (outcome: unknown): Promise<string> => {
     if (JSON.stringify(outcome ?? "").includes('"errors"')) return JSON.stringify(outcome);
     const said = () => slack.ephemerals(user)[told] ?? inChannel();

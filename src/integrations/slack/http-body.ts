@@ -7,13 +7,13 @@ import { checkJsonLimits } from "../../core/json/read-json.ts";
 /** Bolt's own default. */
 const maxBodyBytes = 4 * 2 ** 20;
 
-/** Resolves to false where it has answered. Bolt takes the body from `rawBody`, and verifies its signature. */
-export function slackBodyReader(): (request: IncomingMessage, response: ServerResponse) => Promise<boolean> {
+/** Resolves to null where it has answered. */
+export function slackBodyReader(): (request: IncomingMessage, response: ServerResponse) => Promise<Buffer | null> {
   const bodyOf = bodyBudget(maxBodyBytes);
   return async (request, response) => {
-    const refuse = (status: number, problem: string): false => {
+    const refuse = (status: number, problem: string): null => {
       response.writeHead(status, { "content-type": "text/plain" }).end(`${problem}\n`);
-      return false;
+      return null;
     };
     const sent = bodyOf(request);
     response.once("close", sent.release);
@@ -22,8 +22,7 @@ export function slackBodyReader(): (request: IncomingMessage, response: ServerRe
     if (rawBody === "busy") return refuse(503, "other large requests are being read: try again");
     const overLimit = checkJsonLimits(jsonIn(rawBody.toString(), request.headers["content-type"]));
     if (overLimit !== null) return refuse(413, `the body ${overLimit.problem}`);
-    Object.assign(request, { rawBody });
-    return true;
+    return rawBody;
   };
 }
 

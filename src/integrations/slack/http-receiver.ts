@@ -1,16 +1,16 @@
-// Receives Slack's requests in HTTP mode: checks that the timestamp is fresh, then lets Bolt verify the signature.
+// Receives Slack's requests in HTTP mode, and passes to Bolt only those that are fresh and signed.
 
-import { createSecretKey } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { HTTPReceiver } from "@slack/bolt";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { slackBodyReader } from "./http-body.ts";
 import { slackLogger } from "./logger.ts";
+import { signatureCheck } from "./signature.ts";
 
 export const slackPath = "/slack/events";
 
-/** docs.slack.dev/authentication/verifying-requests-from-slack; Bolt looks at the past only. */
+/** docs.slack.dev/authentication/verifying-requests-from-slack */
 const maxSkewSeconds = 300;
 
 export interface HttpSettings {
@@ -23,10 +23,11 @@ export interface HttpSettings {
 
 export type OtherPathHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
-/** Every body still goes through Bolt's verification. The added checks can only reject a request. */
+/** Bolt's own verification is off, so its listener must be called in one place only: after the signature is checked. */
 export function httpReceiver(settings: HttpSettings): HTTPReceiver {
   const receiver = new HTTPReceiver({
-    signingSecret: asKey(settings.signingSecret),
+    signingSecret: settings.signingSecret,
+    signatureVerification: false,
     endpoints: [slackPath],
     logger: slackLogger(settings.log),
     // Read only after verification, to detect a replayed request.
@@ -35,24 +36,31 @@ export function httpReceiver(settings: HttpSettings): HTTPReceiver {
       slackFreshUntil: freshUntil(String(headers["x-slack-request-timestamp"])),
     }),
   });
-  const verify = receiver.requestListener;
+  const passToBolt = receiver.requestListener;
+  const isSigned = signatureCheck(settings.signingSecret);
   const readBody = slackBodyReader();
   receiver.requestListener = (request, response) => {
     const isSlacks = request.url?.startsWith(slackPath) === true;
     if (!isSlacks && settings.beside?.(request, response) === true) return;
+    const answerEmpty = (status: number): void => {
+      response.writeHead(status).end();
+      request.resume();
+    };
     const timestamp = request.headers["x-slack-request-timestamp"];
-    // Slack's own certificate check carries no timestamp: Bolt answers it, and refuses everything else without one.
+    // Slack's own certificate check carries no timestamp. Anything else without one fails the signature check.
     if (timestamp !== undefined && !isFresh(timestamp, settings.clock.now())) {
       settings.log.warn("a request with a stale or future timestamp was refused");
-      response.writeHead(401);
-      response.end();
-      request.resume();
-      return;
+      return answerEmpty(401);
     }
-    // Bolt reads no other body: it throws, and its server answers 404.
-    if (!isEvent(request)) return verify(request, response);
+    if (!isEvent(request)) return answerEmpty(404);
     readBody(request, response)
-      .then((isRead) => isRead && verify(request, response))
+      .then((body) => {
+        if (body === null) return;
+        if (isSigned(request.headers, body)) return passToBolt(Object.assign(request, { rawBody: body }), response);
+        if (isCertificateCheck(request, body)) return answerEmpty(200);
+        settings.log.warn("a request without a valid signature was refused");
+        answerEmpty(401);
+      })
       .catch(() => response.destroy());
   };
   return receiver;
@@ -61,6 +69,10 @@ export function httpReceiver(settings: HttpSettings): HTTPReceiver {
 /** As Bolt routes. */
 const isEvent = ({ method, url = "" }: IncomingMessage): boolean =>
   method === "POST" && (url === slackPath || URL.parse(url, "http://localhost")?.pathname === slackPath);
+
+/** Slack sends it unsigned. Source: docs.slack.dev/interactivity/implementing-slash-commands. */
+const isCertificateCheck = ({ headers }: IncomingMessage, body: Buffer): boolean =>
+  headers["content-type"] === "application/x-www-form-urlencoded" && /(?:^|&)ssl_check=1(?:&|$)/.test(body.toString());
 
 /** Within five minutes on either side, and written as plain digits. */
 export function isFresh(timestamp: string | readonly string[], nowMs: number): boolean {
@@ -80,8 +92,3 @@ export const serverLimits = {
   keepAliveTimeout: 60_000,
   maxHeaderSize: 16_384,
 } as const;
-
-/** Bolt hands it to createHmac, where reading a text as a key takes a tenth of a command's CPU. An empty one stays for Bolt to refuse. */
-function asKey(secret: string): string {
-  return secret === "" ? secret : (createSecretKey(secret, "utf8") as unknown as string);
-}

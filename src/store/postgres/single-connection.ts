@@ -27,16 +27,16 @@ export async function withOwnConnection<T>(
 ): Promise<T> {
   const { address, connectWithinMs } = settings;
   const firstWithinMs = Math.max(connectWithinMs, firstConnectionMs);
-  const retryOptions = { ...settings, answerWithinMs: 600_000, lockWithinMs: 60_000, idleWithinMs: 60_000 };
+  const longTimeouts = { ...settings, answerWithinMs: 600_000, lockWithinMs: 60_000, idleWithinMs: 60_000 };
   const client = new pg.Client({
-    ...poolConfig(retryOptions, { max: 1, pipeline: true }),
+    ...poolConfig(longTimeouts, { max: 1, pipeline: true }),
     connectionTimeoutMillis: firstWithinMs,
   });
   // An error between statements surfaces with the next statement.
   client.on("error", () => undefined);
   try {
     await client.connect();
-    await beginSession(client, { ...retryOptions, connectWithinMs: firstWithinMs });
+    await beginSession(client, { ...longTimeouts, connectWithinMs: firstWithinMs });
   } catch (error) {
     await closeWithTimeout(client, local);
     throw cannotConnect(error, address, name);

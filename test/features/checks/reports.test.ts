@@ -1,6 +1,7 @@
 // Tests that a report posts once despite kills, and that after an outage only the last hour's newest one is sent.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { features } from "../../../src/app/features.ts";
 import type { AccountConfig, ReportConfig } from "../../../src/core/config/config.ts";
 import { message } from "../../../src/core/messages/message.ts";
 import type { Store } from "../../../src/core/ports/store.ts";
@@ -66,6 +67,7 @@ function handlingOf(store: Store, now: () => number, passes = (): void => undefi
   };
   const rule = makeRule("reads", { subjects: ["account:reports"], verbKinds: ["read"] }, { kind: "allow" });
   const deps = {
+    features,
     store: { ...store, transact },
     clock: { now },
     verbs: new Map([["hello", hello]]),

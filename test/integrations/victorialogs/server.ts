@@ -35,9 +35,9 @@ export async function startVictoriaLogs(t: { after(work: () => Promise<void>): v
     rmSync(directory, { recursive: true, force: true });
   });
   const until = async (isSo: () => Promise<boolean>): Promise<void> => {
-    const retryOptions = Date.now() + readyWithinMs;
+    const readyBy = Date.now() + readyWithinMs;
     while (!(await isSo().catch(() => false))) {
-      if (started.ended() !== undefined || Date.now() > retryOptions)
+      if (started.ended() !== undefined || Date.now() > readyBy)
         throw new Error(`VictoriaLogs is not ready:\n${await tailsOf([started])}`);
       await pause(50);
     }

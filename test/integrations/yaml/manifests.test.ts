@@ -184,12 +184,12 @@ describe("bombs are refusals, and the main loop goes on", () => {
   });
 
   test("a text after a slow one is read", async () => {
-    const retryOptions = openManifests({ deadlineMs: 1_500, nodes: 10_000_000, aliases: 10_000_000, depth: 1_000_000 });
-    assert.ok(isRefusal(await retryOptions.read(hostileYaml["a billion laughs"])));
+    const generous = openManifests({ deadlineMs: 1_500, nodes: 10_000_000, aliases: 10_000_000, depth: 1_000_000 });
+    assert.ok(isRefusal(await generous.read(hostileYaml["a billion laughs"])));
     // On a busy machine the fresh worker itself may need longer than a text is given.
-    let after = await retryOptions.read(head);
-    for (let again = 0; isRefusal(after) && again < 20; again += 1) after = await retryOptions.read(head);
+    let after = await generous.read(head);
+    for (let again = 0; isRefusal(after) && again < 20; again += 1) after = await generous.read(head);
     assert.ok(!isRefusal(after));
-    await retryOptions.close();
+    await generous.close();
   });
 });

@@ -74,13 +74,13 @@ writeFileSync(servers, JSON.stringify({ mcpServers }));
 
 async function inspect(server: string, era: string, words: readonly string[]): Promise<Json> {
   const where = ["--config", servers, "--server", server, "--protocol-era", era, "--stored-auth-only"];
-  const retryOptions = ["--connect-timeout", "60000"];
+  const longTimeout = ["--connect-timeout", "60000"];
   const { failed, stdout, stderr } = await run(suites.inspector, [
     "--cli",
     ...where,
     "--format",
     "json",
-    ...retryOptions,
+    ...longTimeout,
     ...words,
   ]);
   assert.ok(!failed, `${stdout}${stderr}`);
