@@ -1,4 +1,4 @@
-// Tests what `traffic` shows, what `switch` and `canary` refuse, and how their results are verified.
+// Tests what `traffic` shows, what `switch` refuses, and how routes and their metrics are read.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -8,7 +8,6 @@ import { emptyView } from "../../src/core/config/cluster-scope.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { watchEndpoints } from "../../src/dispatch/execute/watch-endpoints.ts";
-import { verdictOf } from "../../src/features/canary/verdict.ts";
 import { gauge } from "../../src/integrations/prometheus/gauge.ts";
 import { checkRouteAccepted, splitAt, splitPatch } from "../../src/kubernetes/routes.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
@@ -56,7 +55,7 @@ test("mutual TLS is inherited from the mesh, names exceptions, and is unknown wh
   assert.match(mutualTls("a", listed([], ["a"]), listed([])), /unknown/);
 });
 
-test("Guarantee (delivery): The bot refuses a traffic switch to a version without ready pods, and a canary that it can't measure", async () => {
+test("Guarantee (delivery): The bot refuses a traffic switch to a version without ready pods", async () => {
   for (const [command, says] of [
     ["switch storefront/thumbnails version=v3", /No ready pod/],
     ["switch storefront/thumbnails version=v1", /already selects/],
@@ -64,25 +63,10 @@ test("Guarantee (delivery): The bot refuses a traffic switch to a version withou
     ["switch storefront/thumbnails version=v2,a=b", /not a label/],
     ["switch storefront/named version=v2", /no port named grpc/],
     ["switch storefront/argo app=other", /Argo Rollouts controls/],
-    ["canary storefront/gallery v3", /has no rule with “v3”/],
-    ["canary storefront/three v2", /exactly one other backend/],
-    ["canary storefront/mixed gallery", /selects 2 workloads/],
-    ["canary storefront/mixed v3", /No DestinationRule/],
-    ["canary storefront/abroad gallery.shop", /not a Service with a selector in storefront/],
-    ["canary storefront/half v2 --steps 50,100", /already gets 50%/],
-    ["canary storefront/gallery v2 --steps 50,10", /rising/],
-    ["canary storefront/gallery v2 --every 1s", /from 10s to 1h/],
-    ["canary storefront/gallery v2 --max-errors 0.05", /with its sign/],
   ] as const) {
     const plan = await bench.plan(command);
     assert.match(isRefusal(plan) ? plan.message : "planned", says, command);
   }
-});
-
-test("a canary's later steps and its limits are part of what is approved", async () => {
-  const flags = ["", "--steps 10,25,90,100", "--every 1m", "--max-errors 2%", "--min-requests 1"];
-  const plans = await Promise.all(flags.map((flag) => planned(`canary storefront/gallery v2 ${flag}`)));
-  assert.equal(new Set(plans.map(({ digest }) => digest)).size, flags.length);
 });
 
 test("Guarantee (delivery): A traffic switch is reported as done only when the EndpointSlices list the new pods and no others", async () => {
@@ -101,22 +85,6 @@ test("Guarantee (delivery): A traffic switch is reported as done only when the E
   const service = bench.sample.objects.get({ kind: "Service", namespace: "storefront", name: "thumbnails" });
   bench.sample.objects.put({ ...service, spec: { ...service.spec, selector: goal.selector } });
   assert.deepEqual(await Promise.all([blue, all, [], green].map(look)), ["aborted", "aborted", "aborted", "reached"]);
-});
-
-test("Guarantee (delivery): A canary step never passes early, without metrics or with too few requests", async () => {
-  const canary = (await planned("canary storefront/gallery v2")).end?.canary;
-  assert.ok(canary !== undefined);
-  for (const [served, expected] of [
-    [{ count: 100, errors: 0.01 }, "wait pass fail"],
-    [{ count: 100, errors: 0.011 }, "fail fail fail"],
-    [{ count: 99.9, errors: 0 }, "wait wait fail"],
-    ["No data.", "wait wait fail"],
-  ] as const) {
-    const kinds: string[] = [4, 5, 7].map(
-      (minutes) => verdictOf(canary, { writtenAt: 0, countsFrom: 0, now: minutes * 60_000 }, served).kind,
-    );
-    assert.equal(kinds.join(" "), expected);
-  }
 });
 
 test("requests are counted for one workload since the step began, and a partial answer is no answer", async () => {

@@ -94,6 +94,7 @@ export const slowFiles: readonly string[] = [
   "test/dispatch/first-limits.test.ts",
   "test/dispatch/follow-ups.test.ts",
   "test/dispatch/parse.test.ts",
+  "test/features/canary/plan.test.ts",
   "test/guarantees/identity.test.ts",
   "test/guarantees/manifests-at-rest.test.ts",
   "test/guarantees/planted-secrets.test.ts",
