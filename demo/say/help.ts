@@ -13,7 +13,8 @@ Steps. The people are ana, ben, chloe, dev, eve and finn.
   "ben: deny [ID] [because REASON]"
                                   votes on that request, or on the newest one that waits; where none
                                   waits, the line is typed as a command
-  "ana: press LABEL"              presses the newest button with that label
+  "ana: press LABEL [#N]"         presses the button with that label in the newest message that has
+                                  one; #N picks among several, counted from 1
   "ana: submit [FIELD=VALUE; ...]"
                                   submits the form that is open; it is printed with each <FIELD>
   "wait SECONDS"                  prints what the bot says meanwhile
@@ -27,6 +28,7 @@ Options
                     An outside system with an address of your own is really called there.
   --objects FILE    puts Kubernetes objects into the sample cluster first: YAML or JSON, several
                     documents or a List, with their status. May be repeated.
+                    A Namespace must come before the objects in it.
   --signed-out      nobody has signed in; by default all six have
   --print-config    prints the configuration that would be used, and ends
   --help

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
+import { textOrThrow } from "../../src/core/text/decode-text.ts";
 import { type InputFile, parseStep, type Step } from "./steps.ts";
 
 export interface Options {
@@ -49,9 +50,10 @@ export function readOptions(args: readonly string[], directory: string): Options
 function readInput(directory: string, name: string): InputFile {
   const path = resolve(directory, name);
   try {
-    return { name, path, content: readFileSync(path, "utf8") };
+    return { name, path, content: textOrThrow(readFileSync(path), name) };
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
+    if (code === undefined) throw cause;
     throw new Error(code === "ENOENT" ? `There is no file ${name}.` : `${name} can't be read (${code}).`, { cause });
   }
 }

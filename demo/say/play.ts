@@ -2,6 +2,7 @@
 import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { stringify } from "yaml";
+import { counted } from "../../src/core/text/plural.ts";
 import type { ObjectAccess, Where } from "../cluster/objects.ts";
 import type { ActOutcome } from "../slack/acts/outcome.ts";
 import { elementsOf } from "../slack/block-ids.ts";
@@ -101,11 +102,18 @@ async function vote(session: Session, step: Vote): Promise<void> {
   await submit(session, step.user, step.reason === null ? {} : { reason: step.reason });
 }
 
-async function pressLabel(session: Session, user: User, label: string): Promise<void> {
+async function pressLabel(session: Session, user: User, typed: string): Promise<void> {
+  const [, label = typed, position] = /^(.*) #(\d+)$/s.exec(typed) ?? [];
   const labelOf = ({ element }: Button): string => textOf(objOf(element.text).text);
   const buttons = buttonsFor(session, user);
-  const button = buttons.findLast((one) => labelOf(one).toLowerCase() === label.toLowerCase());
+  const named = buttons.filter((one) => labelOf(one).toLowerCase() === label.toLowerCase());
+  const newest = named.filter(({ message }) => message === named.at(-1)?.message);
+  const button = position === undefined && newest.length > 1 ? undefined : newest[Number(position ?? 1) - 1];
   if (button !== undefined) return press(session, user, button);
+  if (newest.length > 0)
+    throw new Error(
+      `The message has ${counted(newest.length, "button")} "${label}". Pick one, as in "press ${label} #1".`,
+    );
   const labels = [...new Set(buttons.map(labelOf))].join(", ") || "none";
   throw new Error(`${user.name} sees no button "${label}". The buttons are: ${labels}.`);
 }

@@ -24,7 +24,8 @@ function say(t: TestContext, args: readonly string[], onOutput?: (child: ChildPr
   t.after(() => rmSync(cwd, { recursive: true }));
   const temporary = join(cwd, "t");
   mkdirSync(temporary);
-  for (const [name, content] of Object.entries(files)) writeFileSync(join(cwd, name), content);
+  for (const [name, content] of Object.entries(files))
+    writeFileSync(join(cwd, name), name === "objects.yaml" ? Buffer.from(`\ufeff${content}`, "utf16le") : content);
   const options = { cwd, env: { ...process.env, TMPDIR: temporary } };
   return new Promise((done) => {
     const child = execFile(process.execPath, [resolve("demo/say/main.ts"), ...args], options, (_, out, err) => {
@@ -35,7 +36,7 @@ function say(t: TestContext, args: readonly string[], onOutput?: (child: ChildPr
   });
 }
 
-test("a rollback is asked for, approved and carried out, with one's own configuration and objects", async (t) => {
+test("a rollback is asked for, approved and carried out, with one's own configuration, and objects saved as UTF-16", async (t) => {
   const { code, out, err, leftovers } = await say(t, [
     ...["--config", "config.yaml", "--objects", "objects.yaml"],
     ...["ana: status", "ana: get configmaps -n shop", "ana: approve"],
@@ -53,6 +54,19 @@ test("a step that cannot be played ends the run with exit code 1", async (t) => 
   const { code, out, err, leftovers } = await say(t, ["ana: press Launch", "ana: status"]);
   assert.match(err, /Step 1, "ana: press Launch": ana sees no button "Launch"/);
   assert.deepEqual([code, out, leftovers], [1, "> ana: press Launch\n", []]);
+});
+
+test("of two equal buttons in one message, none is pressed on a guess", async (t) => {
+  const steps = [
+    "ana in #payments: alerts",
+    "ana: press Declare an incident #1",
+    "ana: alerts",
+    "ana: press Declare an incident",
+  ];
+  const { code, out, err } = await say(t, steps);
+  assert.match(out, /inc-1-checkout/);
+  assert.match(err, /Step 4.*has 2 buttons "Declare an incident"/);
+  assert.equal(code, 1);
 });
 
 test("a wrong step or a wrong configuration ends with exit code 2 before any step is played", async (t) => {

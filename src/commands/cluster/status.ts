@@ -253,7 +253,8 @@ function known(one: ClusterStatus, overview: Overview): readonly Part[] {
       columns: ["WORKLOAD", "READY", "HEALTH", "IMAGES"],
       rows: listed.map((row) => rowOf(row, one.scope.kind)),
     });
-  if (left > 0) parts.push({ kind: "small", text: [`and ${left} healthy ones. To see them, name a namespace.`] });
+  if (left > 0)
+    parts.push({ kind: "small", text: [`and ${counted(left, "healthy one")}. To see them, name a namespace.`] });
   for (const row of bad.slice(0, maxExplained))
     parts.push({
       kind: "text",
