@@ -85,7 +85,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   echarts: ["src/integrations/pictures", "bench"],
   "@resvg/": ["src/integrations/pictures"],
   kysely: ["src/store", "test"],
-  bullmq: ["src/jobs/bullmq", "bench"],
+  bullmq: ["src/jobs/bullmq", "bench", "test"],
   ioredis: ["src/jobs/bullmq", "bench", "test"],
   pg: ["src/store/postgres", "src/jobs/bullmq", "bench", "test"],
   ajv: ["src/config", "src/audit", "src/integrations/operators/schema", "test"],

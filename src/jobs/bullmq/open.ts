@@ -1,5 +1,6 @@
 // Opens a BullMQ queue and worker for each job pool, the same way on Redis and on PostgreSQL.
 import type { BackendClasses, Job as BullJob, Queue as BullQueue, IQueueBackend, Worker } from "bullmq";
+import { errorMessage } from "../../core/text/error-message.ts";
 import { concurrencyOf, type JobPool, jobPools } from "../pools.ts";
 import { type Hint, type Queue, type QueueDeps, within } from "../queue.ts";
 
@@ -56,6 +57,12 @@ export async function openBullMq<B extends IQueueBackend, C>(
     await close();
     throw error;
   }
+  for (const [lane, worker] of Object.entries(workers))
+    worker
+      .run()
+      .catch((error: unknown) =>
+        needs.log.warn("a worker of the queue has ended", { lane, says: errorMessage(error) }),
+      );
   return {
     add: (lane, hints, now) =>
       within(
@@ -113,7 +120,7 @@ function workerOf<B extends IQueueBackend, C>(
   { classes, consumer, prefix }: BullBackend<B, C>,
   lane: JobPool,
   { log, take, limits }: QueueDeps,
-): Pick<Worker<Hint>, "close" | "waitUntilReady"> {
+): Pick<Worker<Hint>, "close" | "waitUntilReady" | "run"> {
   const takeHint = ({ data }: BullJob<Hint>): Promise<void> => take(lane, data);
   const worker = new classes.Worker<Hint>(nameOf(lane), takeHint, {
     connection: consumer,
@@ -125,6 +132,8 @@ function workerOf<B extends IQueueBackend, C>(
     drainDelay: 5,
     // Retries this soon after an outage, instead of BullMQ's 15 s.
     runRetryDelay: 1_000,
+    // A running worker whose first connection has failed retries without ever yielding, which would freeze the process.
+    autorun: false,
   });
   worker.on("error", (error: Error) => log.debug("a worker of the queue had trouble", { lane, says: error.message }));
   return worker;
