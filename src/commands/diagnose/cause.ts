@@ -30,7 +30,7 @@ export interface Cause {
   readonly isRisk?: true;
   /** The layers that can cause it, if not every earlier one can: no crash makes a certificate expire. */
   readonly comesFrom?: readonly Layer[];
-  /** `means`, `shownBy` and `mend` are for the docs page of causes, a sentence or two each. */
+  /** `means`, `shownBy` and `fix` are for the docs page of causes, a sentence or two each. */
   readonly means: string;
   readonly shownBy: string;
   readonly fix: string;
