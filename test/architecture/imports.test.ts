@@ -44,15 +44,17 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "commands/checks/topics/index.ts": [...pure, "commands", "integrations/index.ts"],
   "operator-kit": ["core", "integrations/https", "integrations/nats/broker.ts"],
   integrations: ["core"],
+  ...Object.fromEntries(["secretlint", "https", "pictures"].map((name) => [`integrations/${name}`, ["core"]])),
   ...Object.fromEntries(
-    ["slack", "secretlint", "oidc", "https", "syslog", "pictures"].map((name) => [`integrations/${name}`, ["core"]]),
+    ["slack", "oidc", "syslog", "nats", "otlp-logs", "cloud"].map((name) => [
+      `integrations/${name}`,
+      ["core", "integrations/https"],
+    ]),
   ),
-  ...Object.fromEntries(
-    ["nats", "s3", "otlp-logs"].map((name) => [`integrations/${name}`, ["core", "integrations/https"]]),
-  ),
-  "integrations/kubernetes": ["core", "kubernetes"],
+  "integrations/s3": ["core", "integrations/https", "integrations/cloud"],
+  "integrations/kubernetes": ["core", "kubernetes", "integrations/https", "integrations/cloud"],
   "integrations/yaml": ["core", "kubernetes"],
-  "integrations/system": ["core", "integrations/https", "integrations/nats/broker.ts"],
+  "integrations/system": ["core", "integrations/https", "integrations/cloud", "integrations/nats/broker.ts"],
   ...Object.fromEntries(systems.map(({ name }) => [`integrations/${name}`, system])),
   // It finds the series of a workload by the names of its pods.
   "integrations/prometheus": [...system, "kubernetes"],
@@ -77,6 +79,11 @@ const homes: Readonly<Record<string, readonly string[]>> = {
     "bench",
     "test",
   ],
+  "@aws-sdk/": ["src/integrations/cloud"],
+  "@smithy/": ["src/integrations/cloud"],
+  "google-auth-library": ["src/integrations/cloud"],
+  "@azure/": ["src/integrations/cloud"],
+  "@clack/": ["src/cli/init"],
   "@nats-io/": ["src/integrations/nats", "bench", "test"],
   "openid-client": ["src/integrations/oidc"],
   "oidc-provider": ["test"],
@@ -94,6 +101,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   yaml: [
     "src/config",
     "src/cli/operator.ts",
+    "src/cli/init",
     "src/integrations/yaml",
     "src/integrations/github-actions/inputs.ts",
     "demo",
