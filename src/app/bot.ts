@@ -23,6 +23,8 @@ export interface BotOptions {
   readonly secrets: Secrets;
   readonly log: Log;
   readonly clock?: Clock;
+  /** Posts three things to try after an installation's first start. The demo has its own greeting. */
+  readonly postsWelcome?: true;
   /** Overrides the accepted configuration, for tests of settings that would need a larger file. */
   readonly over?: (accepted: Config) => Config;
   /** Overrides a linked person's names in a cluster; for tests. */

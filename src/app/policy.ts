@@ -54,6 +54,8 @@ export interface AcceptedPolicySettings {
   readonly auditChannel: string;
   readonly log: Pick<Log, "warn">;
   readonly told: () => void;
+  /** Runs in the transaction that accepts an installation's first policy, so exactly once. */
+  readonly onFirstStart?: (tx: Tx) => Promise<void>;
 }
 
 interface Accepted {
@@ -133,6 +135,7 @@ async function acceptedAtStart(tx: Tx, settings: AcceptedPolicySettings): Promis
   const details = { policy: policy.digest, before: null, rules: policy.rules.length, by: "the first start" };
   await appendAudit(tx, plainEvent("policy.loaded", { actor: null, details }), settings.auditChannel);
   await tx.settings.set("policy", first);
+  await settings.onFirstStart?.(tx);
   return first;
 }
 

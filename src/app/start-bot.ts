@@ -39,6 +39,7 @@ import { openWorkspace } from "./slack.ts";
 import { takeSocketSlot } from "./socket-slot.ts";
 import { steadyClock } from "./steady-clock.ts";
 import { readVersion } from "./version.ts";
+import { putWelcome } from "./welcome.ts";
 import { makePendingRestart } from "./when-idle.ts";
 import { startWorkers } from "./workers.ts";
 
@@ -105,9 +106,10 @@ async function openRun(options: RunOptions): Promise<BotRun> {
     const told = (): void => base.notifier.ring({ audit: 0 });
     const clockWatch = watchTheClock({ ...base, ...record, channelId: audit, told });
     closing.add(() => clockWatch.stop());
-    acceptedPolicy = await openPolicy(
-      acceptedPolicySettings(base, options, { store: record.store, auditChannel: audit }),
-    );
+    acceptedPolicy = await openPolicy({
+      ...acceptedPolicySettings(base, options, { store: record.store, auditChannel: audit }),
+      ...(options.postsWelcome && { onFirstStart: (tx) => putWelcome(tx, config, workspace.channels.approvals) }),
+    });
     const ruled = { ...base, config: base.inForce() };
     await recordStart(ruled, record.store, audit);
     const parts = { options, record, workspace, operations, checkpointer, clockWatch, commandLine };

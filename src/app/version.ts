@@ -1,18 +1,20 @@
-// Reads the program's version from package.json.
-import { readFileSync } from "node:fs";
+// Finds the files of the program's own package, and reads its version.
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 
 /** Beside `src/` in a checkout, one folder further up in the published package. */
-const places = ["../../package.json", "../../../package.json"];
+const roots = ["../../", "../../../"];
+
+/** The path of a file that is shipped beside package.json. */
+export function packageFile(name: string): string {
+  const root = roots
+    .map((place) => fileURLToPath(new URL(place, import.meta.url)))
+    .find((folder) => existsSync(join(folder, "package.json")));
+  if (root === undefined) throw new Error("package.json is not beside the program");
+  return join(root, name);
+}
 
 export function readVersion(): string {
-  for (const place of places) {
-    try {
-      const parsed: unknown = JSON.parse(readFileSync(new URL(place, import.meta.url), "utf8"));
-      if (typeof parsed === "object" && parsed !== null && "version" in parsed && typeof parsed.version === "string")
-        return parsed.version;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-    }
-  }
-  throw new Error("package.json is not beside the program");
+  return (JSON.parse(readFileSync(packageFile("package.json"), "utf8")) as { readonly version: string }).version;
 }

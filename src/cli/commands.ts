@@ -10,15 +10,27 @@ export interface CliCommand {
   readonly help: string;
   /** Scripts take its exit status 0 as an approval. */
   readonly isGate?: true;
+  /** It needs the bot's secrets, so it reads countersign.env beside the configuration. */
+  readonly readsEnvFile?: true;
   readonly load: () => Promise<CliRun>;
 }
 
 export const cliCommands: readonly CliCommand[] = [
   {
+    name: "init",
+    usage:
+      "countersign init [--config FILE] [--kubeconfig FILE]\ncountersign init --no-input --runs-on cluster|machine [--image REPOSITORY] --policy read-only|one-approval|two-approvals\n  --engineers @GROUP|NAME,… --approvers @GROUP|NAME,… [--approvals-channel NAME] [--audit-channel NAME] CLUSTER\ncountersign init --add cluster CLUSTER\ncountersign init --add alerts [--on-call @GROUP|NAME,…] [--time-zone ZONE] [--url URL]\ncountersign init --add sign-in --url URL --issuer URL --client-id ID --slack-client-id ID --idp-engineers GROUP --idp-approvers GROUP\n  [--user-prefix TEXT]\nCLUSTER: [--context NAME] [--name NAME] [--environment production|staging] [--with TOOL,…|none] [--prometheus-url URL]\n  [--alertmanager-url URL] [--loki-url URL] [--cloud-identity ID] [--bot-user NAME]\ncountersign init --link",
+    summary: "set up the bot, or add a cluster, alerts or sign-in",
+    help: "Asks questions, writes the configuration and what installs it, and ends with doctor. A flag answers its question. With\n--no-input, or without a terminal, nothing is asked, and secrets come from SLACK_BOT_TOKEN and SLACK_APP_TOKEN (for sign-in\nOIDC_CLIENT_SECRET and SLACK_CLIENT_SECRET). --link prints the link that creates the Slack app. TOOL is prometheus,\nalertmanager, loki, argo-cd, flux, rollouts or helm; by default those that are found, except helm.\nIt changes nothing in a cluster. In Slack it joins or creates two channels. --overwrite changes existing files without asking,\nand --allow-lockout writes a policy whose next change nobody could approve. Exits with 1 if doctor finds a failure.\nSee docs/start/install.md.",
+    readsEnvFile: true,
+    load: async () => (await import("./init.ts")).init,
+  },
+  {
     name: "start",
     usage: "countersign start [--config FILE]",
     summary: "run the bot",
-    help: "Needs SLACK_BOT_TOKEN, and SLACK_APP_TOKEN for Socket Mode or SLACK_SIGNING_SECRET for HTTP mode. The configuration is\ncountersign.yaml unless --config or COUNTERSIGN_CONFIG says otherwise. Exits with 70 after a fault that nothing caught, and with\n76 when Slack closed the connection for good: let a supervisor restart it.",
+    help: "Needs SLACK_BOT_TOKEN, and SLACK_APP_TOKEN for Socket Mode or SLACK_SIGNING_SECRET for HTTP mode, in the environment or in\ncountersign.env beside the configuration. That is countersign.yaml unless --config or COUNTERSIGN_CONFIG says otherwise.\nExits with 70 after a fault that nothing caught, and with 76 when Slack closed the connection for good: let a supervisor\nrestart it.",
+    readsEnvFile: true,
     load: async () => (await import("./start.ts")).start,
   },
   {
@@ -34,6 +46,7 @@ export const cliCommands: readonly CliCommand[] = [
       "countersign plan VERB … [-f FILE] [--config FILE] [--as USER_ID | --groups NAME,…] [--agent CLIENT_ID] [--json]",
     summary: "show the plan, digest, risk facts and needed approvals of a command",
     help: "Computes what the same command in Slack would request, and changes nothing. -f names a manifest, - reads it from the\nstandard input. --as names the Slack user whose groups in the configuration count, --groups the groups themselves (Slack's\nuser groups are known to the running bot only); without either, somebody in no group. --agent asks as their agent.\nExits with 0 when the policy would allow it or ask for approvals, with 1 when it would refuse.",
+    readsEnvFile: true,
     load: async () => (await import("./plan.ts")).plan,
   },
   {
@@ -41,6 +54,7 @@ export const cliCommands: readonly CliCommand[] = [
     usage: "countersign diagnose [TARGET] [--why] [--config FILE] [--json]",
     summary: "find out what is wrong with a workload, a node, a namespace or a cluster, and since when",
     help: "The same facts and checks as /ops diagnose, read with the rights of the configuration's kubeconfig: it needs neither Slack nor a\nrunning bot. --why prints all evidence with its weight. Changes nothing. Exits with 0 when nothing is wrong, with 1 when something\nis or when it can't be told.",
+    readsEnvFile: true,
     load: async () => (await import("./diagnose.ts")).diagnose,
   },
   {
@@ -71,6 +85,7 @@ export const cliCommands: readonly CliCommand[] = [
     usage: "countersign migrate [--dry-run] [--config FILE]",
     summary: "migrate the tables of a PostgreSQL database to this version",
     help: "Works on the database of DATABASE_URL, or of the variable that database.urlEnv names. The bot does the same when it starts;\nreplicas that start together wait for each other. --dry-run prints the SQL and changes nothing. A SQLite store needs no\nmigration by hand.",
+    readsEnvFile: true,
     load: async () => (await import("./migrate.ts")).migrate,
   },
   {
@@ -78,6 +93,7 @@ export const cliCommands: readonly CliCommand[] = [
     usage: "countersign migrate-to-postgres [--dry-run] [--config FILE]",
     summary: "copy the SQLite store into an empty PostgreSQL database",
     help: "Stop the bot first. Every table is copied in one transaction and compared row by row, and the copied audit log is verified.\nIf anything differs, nothing is kept. The old file stays as store.db.moved (store.db.moved-2 after a second migration).\n--dry-run verifies the audit log here and shows what would be copied. Afterwards start the bot with DATABASE_URL.",
+    readsEnvFile: true,
     load: async () => (await import("./migrate-to-postgres.ts")).migrateToPostgres,
   },
   {
@@ -86,6 +102,7 @@ export const cliCommands: readonly CliCommand[] = [
       "countersign audit verify [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR] [--config FILE]\ncountersign audit export --out FILE [--archive DIR] [--config FILE]\ncountersign audit export --to s3://BUCKET/PREFIX|syslog+tls://HOST:PORT|syslog+tcp://HOST:PORT|otlp+https://HOST/v1/logs --state FILE\n                         [--ca FILE] [--log FILE] [--config FILE]\ncountersign audit prove REQUEST --out DIR [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR] [--config FILE]\ncountersign audit check-proof PROOF RECORD [--key VKEY|FILE]\ncountersign audit bundle --from DAY --until DAY --out FILE [--control NAME] [--signing-key FILE] [--archive DIR] [--config FILE]\ncountersign audit check-bundle FILE [--key VKEY|FILE]\ncountersign audit prune --dry-run [--config FILE]",
     summary: "verify, export and prove the audit log",
     help: "Reads the log from the running bot, or else from its store. With --log, --checkpoints and --key it needs neither a bot nor\na configuration: see docs/security/audit-log.md. export --to sends what is new since the last time, which --state remembers, in order and at least\nonce; S3 takes AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY (AWS_SESSION_TOKEN, AWS_ENDPOINT_URL_S3), OTLP takes\nOTEL_EXPORTER_OTLP_HEADERS. --archive adds\nthe pruned content again. prune --dry-run shows what the running bot would prune next. The bot prunes by itself, as set in\nretention; to delete content sooner, shorten retention.",
+    readsEnvFile: true,
     load: async () => (await import("./audit.ts")).audit,
   },
   {
@@ -138,6 +155,7 @@ export const cliCommands: readonly CliCommand[] = [
     usage: "countersign doctor [--config FILE]",
     summary: "check tokens, scopes, clusters, rights, policy, clock and store",
     help: "Shows what is wrong and how to fix it. Changes nothing. Exits with 1 when a check failed.",
+    readsEnvFile: true,
     load: async () => (await import("./doctor.ts")).doctor,
   },
 ];

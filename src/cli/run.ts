@@ -1,9 +1,11 @@
 // Runs one CLI command: finds it, loads its module, and turns any error into a message and an exit status.
 
+import { parseArgs } from "node:util";
 import { readVersion } from "../app/version.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { UsageError } from "./args.ts";
 import { type CliCommand, findCommand, helpText } from "./commands.ts";
+import { envFileBeside, loadEnvFile } from "./env-file.ts";
 import { flushLog, openLog } from "./log.ts";
 import { problem } from "./output.ts";
 import { killIfWriteHangs } from "./standard-error.ts";
@@ -30,12 +32,22 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
     return 0;
   }
   try {
+    if (command.readsEnvFile === true) {
+      const { configFile } = await import("./settings.ts");
+      loadEnvFile(envFileBeside(configFile(configFlagIn(rest), env)), env);
+    }
     return await (await command.load())(rest, env);
   } catch (error) {
     return exitStatusAfter(command, error);
   } finally {
     if (!(await flushLog(lastLinesWithinMs))) killIfWriteHangs();
   }
+}
+
+/** The command itself parses its arguments strictly. */
+function configFlagIn(args: readonly string[]): string | undefined {
+  const { config } = parseArgs({ args: [...args], options: { config: { type: "string" } }, strict: false }).values;
+  return typeof config === "string" ? config : undefined;
 }
 
 /** An unread log or a hanging disk must not delay the exit. */

@@ -58,7 +58,7 @@ export function readIfThere(file: string, check?: PolicyCheck): Config | ConfigE
     return readConfigFile(file, check);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-    throw new Error(`${file} not found. Use --config FILE, or copy countersign.example.yaml to countersign.yaml.`, {
+    throw new Error(`${file} not found. Use --config FILE, or create it with: countersign init`, {
       cause: error,
     });
   }

@@ -27,7 +27,7 @@ export const start: CliRun = async (argv, env) => {
   const bot = await Promise.race([
     fault,
     signal,
-    startBot({ config, reread: () => readConfigFile(file), secrets, log }),
+    startBot({ config, reread: () => readConfigFile(file), secrets, log, postsWelcome: true }),
   ]);
   // The bot has not fully started, so there is nothing to stop cleanly. Stored work resumes at the next start.
   if (bot === "fault") return faultExitCode;

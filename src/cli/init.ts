@@ -1,0 +1,185 @@
+// `countersign init`: asks what it needs, writes the files of an installation or adds to them, and runs `doctor`.
+import { existsSync } from "node:fs";
+import { basename, dirname, join, relative, resolve } from "node:path";
+import { loadContext } from "../app/load-context.ts";
+import { packageFile } from "../app/version.ts";
+import { checkPolicy } from "../approvals/lint/check.ts";
+import { isConfigErrors, loadConfig } from "../config/load.ts";
+import { renderConfigErrors } from "../config/problem.ts";
+import type { Config } from "../core/config/config.ts";
+import { listAt } from "../core/json/json.ts";
+import { parseOptions } from "../core/text/cli-options.ts";
+import { UsageError } from "./args.ts";
+import type { CliRun } from "./commands.ts";
+import { podParts, runDoctor } from "./doctor.ts";
+import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
+import { addAlerts } from "./init/alerts.ts";
+import { shellWord } from "./init/answers.ts";
+import { addCluster } from "./init/clusters.ts";
+import { beside, casesFileOf, type Draft, readText, YamlFile } from "./init/draft.ts";
+import { type OutputFile, writeFiles } from "./init/files.ts";
+import { confirmApprovable } from "./init/lockout.ts";
+import { podKubeconfigName } from "./init/pod-access.ts";
+import { addBaseRules, askPolicy, startingPolicyOf } from "./init/policies.ts";
+import { Cancelled, Questions } from "./init/questions.ts";
+import { rbacFiles } from "./init/rbac-files.ts";
+import { addSignIn } from "./init/sign-in.ts";
+import { appLink, askChannels, askPeople, openWorkspace, prepareChannels, type Workspace } from "./init/slack.ts";
+import { firstCommand, ownCommand, rbacSteps, startSteps, type Written } from "./init/steps.ts";
+import { runbookFilesBeside } from "./runbook-directory.ts";
+import { configFile, readConfig } from "./settings.ts";
+
+const answerFlags = [
+  ...["add", "runs-on", "image", "policy", "engineers", "approvers", "approvals-channel", "audit-channel"],
+  ...["context", "name", "environment", "with", "prometheus-url", "alertmanager-url", "loki-url"],
+  ...["cloud-identity", "bot-user", "on-call", "time-zone", "url"],
+  ...["issuer", "client-id", "slack-client-id", "idp-engineers", "idp-approvers", "user-prefix"],
+];
+
+const options = {
+  config: { type: "string" },
+  kubeconfig: { type: "string" },
+  link: { type: "boolean" },
+  "no-input": { type: "boolean" },
+  overwrite: { type: "boolean" },
+  "allow-lockout": { type: "boolean" },
+  ...Object.fromEntries(answerFlags.map((flag) => [flag, { type: "string" } as const])),
+} as const;
+
+export const init: CliRun = async (argv, env) => {
+  const { values } = parseOptions({ args: [...argv], options, strict: true });
+  const { config: file, kubeconfig = null, link, "no-input": noInput, overwrite, "allow-lockout": allowLockout, ...answers } = values;
+  const questions = new Questions(answers, noInput !== true && process.stdin.isTTY === true && process.stdout.isTTY === true);
+  if (link === true) {
+    questions.print(appLink());
+    return 0;
+  }
+  try {
+    const draft = await openDraft(questions, configFile(file, env));
+    const workspace = await openWorkspace(questions, draft, env);
+    const run = { questions, draft, workspace, kubeconfig, env };
+    const afterWriting = await (draft.config.isNew ? setUp(run) : add(run));
+    questions.refuseUnusedFlags();
+    const config = load(draft);
+    await confirmApprovable(questions, config, workspace, allowLockout === true);
+    const changed = await writeFiles(questions, filesOf(draft, config), overwrite === true);
+    questions.say(`Wrote ${changed.join(", ")}.`);
+    await afterWriting?.();
+    return await finish(questions, { draft, config, changed, kubeconfig }, { ...env, ...Object.fromEntries(draft.secrets) });
+  } catch (error) {
+    if (!(error instanceof Cancelled)) throw error;
+    questions.print("Stopped. No file was written.");
+    return 1;
+  }
+};
+
+async function openDraft(questions: Questions, file: string): Promise<Draft> {
+  const schema = relative(resolve(dirname(file)), packageFile("countersign.schema.json"));
+  const config = new YamlFile(file, `# yaml-language-server: $schema=${schema}\n\nclusters: []\n`);
+  if (config.isNew && questions.has("add")) throw new UsageError(`There is no ${file} to add to. Run init without --add first.`);
+  const isInPod = config.isNew
+    ? (await questions.select({ flag: "runs-on", message: "Where will the bot run?" }, [
+        { value: "cluster", label: "In a cluster", hint: "by Helm, with a service account of its own" },
+        { value: "machine", label: "On this machine", hint: "with a context of your kubeconfig" },
+      ])) === "cluster"
+    : readConfig(file).clusters.some(({ access }) => access.kind === "in-cluster");
+  const values = isInPod ? new YamlFile(join(dirname(file), "values.yaml"), "# Values of Countersign's Helm chart.\n\nimage: {}\n") : null;
+  if (values?.isNew === true && !config.isNew)
+    throw new UsageError(`The bot runs in a cluster, so init also edits the chart's values. Put them into ${values.file}.`);
+  if (values !== null && config.isNew) {
+    const repository = await questions.text({
+      flag: "image",
+      message: "To which repository will you push its image? Such as registry.example.com/countersign",
+      check: (answer) => (/^[a-z0-9][\w.-]*(:\d+(?=\/))?(\/[a-z0-9][a-z0-9._-]*)*$/.test(answer) ? null : "Write the repository without a tag and without https://."),
+    });
+    values.set(["image", "repository"], repository);
+  }
+  const cases = new YamlFile(casesFileOf(file), `# To run these cases: countersign policy test ${basename(casesFileOf(file))}\n\npolicy: ${JSON.stringify(basename(file))}\n`);
+  return { config, cases, values, podKubeconfig: null, secrets: new Map(), otherFiles: new Map(), addedClusters: new Map(), manualSteps: [] };
+}
+
+interface Run {
+  readonly questions: Questions;
+  readonly draft: Draft;
+  readonly workspace: Workspace;
+  readonly kubeconfig: string | null;
+  readonly env: NodeJS.ProcessEnv;
+}
+
+/** Returns what changes Slack, so that a cancelled run leaves nothing behind. */
+async function setUp({ questions, draft, workspace, kubeconfig }: Run): Promise<() => Promise<void>> {
+  const { config } = draft;
+  const channels = await askChannels(questions, workspace, draft);
+  const people = new Set<string>();
+  const groups = { engineers: "Who may look at the clusters and ask for changes?", approvers: "Who approves?" };
+  for (const [name, message] of Object.entries(groups)) {
+    const { ids, source, comment } = await askPeople(questions, workspace, { flag: name, message });
+    config.add(["groups"], { name, ...source }, comment);
+    for (const id of ids) people.add(id);
+  }
+  const checkpoints = draft.values === null ? "./countersign-checkpoints" : "/var/lib/countersign-checkpoints";
+  config.set(["audit"], { checkpoints });
+  const approvals = await askPolicy(questions);
+  addBaseRules(draft, approvals);
+  do await addCluster(questions, draft, { kubeconfig, approvals });
+  while (await questions.confirm("Add another cluster?", false));
+  const hasAlertmanager = listAt(config.json, "alertmanager").length > 0;
+  if (questions.has("on-call") || (hasAlertmanager && (await questions.confirm("Should critical alerts open incidents?", true))))
+    await addAlerts(questions, draft, workspace);
+  return () => prepareChannels(questions, workspace, channels, [...people]);
+}
+
+async function add({ questions, draft, workspace, kubeconfig, env }: Run): Promise<undefined> {
+  const what = await questions.select({ flag: "add", message: `${draft.config.file} exists. What do you want to add?` }, [
+    { value: "cluster", label: "A cluster" },
+    { value: "alerts", label: "Incidents from Alertmanager's alerts" },
+    { value: "sign-in", label: "Company sign-in", hint: "people then act with their own rights" },
+  ]);
+  if (what === "cluster") await addCluster(questions, draft, { kubeconfig, approvals: startingPolicyOf(draft) });
+  else if (what === "alerts") await addAlerts(questions, draft, workspace);
+  else await addSignIn(questions, draft, env);
+}
+
+function load({ config: { text, file } }: Draft): Config {
+  const config = loadConfig(text, file, { ...loadContext, check: checkPolicy, runbookFiles: runbookFilesBeside(file) });
+  if (!isConfigErrors(config)) return config;
+  throw new UsageError(`These answers give a configuration with errors, so no file was written.\n${renderConfigErrors(config)}`);
+}
+
+function filesOf(draft: Draft, config: Config): readonly OutputFile[] {
+  const { cases, values, podKubeconfig, secrets } = draft;
+  const envFile = envFileBeside(draft.config.file);
+  const gitignore = beside(draft, ".gitignore");
+  const ignored = [envFileName, podKubeconfigName, ".countersign/", "countersign-checkpoints/"];
+  if (secrets.size > 0 && readText(gitignore)?.includes(envFileName) === false)
+    draft.manualSteps.push(`Keep the secrets out of Git. Add to ${gitignore}: ${ignored.join(" ")}`);
+  const yamlFiles = [draft.config, ...(listAt(cases.json, "cases").length > 0 ? [cases] : []), ...(values ? [values] : [])];
+  return [
+    ...yamlFiles.map(({ file, text }) => ({ file, text })),
+    ...rbacFiles(draft, config),
+    ...[...draft.otherFiles].map(([file, text]) => ({ file, text })),
+    ...(podKubeconfig ? [{ file: podKubeconfig.file, text: podKubeconfig.text, isSecret: true }] : []),
+    ...(secrets.size > 0 ? [{ file: envFile, text: withVariables(readText(envFile) ?? "", secrets), isSecret: true }] : []),
+    ...(existsSync(gitignore) || !draft.config.isNew ? [] : [{ file: gitignore, text: `${ignored.join("\n")}\n` }]),
+  ];
+}
+
+/** On this machine `doctor` can check the bot's rights, so it waits until they are applied. */
+async function finish(questions: Questions, written: Written, env: NodeJS.ProcessEnv): Promise<number> {
+  const { draft } = written;
+  const isLocal = draft.values === null;
+  let rbac = rbacSteps(written);
+  if (isLocal && questions.isInteractive && rbac.length > 0) {
+    questions.print(`\n${rbac.join("\n")}\n`);
+    const isApplied = await questions.confirm("Is it applied? Then doctor checks the rights too.", true).catch(() => false);
+    if (isApplied) rbac = [];
+  }
+  const skip = isLocal ? (rbac.length > 0 ? (["clusters"] as const) : []) : podParts;
+  const write = (text: string): void => void process.stdout.write(text);
+  write("\n");
+  const { failed } = await runDoctor({ file: draft.config.file, env, write, skip });
+  const fix = failed === 0 ? [] : [`Fix what doctor found. To check again:\n  ${ownCommand(env)} doctor --config ${shellWord(draft.config.file)}`];
+  const steps = [...fix, ...rbac, ...startSteps(written, env), ...draft.manualSteps, firstCommand(written)];
+  questions.print(`\nNext:\n${steps.map((step, index) => `${index + 1}. ${step.replaceAll("\n", "\n ")}`).join("\n")}`);
+  return failed === 0 ? 0 : 1;
+}

@@ -1,0 +1,19 @@
+// Checks and quotes typed answers. Each check returns what is wrong, or null.
+
+export function checkHttpUrl(answer: string): string | null {
+  if (/^https?:\/\/[^ @?#]+$/.test(answer) && URL.canParse(answer)) return null;
+  return "Write an address that begins with https:// or http://, without a password and without a query.";
+}
+
+export function checkHttpsUrl(answer: string): string | null {
+  return answer.startsWith("https://") ? checkHttpUrl(answer) : "Write an address that begins with https://.";
+}
+
+export function checkLine(answer: string): string | null {
+  return /^\P{C}+$/u.test(answer) ? null : "Write one line of text.";
+}
+
+/** Quotes an answer for a command that the admin copies into a shell. */
+export function shellWord(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}

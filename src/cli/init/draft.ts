@@ -1,0 +1,125 @@
+// Holds the files that `init` is preparing. Nothing reaches the disk before all questions are answered.
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { type Document, isCollection, isMap, isSeq, parseDocument, type YAMLMap } from "yaml";
+import { readLimited } from "../../core/files/read-limited.ts";
+import { type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { textOrThrow } from "../../core/text/decode-text.ts";
+import type { BotAccount } from "../../kubernetes/rbac.ts";
+
+type Path = readonly (string | number)[];
+
+/** The text of a file, or null if it does not exist. */
+export function readText(file: string): string | null {
+  return existsSync(file) ? textOrThrow(readLimited(file), file) : null;
+}
+
+/** A YAML file that is edited in place, so that its comments stay. */
+export class YamlFile {
+  readonly file: string;
+  readonly isNew: boolean;
+  readonly #before: string;
+  readonly #document: Document;
+  #isChanged: boolean;
+
+  /** `start` is the text of a file that does not exist yet. */
+  constructor(file: string, start: string) {
+    const text = readText(file);
+    this.file = file;
+    this.isNew = text === null;
+    this.#isChanged = this.isNew;
+    this.#before = text ?? start;
+    this.#document = parseDocument(this.#before);
+    // The library's message quotes the line, which may hold a token.
+    const [error] = this.#document.errors;
+    if (error !== undefined) throw new Error(`${file} is not valid YAML at line ${error.linePos?.[0].line ?? 1}.`);
+  }
+
+  get json(): Json {
+    return this.#document.toJS() as Json;
+  }
+
+  get text(): string {
+    if (!this.#isChanged) return this.#before;
+    const text = this.#document.toString({ lineWidth: 0 });
+    return this.#before.includes("\r\n") ? text.replaceAll(/\r?\n/g, "\r\n") : text;
+  }
+
+  /** A map or list is written on one line, unless `isBlock`. */
+  set(path: Path, value: Json, isBlock = false): void {
+    this.#isChanged = true;
+    this.#document.setIn(path, this.#document.createNode(value, { flow: !isBlock }));
+  }
+
+  /** Adds one line to a list, and creates the list if needed. */
+  add(path: Path, item: Json, comment = ""): void {
+    const list = this.#document.getIn(path);
+    if (!isSeq(list)) this.set(path, typeof list === "string" ? [list] : [], true);
+    else if (list.items.length === 0) list.flow = false;
+    const node = this.#document.createNode(item, { flow: true });
+    if (comment !== "") node.comment = ` ${comment}`;
+    this.#isChanged = true;
+    this.#document.addIn(path, node);
+  }
+
+  /** Writes the keys of a map on lines of their own. */
+  unfold(path: Path): void {
+    const node = this.#document.getIn(path);
+    if (!isMap(node)) return;
+    node.flow = false;
+    for (const { value } of (node as YAMLMap).items) if (isCollection(value)) value.flow = true;
+  }
+
+  /** The path of the item with this name in a list, or null. */
+  find(path: Path, name: string): Path | null {
+    const index = listAt(this.json, ...path).findIndex((item) => textAt(item, "name") === name);
+    return index < 0 ? null : [...path, index];
+  }
+
+  /** Adds the item unless the list has one of its name. */
+  addNamed(path: Path, item: JsonObject & { readonly name: string }, comment = ""): void {
+    if (this.find(path, item.name) === null) this.add(path, item, comment);
+  }
+}
+
+/** What `countersign rbac` needs to know of a cluster. */
+export interface RbacChoice {
+  readonly bot: BotAccount;
+  readonly constrained: boolean;
+}
+
+export interface AddedCluster extends RbacChoice {
+  /** The admin's kubeconfig context, for the commands that `init` prints. */
+  readonly context: string;
+}
+
+export interface Draft {
+  readonly config: YamlFile;
+  readonly cases: YamlFile;
+  /** The chart's values; null where the bot runs on this machine. */
+  readonly values: YamlFile | null;
+  /** The contexts of further clusters, for the pod; null if none is added. */
+  podKubeconfig: YamlFile | null;
+  /** For countersign.env. */
+  readonly secrets: Map<string, string>;
+  /** Texts by path. */
+  readonly otherFiles: Map<string, string>;
+  readonly addedClusters: Map<string, AddedCluster>;
+  /** What the admin must do elsewhere, besides installing. */
+  readonly manualSteps: string[];
+}
+
+/** The path of a file in the configuration's folder. */
+export const beside = ({ config }: Pick<Draft, "config">, name: string): string => join(dirname(config.file), name);
+
+export const casesFileOf = (configFile: string): string =>
+  join(dirname(configFile), `${basename(configFile).replace(/\.ya?ml$/i, "")}.test.yaml`);
+
+/** The Kubernetes Secret that is made from countersign.env. */
+export const secretName = "countersign";
+
+export function addSecret({ secrets, values }: Draft, variable: string, value: string): void {
+  secrets.set(variable, value);
+  if (values !== null && !listAt(values.json, "secrets").some((one) => textAt(one, "env") === variable))
+    values.add(["secrets"], { env: variable, secret: secretName, key: variable });
+}

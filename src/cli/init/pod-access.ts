@@ -1,0 +1,127 @@
+// Lets a bot in a pod reach a further cluster: a kubeconfig for the pod, and the pod's cloud identity.
+import { dirname, resolve } from "node:path";
+import { readLimited } from "../../core/files/read-limited.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { redact, redactJson } from "../../core/secrets/secrets.ts";
+import type { ContextPlugin, KubeContext } from "../../integrations/kubernetes/contexts.ts";
+import { type Entry, loadKubeconfig } from "../../integrations/kubernetes/kubeconfig.ts";
+import type { Survey } from "../../integrations/kubernetes/survey.ts";
+import type { BotAccount } from "../../kubernetes/rbac.ts";
+import { exactYaml } from "../../kubernetes/yaml-text.ts";
+import { UsageError } from "../args.ts";
+import { checkLine } from "./answers.ts";
+import { beside, type Draft, YamlFile } from "./draft.ts";
+import type { Questions } from "./questions.ts";
+
+export const podKubeconfigName = "countersign.kubeconfig";
+export const podKubeconfigSecret = "countersign-kubeconfig";
+
+const clouds = {
+  eks: {
+    annotation: "eks.amazonaws.com/role-arn",
+    identity: "The ARN of the bot's IAM role (IRSA), or “none” for Pod Identity",
+    user: "Which user name does the role's access entry give it in this cluster?",
+  },
+  gke: {
+    annotation: "iam.gke.io/gcp-service-account",
+    identity: "The address of the bot's Google service account",
+    user: "Which user name does this cluster see?",
+  },
+  aks: {
+    annotation: "azure.workload.identity/client-id",
+    identity: "The client id of the bot's managed identity",
+    user: "The object id (principal id) of that identity",
+  },
+} as const;
+
+/** The `exec` key of a cluster. Throws if that would put a secret into the configuration. */
+export function execKey({ command, args, env }: ContextPlugin): JsonObject {
+  const key = { command, ...(args.length > 0 && { args }), ...(Object.keys(env).length > 0 && { env }) };
+  const looksSecret = JSON.stringify(redactJson(key)) !== JSON.stringify(key) || redact(args.join(" ")) !== args.join(" ");
+  if (!looksSecret) return key;
+  throw new UsageError(
+    "The arguments or variables of this context's plugin seem to hold a secret, and the configuration must name them all. Let the plugin read the secret from a file.",
+  );
+}
+
+interface Further {
+  readonly context: KubeContext;
+  readonly survey: Survey;
+  readonly name: string;
+  readonly kubeconfig: string | null;
+}
+
+export async function reachFromPod(
+  questions: Questions,
+  draft: Draft,
+  further: Further,
+): Promise<{ readonly access: JsonObject; readonly bot: BotAccount }> {
+  const { context, survey, name } = further;
+  const { signIn } = context;
+  // The admin's own token or certificate must not end up in the pod.
+  if (signIn.kind === "static" && survey.isAdmin)
+    throw new UsageError(
+      `The context ${context.name} holds an admin's credentials, which would be copied to the bot. Pick a context with a user of the bot's own: docs/operate/cluster-credentials.md.`,
+    );
+  if (signIn.kind === "static") questions.warn(`The credentials of ${survey.user} are copied to ${podKubeconfigName}.`);
+  if (signIn.kind === "exec") draft.manualSteps.push(`The pod needs the program ${signIn.command}. Add it to the image, or mount it there.`);
+  const user = signIn.kind === "cloud" ? await askCloudIdentity(questions, draft, signIn.cloud) : (questions.take("bot-user") ?? survey.user);
+  if (user === "") throw new UsageError("The cluster does not say who the context's user is. Add --bot-user NAME.");
+  copyContext(draft, further);
+  draft.values?.addNamed(["files"], { name: "kubeconfig", secret: podKubeconfigSecret });
+  const kubeconfig = `/etc/countersign/files/kubeconfig/${podKubeconfigName}`;
+  return {
+    access: { kubeconfig, context: name, ...(signIn.kind === "exec" && { exec: execKey(signIn) }) },
+    bot: { kind: "User", name: user },
+  };
+}
+
+/** Returns the bot's user name in the cluster. */
+async function askCloudIdentity(questions: Questions, { values, manualSteps }: Draft, cloud: keyof typeof clouds): Promise<string> {
+  const { annotation, ...messages } = clouds[cloud];
+  const path = ["serviceAccount", "annotations", annotation];
+  const known = textAt(values?.json, ...path);
+  if (known === "") manualSteps.push("Create the bot's cloud identity, and let it into the cluster: docs/operate/cluster-credentials.md.");
+  const identity = known || (await questions.text({ flag: "cloud-identity", message: messages.identity, check: checkLine }));
+  if (identity !== "none") values?.set(path, identity);
+  if (cloud === "aks") values?.set(["podLabels", "azure.workload.identity/use"], "true");
+  const initial = { eks: "countersign", gke: identity, aks: undefined }[cloud];
+  return questions.text({ flag: "bot-user", message: messages.user, check: checkLine, ...(initial !== undefined && { initial }) });
+}
+
+function copyContext(draft: Draft, { context, name, kubeconfig }: Further): void {
+  const loaded = loadKubeconfig({ kind: "kubeconfig", file: kubeconfig, context: context.name });
+  const named = loaded.entry("context", context.name)?.written;
+  const cluster = withFilesInline(loaded.entry("cluster", textAt(named, "cluster")));
+  const user = withFilesInline(loaded.entry("user", textAt(named, "user")));
+  const file = beside(draft, podKubeconfigName);
+  const copy = draft.podKubeconfig ?? new YamlFile(file, exactYaml({ apiVersion: "v1", kind: "Config" }));
+  draft.podKubeconfig = copy;
+  if (copy.find(["contexts"], name) !== null) throw new UsageError(`${file} has a context ${name} already. Remove it, or choose another name.`);
+  copy.add(["clusters"], { name, cluster });
+  copy.add(["users"], { name, user: forPod(user, context) });
+  copy.add(["contexts"], { name, context: { cluster: name, user: name } });
+}
+
+/** The pod has none of this machine's files. */
+function withFilesInline(entry: Entry | null): JsonObject {
+  const keys = Object.entries(entry?.written ?? {}).map(([key, value]): [string, Json] => {
+    const read = (): Buffer => readLimited(resolve(dirname(entry?.file ?? ""), textAt(value)));
+    if (key === "tokenFile") return ["token", read().toString().trim()];
+    return /^(certificate-authority|client-certificate|client-key)$/.test(key) ? [`${key}-data`, read().toString("base64")] : [key, value];
+  });
+  return Object.fromEntries(keys);
+}
+
+/** A cloud's plugin keeps what names the cluster, and loses the admin's profile and keys. */
+function forPod(user: JsonObject, { signIn }: KubeContext): JsonObject {
+  const exec = at(user, "exec");
+  if (!isJsonObject(exec)) return user;
+  if (signIn.kind === "exec") return { ...user, exec: { ...exec, command: signIn.command } };
+  const ofAdmin = /^(--profile|--client-secret|--client-id|--login|-l|--federated-token-file|--role-arn|--role|-r)(=|$)/;
+  const given = listAt(exec, "args").map((arg) => textAt(arg));
+  const args = given.filter((arg, index) => !ofAdmin.test(arg) && ofAdmin.exec(given[index - 1] ?? "")?.[2] !== "");
+  const login = signIn.kind === "cloud" && signIn.cloud === "aks" ? ["--login", "workloadidentity"] : [];
+  const env = listAt(exec, "env").filter((one) => /^AWS_(DEFAULT_)?REGION$/.test(textAt(one, "name")));
+  return { exec: { ...mapAt(exec), args: [...args, ...login], env } };
+}

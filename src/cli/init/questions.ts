@@ -1,0 +1,146 @@
+// Gets each answer of `init` from its flag, or else from a prompt in the terminal.
+import * as prompts from "@clack/prompts";
+import { visible, visibleLines } from "../../core/text/visible.ts";
+import { UsageError } from "../args.ts";
+
+export interface Choice<T extends string = string> {
+  readonly value: T;
+  readonly label: string;
+  readonly hint?: string;
+}
+
+interface Question {
+  /** Without its dashes. */
+  readonly flag: string;
+  readonly message: string;
+}
+
+interface TextQuestion extends Question {
+  readonly initial?: string;
+  /** Returns what is wrong with the answer, or null. */
+  readonly check: (answer: string) => string | null;
+}
+
+export class Cancelled extends Error {}
+
+/** Longer lists can be searched by typing. */
+const maxPlainChoices = 8;
+
+export class Questions {
+  readonly isInteractive: boolean;
+  readonly #flags: Map<string, string | boolean>;
+
+  constructor(flags: Readonly<Record<string, string | boolean | undefined>>, isInteractive: boolean) {
+    this.isInteractive = isInteractive;
+    this.#flags = new Map(Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
+  }
+
+  /** A flag answers one question, so that a second cluster is asked about again. */
+  take(flag: string): string | null {
+    const value = this.#flags.get(flag);
+    this.#flags.delete(flag);
+    return value === undefined ? null : String(value);
+  }
+
+  has(flag: string): boolean {
+    return this.#flags.has(flag);
+  }
+
+  /** Throws if a flag answered no question: its author expects something that would not happen. */
+  refuseUnusedFlags(): void {
+    const [unused] = this.#flags.keys();
+    if (unused !== undefined) throw new UsageError(`--${unused} has no effect with these answers. Leave it out.`);
+  }
+
+  async text({ flag, message, initial, check }: TextQuestion): Promise<string> {
+    const given = this.take(flag) ?? (this.isInteractive ? null : (initial ?? missing(flag, message)));
+    if (given !== null) {
+      const problem = check(given);
+      if (problem !== null) throw new UsageError(`--${flag} “${visible(given)}”: ${problem}`);
+      return given;
+    }
+    const typed = (value = ""): string => value.trim() || (initial ?? "");
+    const validate = (value?: string): string | undefined => check(typed(value)) ?? undefined;
+    return typed(answered(await prompts.text({ message, placeholder: initial ?? "", validate })));
+  }
+
+  async select<T extends string>(
+    { flag, message }: Question,
+    choices: readonly Choice<T>[],
+    initial?: T | undefined,
+  ): Promise<T> {
+    const given = this.take(flag) ?? (this.isInteractive ? null : (initial ?? missing(flag, message, choices)));
+    if (given !== null) return chosen(flag, given, choices);
+    const asked = { message, options: optionsOf(choices), ...(initial !== undefined && { initialValue: initial }) };
+    const answer = await (choices.length > maxPlainChoices
+      ? prompts.autocomplete({ ...asked, maxItems: maxPlainChoices, validate: (one) => (one ? undefined : "Pick one.") })
+      : prompts.select(asked));
+    return chosen(flag, answered(answer), choices);
+  }
+
+  /** The flag takes a list with commas, or `none`. */
+  async several<T extends string>({ flag, message }: Question, choices: readonly Choice<T>[], initial: readonly T[]): Promise<readonly T[]> {
+    const given = this.take(flag);
+    if (given !== null) return given === "none" ? [] : given.split(",").map((one) => chosen(flag, one.trim(), choices));
+    if (!this.isInteractive) return initial;
+    const asked = { message, options: optionsOf(choices), initialValues: [...initial], required: false };
+    return answered(await prompts.multiselect<string>(asked)).map((one) => chosen(flag, one, choices));
+  }
+
+  /** Only in a terminal. */
+  async search(message: string, choices: readonly Choice[]): Promise<readonly string[]> {
+    const asked = { message, options: optionsOf(choices), maxItems: maxPlainChoices, required: true };
+    return answered(await prompts.autocompleteMultiselect(asked));
+  }
+
+  /** Without a terminal the answer is no. */
+  async confirm(message: string, initialValue: boolean): Promise<boolean> {
+    return this.isInteractive && answered(await prompts.confirm({ message, initialValue }));
+  }
+
+  /** Never a flag: other users of a machine can read a command line. */
+  async secret(variable: string, message: string): Promise<string> {
+    if (!this.isInteractive) throw new UsageError(`${variable} is not set. Set it to: ${message}.`);
+    const validate = (value = ""): string | undefined => (value.trim() === "" ? "Paste it here." : undefined);
+    return answered(await prompts.password({ message, validate })).trim();
+  }
+
+  say(text: string): void {
+    if (this.isInteractive) prompts.log.message(visibleLines(text));
+    else this.print(text);
+  }
+
+  warn(text: string): void {
+    if (this.isInteractive) prompts.log.warn(visibleLines(text));
+    else this.print(`Warning: ${text}`);
+  }
+
+  /** Without a frame, for what people copy. */
+  print(text: string): void {
+    process.stdout.write(`${visibleLines(text)}\n`);
+  }
+}
+
+/** Labels come from Slack and from clusters, and must not steer the terminal. */
+function optionsOf(choices: readonly Choice[]): { value: string; label: string; hint?: string }[] {
+  return choices.map(({ value, label, hint }) => ({ value, label: visible(label), ...(hint && { hint: visible(hint) }) }));
+}
+
+function answered<T>(answer: T | symbol): T {
+  if (typeof answer === "symbol") throw new Cancelled();
+  return answer;
+}
+
+function chosen<T extends string>(flag: string, given: string, choices: readonly Choice<T>[]): T {
+  const found = choices.find(({ value }) => value === given);
+  if (found !== undefined) return found.value;
+  throw new UsageError(`--${flag} can't be “${visible(given)}”. ${formatChoices(choices)}`);
+}
+
+function missing(flag: string, message: string, choices?: readonly Choice[]): never {
+  throw new UsageError(`--${flag} is missing. ${message}${choices === undefined ? "" : ` ${formatChoices(choices)}`}`);
+}
+
+function formatChoices(choices: readonly Choice[]): string {
+  return `The choices are: ${choices.map(({ value }) => visible(value)).join(", ") || "none"}.`;
+}

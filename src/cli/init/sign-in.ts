@@ -1,0 +1,83 @@
+// Adds company sign-in: the provider, the groups that it knows, and impersonation in each cluster.
+import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { UsageError } from "../args.ts";
+import { checkEnvValue } from "../env-file.ts";
+import { given } from "../settings.ts";
+import { checkHttpsUrl, checkHttpUrl, checkLine, shellWord } from "./answers.ts";
+import { addSecret, type Draft } from "./draft.ts";
+import type { Questions } from "./questions.ts";
+
+export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.ProcessEnv): Promise<void> {
+  const { config, values } = draft;
+  if (at(config.json, "identity") !== undefined) throw new UsageError(`${config.file} has sign-in already.`);
+  const text = (flag: string, message: string, check = checkLine) => questions.text({ flag, message, check });
+  const secret = async (variable: string, message: string): Promise<void> => {
+    const value = given(env[variable]) ?? (await questions.secret(variable, message));
+    const problem = checkEnvValue(value);
+    if (problem !== null) throw new UsageError(`${variable} ${problem}.`);
+    addSecret(draft, variable, value);
+  };
+  const url = await text("url", "Under which address do browsers reach the bot?", values === null ? checkHttpUrl : checkHttpsUrl);
+  const baseUrl = url.replace(/\/+$/, "");
+  questions.say(
+    `At your identity provider, register a confidential client whose ID token has the claims email and groups. Its redirect URI is\n${baseUrl}/login/provider/callback`,
+  );
+  const issuer = await text("issuer", "The provider's issuer URL", checkHttpUrl);
+  const clientId = await text("client-id", "The client's id");
+  await secret("OIDC_CLIENT_SECRET", "The client's secret");
+  questions.say(
+    `In the Slack app, under OAuth & Permissions, add the user token scopes openid and profile, and the redirect URL\n${baseUrl}/login/slack/callback`,
+  );
+  const slackClientId = await text("slack-client-id", "The Slack app's Client ID (Basic Information)");
+  await secret("SLACK_CLIENT_SECRET", "The Slack app's Client Secret (Basic Information)");
+  const provider = { title: new URL(issuer).hostname, issuer, clientId, groupsClaim: "groups", claims: ["email"] };
+  config.set(["identity"], { baseUrl, provider, slack: { clientId: slackClientId } });
+  config.unfold(["identity"]);
+
+  const idpGroups = await addIdpGroups(questions, draft);
+  const prefix = await questions.text({
+    flag: "user-prefix",
+    message: "What do the clusters put before people's names and groups?",
+    initial: "oidc:",
+    check: (answer) => (/^[!-~]*$/.test(answer) ? null : "Write it without spaces."),
+  });
+  const impersonation: JsonObject = {
+    user: { claim: "email", prefix },
+    ...(idpGroups.length > 0 && { groups: { from: "idp", prefix, only: idpGroups } }),
+  };
+  for (const [index, cluster] of listAt(config.json, "clusters").entries()) {
+    if (at(cluster, "impersonation") !== undefined) continue;
+    config.set(["clusters", index, "impersonation"], impersonation);
+    config.unfold(["clusters", index]);
+  }
+  if (values === null) draft.manualSteps.push(`Let a proxy with TLS pass ${baseUrl}/login on to the bot's port 8080.`);
+  else addIngress(draft, new URL(baseUrl).hostname);
+  const groups = idpGroups.map((group) => ` --group ${shellWord(prefix + group)}`).join("") || " --user NAME";
+  draft.manualSteps.push(
+    `People now read with their own rights. In each cluster where they have none:\n  kubectl create clusterrolebinding countersign-people --clusterrole view${groups}`,
+  );
+}
+
+/** With sign-in, Slack's user groups allow nothing, so each group needs its name at the provider. */
+async function addIdpGroups(questions: Questions, { config }: Draft): Promise<readonly string[]> {
+  const added: string[] = [];
+  for (const [index, group] of listAt(config.json, "groups").entries()) {
+    const name = textAt(group, "name");
+    const isAsked = ["engineers", "approvers"].includes(name) || (questions.isInteractive && at(group, "slackUserGroup") !== undefined);
+    if (!isAsked || at(group, "idpGroups") !== undefined) continue;
+    const message = `Which group of the provider are the ${name}?`;
+    const idpGroup = await questions.text({ flag: `idp-${name}`, message, check: checkLine });
+    config.set(["groups", index, "idpGroups"], [idpGroup]);
+    added.push(idpGroup);
+  }
+  return [...new Set(added)];
+}
+
+function addIngress({ values, manualSteps }: Draft, host: string): void {
+  if (values === null) return;
+  values.set(["http", "enabled"], true);
+  if (at(values.json, "ingress") !== undefined) return;
+  values.set(["ingress"], { enabled: true, className: "", hosts: [host], tls: [{ hosts: [host], secretName: "countersign-tls" }] });
+  values.unfold(["ingress"]);
+  manualSteps.push(`Set the class and the certificate of “ingress” in ${values.file}, and point ${host} at it.`);
+}

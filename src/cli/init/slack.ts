@@ -1,0 +1,187 @@
+// Asks for the Slack app's tokens, and for channels and people from the workspace's own lists.
+import { readFileSync } from "node:fs";
+import { packageFile } from "../../app/version.ts";
+import { type Json, textAt } from "../../core/json/json.ts";
+import { tryJson } from "../../core/json/read-json.ts";
+import { counted } from "../../core/text/plural.ts";
+import { visible } from "../../core/text/visible.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
+import { type Api, makeClients } from "../../integrations/slack/clients.ts";
+import { failureOf, failureText } from "../../integrations/slack/failure.ts";
+import { probeSlack } from "../../integrations/slack/probe.ts";
+import { retryingApi } from "../../integrations/slack/retrying-api.ts";
+import * as slack from "../../integrations/slack/setup.ts";
+import { UsageError } from "../args.ts";
+import { openLog } from "../log.ts";
+import { given } from "../settings.ts";
+import { addSecret, type Draft } from "./draft.ts";
+import type { Questions } from "./questions.ts";
+
+export interface Workspace {
+  /** For calls that change something: they are not repeated. */
+  readonly api: Api;
+  readonly lookup: Api;
+  readonly userGroups: readonly slack.ListedUserGroup[];
+  /** Read when first needed: a large workspace takes minutes. */
+  people(): Promise<readonly slack.ListedPerson[]>;
+}
+
+const tokens = {
+  SLACK_BOT_TOKEN: {
+    prefix: "xoxb-",
+    method: "auth.test",
+    message: "Bot User OAuth Token (Install App → Install to Workspace)",
+  },
+  SLACK_APP_TOKEN: {
+    prefix: "xapp-",
+    method: "apps.connections.open",
+    message: "App-level token (Basic Information → App-Level Tokens → Generate, with the scope connections:write)",
+  },
+} as const;
+
+export function appLink(): string {
+  return slack.newAppLink(tryJson(readFileSync(packageFile("manifest.json"), "utf8")) ?? {});
+}
+
+/** Sets the checked tokens in `env` too, for `doctor`. An existing installation keeps its tokens where they are. */
+export async function openWorkspace(questions: Questions, draft: Draft, env: NodeJS.ProcessEnv): Promise<Workspace> {
+  if (given(env.SLACK_BOT_TOKEN) === null && draft.config.isNew) {
+    questions.say("Open this link to create the Slack app. Pick your workspace, then choose Create.");
+    questions.print(`\n${appLink()}\n`);
+  }
+  const botToken = await askToken(questions, "SLACK_BOT_TOKEN", env);
+  if (draft.config.isNew) {
+    addSecret(draft, "SLACK_BOT_TOKEN", botToken);
+    addSecret(draft, "SLACK_APP_TOKEN", await askToken(questions, "SLACK_APP_TOKEN", env));
+  }
+  const apiUrl = given(env.SLACK_API_URL);
+  const api = makeClients({ botToken, ...(apiUrl !== null && { apiUrl }), log: openLog("silent") }).outbox;
+  const lookup = retryingApi(api, { clock: systemClock, forMs: 2 * minuteMs });
+  let people: Promise<readonly slack.ListedPerson[]> | undefined;
+  return {
+    api,
+    lookup,
+    userGroups: await slack.listUserGroups(lookup),
+    people() {
+      people ??= slack.listPeople(lookup);
+      return people;
+    },
+  };
+}
+
+async function askToken(questions: Questions, variable: keyof typeof tokens, env: NodeJS.ProcessEnv): Promise<string> {
+  const { prefix, method, message } = tokens[variable];
+  for (let token = given(env[variable]); ; token = null) {
+    token ??= await questions.secret(variable, message);
+    const answer = new RegExp(`^${prefix}[\\w-]+$`).test(token)
+      ? await probeSlack(method, { token, apiUrl: given(env.SLACK_API_URL), clock: systemClock })
+      : null;
+    if (answer?.ok === true) {
+      if (method === "auth.test") questions.say(`The bot is in the workspace ${textAt(answer.body, "team")}.`);
+      env[variable] = token;
+      return token;
+    }
+    const problem =
+      answer === null
+        ? `${variable} must begin with ${prefix}, and has only letters, digits and dashes.`
+        : `${variable} does not work (${method}: ${answer.error}). Copy it again. Behind a proxy, set HTTPS_PROXY.`;
+    if (!questions.isInteractive) throw new Error(problem);
+    questions.warn(problem);
+  }
+}
+
+export interface PickedChannel {
+  readonly name: string;
+  /** Null if `init` must create it. */
+  readonly existing: slack.ListedChannel | null;
+}
+
+export async function askChannels(questions: Questions, { lookup }: Workspace, draft: Draft): Promise<readonly PickedChannel[]> {
+  const channels = await slack.listChannels(lookup);
+  const pick = async (flag: string, message: string, usual: string): Promise<PickedChannel> => {
+    const flagged = questions.take(flag)?.replace(/^#/, "").toLowerCase();
+    const isTaken = channels.some(({ name }) => name === usual);
+    const choices = [
+      ...(isTaken ? [] : [{ value: usual, label: `Create #${usual}` }]),
+      ...channels
+        .filter(({ isShared }) => !isShared)
+        .toSorted((a, b) => Number(b.name === usual) - Number(a.name === usual) || a.name.localeCompare(b.name))
+        .map(({ name, isPrivate }) => ({ value: name, label: `#${name}`, hint: isPrivate ? "private" : "" })),
+    ];
+    const name = flagged ?? (await questions.select({ flag, message }, choices, usual));
+    const existing = channels.find((one) => one.name === name) ?? null;
+    if (existing?.isShared === true) throw new UsageError(`--${flag}: other organisations can read #${name}. Pick another.`);
+    if (existing === null && name !== usual)
+      throw new UsageError(`--${flag}: the bot sees no channel #${visible(name)}. Create it; if it is private, invite the bot.`);
+    return { name, existing };
+  };
+  const approvals = await pick("approvals-channel", "Where do people approve requests?", "approvals");
+  const audit = await pick("audit-channel", "Where does the bot post its audit log?", "countersign-audit");
+  draft.config.set(["channels"], { approvals: `#${approvals.name}`, audit: `#${audit.name}` });
+  return [approvals, audit];
+}
+
+/** Joins or creates the channels. A failure is a warning: `doctor` then says what to do by hand. */
+export async function prepareChannels(
+  questions: Questions,
+  { api }: Workspace,
+  channels: readonly PickedChannel[],
+  invited: readonly string[],
+): Promise<void> {
+  for (const { name, existing } of channels) {
+    try {
+      await (existing === null ? slack.createChannel(api, name, invited) : slack.joinChannel(api, existing));
+    } catch (error) {
+      const why = failureText(failureOf(error));
+      questions.warn(`The bot could not set up #${name} (${why}). Create it, and type there: /invite @countersign`);
+    }
+  }
+}
+
+export interface PickedPeople {
+  readonly ids: readonly string[];
+  /** How a group of the configuration names them. */
+  readonly source: { readonly [key: string]: Json };
+  /** Their names, for a comment beside the ids. */
+  readonly comment: string;
+}
+
+/** A user group, or single people. The flag takes `@group`, or names with commas. */
+export async function askPeople(
+  questions: Questions,
+  workspace: Workspace,
+  question: { readonly flag: string; readonly message: string },
+): Promise<PickedPeople> {
+  const { flag, message } = question;
+  const flagged = questions.take(flag);
+  if (flagged === null && !questions.isInteractive)
+    throw new UsageError(`--${flag} is missing. ${message} Name a Slack user group, or people with commas between.`);
+  const groups = workspace.userGroups.filter(({ members }) => members.length > 0);
+  const choices = [
+    ...groups.map(({ handle, members }) => ({ value: `@${handle}`, label: `@${handle}`, hint: counted(members.length, "person", "people") })),
+    { value: "people", label: "Pick single people" },
+  ];
+  const answer = flagged ?? (groups.length === 0 ? "people" : await questions.select(question, choices));
+  const group = groups.find(({ handle }) => [`@${handle}`, ...(flagged === null ? [] : [handle])].includes(answer.toLowerCase()));
+  if (group !== undefined) return { ids: group.members, source: { slackUserGroup: `@${group.handle}` }, comment: "" };
+  const people = await workspace.people();
+  const listed = people.map(({ id, name, handle }) => ({ value: id, label: `${name} (@${handle})` }));
+  const names = flagged?.split(",") ?? (await questions.search(message, listed));
+  const picked = [...new Set(names.map((name) => personCalled(name.trim(), people, flag)))];
+  const ids = picked.map(({ id }) => id);
+  return { ids, source: { members: ids }, comment: picked.map(({ name }) => visible(name)).join(", ") };
+}
+
+function personCalled(typed: string, people: readonly slack.ListedPerson[], flag: string): slack.ListedPerson {
+  const wanted = typed.replace(/^@/, "").toLowerCase();
+  // People choose their own names, so a name must not shadow somebody else's id.
+  const byId = people.filter(({ id }) => id === typed);
+  const byName = people.filter(({ handle, name }) => [handle, name].some((one) => one.toLowerCase() === wanted));
+  const [found, ...others] = byId.length > 0 ? byId : byName;
+  if (found === undefined)
+    throw new UsageError(`--${flag}: Slack has no user group with members, and no full member, called “${visible(typed)}”.`);
+  if (others.length === 0) return found;
+  const all = byName.map(({ id, handle }) => `${id} (@${visible(handle)})`).join(", ");
+  throw new UsageError(`--${flag}: several people are called “${visible(typed)}”. Write one of: ${all}.`);
+}

@@ -1,0 +1,93 @@
+// Recognizes the tools in a cluster that the bot can work with, and lists the verbs that each one adds.
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { Survey } from "../../integrations/kubernetes/survey.ts";
+
+export interface Tool {
+  readonly name: "prometheus" | "alertmanager" | "loki" | "argo-cd" | "flux" | "rollouts" | "helm";
+  readonly title: string;
+  /** What people get, and which rights the bot needs for it. */
+  readonly hint: string;
+  /** The changes in the cluster that it adds to the policy. */
+  readonly verbs: readonly string[];
+  /** Only for outside systems: their addresses inside the cluster, the likeliest first. */
+  readonly urls?: readonly string[];
+}
+
+const gitOpsVerbs = ["sync", "suspend", "unsuspend"];
+
+const outsideSystems = [
+  { name: "prometheus", title: "Prometheus", hint: "metrics and plots; only reads", ports: [9090] },
+  { name: "alertmanager", title: "Alertmanager", hint: "alerts and silences", ports: [9093] },
+  // 8080 is its gateway.
+  { name: "loki", title: "Loki", hint: "search in logs; only reads", ports: [8080, 3100] },
+] as const;
+
+const inCluster: readonly (Tool & { readonly isIn: (survey: Survey) => boolean })[] = [
+  {
+    name: "argo-cd",
+    title: "Argo CD",
+    hint: "sync, suspend, rollback; may change Applications",
+    verbs: gitOpsVerbs,
+    isIn: ({ argoResources }) => argoResources.includes("applications"),
+  },
+  {
+    name: "flux",
+    title: "Flux",
+    hint: "sync, suspend; may change Kustomizations and HelmReleases",
+    verbs: gitOpsVerbs,
+    isIn: ({ apiGroups }) => apiGroups.some((group) => /^(kustomize|helm)\.toolkit\.fluxcd\.io$/.test(group)),
+  },
+  {
+    name: "rollouts",
+    title: "Argo Rollouts",
+    hint: "promote, abort, retry, undo; may change Rollouts",
+    verbs: ["promote", "abort", "retry", "undo"],
+    isIn: ({ argoResources }) => argoResources.includes("rollouts"),
+  },
+  {
+    name: "helm",
+    title: "Helm",
+    hint: "history and rollback of releases; may read ALL Secrets, since Helm keeps releases in them",
+    verbs: ["helm rollback"],
+    // Argo CD renders charts with Helm's labels, but makes no release. Only Helm writes this annotation.
+    isIn: ({ services }) =>
+      (services ?? []).some((one) => textAt(one, "metadata", "annotations", "meta.helm.sh/release-name") !== ""),
+  },
+];
+
+/** Every tool, each with whether the cluster has it. */
+export function toolsIn(survey: Survey): readonly (Tool & { readonly isFound: boolean })[] {
+  const systems = outsideSystems.map(({ ports, ...system }) => {
+    const urls = urlsOf(system.name, ports, survey.services ?? []);
+    return { ...system, verbs: [], urls, isFound: urls.length > 0 };
+  });
+  return [...systems, ...inCluster.map(({ isIn, ...tool }) => ({ ...tool, isFound: isIn(survey) }))];
+}
+
+/** Parts that share Loki's name and port, and can't answer a query. */
+const backEnds = /^(write|backend|ingester|distributor|compactor|ruler|index-gateway|query-scheduler|canary|memcached)/;
+
+/** A Service's own name and labels also fit exporters and operators. The pods that it selects tell what it is. */
+function urlsOf(name: string, ports: readonly number[], services: readonly Json[]): readonly string[] {
+  const found = services.flatMap((service) => {
+    const selects = (label: string): string => textAt(service, "spec", "selector", label);
+    if ((selects("app.kubernetes.io/name") || selects("app")) !== name) return [];
+    const component = selects("app.kubernetes.io/component") || selects("component");
+    if (backEnds.test(component)) return [];
+    const port = webPort(listAt(service, "spec", "ports"), ports, component === "gateway");
+    if (port === null) return [];
+    const host = `${textAt(service, "metadata", "name")}.${textAt(service, "metadata", "namespace")}.svc`;
+    const rank = (at(service, "spec", "clusterIP") === "None" ? 2 : 0) + (component === "gateway" ? 0 : 1);
+    return [{ url: `http://${host}${port === 80 ? "" : `:${port}`}`, rank }];
+  });
+  return found.toSorted((a, b) => a.rank - b.rank).map(({ url }) => url);
+}
+
+function webPort(listed: readonly Json[], usual: readonly number[], isGateway: boolean): number | null {
+  // kube-prometheus-stack's second port, 8080, belongs to a sidecar that reloads the configuration.
+  const wanted = usual.filter((port) => port !== 8080 || isGateway);
+  const found =
+    listed.find((one) => wanted.some((port) => at(one, "port") === port || at(one, "targetPort") === port)) ??
+    listed.find((one) => at(one, "port") === 80);
+  return found === undefined ? null : numberAt(found, 0, "port");
+}

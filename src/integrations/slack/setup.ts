@@ -1,0 +1,92 @@
+// Lists what `init` offers from a Slack workspace, and prepares the channels that the admin picked.
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
+import type { Api } from "./clients.ts";
+import { failureOf } from "./failure.ts";
+import type { Method } from "./scopes.ts";
+
+export interface ListedChannel {
+  readonly id: string;
+  readonly name: string;
+  readonly isPrivate: boolean;
+  readonly isMember: boolean;
+  /** People of other organisations read it. */
+  readonly isShared: boolean;
+}
+
+export interface ListedPerson {
+  readonly id: string;
+  readonly handle: string;
+  readonly name: string;
+}
+
+export interface ListedUserGroup {
+  readonly handle: string;
+  readonly members: readonly string[];
+}
+
+/** Source: docs.slack.dev/app-manifests/configuring-apps-with-app-manifests#sharing_manifests */
+export function newAppLink(manifest: Json): string {
+  return `https://api.slack.com/apps?new_app=1&manifest_json=${encodeURIComponent(JSON.stringify(manifest))}`;
+}
+
+export async function listChannels(api: Api): Promise<readonly ListedChannel[]> {
+  const wanted = { types: "public_channel,private_channel", exclude_archived: true };
+  return (await allPages(api, "conversations.list", "channels", wanted)).map((channel) => ({
+    id: textAt(channel, "id"),
+    name: textAt(channel, "name"),
+    isPrivate: at(channel, "is_private") === true,
+    isMember: at(channel, "is_member") === true,
+    isShared: hasAny(channel, ["is_ext_shared", "is_pending_ext_shared"]),
+  }));
+}
+
+/** Full members only: guests, bots and people of other organisations can't request or approve. */
+export async function listPeople(api: Api): Promise<readonly ListedPerson[]> {
+  const leftOut = ["deleted", "is_bot", "is_restricted", "is_ultra_restricted", "is_stranger"];
+  return (await allPages(api, "users.list", "members", {}))
+    .filter((user) => textAt(user, "id") !== "USLACKBOT" && !hasAny(user, leftOut))
+    .map((user) => ({
+      id: textAt(user, "id"),
+      handle: textAt(user, "name"),
+      name: textAt(user, "profile", "real_name") || textAt(user, "real_name") || textAt(user, "name"),
+    }));
+}
+
+/** Empty on Slack's free plan, which has no user groups. */
+export async function listUserGroups(api: Api): Promise<readonly ListedUserGroup[]> {
+  const answer = await api.call("usergroups.list", { include_users: true }).catch((error: unknown) => {
+    const failure = failureOf(error);
+    if (failure.kind === "refused" && /^(plan_upgrade_required|paid_teams_only)$/.test(failure.code)) return {};
+    throw error;
+  });
+  return listAt(answer, "usergroups").map((group) => ({
+    handle: textAt(group, "handle"),
+    members: listAt(group, "users").map((id) => textAt(id)),
+  }));
+}
+
+export async function joinChannel(api: Api, { id, isMember }: ListedChannel): Promise<void> {
+  if (!isMember) await api.call("conversations.join", { channel: id });
+}
+
+/** As many as Slack takes in one call. */
+const maxInvited = 1_000;
+
+export async function createChannel(api: Api, name: string, people: readonly string[]): Promise<void> {
+  const channel = textAt(await api.call("conversations.create", { name }), "channel", "id");
+  const users = people.slice(0, maxInvited).join(",");
+  if (users !== "") await api.call("conversations.invite", { channel, users, force: true });
+}
+
+const hasAny = (object: Json, flags: readonly string[]): boolean => flags.some((flag) => at(object, flag) === true);
+
+async function allPages(api: Api, method: Method, key: string, args: object): Promise<readonly Json[]> {
+  const items: Json[] = [];
+  let cursor = "";
+  do {
+    const page = await api.call(method, { ...args, limit: 999, ...(cursor !== "" && { cursor }) });
+    items.push(...listAt(page, key));
+    cursor = textAt(page, "response_metadata", "next_cursor");
+  } while (cursor !== "");
+  return items;
+}
