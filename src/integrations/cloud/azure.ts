@@ -1,0 +1,110 @@
+// Gets access tokens of Microsoft Entra ID: by workload identity, a service principal or a managed identity.
+import type { TokenCredential, TokenCredentialOptions } from "@azure/identity";
+import type { Clock } from "../../core/ports/clock.ts";
+import { attempt, type Calls, renewEarlyMs, type Source } from "./attempt.ts";
+import { CredentialError, type Expiring, renewing, type TokenSource } from "./renewing.ts";
+
+export interface AzureIdentity {
+  /** Such as `https://prometheus.monitor.azure.com/.default`. */
+  readonly scope: string;
+  /** Default: the first one whose variables are set, and else the managed identity. */
+  readonly login?: AzureLogin;
+  /** Has Azure's own variables, such as AZURE_CLIENT_ID. Default: the process's. */
+  readonly env?: NodeJS.ProcessEnv;
+}
+
+export type AzureLogin = "workload-identity" | "service-principal" | "managed-identity";
+
+type Library = typeof import("@azure/identity");
+
+const sources: Readonly<Record<AzureLogin, Source>> = {
+  "workload-identity": {
+    what: "Azure's workload identity",
+    advice: "Check that the identity has a federated credential for the cluster's issuer and the bot's service account",
+  },
+  "service-principal": {
+    what: "the Azure service principal",
+    advice: "Check its tenant, its client id, and its secret or certificate",
+  },
+  "managed-identity": {
+    what: "Azure's managed identity",
+    advice:
+      'In a pod, use workload identity, which needs the label azure.workload.identity/use: "true". Outside Azure, set AZURE_TENANT_ID, AZURE_CLIENT_ID and AZURE_CLIENT_SECRET. The bot does not use `az login`',
+  },
+};
+
+/** The login that the variables set up; null if they set up none. */
+export function azureLoginIn(env: NodeJS.ProcessEnv): AzureLogin | null {
+  if (env.AZURE_FEDERATED_TOKEN_FILE) return "workload-identity";
+  return env.AZURE_CLIENT_SECRET || env.AZURE_CLIENT_CERTIFICATE_PATH ? "service-principal" : null;
+}
+
+export function azureTokens(
+  { scope, login, env = process.env }: AzureIdentity,
+  clock: Pick<Clock, "now">,
+): TokenSource {
+  const obtain = async (): Promise<Expiring<string>> => {
+    const chosen = login ?? azureLoginIn(env) ?? "managed-identity";
+    const library = await import("@azure/identity");
+    return await attempt(sources[chosen], async (calls) => {
+      // A new credential each time, because it would keep a rejected token and an old token file.
+      const got = await credentialOf(library, chosen, env, calls).getToken(scope);
+      if (got === null) throw new Error("no token");
+      return { value: got.token, expiresAt: got.expiresOnTimestamp };
+    });
+  };
+  return renewing(obtain, clock, renewEarlyMs);
+}
+
+/** Not `DefaultAzureCredential`, which runs az, azd and PowerShell. */
+function credentialOf(library: Library, login: AzureLogin, env: NodeJS.ProcessEnv, calls: Calls): TokenCredential {
+  if (login === "managed-identity") {
+    // Else the library uses the workload identity, and its call to Entra ID would miss the proxy.
+    if (process.env.AZURE_FEDERATED_TOKEN_FILE) return credentialOf(library, "workload-identity", env, calls);
+    metadataCalls = calls;
+    const options = optionsOf((one) => (metadataCalls ?? calls).toMetadataService(one));
+    return new library.ManagedIdentityCredential({
+      ...options,
+      ...(env.AZURE_CLIENT_ID ? { clientId: env.AZURE_CLIENT_ID } : {}),
+    });
+  }
+  const needed = (name: string): string => {
+    if (env[name]) return env[name];
+    const hint =
+      login === "workload-identity" ? '. AKS sets it in a pod with the label azure.workload.identity/use: "true"' : "";
+    throw new CredentialError(`no credentials from ${sources[login].what}: ${name} is not set${hint}`);
+  };
+  const options = {
+    ...optionsOf(calls.toTokenEndpoint),
+    ...(env.AZURE_AUTHORITY_HOST ? { authorityHost: env.AZURE_AUTHORITY_HOST } : {}),
+    // It would ask the public cloud about any other authority.
+    disableInstanceDiscovery: true,
+  };
+  const tokenFilePath = login === "workload-identity" ? needed("AZURE_FEDERATED_TOKEN_FILE") : null;
+  const [tenantId, clientId] = [needed("AZURE_TENANT_ID"), needed("AZURE_CLIENT_ID")];
+  if (tokenFilePath !== null)
+    return new library.WorkloadIdentityCredential({ ...options, tenantId, clientId, tokenFilePath });
+  const certificatePath = env.AZURE_CLIENT_CERTIFICATE_PATH;
+  return certificatePath && !env.AZURE_CLIENT_SECRET
+    ? new library.ClientCertificateCredential(tenantId, clientId, { certificatePath }, options)
+    : new library.ClientSecretCredential(tenantId, clientId, needed("AZURE_CLIENT_SECRET"), options);
+}
+
+/** The library keeps the HTTP client of the process's first managed identity, so that client follows this variable. */
+let metadataCalls: Calls | null = null;
+
+function optionsOf(send: Calls["toTokenEndpoint"]): TokenCredentialOptions {
+  return {
+    retryOptions: { maxRetries: 0 },
+    httpClient: {
+      async sendRequest(request) {
+        const { method, url, headers, body } = request;
+        const answer = await send({ method, url: new URL(url), headers: headers.toJSON(), body: String(body ?? "") });
+        // The library's class for headers is in another package, so the request's own are filled anew.
+        for (const [name] of [...headers]) headers.delete(name);
+        for (const [name, value] of Object.entries(answer.headers)) headers.set(name, value);
+        return { request, status: answer.status, headers, bodyAsText: answer.text };
+      },
+    },
+  };
+}
