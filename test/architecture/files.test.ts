@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { files, isIn, sources } from "./graph.ts";
 
-test("only app and cli read the environment", () => {
+test("only app, cli and the choice of a proxy read the environment", () => {
   const readers = sources.filter(({ text }) => text.includes("process.env")).map(({ file }) => file);
   assert.deepEqual(
-    readers.filter((file) => !isIn(file, ["src/app", "src/cli", "src/cli.ts"])),
+    readers.filter((file) => !isIn(file, ["src/app", "src/cli", "src/cli.ts", "src/integrations/https/proxy.ts"])),
     [],
   );
 });

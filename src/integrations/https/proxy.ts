@@ -1,0 +1,102 @@
+// Decides by HTTPS_PROXY, HTTP_PROXY and NO_PROXY which proxy a URL goes through, and makes dispatchers that follow it.
+// The variables are read for each connection, because the CLI may load them from a file after this module.
+import type { ConnectionOptions } from "node:tls";
+import { Agent, buildConnector, type Dispatcher, fetch } from "undici";
+import { bypassesProxy } from "./no-proxy.ts";
+import { type HttpProxy, hostOf, openTunnel, ProxyError } from "./tunnel.ts";
+
+export { type HttpProxy, ProxyError };
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Null for a direct connection. Throws `ProxyError` if the variable that applies holds no usable address. */
+export function proxyFor(address: URL | string, env: Environment = process.env): HttpProxy | null {
+  const url = new URL(address);
+  const variable = firstSet(env, isSecure(url) ? "HTTPS_PROXY" : "HTTP_PROXY");
+  if (variable === null || bypassesProxy(hostOf(url), portOf(url), firstSet(env, "NO_PROXY")?.value ?? "")) return null;
+  return parseProxy(variable.value, variable.name);
+}
+
+/** Reads `[http[s]://][USER:PASSWORD@]HOST[:PORT]`. Throws `ProxyError`, which names `source` and not the text. */
+export function parseProxy(text: string, source: string): HttpProxy {
+  const url = URL.parse(text.includes("://") ? text : `http://${text}`);
+  // With a slash in the password, the user and the password's start would be read as host and port, and be shown.
+  if (url === null || !/^https?:$/.test(url.protocol) || `${url.pathname}${url.search}${url.hash}`.includes("@"))
+    throw new ProxyError(`${source} is not the address of an HTTP proxy, such as http://proxy.example.com:3128`);
+  const credential = Buffer.concat([decoded(url.username), Buffer.from(":"), decoded(url.password)]);
+  const authorization = credential.length === 1 ? null : `Basic ${credential.toString("base64")}`;
+  return { origin: url.origin, source, authorization };
+}
+
+export interface DispatcherOptions extends Omit<Agent.Options, "connect" | "factory"> {
+  /** For the connection to the server, never for that to the proxy: `ca`, `cert`, `key`, `servername` and the like. */
+  readonly connect?: ConnectionOptions & {
+    readonly keepAlive?: boolean;
+    readonly keepAliveInitialDelay?: number;
+    readonly signal?: AbortSignal;
+  };
+  /** Takes the place of the environment's: a kubeconfig's `proxy-url`, or null for always direct. */
+  readonly proxy?: HttpProxy | null;
+  /** What the proxy is asked to connect to, in place of the URL's host. */
+  readonly tunnelTo?: string;
+}
+
+/**
+ * A dispatcher for any URL, which connects directly or through the proxy. Plain http is tunnelled too, so that an
+ * answer of the proxy is never taken for the server's: a request fails with `ProxyError` only if it was never sent.
+ */
+export function openDispatcher({ connect = {}, proxy, tunnelTo, ...options }: DispatcherOptions = {}): Dispatcher {
+  const timeoutMs = connect.timeout ?? 10_000;
+  const { allowH2 } = options;
+  const settings = { ...connect, ...(allowH2 === undefined ? {} : { allowH2 }) } as buildConnector.BuildOptions;
+  const direct = buildConnector(settings);
+  const tunnelFor = async (url: URL) => {
+    const chosen = proxy === undefined ? proxyFor(url) : proxy;
+    const target = { host: tunnelTo ?? hostOf(url), port: portOf(url), timeoutMs, signal: connect.signal };
+    return chosen === null ? null : openTunnel(chosen, target);
+  };
+  return new Agent({
+    ...options,
+    connect: (target, done) => {
+      const url = new URL(`${target.protocol}//${target.host}`);
+      tunnelFor(url)
+        .then((tunnel) => {
+          if (tunnel === null) return direct(target, done);
+          if (!isSecure(url)) return done(null, tunnel);
+          try {
+            direct({ ...target, httpSocket: tunnel }, done);
+          } catch (error) {
+            tunnel.destroy();
+            throw error;
+          }
+        })
+        .catch((error: Error) => done(error, null));
+    },
+  });
+}
+
+let shared: Dispatcher | undefined;
+
+/** `fetch` that follows the proxy variables. Node's own ignores them, and takes no dispatcher of this undici. */
+export const proxiedFetch = ((url, init) => {
+  shared ??= openDispatcher({ allowH2: false });
+  return fetch(url, { ...init, dispatcher: shared });
+}) satisfies typeof fetch as unknown as typeof globalThis.fetch;
+
+const isSecure = ({ protocol }: URL): boolean => protocol === "https:" || protocol === "wss:";
+
+const portOf = (url: URL): number => Number(url.port || (isSecure(url) ? 443 : 80));
+
+/** Upper case wins, and an empty variable counts as not set. */
+function firstSet(env: Environment, upper: string): { readonly name: string; readonly value: string } | null {
+  const found = [upper, upper.toLowerCase()].map((name) => ({ name, value: env[name]?.trim() ?? "" }));
+  return found.find(({ value }) => value !== "") ?? null;
+}
+
+/** Unlike `decodeURIComponent`, it keeps a percent sign that starts no escape. */
+function decoded(text: string): Buffer {
+  const bytes = text.replaceAll(/%([0-9a-f]{2})/gi, (_all, hex: string) =>
+    String.fromCharCode(Number.parseInt(hex, 16)),
+  );
+  return Buffer.from(bytes, "latin1");
+}

@@ -1,0 +1,64 @@
+// Opens a tunnel through an HTTP proxy with CONNECT.
+import { request as requestPlain } from "node:http";
+import { request as requestTls } from "node:https";
+import { isIP, isIPv6, type Socket } from "node:net";
+
+export interface HttpProxy {
+  /** Scheme, host and port. It has no password, so it may be shown. */
+  readonly origin: string;
+  /** Where it was named, such as `HTTPS_PROXY`. */
+  readonly source: string;
+  /** The value of `Proxy-Authorization`, which is a secret. */
+  readonly authorization: string | null;
+}
+
+/** No tunnel was opened, so nothing reached the server. The message holds no password and no part of the target. */
+export class ProxyError extends Error {
+  override readonly name = "ProxyError";
+  readonly code = "ERR_PROXY";
+}
+
+export interface TunnelTarget {
+  readonly host: string;
+  readonly port: number;
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Rejects only with `ProxyError`. */
+export function openTunnel(proxy: HttpProxy, { host, port, timeoutMs, signal }: TunnelTarget): Promise<Socket> {
+  const { promise, resolve, reject } = Promise.withResolvers<Socket>();
+  const fail = (why: string): void => reject(new ProxyError(`the proxy ${proxy.origin} of ${proxy.source} ${why}`));
+  const url = new URL(proxy.origin);
+  const authority = `${isIPv6(host) ? `[${host}]` : host}:${port}`;
+  const asked = (url.protocol === "https:" ? requestTls : requestPlain)(url, {
+    method: "CONNECT",
+    path: authority,
+    agent: false,
+    // Node would check the proxy's certificate against the Host header, which names the target.
+    servername: isIP(hostOf(url)) === 0 ? url.hostname : "",
+    headers: {
+      host: authority,
+      connection: "keep-alive",
+      ...(proxy.authorization === null ? {} : { "proxy-authorization": proxy.authorization }),
+    },
+    ...(signal === undefined ? {} : { signal }),
+  });
+  const timer = setTimeout(() => asked.destroy(new DOMException("", "AbortError")), timeoutMs);
+  asked.once("connect", ({ statusCode = 0 }, socket, head) => {
+    if (statusCode < 200 || statusCode > 299) {
+      socket.destroy();
+      return fail(statusCode === 407 ? "wants another user or password (407)" : `refused to connect (${statusCode})`);
+    }
+    if (head.length > 0) socket.unshift(head);
+    resolve(socket.setKeepAlive(true, 30_000).setNoDelay(true));
+  });
+  asked.on("error", ({ name, code }: NodeJS.ErrnoException) =>
+    fail(name === "AbortError" ? "did not connect in time" : `is unreachable (${code ?? name})`),
+  );
+  asked.end();
+  return promise.finally(() => clearTimeout(timer));
+}
+
+/** A URL's host name, without the brackets of an IPv6 address. */
+export const hostOf = (url: URL): string => url.hostname.replace(/^\[|\]$/g, "");
