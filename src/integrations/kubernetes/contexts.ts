@@ -1,0 +1,63 @@
+// Lists a kubeconfig's contexts and how each signs in. Runs no program and calls nobody.
+import { errorMessage } from "../../core/text/error-message.ts";
+import { builtInFor, type Cloud } from "./credentials/cloud-plugins.ts";
+import { checkRunnable, type NamedPlugin, pluginOf } from "./credentials/named-plugin.ts";
+import { NotBuiltIn } from "./credentials/plugin-options.ts";
+import { type Kubeconfig, loadKubeconfig } from "./kubeconfig.ts";
+
+/** `command` is absolute, or null if it is not installed. Arguments and the values of `env` may be secrets. */
+export type ContextPlugin = Pick<NamedPlugin, "command" | "args" | "env">;
+
+export type ContextSignIn =
+  | { readonly kind: "static" }
+  /** It needs no key. `plugin` is for an `exec` key where only the program has a login, as after `az login`. */
+  | { readonly kind: "cloud"; readonly cloud: Cloud; readonly plugin: ContextPlugin }
+  | ({ readonly kind: "exec" } & ContextPlugin)
+  | { readonly kind: "unsupported"; readonly why: string };
+
+export interface KubeContext {
+  readonly name: string;
+  /** "" if its cluster is missing. */
+  readonly server: string;
+  readonly isCurrent: boolean;
+  /** Absolute. */
+  readonly file: string;
+  readonly signIn: ContextSignIn;
+}
+
+/** Null means KUBECONFIG, or else ~/.kube/config; without either the list is empty. Throws for a file that can't be used. */
+export function listContexts(file: string | null): readonly KubeContext[] {
+  const config = loadKubeconfig({ kind: "kubeconfig", file, context: null });
+  return config.contexts.flatMap(({ name, cluster, user }) => {
+    const entry = config.entry("context", name);
+    if (entry === null) return [];
+    const server = config.getCluster(cluster)?.server ?? "";
+    const signIn: ContextSignIn =
+      server === "" ? { kind: "unsupported", why: `its cluster ${cluster} is missing` } : signInOf(config, user);
+    return [{ name, server, isCurrent: name === config.contextOfKubectl, file: entry.file, signIn }];
+  });
+}
+
+function signInOf(config: Kubeconfig, user: string): ContextSignIn {
+  try {
+    const named = pluginOf(config, user);
+    if (named === null) return { kind: "static" };
+    const plugin = { command: named.command, args: named.args, env: named.env };
+    const cloud = cloudOf(named);
+    if (cloud !== null) return { kind: "cloud", cloud, plugin };
+    const why = checkRunnable(named);
+    return why === null ? { kind: "exec", ...plugin } : { kind: "unsupported", why };
+  } catch (error) {
+    return { kind: "unsupported", why: errorMessage(error) };
+  }
+}
+
+/** A cloud's plugin with an unknown option can still be run as any other. */
+function cloudOf(plugin: NamedPlugin): Cloud | null {
+  try {
+    return builtInFor(plugin)?.cloud ?? null;
+  } catch (error) {
+    if (error instanceof NotBuiltIn) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,135 @@
+// Recognizes the exec plugins of EKS, GKE and AKS, and gets their tokens without running them.
+import { basename } from "node:path";
+import type { Clock } from "../../../core/ports/clock.ts";
+import { azureLoginIn, azureTokens, eksTokens, googleTokens, type TokenSource } from "../../cloud/index.ts";
+import type { NamedPlugin } from "./named-plugin.ts";
+import { NotBuiltIn, readOptions } from "./plugin-options.ts";
+
+export type Cloud = "eks" | "gke" | "aks";
+
+export interface BuiltIn {
+  readonly cloud: Cloud;
+  /** Calls nobody yet. Throws `NotBuiltIn` if the plugin signs a person in, and the bot has no identity of its own. */
+  open(clock: Pick<Clock, "now">): TokenSource;
+}
+
+/** Null for any other plugin. Throws `NotBuiltIn` for a cloud's plugin with an option that is not understood. */
+export function builtInFor(plugin: NamedPlugin): BuiltIn | null {
+  const program = basename(plugin.name).replace(/\.exe$/, "");
+  const has = (arg: string): boolean => plugin.args.some((one) => one.split("=")[0] === arg);
+  if (program === "aws" && has("eks") && has("get-token")) return awsCli(plugin);
+  if (program === "aws-iam-authenticator" && has("token")) return awsAuthenticator(plugin);
+  if (program === "gke-gcloud-auth-plugin") return gke(plugin);
+  // The plugin for OpenID Connect has the same name and subcommand.
+  if (program === "kubelogin" && has("get-token") && has("--server-id")) return aks(plugin);
+  return null;
+}
+
+const awsVariables = [
+  ...["AWS_PROFILE", "AWS_REGION", "AWS_DEFAULT_REGION", "AWS_STS_REGIONAL_ENDPOINTS"],
+  ...["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"],
+  ...["AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"],
+];
+
+function awsCli(plugin: NamedPlugin): BuiltIn {
+  const { output = "json", ...identity } = readOptions(plugin, {
+    words: ["eks", "get-token"],
+    options: {
+      cluster: ["--cluster-name", "--cluster-id"],
+      region: ["--region"],
+      profile: ["--profile"],
+      // `aws eks update-kubeconfig` writes the short form.
+      roleArn: ["--role-arn", "--role"],
+      output: ["--output"],
+    },
+    variables: awsVariables,
+  });
+  if (output !== "json") throw new NotBuiltIn("an --output other than json");
+  return eks(plugin, identity);
+}
+
+function awsAuthenticator(plugin: NamedPlugin): BuiltIn {
+  const options = {
+    cluster: ["-i", "--cluster-id"],
+    region: ["--region"],
+    roleArn: ["-r", "--role"],
+    sessionName: ["-s", "--session-name"],
+    externalId: ["-e", "--external-id"],
+  };
+  return eks(plugin, readOptions(plugin, { words: ["token"], options, variables: awsVariables }));
+}
+
+function eks({ env }: NamedPlugin, { cluster, ...identity }: Partial<Record<string, string>>): BuiltIn {
+  if (cluster === undefined) throw new NotBuiltIn("a call without the cluster's name");
+  if ((env.AWS_STS_REGIONAL_ENDPOINTS ?? "regional") !== "regional")
+    throw new NotBuiltIn("an AWS_STS_REGIONAL_ENDPOINTS other than regional");
+  // The AWS CLI's session name, which a role's trust policy or a binding may name.
+  const whole = { sessionName: "EKSGetTokenAuth", ...identity, cluster };
+  return { cloud: "eks", open: (clock) => eksTokens({ ...whole, env: { ...process.env, ...env } }, clock) };
+}
+
+function gke(plugin: NamedPlugin): BuiltIn {
+  readOptions(plugin, { words: [], options: {}, flags: ["--use_application_default_credentials"], variables: [] });
+  // Without the second scope, the cluster sees a number in place of the account's address.
+  const scopes = ["cloud-platform", "userinfo.email"].map((name) => `https://www.googleapis.com/auth/${name}`);
+  return { cloud: "gke", open: (clock) => googleTokens({ scopes }, clock) };
+}
+
+const authorities = new Map([
+  ["azurepubliccloud", "https://login.microsoftonline.com"],
+  ["azureusgovernmentcloud", "https://login.microsoftonline.us"],
+  ["azurechinacloud", "https://login.chinacloudapi.cn"],
+]);
+
+/** Null where kubelogin would sign in a person. The bot's own identity takes their place. */
+const azureLogins = new Map([
+  ["workloadidentity", "workload-identity"],
+  ["spn", "service-principal"],
+  ["msi", "managed-identity"],
+  ["devicecode", null],
+  ["interactive", null],
+  ["azurecli", null],
+  ["azd", null],
+] as const) as ReadonlyMap<string, "workload-identity" | "service-principal" | "managed-identity" | null>;
+
+function aks(plugin: NamedPlugin): BuiltIn {
+  const given = readOptions(plugin, {
+    words: ["get-token"],
+    options: {
+      login: ["--login", "-l"],
+      server: ["--server-id"],
+      client: ["--client-id"],
+      secret: ["--client-secret"],
+      tenant: ["--tenant-id", "-t"],
+      environment: ["--environment", "-e"],
+      authority: ["--authority-host"],
+      tokenFile: ["--federated-token-file"],
+    },
+    variables: [
+      ...["AZURE_TENANT_ID", "AZURE_CLIENT_ID", "AZURE_CLIENT_SECRET", "AZURE_FEDERATED_TOKEN_FILE"],
+      ...["AZURE_AUTHORITY_HOST", "AAD_SERVICE_PRINCIPAL_CLIENT_ID", "AAD_SERVICE_PRINCIPAL_CLIENT_SECRET"],
+    ],
+  });
+  const { login: method = "devicecode", environment = "AzurePublicCloud" } = given;
+  const [named, authority] = [azureLogins.get(method), authorities.get(environment.toLowerCase())];
+  if (named === undefined) throw new NotBuiltIn(`--login ${method}`);
+  if (authority === undefined) throw new NotBuiltIn(`--environment ${environment}`);
+  const open = (clock: Pick<Clock, "now">): TokenSource => {
+    // As in kubelogin, variables win over options.
+    const set = { ...process.env, ...plugin.env };
+    const env = {
+      AZURE_TENANT_ID: set.AZURE_TENANT_ID || given.tenant,
+      // In a person's login, --client-id is kubelogin's own application.
+      AZURE_CLIENT_ID: set.AZURE_CLIENT_ID || set.AAD_SERVICE_PRINCIPAL_CLIENT_ID || (named ? given.client : ""),
+      AZURE_CLIENT_SECRET: set.AZURE_CLIENT_SECRET || set.AAD_SERVICE_PRINCIPAL_CLIENT_SECRET || given.secret,
+      AZURE_CLIENT_CERTIFICATE_PATH: set.AZURE_CLIENT_CERTIFICATE_PATH,
+      AZURE_FEDERATED_TOKEN_FILE: set.AZURE_FEDERATED_TOKEN_FILE || given.tokenFile,
+      AZURE_AUTHORITY_HOST: set.AZURE_AUTHORITY_HOST || given.authority || authority,
+    };
+    const login = named ?? azureLoginIn(env);
+    if (login === null)
+      throw new NotBuiltIn(`--login ${method} without a workload identity or AZURE_CLIENT_SECRET of the bot's own`);
+    return azureTokens({ scope: `${given.server}/.default`, login, env }, clock);
+  };
+  return { cloud: "aks", open };
+}
