@@ -18,7 +18,7 @@ export async function startDemoReaper(
   namespace: string,
   log: Log,
 ): Promise<{ stop(): Promise<void> }> {
-  const connection = await connect({ kind: "kubeconfig", file: kubeconfig, context: null });
+  const connection = await connect({ kind: "kubeconfig", file: kubeconfig, context: null }, systemClock);
   const cluster = new GrantObjects({ connection, clock: systemClock, version: `${readVersion()} reaper`, namespace });
   const reaper = startReaper({ cluster, clock: systemClock, log, everyMs, longestMs });
   return {

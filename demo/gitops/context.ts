@@ -25,7 +25,7 @@ const deploymentPath = (one: JsonObject): string =>
 export type GitOpsContext = Awaited<ReturnType<typeof openGitOpsContext>>;
 
 export async function openGitOpsContext(kubeconfig: string, repository: Repository) {
-  const connection = await connect({ kind: "kubeconfig", file: kubeconfig, context: null }, undefined);
+  const connection = await connect({ kind: "kubeconfig", file: kubeconfig, context: null }, systemClock);
   const api = new Api(asClusterName("stand-in"), new ClusterHttp(connection, systemClock, "stand-in"), defaultTiming);
   const get = async (path: string): Promise<JsonObject> => {
     const body = await api.get(path);

@@ -29,7 +29,7 @@ export async function checkOpenable(
     if (!fakes.providers && config.identity !== null) identitySecrets(config.identity, secrets);
     webhookToken(config, secrets);
     checkedCallers(config, secrets);
-    for (const cluster of config.clusters) await (await connect(cluster.access)).close();
+    for (const cluster of config.clusters) await (await connect(cluster.access, clock)).close();
     return null;
   } catch (error) {
     return error instanceof Error ? error.message : "it cannot be opened.";

@@ -5,6 +5,7 @@ import { headersIn } from "../app/tracing/open.ts";
 import type { LogSink } from "../audit/shipping.ts";
 import { readLimited } from "../core/files/read-limited.ts";
 import { systemClock } from "../core/time/system-clock.ts";
+import { awsSigner } from "../integrations/cloud/index.ts";
 import { exportLogs } from "../integrations/otlp-logs/export.ts";
 import { putObject } from "../integrations/s3/bucket.ts";
 import { connectSyslog } from "../integrations/syslog/connection.ts";
@@ -33,17 +34,14 @@ export async function openSink(to: string, caFile: string | undefined, env: Node
 /** By number, so that a listing is in order: `PREFIX/000000000000-000000000499.jsonl`. */
 function s3Sink(url: URL, ca: string | null, env: NodeJS.ProcessEnv): LogSink {
   const prefix = url.pathname.replace(/^\/+|\/+$/g, "");
+  const region = env.AWS_REGION || env.AWS_DEFAULT_REGION;
+  if (!region) throw new UsageError("AWS_REGION is not set: s3:// needs the bucket's region.");
   const settings = {
     bucket: url.hostname,
-    region: needed(env, "AWS_REGION"),
+    region,
     endpoint: env.AWS_ENDPOINT_URL_S3 || null,
-    credential: {
-      keyId: needed(env, "AWS_ACCESS_KEY_ID"),
-      secret: needed(env, "AWS_SECRET_ACCESS_KEY"),
-      sessionToken: env.AWS_SESSION_TOKEN || null,
-    },
+    signer: awsSigner({ region, service: "s3", env }, systemClock),
     ca,
-    clock: systemClock,
   };
   const padded = (seq: number): string => String(seq).padStart(12, "0");
   return {
@@ -87,11 +85,4 @@ function otlpSink(url: URL, ca: string | null, env: NodeJS.ProcessEnv): LogSink 
     send: ({ records }) => exportLogs(settings, records),
     close: async () => undefined,
   };
-}
-
-function needed(env: NodeJS.ProcessEnv, name: string): string {
-  const value = env[name] ?? "";
-  if (value === "")
-    throw new UsageError(`${name} is not set: s3:// needs AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.`);
-  return value;
 }

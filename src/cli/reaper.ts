@@ -15,11 +15,13 @@ import { GrantObjects } from "../integrations/kubernetes/grant-objects.ts";
 import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
+import { type ExecFlags, execOf, execOptions, withReaperFlags } from "./reaper-exec.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
 
 const options = {
   kubeconfig: { type: "string" },
   context: { type: "string" },
+  ...execOptions,
   namespace: { type: "string", default: "countersign-grants" },
   every: { type: "string", default: "10s" },
   longest: { type: "string", default: "30d" },
@@ -34,7 +36,7 @@ const staleMs = 45_000;
 export const reaper: CliRun = async (argv, env) => {
   const { values } = parseOptions({ args: [...argv], options, strict: true });
   const log = openLog(env.COUNTERSIGN_LOG_LEVEL ?? "info");
-  const connection = await connect(accessOf(values));
+  const connection = await connect(accessOf(values), systemClock).catch(withReaperFlags);
   const version = `${readVersion()} reaper`;
   const cluster = new GrantObjects({
     connection,
@@ -75,10 +77,14 @@ async function reapUntilSignal(
   return 0;
 }
 
-function accessOf(values: { readonly kubeconfig?: string; readonly context?: string }): ClusterConfig["access"] {
+function accessOf(
+  values: ExecFlags & { readonly kubeconfig?: string; readonly context?: string },
+): ClusterConfig["access"] {
+  const exec = execOf(values);
+  if (exec !== null && values.kubeconfig === undefined) throw new UsageError("--exec-command needs --kubeconfig.");
   if (values.kubeconfig === undefined) return { kind: "in-cluster" };
   if (!existsSync(values.kubeconfig)) throw new UsageError(`--kubeconfig ${values.kubeconfig}: file not found.`);
-  return { kind: "kubeconfig", file: values.kubeconfig, context: values.context ?? null };
+  return { kind: "kubeconfig", file: values.kubeconfig, context: values.context ?? null, ...(exec && { exec }) };
 }
 
 function namespaceOf(text: string): string {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { connect } from "../../src/integrations/kubernetes/connect.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { kubeconfig } from "../support/scripted-cluster.ts";
@@ -74,7 +75,7 @@ for (const [name, text, run, says] of files)
 test("a kubeconfig", async (t) => {
   const text = `# café\n${kubeconfig("https://c.example", { token: "t" })}`;
   const reached = (bytes: Uint8Array) =>
-    connect({ kind: "kubeconfig", file: fileIn(t, "kubeconfig", bytes), context: "staging" });
+    connect({ kind: "kubeconfig", file: fileIn(t, "kubeconfig", bytes), context: "staging" }, systemClock);
   for (const [, save] of savings) {
     const connection = await reached(save(text));
     assert.equal(connection.origin, "https://c.example");

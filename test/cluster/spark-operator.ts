@@ -14,7 +14,7 @@ import { appLabel } from "../../src/kubernetes/spark/application.ts";
 const nameOf = (object: JsonObject): string => textAt(object, "metadata", "name");
 
 export async function startSparkOperator(kubeconfig: string, namespace: string) {
-  const connection = await connect({ kind: "kubeconfig", file: kubeconfig, context: null }, undefined);
+  const connection = await connect({ kind: "kubeconfig", file: kubeconfig, context: null }, systemClock);
   const api = new Api(asClusterName("stand-in"), new ClusterHttp(connection, systemClock, "stand-in"), defaultTiming);
   const [core, spark] = ["/api/v1", "/apis/sparkoperator.k8s.io/v1beta2"].map(
     (root) => `${root}/namespaces/${namespace}`,

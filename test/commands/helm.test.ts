@@ -83,7 +83,7 @@ before(async () => {
   );
   const file = join(directory, "kubeconfig");
   bench.sample.kubeconfig("admin", file);
-  const connection = await connect({ kind: "kubeconfig", file, context: null });
+  const connection = await connect({ kind: "kubeconfig", file, context: null }, systemClock);
   api = new Api("production", new ClusterHttp(connection, systemClock, "0"), defaultTiming);
 });
 after(async () => {

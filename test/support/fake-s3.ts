@@ -62,7 +62,7 @@ function checkSignature(
   secrets: Readonly<Record<string, string>>,
 ): string | null {
   const pattern =
-    /^AWS4-HMAC-SHA256 Credential=([^/]+)\/(\d{8})\/([^/]+)\/s3\/aws4_request,SignedHeaders=([^,]+),Signature=(\w+)$/;
+    /^AWS4-HMAC-SHA256 Credential=([^/]+)\/(\d{8})\/([^/]+)\/s3\/aws4_request, ?SignedHeaders=([^,]+), ?Signature=(\w+)$/;
   const found = pattern.exec(request.headers.authorization ?? "");
   if (found === null) return "AccessDenied";
   const [, keyId = "", day = "", region = "", names = "", signature = ""] = found;

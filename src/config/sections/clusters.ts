@@ -1,9 +1,11 @@
 // Defines the `clusters` section: how the bot reaches each cluster and impersonates people there.
+import { isAbsolute } from "node:path";
 import type { ClusterConfig, ImpersonationConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject } from "../../core/json/json.ts";
 import { approvedPrefix } from "../../core/kube/role.ts";
-import { keysIn, prefixProblemPaths, uniqueNames, unless, unlessText } from "../checks.ts";
+import { isOwnVariable } from "../../core/secrets/own-variables.ts";
+import { keysIn, namesAt, prefixProblemPaths, uniqueNames, unless, unlessText } from "../checks.ts";
 import { clusterName, name } from "../kinds.ts";
 
 /** Nobody may have a name that is reserved for the cluster itself or for approvals. */
@@ -57,6 +59,44 @@ const impersonation = s.object(
   },
 );
 
+const variableName = /^[A-Za-z_][A-Za-z0-9_]{0,127}$/;
+const isVariableName = unlessText((written) => variableName.test(written), "is not the name of a variable.");
+const isPassable = unlessText(
+  (written) => !isOwnVariable(written),
+  "is one of the bot's own variables, which no plugin gets.",
+);
+const anyText = s.kind<string>({ type: "string", maxLength: 4096 });
+
+const exec = s.object(
+  "The kubeconfig's exec plugin, which the bot may then run. The kubeconfig must name the same. EKS, GKE and AKS need none.",
+  ["command"],
+  {
+    command: s.file("The program's absolute path.", {
+      examples: ["/usr/local/bin/tsh"],
+      check: unlessText(isAbsolute, "is not an absolute path."),
+    }),
+    args: s.list("Its arguments.", anyText("An argument."), { default: [] }),
+    env: s.map("The variables that the kubeconfig sets for it.", anyText("A value, which must not be a secret."), {
+      default: {},
+      check: (written) =>
+        Object.keys(written as JsonObject).flatMap((key) => prefixProblemPaths([key], isVariableName(key))),
+    }),
+    passEnv: s.names(
+      "Variables, such as secrets, whose values come from the kubeconfig or else from the bot's environment.",
+      {
+        default: [],
+        check: (written) => [written].flat().flatMap((one) => [...isVariableName(one), ...isPassable(one)]),
+      },
+    ),
+  },
+  {
+    check: unless(
+      (written) => keysIn(at(written, "env") ?? {}, namesAt(written, "passEnv")).length === 0,
+      "Write a variable either in env or in passEnv, not in both.",
+    ),
+  },
+);
+
 const cluster = s.object(
   "A cluster: its environment, and how the bot reaches it.",
   ["name", "environment"],
@@ -65,6 +105,7 @@ const cluster = s.object(
     environment: name("For example `staging` or `production`; rules match it.", { examples: ["production"] }),
     kubeconfig: s.file("A kubeconfig file. Default: the usual one."),
     context: s.text("A context of the kubeconfig. Default: its current one."),
+    exec,
     inCluster: s.flag("Use the service account of the pod that the bot runs in."),
     publicServer: s.object(
       "The API server's address for people's own computers, for the kubeconfigs of temporary access. Default: the address that the bot uses.",
@@ -88,7 +129,7 @@ const cluster = s.object(
   },
   {
     check: unless(
-      (written) => at(written, "inCluster") !== true || keysIn(written, ["kubeconfig", "context"]).length === 0,
+      (written) => at(written, "inCluster") !== true || keysIn(written, ["kubeconfig", "context", "exec"]).length === 0,
       "Write either inCluster or a kubeconfig, not both.",
     ),
   },
@@ -108,7 +149,12 @@ export function clusterConfig(read: s.ValueOf<typeof cluster>, isOnly: boolean):
     access:
       inCluster === true
         ? { kind: "in-cluster" }
-        : { kind: "kubeconfig", file: kubeconfig ?? null, context: context ?? null },
+        : {
+            kind: "kubeconfig",
+            file: kubeconfig ?? null,
+            context: context ?? null,
+            ...(read.exec && { exec: read.exec }),
+          },
     isDefault: read.default ?? isOnly,
     unstablePaths: read.ignoreDifferences,
     ...(read.watchTlsSecrets && { watchTlsSecrets: true }),

@@ -168,7 +168,12 @@ export interface ClusterConfig {
   readonly name: ClusterName;
   readonly environment: string;
   readonly access:
-    | { readonly kind: "kubeconfig"; readonly file: string | null; readonly context: string | null }
+    | {
+        readonly kind: "kubeconfig";
+        readonly file: string | null;
+        readonly context: string | null;
+        readonly exec?: ExecConfig;
+      }
     | { readonly kind: "in-cluster" };
   /** The API server's address for people's own machines, and its CA file. Absent: the same as for the bot. */
   readonly publicServer?: { readonly url: string; readonly certificateAuthority?: string };
@@ -178,6 +183,16 @@ export interface ClusterConfig {
   readonly watchTlsSecrets?: true;
   /** Maps people to users of this cluster. Without it, every call is made as the bot. */
   readonly impersonation?: ImpersonationConfig;
+}
+
+/** The exec plugin that the bot may run for a cluster. The kubeconfig must name the same. */
+export interface ExecConfig {
+  /** Absolute. */
+  readonly command: string;
+  readonly args: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
+  /** Variables that take their value from the kubeconfig, or else from the bot's environment. */
+  readonly passEnv: readonly string[];
 }
 
 /** How a linked person's sign-in becomes a user of the cluster. Prefixes may be empty. */

@@ -336,7 +336,7 @@ export type WriteOutcome =
   /** The guard failed: somebody wrote in between. Nothing was written. */
   | { readonly kind: "stale"; readonly says: string }
   | { readonly kind: "refused"; readonly refusal: Refusal }
-  /** The server is overloaded, or a disruption budget blocks the eviction (`says` names it). Nothing was done. */
+  /** The server is overloaded, the credential is being renewed, or a disruption budget blocks the eviction (`says` names it). Nothing was done. */
   | { readonly kind: "turned-away"; readonly afterMs: number; readonly says?: string }
   /** `checkBeforeSend` refused. Nothing was written. */
   | { readonly kind: "not-sent"; readonly why: Refusal | "late" }

@@ -9,4 +9,6 @@ export interface Answer {
   readonly text: string;
   /** undefined when the answer is not JSON. */
   readonly body: Json | undefined;
+  /** It is a 401, and the next call will have another credential. */
+  readonly isWorthRetrying?: true;
 }

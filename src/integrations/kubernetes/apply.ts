@@ -18,7 +18,7 @@ import { lastAppliedAnnotation, normalizeObject } from "../../kubernetes/normali
 import type { Answer } from "./answer.ts";
 import type { Api } from "./api.ts";
 import { fieldConflicts, refusalOf, statusSentence, unreachable } from "./refusals.ts";
-import { parseClusterJson, throttleDelayMs } from "./request.ts";
+import { parseClusterJson, resendDelayMs } from "./request.ts";
 
 export function isApplied(call: Call): boolean {
   return call.contentType === "application/apply-patch+yaml" && call.query.fieldManager === applyManager;
@@ -81,7 +81,7 @@ export async function takeOver(api: Api, call: Call, options: WriteOptions): Pro
   if (answer.kind === "no-answer") return { ended: { kind: "refused", refusal: unreachable(api.cluster, answer) } };
   if (answer.status === 409 || answer.status === 404)
     return { ended: { kind: "stale", says: statusSentence(answer, call.path) } };
-  const afterMs = throttleDelayMs(call.path, answer);
+  const afterMs = resendDelayMs(call.path, answer);
   if (afterMs !== null) return { ended: { kind: "turned-away", afterMs } };
   if (answer.status > 299) return { ended: { kind: "refused", refusal: refusalOf(api.cluster, answer, call.path) } };
   const why = (await options.checkBeforeSend?.()) ?? null;

@@ -102,7 +102,7 @@ function viewOf(opened: ReadonlyMap<string, Opened>, caller: Caller): Clusters {
 const bot: Caller = { kind: "bot" };
 
 async function open(config: ClusterConfig, options: ClustersOptions): Promise<Opened> {
-  const connection = await connect(config.access, config.publicServer);
+  const connection = await connect(config.access, options.clock, config.publicServer);
   const http = new ClusterHttp(connection, options.clock, options.version);
   const timing = { ...defaultTiming, ...options.timing };
   const api = new Api(config.name, http, timing);

@@ -14,10 +14,14 @@ export interface InspectedCluster {
   readonly name: string;
   /** The problem, or null if the cluster answers normally. */
   readonly trouble: string | null;
+  /** The cluster was not called at all. */
+  readonly isKubeconfigRefused?: true;
   /** "" while unknown. */
   readonly version: string;
   /** How far this machine's clock is ahead of the server's, in ms, to the second; null when it did not say. */
   readonly aheadMs: number | null;
+  /** Only for an exec plugin or a cloud: which one, and the bot's user name in the cluster ("" if it does not say). */
+  readonly signIn?: { readonly by: string; readonly user: string };
   /** By SelfSubjectAccessReview; null when the cluster does not say. */
   may(access: Access): Promise<boolean | null>;
   close(): Promise<void>;
@@ -36,9 +40,11 @@ export async function inspectCluster(
     close: async () => undefined,
   };
   try {
-    const connection = await connect(config.access, config.publicServer);
+    const connection = await connect(config.access, by.clock, config.publicServer);
     const http = new ClusterHttp(connection, by.clock, by.version);
     const api = new Api(config.name, http, defaultTiming);
+    // A slow sign-in must not count as a difference between the clocks. The call below reports its failure.
+    if (connection.signsInBy !== null) await connection.authorize().catch(() => undefined);
     const sentAt = by.clock.now();
     const answer = await http.send({ method: "GET", path: "/version", deadlineMs: defaultTiming.callMs });
     const seenAt = (sentAt + by.clock.now()) / 2;
@@ -49,6 +55,9 @@ export async function inspectCluster(
       trouble: isRefusal(body) ? body.message : null,
       version: isRefusal(body) ? "" : textAt(body, "gitVersion"),
       aheadMs: Number.isNaN(date) ? null : seenAt - date,
+      ...(connection.signsInBy !== null && {
+        signIn: { by: connection.signsInBy, user: isRefusal(body) ? "" : await ownName(api) },
+      }),
       async may(access) {
         const allowed = await canI(api, null, access);
         return isRefusal(allowed) ? null : allowed.allowed;
@@ -56,6 +65,14 @@ export async function inspectCluster(
       close: () => connection.close(),
     };
   } catch (error) {
-    return { ...nothing, trouble: errorMessage(error) };
+    return { ...nothing, trouble: errorMessage(error), isKubeconfigRefused: true };
   }
+}
+
+async function ownName(api: Api): Promise<string> {
+  const path = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
+  const body = JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" });
+  const ask = { method: "POST", path, contentType: "application/json", body, deadlineMs: api.timing.callMs } as const;
+  const review = api.bodyOf(await api.send(ask), path);
+  return isRefusal(review) ? "" : textAt(review, "status", "userInfo", "username");
 }

@@ -49,6 +49,12 @@ export function unreachable(cluster: string, failure: NoAnswer | Answer): Refusa
       `Can't read the answer of cluster ${cluster}: it ${failure.says}.`,
       "Ask for fewer objects, or use kubectl for this one.",
     );
+  if (failure.kind === "no-answer" && failure.lacksCredential === true)
+    return refuse(
+      "cluster-unreachable",
+      `The bot can't sign in to cluster ${cluster}: ${failure.says}.`,
+      "Tell the bot's admin. `countersign doctor` tries the sign-in again.",
+    );
   const why = failure.kind === "no-answer" ? failure.says : `HTTP ${failure.status}`;
   return refuse(
     "cluster-unreachable",
@@ -64,7 +70,7 @@ export function refusalOf(cluster: string, answer: Answer, path: string): Refusa
     case 401:
       return ofBot(
         `Cluster ${cluster} rejected the bot's credentials (401 Unauthorized).`,
-        "The bot's admin must renew the token or certificate in its kubeconfig.",
+        "The bot's admin must renew the token or certificate in its kubeconfig, or give its cloud identity access to the cluster.",
       );
     case 403:
       // The bot itself lacks the permission to impersonate this person, or anybody on this resource.

@@ -6,6 +6,8 @@ import type { Json } from "../../core/json/json.ts";
 import { type JsonLimits, jsonLimits, tryJson } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
+import { CredentialError } from "../cloud/index.ts";
+import { ProxyError } from "../https/proxy.ts";
 import type { Answer } from "./answer.ts";
 import type { Connection } from "./connect.ts";
 import type { Headers } from "./impersonate.ts";
@@ -42,11 +44,20 @@ export interface NoAnswer {
   readonly says: string;
   /** An answer came and was not read. `says` completes "Its answer …". */
   readonly isOverLimit?: true;
+  /** The exec plugin or the cloud gave no credential, so nothing was sent. */
+  readonly lacksCredential?: true;
 }
 
 /** Set just before the call is handed to the connection. */
 interface Sending {
   begun: boolean;
+  /** Set while the call waits for a plugin or a cloud. */
+  waitsFor: string | null;
+}
+
+interface Dispatched {
+  readonly data: Dispatcher.ResponseData;
+  readonly isWorthRetrying: boolean;
 }
 
 /** The largest object is some 3 MB. An answer takes several times its size while it is read. */
@@ -54,7 +65,7 @@ export const maxAnswerBytes = 48 * 2 ** 20;
 
 /** Errors of the connection itself, before a byte of the call could leave. */
 const beforeSending =
-  /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|CERT_|UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED|ERR_TLS_)/;
+  /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|CERT_|UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED|ERR_TLS_|UND_ERR_SOCKS5)/;
 
 const brokenConnection = /^(ECONNRESET|EPIPE|UND_ERR_SOCKET)$/;
 
@@ -72,8 +83,8 @@ export class ClusterHttp {
   /**
    * Returns the whole response, whatever its status. Never throws for network or server errors.
    * A GET whose connection broke is sent once more, since a server may close an idle connection just as it is reused. A
-   * throttled call had no effect, and is retried within the deadline unless it has a `requestId`. Nothing else is ever
-   * sent twice.
+   * throttled call had no effect, and is retried within the deadline unless it has a `requestId`. After a 401, a
+   * call that is no change is sent once more with a new credential. Nothing else is ever sent twice.
    */
   async send(ask: ApiRequest): Promise<Answer | NoAnswer> {
     const until = this.#clock.now() + ask.deadlineMs;
@@ -94,13 +105,20 @@ export class ClusterHttp {
 
   async #sendOnce(ask: ApiRequest): Promise<Answer | NoAnswer> {
     return await this.#within(ask, async (signal, sending): Promise<Answer | NoAnswer> => {
-      const data = await this.#dispatch(ask, signal, sending);
+      const { data, isWorthRetrying } = await this.#dispatch(ask, signal, sending);
       const text = await readStreamText(data.body);
       if (text === null) return overLimit(`is larger than ${maxAnswerBytes / 2 ** 20} MiB`);
       const read = await readLargeJson(text, limitsOf(ask), { reviver: reviverFor(text) });
       if (read.kind === "over-limit") return overLimit(read.problem);
       const body = read.kind === "json" ? read.value : undefined;
-      return { kind: "answer", status: data.statusCode, header: headerOf(data), text, body };
+      return {
+        kind: "answer",
+        status: data.statusCode,
+        header: headerOf(data),
+        text,
+        body,
+        ...(isWorthRetrying && { isWorthRetrying }),
+      };
     });
   }
 
@@ -112,7 +130,7 @@ export class ClusterHttp {
       const headsOnly = new AbortController();
       const abort = () => headsOnly.abort();
       until.addEventListener("abort", abort, { once: true });
-      const data = await this.#dispatch(ask, AbortSignal.any([headsOnly.signal, signal]), sending);
+      const { data } = await this.#dispatch(ask, AbortSignal.any([headsOnly.signal, signal]), sending);
       until.removeEventListener("abort", abort);
       // A dropped socket must end the reading, not the process.
       data.body.on("error", () => undefined);
@@ -130,7 +148,7 @@ export class ClusterHttp {
     ask: ApiRequest,
     work: (signal: AbortSignal, sending: Sending) => Promise<T>,
   ): Promise<T | NoAnswer> {
-    const sending: Sending = { begun: false };
+    const sending: Sending = { begun: false, waitsFor: null };
     const late = new AbortController();
     const over = new AbortController();
     void this.#clock.wait(ask.deadlineMs, over.signal).then(() => {
@@ -139,6 +157,10 @@ export class ClusterHttp {
     try {
       return await work(ask.signal === undefined ? late.signal : AbortSignal.any([late.signal, ask.signal]), sending);
     } catch (error) {
+      if (error instanceof CredentialError) return noCredential(error.message);
+      if (error instanceof ProxyError) return { kind: "no-answer", mayHaveLanded: false, says: error.message };
+      if (late.signal.aborted && sending.waitsFor !== null)
+        return noCredential(`${sending.waitsFor} gave none within ${ask.deadlineMs} ms`);
       if (late.signal.aborted)
         return { kind: "no-answer", mayHaveLanded: sending.begun, says: `no answer within ${ask.deadlineMs} ms` };
       const code = codeOf(error);
@@ -149,11 +171,24 @@ export class ClusterHttp {
     }
   }
 
-  async #dispatch(ask: ApiRequest, signal: AbortSignal, sending: Sending): Promise<Dispatcher.ResponseData> {
+  async #dispatch(ask: ApiRequest, signal: AbortSignal, sending: Sending): Promise<Dispatched> {
+    const first = await this.#dispatchOnce(ask, signal, sending);
+    // A change is not retried here: its caller must check again whether it may still be made.
+    if (!first.isWorthRetrying || (ask.method !== "GET" && ask.requestId !== undefined)) return first;
+    await first.data.body.dump();
+    sending.begun = false;
+    return await this.#dispatchOnce(ask, signal, sending);
+  }
+
+  async #dispatchOnce(ask: ApiRequest, signal: AbortSignal, sending: Sending): Promise<Dispatched> {
+    sending.waitsFor = this.#connection.signsInBy;
+    const authorizing = this.#connection.authorize();
+    const authorized = await (sending.waitsFor === null ? authorizing : untilAborted(authorizing, signal));
+    sending.waitsFor = null;
     const query = new URLSearchParams(ask.query).toString();
     const request = ask.requestId === undefined ? "" : ` (request/${ask.requestId})`;
     const headers: Record<string, string | string[]> = {
-      ...(await this.#connection.headers()),
+      ...authorized.headers,
       accept: ask.accept ?? "application/json",
       "user-agent": `countersign/${this.#version}${request}`,
     };
@@ -162,7 +197,7 @@ export class ClusterHttp {
       headers[name] = typeof value === "string" ? value : [...value];
     signal.throwIfAborted();
     sending.begun = true;
-    return await this.#connection.dispatcher.request({
+    const data = await authorized.dispatcher().request({
       origin: this.#connection.origin,
       path: `${this.#connection.prefix}${ask.path}${query === "" ? "" : `?${query}`}`,
       method: ask.method,
@@ -173,7 +208,30 @@ export class ClusterHttp {
       headersTimeout: 0,
       bodyTimeout: 0,
     });
+    return { data, isWorthRetrying: data.statusCode === 401 && authorized.reject() };
   }
+}
+
+/** The work goes on, since other calls may wait for it. */
+function untilAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => reject(signal.reason);
+    if (signal.aborted) abort();
+    signal.addEventListener("abort", abort, { once: true });
+    work.then(resolve, reject).finally(() => signal.removeEventListener("abort", abort));
+  });
+}
+
+const noCredential = (says: string): NoAnswer => ({
+  kind: "no-answer",
+  mayHaveLanded: false,
+  says,
+  lacksCredential: true,
+});
+
+/** How long a change that had no effect waits until it is checked and sent again; null if it is not sent again. */
+export function resendDelayMs(path: string, answer: Answer): number | null {
+  return answer.isWorthRetrying === true ? 0 : throttleDelayMs(path, answer);
 }
 
 function retryDelayMs({ path, requestId }: ApiRequest, answer: Answer): number | null {
@@ -186,7 +244,7 @@ function retryDelayMs({ path, requestId }: ApiRequest, answer: Answer): number |
  * (kubernetes.io/docs/concepts/cluster-administration/flow-control). For an eviction, 429 means that a disruption
  * budget forbids it.
  */
-export function throttleDelayMs(path: string, answer: Answer): number | null {
+function throttleDelayMs(path: string, answer: Answer): number | null {
   if (answer.status !== 429 || path.endsWith("/eviction")) return null;
   return Math.max(retryAfterMs(answer) ?? 0, 100);
 }

@@ -10,7 +10,7 @@ import { isApplied, isOwnConflict, previewTakenOver, takeOver } from "./apply.ts
 import { evictionRetry } from "./eviction.ts";
 import { guardedBody, objectPath } from "./guard.ts";
 import { fieldConflicts, isRejection, refusalOf, statusSentence, unreachable } from "./refusals.ts";
-import { type ApiRequest, throttleDelayMs } from "./request.ts";
+import { type ApiRequest, resendDelayMs } from "./request.ts";
 
 /** Masks the Secret values of an object before it leaves the adapter. */
 export type MaskSecrets = (object: KubeObject) => KubeObject;
@@ -88,7 +88,7 @@ function written(api: Api, answer: Answer, shown: MaskSecrets): WriteOutcome {
 }
 
 async function notWritten(api: Api, call: Call, options: WriteOptions, answer: Answer): Promise<WriteOutcome> {
-  const afterMs = throttleDelayMs(call.path, answer);
+  const afterMs = resendDelayMs(call.path, answer);
   if (afterMs !== null) return { kind: "turned-away", afterMs };
   const later = evictionRetry(call, answer);
   if (later !== null) return { kind: "turned-away", ...later };

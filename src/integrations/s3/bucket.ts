@@ -1,17 +1,15 @@
 // Uploads objects to an S3 or S3-compatible bucket, each with one signed PUT over https.
 import { createHash } from "node:crypto";
-import type { Clock } from "../../core/ports/clock.ts";
+import type { AwsSigner } from "../cloud/index.ts";
 import { call } from "../https/get.ts";
-import { type S3Credential, signed } from "./sign.ts";
 
 export interface BucketSettings {
   readonly bucket: string;
   readonly region: string;
   /** Replaces Amazon's endpoint. The bucket is then the first part of the path. */
   readonly endpoint: string | null;
-  readonly credential: S3Credential;
+  readonly signer: AwsSigner;
   readonly ca: string | null;
-  readonly clock: Pick<Clock, "now">;
 }
 
 const timeoutMs = 30_000;
@@ -21,7 +19,7 @@ const maxAnswerBytes = 64_000;
  * Resolves when S3 has stored it; safe to repeat. Throws with the status and S3's error code, which reveal no content.
  */
 export async function putObject(settings: BucketSettings, key: string, body: string): Promise<void> {
-  const { bucket, region, endpoint, credential, ca, clock } = settings;
+  const { bucket, region, endpoint, signer, ca } = settings;
   const path = key.split("/").map(encodeURIComponent).join("/");
   const url =
     endpoint === null
@@ -32,11 +30,11 @@ export async function putObject(settings: BucketSettings, key: string, body: str
     // A bucket with object lock takes no object without one: docs.aws.amazon.com/AmazonS3/latest/API/API_PutObject.html, "Content-MD5".
     "x-amz-checksum-sha256": createHash("sha256").update(body).digest("base64"),
   };
-  const request = { method: "PUT" as const, url, headers, body, region, now: clock.now() };
+  const request = { method: "PUT" as const, url, headers, body };
   const answer = await call(url, {
     method: request.method,
     body,
-    headers: signed(request, credential),
+    headers: await signer.sign(request),
     maxBytes: maxAnswerBytes,
     timeoutMs,
     privateAddresses: true,

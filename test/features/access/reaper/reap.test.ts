@@ -40,7 +40,7 @@ async function testEnv(t: TestContext, objects: readonly JsonObject[]) {
   });
   const file = join(temporaryDirectory(t), "kubeconfig");
   sample.kubeconfig("admin", file);
-  const connection = await connect({ kind: "kubeconfig", file, context: null });
+  const connection = await connect({ kind: "kubeconfig", file, context: null }, systemClock);
   t.after(async () => {
     await connection.close();
     await sample.stop();
@@ -50,7 +50,7 @@ async function testEnv(t: TestContext, objects: readonly JsonObject[]) {
   const log: Log = { debug: say, info: say, warn: say, error: say };
   const cluster = new GrantObjects({ connection, clock: systemClock, version: "test", namespace: "shop" });
   const get = async (path: string): Promise<number> => {
-    const { authorization = "" } = await connection.headers();
+    const { authorization = "" } = (await connection.authorize()).headers;
     return (await fetch(`${sample.url}${path}`, { headers: { authorization } })).status;
   };
   const isThere = async (id: string): Promise<boolean> =>
@@ -79,7 +79,7 @@ test("a token ends with its Secret, which goes with the service account", async 
   const account = grantObject("ServiceAccount", "r-0000001", "900s", {});
   const secret = grantObject("Secret", "r-0000001", "900s", { type: "countersign.dev/grant" });
   const at = await testEnv(t, [account, secret]);
-  const { authorization = "" } = await at.connection.headers();
+  const { authorization = "" } = (await at.connection.authorize()).headers;
   const asked = await fetch(`${at.sample.url}/api/v1/namespaces/shop/serviceaccounts/${name("r-0000001")}/token`, {
     method: "POST",
     headers: { authorization, "content-type": "application/json" },

@@ -2,14 +2,14 @@
 // Source: docs.aws.amazon.com/AmazonS3/latest/API/sig-v4-header-based-auth.html
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { signed } from "../../../src/integrations/s3/sign.ts";
+import { awsSigner } from "../../../src/integrations/cloud/index.ts";
 
-const credential = {
-  keyId: "AKIAIOSFODNN7EXAMPLE",
-  secret: "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY",
-  sessionToken: null,
+const keys = {
+  AWS_ACCESS_KEY_ID: "AKIAIOSFODNN7EXAMPLE",
+  AWS_SECRET_ACCESS_KEY: "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY",
 };
-const at = { region: "us-east-1", now: Date.UTC(2013, 4, 24) };
+const signerWith = (env: NodeJS.ProcessEnv) =>
+  awsSigner({ region: "us-east-1", service: "s3", env }, { now: () => Date.UTC(2013, 4, 24) });
 const bucket = "https://examplebucket.s3.amazonaws.com";
 
 const examples = [
@@ -22,7 +22,7 @@ const examples = [
     name: "putting an object",
     of: {
       method: "PUT",
-      url: new URL(`${bucket}/test$file.text`),
+      url: new URL(`${bucket}/test%24file.text`),
       headers: { date: "Fri, 24 May 2013 00:00:00 GMT", "x-amz-storage-class": "REDUCED_REDUNDANCY" },
       body: "Welcome to Amazon S3.",
     },
@@ -41,12 +41,12 @@ const examples = [
 ] as const;
 
 for (const { name, of, signature } of examples)
-  test(`Amazon's example: ${name}`, () => {
-    assert.equal(signed({ ...of, ...at }, credential).authorization?.split("Signature=")[1], signature);
+  test(`Amazon's example: ${name}`, async () => {
+    assert.equal((await signerWith(keys).sign(of)).authorization?.split("Signature=")[1], signature);
   });
 
-test("a temporary credential's token is signed too", () => {
+test("a temporary credential's token is signed too", async () => {
   const of = { method: "PUT", url: new URL(`${bucket}/a`), headers: {}, body: "" };
-  const { authorization = "" } = signed({ ...of, ...at }, { ...credential, sessionToken: "token" });
+  const { authorization = "" } = await signerWith({ ...keys, AWS_SESSION_TOKEN: "token" }).sign(of);
   assert.match(authorization, /SignedHeaders=host;x-amz-content-sha256;x-amz-date;x-amz-security-token,/);
 });

@@ -1,0 +1,67 @@
+// Runs an exec plugin: without a shell or a terminal, with a deadline, and with a limit on its output.
+import { spawn } from "node:child_process";
+import type { Clock } from "../../../core/ports/clock.ts";
+import { CredentialError } from "../../cloud/index.ts";
+
+export interface Program {
+  /** Absolute. */
+  readonly command: string;
+  readonly args: readonly string[];
+  /** The whole environment. */
+  readonly env: Readonly<Record<string, string>>;
+}
+
+const deadlineMs = 30_000;
+const maxBytes = 2 ** 20;
+
+/** Returns its standard output. Its standard error is never read, since it may hold a credential too. */
+export async function runPlugin({ command, args, env }: Program, clock: Clock, closed: AbortSignal): Promise<string> {
+  if (closed.aborted) throw pluginError(command, "was not run, because the connection is closed");
+  const { promise, resolve, reject } = Promise.withResolvers<string>();
+  // It gets a process group of its own, so that the programs that it starts can be killed with it.
+  const child = spawn(command, args, { env, stdio: ["ignore", "pipe", "ignore"], detached: true });
+  const stop = (why: string): void => {
+    reject(pluginError(command, why));
+    child.stdout.destroy();
+    killGroup(child.pid);
+  };
+  const onClose = (): void => stop("was stopped, because the connection was closed");
+  const chunks: Buffer[] = [];
+  let size = 0;
+  child.on("error", ({ code }: NodeJS.ErrnoException) => reject(pluginError(command, `can't be started (${code})`)));
+  child.on("close", (code, signal) => {
+    if (code === 0) resolve(Buffer.concat(chunks).toString());
+    else reject(pluginError(command, `ended with ${signal ?? `exit code ${code}`}`));
+  });
+  // There is no pipe if the process has run out of file descriptors.
+  child.stdout?.on("data", (chunk: Buffer) => {
+    size += chunk.length;
+    if (size > maxBytes) stop("wrote more than 1 MiB");
+    else chunks.push(chunk);
+  });
+  const over = new AbortController();
+  void clock.wait(deadlineMs, over.signal).then(() => {
+    if (!over.signal.aborted) stop(`did not end within ${deadlineMs / 1000} s`);
+  });
+  closed.addEventListener("abort", onClose);
+  process.once("exit", onClose);
+  return await promise.finally(() => {
+    over.abort();
+    closed.removeEventListener("abort", onClose);
+    process.off("exit", onClose);
+  });
+}
+
+export function pluginError(command: string, why: string): CredentialError {
+  return new CredentialError(
+    `the exec plugin ${command} ${why}. Its output is not shown, because it may hold a credential. To see it, use kubectl with the same kubeconfig`,
+  );
+}
+
+function killGroup(pid: number | undefined): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, "SIGKILL");
+  } catch {
+    // All of them have ended already.
+  }
+}

@@ -1,0 +1,90 @@
+// Chooses where the credentials of a kubeconfig's user come from: an approved exec plugin, or a cloud's library.
+import type { ExecConfig } from "../../../core/config/config.ts";
+import type { Clock } from "../../../core/ports/clock.ts";
+import { errorMessage } from "../../../core/text/error-message.ts";
+import { renewing } from "../../cloud/index.ts";
+import type { Kubeconfig } from "../kubeconfig.ts";
+import { differenceOf, PluginNotApproved, programOf } from "./approved-plugin.ts";
+import { builtInFor } from "./cloud-plugins.ts";
+import { type Credential, execInfo, readCredential } from "./exec-credential.ts";
+import { checkRunnable, type NamedPlugin, pluginOf } from "./named-plugin.ts";
+import { NotBuiltIn } from "./plugin-options.ts";
+import { pluginError, runPlugin } from "./run-plugin.ts";
+
+export interface SignIn {
+  /** Completes "The bot signs in by …". */
+  readonly by: string;
+  /** Rejects with a `CredentialError`. `reject` reports a 401, and returns whether another credential may follow. */
+  get(): Promise<Credential & { reject(): boolean }>;
+}
+
+export interface SignInOptions {
+  readonly approved: ExecConfig | undefined;
+  /** The cluster's CA in PEM. */
+  readonly authority: string | null;
+  readonly clock: Clock;
+  readonly closed: AbortSignal;
+}
+
+/** Null if the kubeconfig has the credentials itself. Throws if they can't be used. Runs nothing and calls nobody. */
+export function signInFor(config: Kubeconfig, options: SignInOptions): SignIn | null {
+  const context = config.getCurrentContext();
+  const where = `context ${context} of ${config.title}`;
+  try {
+    const plugin = pluginOf(config, config.getContextObject(context)?.user ?? "");
+    const { approved } = options;
+    if (plugin === null && approved === undefined) return null;
+    if (plugin === null)
+      throw new Error("it uses no exec plugin, but one is configured. Remove the cluster's exec key");
+    if (approved === undefined) return byCloud(plugin, where, options.clock);
+    const difference = differenceOf(plugin, approved);
+    if (difference !== null)
+      throw new PluginNotApproved(`the exec plugin of ${where} is not the approved one: ${difference}`, plugin);
+    return byPlugin(plugin, config, { ...options, approved });
+  } catch (error) {
+    throw error instanceof PluginNotApproved ? error : new Error(`${where} can't be used: ${errorMessage(error)}`);
+  }
+}
+
+function byCloud(plugin: NamedPlugin, where: string, clock: Clock): SignIn {
+  const needs = `${where} needs the exec plugin ${plugin.name}`;
+  try {
+    const builtIn = builtInFor(plugin);
+    if (builtIn === null) throw new PluginNotApproved(`${needs}, which is not approved`, plugin);
+    const tokens = builtIn.open(clock);
+    return {
+      by: `the built-in sign-in for ${builtIn.cloud.toUpperCase()}`,
+      async get() {
+        const token = await tokens.get();
+        return { token, client: null, reject: () => tokens.reject(token) };
+      },
+    };
+  } catch (error) {
+    if (!(error instanceof NotBuiltIn)) throw error;
+    throw new PluginNotApproved(`${needs}, because the built-in sign-in does not support ${error.message}`, plugin);
+  }
+}
+
+function byPlugin(
+  plugin: NamedPlugin,
+  config: Kubeconfig,
+  { approved, authority, clock, closed }: SignInOptions & { readonly approved: ExecConfig },
+): SignIn {
+  const why = checkRunnable(plugin);
+  if (why !== null) throw new Error(why);
+  const { command, args, env } = programOf(plugin, approved);
+  const cluster = config.entry("cluster", config.getCurrentCluster()?.name ?? "")?.written ?? {};
+  const program = { command, args, env: { ...env, KUBERNETES_EXEC_INFO: execInfo(plugin, cluster, authority) } };
+  const credentials = renewing(async () => {
+    const read = readCredential(await runPlugin(program, clock, closed), plugin.apiVersion);
+    if (typeof read === "string") throw pluginError(command, read);
+    return read;
+  }, clock);
+  return {
+    by: `the exec plugin ${command}`,
+    async get() {
+      const credential = await credentials.get();
+      return { ...credential, reject: () => credentials.reject(credential) };
+    },
+  };
+}
