@@ -18,13 +18,20 @@ export interface TracingSettings extends Pick<TracesConfig, "endpoint" | "percen
 }
 
 const flushWithinMs = 3_000;
+const exportWithinMs = 5_000;
 
 export async function openTracing(settings: TracingSettings): Promise<OpenTracing> {
   const { endpoint, headers, percent, version, instance, log } = settings;
-  const { sdk, otlp, resources } = await loadSdk();
+  const { sdk, otlp, resources, proxyAgentFor } = await loadSdk();
   const ids = new sdk.RandomIdGenerator();
   let next: { readonly traceId: string; readonly spanId: string } | null = null;
-  const exporter = new otlp.OTLPTraceExporter({ url: endpoint, headers: headersIn(headers), timeoutMillis: 5_000 });
+  const agent = proxyAgentFor(endpoint, exportWithinMs);
+  const exporter = new otlp.OTLPTraceExporter({
+    url: endpoint,
+    headers: headersIn(headers),
+    timeoutMillis: exportWithinMs,
+    ...(agent === null ? {} : { httpAgentOptions: () => agent }),
+  });
   const provider = new sdk.TracerProvider({
     resource: resources.resourceFromAttributes({
       "service.name": "countersign",
@@ -63,12 +70,13 @@ export async function openTracing(settings: TracingSettings): Promise<OpenTracin
 }
 
 async function loadSdk() {
-  const [sdk, otlp, resources] = await Promise.all([
+  const [sdk, otlp, resources, { proxyAgentFor }] = await Promise.all([
     import("@opentelemetry/sdk-trace"),
     import("@opentelemetry/exporter-trace-otlp-http"),
     import("@opentelemetry/resources"),
+    import("./proxy-agent.ts"),
   ]);
-  return { sdk, otlp, resources };
+  return { sdk, otlp, resources, proxyAgentFor };
 }
 
 /** `name=value,name=value`, as OTEL_EXPORTER_OTLP_HEADERS has it. */

@@ -4,6 +4,7 @@ import type { AgentScope } from "../../core/config/agent-oauth.ts";
 import { mcpPath, resourceMetadataPath, resourceOf } from "../../core/config/agent-oauth.ts";
 import { type Json, numberAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../core/json/read-json.ts";
+import { proxiedFetch, proxyErrorIn } from "../../integrations/https/proxy.ts";
 import { addressProblem } from "../../integrations/oidc/address.ts";
 import { UsageError } from "../args.ts";
 
@@ -39,11 +40,11 @@ export async function callBot(
   read: (answer: Response) => Promise<string> = (answer) => answer.text(),
 ): Promise<BotResponse> {
   try {
-    const answer = await fetch(url, { ...request, redirect: "manual" });
+    const answer = await proxiedFetch(url, { ...request, redirect: "manual" });
     return { status: answer.status, headers: answer.headers, text: await read(answer) };
   } catch (error) {
     const cause = error instanceof Error ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
-    const why = request.signal.aborted ? "timeout" : (cause?.code ?? "no connection");
+    const why = request.signal.aborted ? "timeout" : (proxyErrorIn(error)?.message ?? cause?.code ?? "no connection");
     const check = `curl ${new URL(resourceMetadataPath, url).href}`;
     throw new ActionableError(
       `The bot at ${new URL(url).origin} did not answer (${why}). To check the way to it, type: ${check}`,

@@ -28,8 +28,8 @@ export async function send(service: Service, sent: ServiceCall, signal: AbortSig
   }
 }
 
-/** Errors worth a retry. A redirect, an unknown name, a wrong certificate or a forbidden address is permanent. */
-const transientErrors = /in time|\((?:ECONN\w+|EPIPE|ETIMEDOUT|EAI_AGAIN|E\w+UNREACH|UND_ERR_\w+)\)/;
+/** Errors worth a retry; a status is the proxy's. A redirect, an unknown name, a wrong certificate or a forbidden address is permanent. */
+const transientErrors = /in time|\((?:ECONN\w+|EPIPE|ETIMEDOUT|EAI_AGAIN|E\w+UNREACH|UND_ERR_\w+|50[234])\)/;
 const pauseMs = 2_000;
 
 async function once(

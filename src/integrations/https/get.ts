@@ -1,9 +1,17 @@
 // Makes one HTTP call to a configured URL, without following redirects.
 // Private networks and plain http are refused unless the configuration allows them.
-import { type LookupAddress, type LookupOptions, lookup } from "node:dns";
-import { isIP, type LookupFunction } from "node:net";
-import { Agent, request } from "undici";
+import { isIP } from "node:net";
+import { type Dispatcher, request } from "undici";
 import { type AddressRules, checkIpAddress } from "./addresses.ts";
+import { openDispatcher, ProxyError, proxyFor } from "./proxy.ts";
+import { AddressRefused, guardedLookup, tunnelTargetOf } from "./resolve.ts";
+import { hostOf } from "./tunnel.ts";
+
+/** A client certificate and its key (PEM). */
+export interface ClientCertificate {
+  readonly cert: string;
+  readonly key: string;
+}
 
 export interface GetOptions {
   readonly headers: Readonly<Record<string, string>>;
@@ -14,6 +22,7 @@ export interface GetOptions {
   readonly privateAddresses: boolean;
   /** Certificates (PEM) to trust in place of the usual ones. */
   readonly ca?: string;
+  readonly clientCertificate?: ClientCertificate;
 }
 
 export type GetResult =
@@ -39,7 +48,7 @@ export const redirected = "it answered with a redirect, which is not followed";
 
 export type CallResult = GetResult | { readonly kind: "unanswered"; readonly why: string };
 
-/** Never throws. The name is resolved once, and what it resolves to is what is connected to. */
+/** Never throws. Without a proxy the name is resolved once, and what it resolves to is what is connected to. */
 export async function get(url: URL, getting: GetOptions): Promise<GetResult> {
   const called = await call(url, { ...getting, method: "GET" });
   return called.kind === "unanswered" ? failed(called.why) : called;
@@ -51,20 +60,18 @@ export async function get(url: URL, getting: GetOptions): Promise<GetResult> {
  * `unanswered`: it was sent, and its outcome is unknown.
  */
 export async function call(url: URL, calling: CallOptions): Promise<CallResult> {
-  const { method, body: sent, headers: given, signal, ca } = calling;
+  const { method, body: sent, headers: given, signal } = calling;
   const why = signal?.aborted === true ? "there was no time left to call it" : checkUrl(url, calling);
   if (why !== null) return { kind: "failed", why };
   const time = AbortSignal.timeout(calling.timeoutMs);
   const over = signal === undefined ? time : AbortSignal.any([signal, time]);
-  // The socket gets the signal too: undici heeds a request's own only after the handshake.
-  const agent = new Agent({
-    connect: { signal: over, lookup: guardedLookup(allowedFor(url, calling)), ...(ca === undefined ? {} : { ca }) },
-  });
+  let agent: Dispatcher | undefined;
   let wasConnected = false;
-  agent.once("connect", () => {
-    wasConnected = true;
-  });
   try {
+    agent = await dispatcherFor(url, calling, over);
+    agent.once("connect", () => {
+      wasConnected = true;
+    });
     const { statusCode, headers, body } = await request(url, {
       dispatcher: agent,
       method,
@@ -80,10 +87,10 @@ export async function call(url: URL, calling: CallOptions): Promise<CallResult> 
     if (text === null) return { kind: "unanswered", why: `${tooLarge} ${calling.maxBytes} bytes` };
     return { kind: "answer", status: statusCode, retryAfter: String(headers["retry-after"] ?? ""), text };
   } catch (error) {
-    const isUnsent = wasNeverSent(error) || (over.aborted && !wasConnected);
+    const isUnsent = !wasConnected || certificateRefused.test(codeOf(error));
     return isUnsent ? failed(formatFailure(error)) : { kind: "unanswered", why: formatFailure(error) };
   } finally {
-    await agent.destroy();
+    await agent?.destroy();
   }
 }
 
@@ -91,14 +98,22 @@ function failed(why: string): Extract<GetResult, { kind: "failed" }> {
   return { kind: "failed", why };
 }
 
-/** Errors of the connection itself, before a byte of the call could leave. */
-const beforeSending =
-  /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|CERT_|UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED|ERR_TLS_)/;
-
-function wasNeverSent(error: unknown): boolean {
-  if (error instanceof AddressRefused) return true;
-  return error instanceof Error && beforeSending.test((error as NodeJS.ErrnoException).code ?? "");
+async function dispatcherFor(url: URL, calling: CallOptions, signal: AbortSignal): Promise<Dispatcher> {
+  const { ca, clientCertificate } = calling;
+  const allowed = allowedFor(url, calling);
+  const proxy = proxyFor(url);
+  return openDispatcher({
+    proxy,
+    ...(proxy === null ? {} : { tunnelTo: await tunnelTargetOf(url, allowed, signal) }),
+    // The socket gets the signal too: undici heeds a request's own only after the handshake.
+    connect: { signal, lookup: guardedLookup(allowed), ...(ca === undefined ? {} : { ca }), ...clientCertificate },
+  });
 }
+
+/** In TLS 1.3 a server turns a client's certificate away only after the client has begun to send. It reads none of that. */
+const certificateRefused = /^ERR_SSL_.*_ALERT_(.*CERTIFICATE|UNKNOWN_CA)/;
+
+const codeOf = (error: unknown): string => String((error as NodeJS.ErrnoException | null)?.code ?? "");
 
 /** Without TLS only where the configuration allows a private network, and only there. */
 function allowedFor(url: URL, { privateAddresses }: GetOptions): AddressRules {
@@ -110,27 +125,8 @@ function checkUrl(url: URL, getting: GetOptions): string | null {
   if (url.protocol !== "https:" && !(url.protocol === "http:" && getting.privateAddresses))
     return "its address does not begin with https";
   if (url.username !== "" || url.password !== "") return "its address holds a password";
-  const host = url.hostname.replace(/^\[|\]$/g, "");
+  const host = hostOf(url);
   return isIP(host) === 0 ? null : checkIpAddress(host, allowedFor(url, getting));
-}
-
-class AddressRefused extends Error {
-  override readonly name = "AddressRefused";
-}
-
-/** Every address of the name must be allowed, because any of them may be used. */
-function guardedLookup(allowed: AddressRules): LookupFunction {
-  return (hostname: string, options: LookupOptions, done) => {
-    lookup(hostname, { ...options, all: true }, (error: Error | null, found: LookupAddress[]) => {
-      const why =
-        error === null ? found.map((one) => checkIpAddress(one.address, allowed)).find((one) => one !== null) : null;
-      if (why !== undefined && why !== null) return done(new AddressRefused(why), "", 0);
-      const [first] = found ?? [];
-      if (error !== null || first === undefined) return done(error ?? new Error("nothing found"), "", 0);
-      if (options.all === true) done(null, found);
-      else done(null, first.address, first.family);
-    });
-  };
 }
 
 async function textOf(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise<string | null> {
@@ -162,8 +158,9 @@ async function endOf(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise
 /** Reduced to its kind: an error's own message may hold the whole address. */
 function formatFailure(error: unknown): string {
   if (!(error instanceof Error)) return "it did not answer";
-  if (error instanceof AddressRefused) return error.message;
+  if (error instanceof AddressRefused || error instanceof ProxyError) return error.message;
   if (error.name === "TimeoutError" || error.name === "AbortError") return "it did not answer in time";
-  const code = (error as NodeJS.ErrnoException).code ?? "";
+  const code = codeOf(error);
+  if (certificateRefused.test(code)) return "it wants a client certificate that it trusts";
   return /^[A-Z_]{3,60}$/.test(code) ? `it is unreachable (${code})` : "it is unreachable";
 }

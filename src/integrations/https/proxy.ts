@@ -1,9 +1,10 @@
 // Decides by HTTPS_PROXY, HTTP_PROXY and NO_PROXY which proxy a URL goes through, and makes dispatchers that follow it.
 // The variables are read for each connection, because the CLI may load them from a file after this module.
+import { addAbortSignal } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
 import { Agent, buildConnector, type Dispatcher, fetch } from "undici";
 import { bypassesProxy } from "./no-proxy.ts";
-import { type HttpProxy, hostOf, openTunnel, ProxyError } from "./tunnel.ts";
+import { type HttpProxy, hostOf, isSecure, openTunnel, ProxyError, portOf } from "./tunnel.ts";
 
 export { type HttpProxy, ProxyError };
 
@@ -15,6 +16,12 @@ export function proxyFor(address: URL | string, env: Environment = process.env):
   const variable = firstSet(env, isSecure(url) ? "HTTPS_PROXY" : "HTTP_PROXY");
   if (variable === null || bypassesProxy(hostOf(url), portOf(url), firstSet(env, "NO_PROXY")?.value ?? "")) return null;
   return parseProxy(variable.value, variable.name);
+}
+
+/** The proxies that the environment names, whatever NO_PROXY says. Throws as `proxyFor` does. */
+export function namedProxies(env: Environment = process.env): readonly HttpProxy[] {
+  const variables = ["HTTPS_PROXY", "HTTP_PROXY"].flatMap((name) => firstSet(env, name) ?? []);
+  return variables.map(({ name, value }) => parseProxy(value, name));
 }
 
 /** Reads `[http[s]://][USER:PASSWORD@]HOST[:PORT]`. Throws `ProxyError`, which names `source` and not the text. */
@@ -33,6 +40,7 @@ export interface DispatcherOptions extends Omit<Agent.Options, "connect" | "fact
   readonly connect?: ConnectionOptions & {
     readonly keepAlive?: boolean;
     readonly keepAliveInitialDelay?: number;
+    /** Destroys the connections, also those that are open or upgraded. */
     readonly signal?: AbortSignal;
   };
   /** Takes the place of the environment's: a kubeconfig's `proxy-url`, or null for always direct. */
@@ -62,7 +70,7 @@ export function openDispatcher({ connect = {}, proxy, tunnelTo, ...options }: Di
       tunnelFor(url)
         .then((tunnel) => {
           if (tunnel === null) return direct(target, done);
-          if (!isSecure(url)) return done(null, tunnel);
+          if (!isSecure(url)) return done(null, connect.signal ? addAbortSignal(connect.signal, tunnel) : tunnel);
           try {
             direct({ ...target, httpSocket: tunnel }, done);
           } catch (error) {
@@ -83,9 +91,12 @@ export const proxiedFetch = ((url, init) => {
   return fetch(url, { ...init, dispatcher: shared });
 }) satisfies typeof fetch as unknown as typeof globalThis.fetch;
 
-const isSecure = ({ protocol }: URL): boolean => protocol === "https:" || protocol === "wss:";
-
-const portOf = (url: URL): number => Number(url.port || (isSecure(url) ? 443 : 80));
+/** The `ProxyError` that `fetch` or an SDK wrapped in an error of its own, or null. */
+export function proxyErrorIn(error: unknown): ProxyError | null {
+  if (error instanceof ProxyError) return error;
+  if (!(error instanceof Error)) return null;
+  return proxyErrorIn("original" in error ? error.original : error.cause);
+}
 
 /** Upper case wins, and an empty variable counts as not set. */
 function firstSet(env: Environment, upper: string): { readonly name: string; readonly value: string } | null {

@@ -62,3 +62,7 @@ export function openTunnel(proxy: HttpProxy, { host, port, timeoutMs, signal }: 
 
 /** A URL's host name, without the brackets of an IPv6 address. */
 export const hostOf = (url: URL): string => url.hostname.replace(/^\[|\]$/g, "");
+
+export const isSecure = ({ protocol }: URL): boolean => protocol === "https:" || protocol === "wss:";
+
+export const portOf = (url: URL): number => Number(url.port || (isSecure(url) ? 443 : 80));

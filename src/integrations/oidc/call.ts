@@ -1,8 +1,9 @@
 // Makes all HTTP calls to an identity provider: checked URLs, no redirects, a size limit and the configured CA.
 
 import type { CustomFetch } from "openid-client";
-import { Agent, request } from "undici";
+import { request } from "undici";
 import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
+import { openDispatcher, ProxyError } from "../https/proxy.ts";
 import { addressProblem } from "./address.ts";
 import type { ProviderSettings } from "./settings.ts";
 
@@ -25,7 +26,7 @@ export function providerFetch(settings: ProviderSettings): CustomFetch {
   const { callMs, ca, allowsLoopbackHttp, isSlack } = settings;
   const connect = { timeout: callMs, ...(ca === null ? {} : { ca }) };
   // Sign-ins are rare: no connection is worth keeping.
-  const dispatcher = new Agent({ connect, pipelining: 0, headersTimeout: callMs, bodyTimeout: callMs });
+  const dispatcher = openDispatcher({ connect, pipelining: 0, headersTimeout: callMs, bodyTimeout: callMs });
   return async (address, { method, headers, body }) => {
     const wrong = addressProblem(address, allowsLoopbackHttp);
     if (wrong !== null) throw new CallError(`named an address that is not called: ${wrong}`);
@@ -38,6 +39,7 @@ export function providerFetch(settings: ProviderSettings): CustomFetch {
       return isSlack ? await asOAuth(answer) : answer;
     } catch (error) {
       if (error instanceof CallError) throw error;
+      if (error instanceof ProxyError) throw new CallError(`was not asked: ${error.message}`);
       throw new CallError(signal.aborted ? "did not answer in time" : `did not answer (${codeOf(error)})`);
     }
   };

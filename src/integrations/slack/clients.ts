@@ -4,6 +4,7 @@ import { WebClient, type WebClientOptions } from "@slack/web-api";
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import { isJsonObject } from "../../core/json/json.ts";
 import type { Log } from "../../core/ports/log.ts";
+import { proxiedFetch } from "../https/proxy.ts";
 import { failureOf, isTokenFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";
 import type { Method } from "./scopes.ts";
@@ -61,6 +62,7 @@ function makeApi(settings: ClientSettings, timing: Pick<WebClientOptions, "timeo
 /** Options that every client shares, Socket Mode's own included. */
 export function webOptions(settings: Pick<ClientSettings, "apiUrl" | "log">): WebClientOptions {
   return {
+    fetch: proxiedFetch,
     rejectRateLimitedCalls: true,
     allowAbsoluteUrls: false,
     logger: slackLogger(settings.log),

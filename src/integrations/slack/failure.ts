@@ -1,5 +1,6 @@
 // Classifies a failed Slack call as refused, rate-limited or unknown, without keeping the response.
 import { WebAPIHTTPError, WebAPIPlatformError, WebAPIRateLimitedError } from "@slack/web-api";
+import { proxyErrorIn } from "../https/proxy.ts";
 
 export type Failure =
   /** Slack said no, with its code; nothing happened. */
@@ -52,7 +53,7 @@ export function failureOf(error: unknown): Failure {
     if (error.statusCode === 429) return { kind: "rate-limited", afterMs: 5_000 };
     return { kind: "unknown", says: `HTTP ${error.statusCode}` };
   }
-  return { kind: "unknown", says: error instanceof Error ? error.name : "unknown" };
+  return { kind: "unknown", says: proxyErrorIn(error)?.message ?? (error instanceof Error ? error.name : "unknown") };
 }
 
 /** Tokens that no longer work: no retry helps until an operator acts. */
@@ -90,7 +91,7 @@ export function isOutage(failure: Failure): boolean {
   return failure.kind !== "refused" || isTokenFailure(failure.code) || workspaceCodes.has(failure.code);
 }
 
-/** For the operator's log: one word, no content. */
+/** For the operator's log: a few words, no content. */
 export function failureText(failure: Failure): string {
   if (failure.kind === "refused") return failure.code;
   return failure.kind === "rate-limited" ? `rate limited for ${failure.afterMs} ms` : failure.says;

@@ -6,6 +6,7 @@ import type { Picture } from "../../core/messages/picture.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { decodeText } from "../../core/text/decode-text.ts";
+import { proxiedFetch, proxyErrorIn } from "../https/proxy.ts";
 import type { Api } from "./clients.ts";
 import { UploadRejected } from "./failure.ts";
 import type { FileRef } from "./receive/incoming.ts";
@@ -52,7 +53,7 @@ export async function readFile(file: FileRef, access: FileAccess): Promise<FileT
   if (file.size > access.maxBytes) return tooLarge();
   try {
     // No redirect is followed: it would carry the token to wherever it points.
-    const response = await fetch(url, {
+    const response = await proxiedFetch(url, {
       headers: { authorization: `Bearer ${access.botToken}` },
       redirect: "error",
       signal: AbortSignal.timeout(downloadMs),
@@ -66,8 +67,8 @@ export async function readFile(file: FileRef, access: FileAccess): Promise<FileT
     const text = decodeText(bytes);
     if (typeof text === "string") return { text, authorUserId };
     return refuse("unreadable-file", `The file ${file.name} ${text.says}.`, text.hint);
-  } catch {
-    return unreadable("Slack did not send it in time");
+  } catch (error) {
+    return unreadable(proxyErrorIn(error)?.message ?? "Slack did not send it in time");
   }
 }
 
@@ -168,7 +169,7 @@ export async function shareFileOnce(
 async function upload(api: Api, { name, bytes }: Upload): Promise<string> {
   const ticket = await api.call("files.getUploadURLExternal", { filename: name, length: bytes.byteLength });
   const url = textAt(ticket, "upload_url");
-  const response = await fetch(url, {
+  const response = await proxiedFetch(url, {
     method: "POST",
     body: bytes,
     redirect: "error",

@@ -4,6 +4,7 @@ import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
+import { proxiedFetch, proxyErrorIn } from "../https/proxy.ts";
 import { apiBase } from "./clients.ts";
 import type { Method } from "./scopes.ts";
 
@@ -28,7 +29,7 @@ export async function probeSlack(
 ): Promise<SlackProbeResult> {
   const sentAt = of.clock.now();
   try {
-    const answer = await fetch(new URL(method, apiBase(of.apiUrl ?? slackApi)), {
+    const answer = await proxiedFetch(new URL(method, apiBase(of.apiUrl ?? slackApi)), {
       method: "POST",
       headers: { authorization: `Bearer ${of.token}`, "content-type": "application/x-www-form-urlencoded" },
       redirect: "error",
@@ -55,7 +56,7 @@ export async function probeSlack(
       aheadMs: Number.isNaN(date) ? null : seenAt - date,
     };
   } catch (error) {
-    return { ok: false, error: reasonOf(error), body: {}, scopes: null, aheadMs: null };
+    return { ok: false, error: proxyErrorIn(error)?.message ?? reasonOf(error), body: {}, scopes: null, aheadMs: null };
   }
 }
 

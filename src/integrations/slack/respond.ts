@@ -4,6 +4,7 @@
 import { at, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import type { Log } from "../../core/ports/log.ts";
+import { proxiedFetch, proxyErrorIn } from "../https/proxy.ts";
 import { isUnclear } from "./failure.ts";
 
 const respondMs = 4_000;
@@ -14,7 +15,7 @@ export type Responded = "taken" | "refused" | "unknown";
 /** Source: docs.slack.dev/interactivity/handling-user-interaction */
 export async function respondTo(url: string, body: Readonly<Record<string, unknown>>, log: Log): Promise<Responded> {
   try {
-    const response = await fetch(url, {
+    const response = await proxiedFetch(url, {
       method: "POST",
       headers: { "content-type": "application/json; charset=utf-8" },
       body: JSON.stringify(body),
@@ -26,8 +27,11 @@ export async function respondTo(url: string, body: Readonly<Record<string, unkno
     log.warn("slack rejected a response_url", { status: response.status, ...(code === null ? {} : { code }) });
     return response.status >= 500 || (code !== null && isUnclear(code)) ? "unknown" : "refused";
   } catch (error) {
-    log.warn("response_url did not answer", { why: error instanceof Error ? error.name : "unknown" });
-    return "unknown";
+    const unsent = proxyErrorIn(error);
+    log.warn("response_url did not answer", {
+      why: unsent?.message ?? (error instanceof Error ? error.name : "unknown"),
+    });
+    return unsent === null ? "unknown" : "refused";
   }
 }
 

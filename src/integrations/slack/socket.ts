@@ -5,6 +5,7 @@ import { mapAt } from "../../core/json/json.ts";
 import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
+import { openDispatcher, proxyErrorIn } from "../https/proxy.ts";
 import { webOptions } from "./clients.ts";
 import { failureOf, failureText, isTokenFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";
@@ -37,7 +38,16 @@ const helloMs = 10_000;
 
 export async function openSlackSocket(settings: SlackSocketSettings, app: App | null): Promise<Opened> {
   const { clock, log } = settings;
+  const ended = new AbortController();
+  // HTTP/1.1, so that the WebSocket has a connection of its own.
+  const dispatcher = openDispatcher({ allowH2: false, connect: { signal: ended.signal } });
+  let proxySaid: string | undefined;
+  // A WebSocket's error does not say why it failed.
+  dispatcher.on("connectionError", (_origin, _targets, error) => {
+    proxySaid = proxyErrorIn(error)?.message;
+  });
   const receiver = new SocketModeReceiver({
+    dispatcher,
     appToken: settings.appToken,
     logger: slackLogger(log),
     clientPingTimeout: pongWithinMs,
@@ -46,6 +56,8 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
   });
   if (app !== null) receiver.init(app);
   const socket = watch(receiver, log);
+  // The SDK destroys the connection to a silent peer only if it made the dispatcher itself.
+  void socket.lost.then(() => ended.abort());
   let goodbye: string | null = null;
   void socket.leaving.then((reason) => {
     goodbye = reason;
@@ -54,7 +66,7 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
     (): Opened => ({ kind: "open", line: socket }),
     (error: unknown): Opened => {
       const failure = failureOf(error);
-      const why = error === undefined ? (goodbye ?? "closed before hello") : failureText(failure);
+      const why = proxySaid ?? (error === undefined ? (goodbye ?? "closed before hello") : failureText(failure));
       log.warn("Slack socket closed or refused", { why });
       if (failure.kind === "refused" && isTokenFailure(failure.code)) return { kind: "end", code: failure.code };
       return { kind: "later", afterMs: failure.kind === "rate-limited" ? Math.min(failure.afterMs, 60_000) : null };

@@ -1,0 +1,61 @@
+// Resolves the name of a configured URL and holds it to the address rules, for a direct call and behind a proxy.
+import dns, { type LookupAddress, type LookupOptions } from "node:dns";
+import { isIP, type LookupFunction } from "node:net";
+import { type AddressRules, checkIpAddress } from "./addresses.ts";
+import { hostOf } from "./tunnel.ts";
+
+export class AddressRefused extends Error {
+  override readonly name = "AddressRefused";
+}
+
+/** Every address of the name must be allowed, because any of them may be used. */
+export function guardedLookup(allowed: AddressRules): LookupFunction {
+  return (hostname: string, options: LookupOptions, done) => {
+    dns.lookup(hostname, { ...options, all: true }, (error: Error | null, found: LookupAddress[]) => {
+      const why =
+        error === null ? found.map((one) => checkIpAddress(one.address, allowed)).find((one) => one !== null) : null;
+      if (why !== undefined && why !== null) return done(new AddressRefused(why), "", 0);
+      const [first] = found ?? [];
+      if (error !== null || first === undefined) return done(error ?? new Error("nothing found"), "", 0);
+      if (options.all === true) done(null, found);
+      else done(null, first.address, first.family);
+    });
+  };
+}
+
+/** A resolver that can't reach the outside may stay silent for longer than a whole call may take. */
+const lookupMs = 2_000;
+
+/**
+ * What a proxy is asked to connect to. Throws `AddressRefused`.
+ *
+ * The proxy resolves a name again and may get another address. With https that reaches nothing, because the certificate
+ * must be the name's, and proxies filter by name. Plain http has no such proof, so the proxy gets the checked address.
+ */
+export async function tunnelTargetOf(url: URL, allowed: AddressRules, signal: AbortSignal): Promise<string> {
+  const host = hostOf(url);
+  if (isIP(host) !== 0) return host;
+  const isSecure = url.protocol === "https:";
+  const mayStayUnknown = isSecure && allowed.privateAddresses;
+  const address = await resolved(
+    host,
+    allowed,
+    mayStayUnknown ? AbortSignal.any([signal, AbortSignal.timeout(lookupMs)]) : signal,
+  );
+  if (address !== null) return isSecure ? host : address;
+  if (mayStayUnknown) return host;
+  const needs = isSecure ? "allowPrivateNetwork" : "https";
+  throw new AddressRefused(`the bot can't resolve its name, and leaves that to the proxy only with ${needs}`);
+}
+
+function resolved(host: string, allowed: AddressRules, signal: AbortSignal): Promise<string | null> {
+  return new Promise((resolve, reject) => {
+    const giveUp = (): void => resolve(null);
+    signal.addEventListener("abort", giveUp, { once: true });
+    guardedLookup(allowed)(host, {}, (error, address) => {
+      signal.removeEventListener("abort", giveUp);
+      if (error instanceof AddressRefused) reject(error);
+      else resolve(error === null ? String(address) : null);
+    });
+  });
+}
