@@ -51,21 +51,46 @@ import { configFile, given, readConfigFile } from "./settings.ts";
 
 export const doctor: CliRun = async (argv, env) => {
   const { values } = parseOptions({ args: [...argv], options: { config: { type: "string" } }, strict: true });
-  const file = configFile(values.config, env);
+  const write = (text: string): void => void process.stdout.write(text);
+  const { failed } = await runDoctor({ file: configFile(values.config, env), env, write });
+  return failed > 0 ? 1 : 0;
+};
+
+/** The checks that give the right answer only where the bot runs, with its files, network and account. */
+export const podParts = ["clusters", "systems", "directories", "store"] as const;
+export type DoctorPart = (typeof podParts)[number];
+
+export interface DoctorOptions {
+  readonly file: string;
+  readonly env: NodeJS.ProcessEnv;
+  /** Gets whole lines, without secrets. */
+  readonly write: (text: string) => void;
+  readonly skip?: readonly DoctorPart[];
+}
+
+export interface DoctorCounts {
+  readonly ok: number;
+  readonly warnings: number;
+  readonly failed: number;
+}
+
+export async function runDoctor({ file, env, write, skip = [] }: DoctorOptions): Promise<DoctorCounts> {
   const told: Finding[] = [];
   const report = (findings: readonly Finding[]): void => {
     told.push(...findings);
-    process.stdout.write(findings.map((finding) => withoutSecrets(lineOf(finding), env)).join(""));
+    if (findings.length > 0) write(findings.map((finding) => withoutSecrets(lineOf(finding), env)).join(""));
   };
   const config = checkConfigFile(file, report);
   const auth = await trySlackToken("auth.test", env.SLACK_BOT_TOKEN, env);
   const socket = await trySlackToken("apps.connections.open", env.SLACK_APP_TOKEN, env);
   report(checkTokens({ auth, socket, hasSigningSecret: (env.SLACK_SIGNING_SECRET ?? "") !== "" }));
-  if (config !== null) await runChecks(config, { auth, env, tell: report });
+  if (config !== null) await runChecks(config, { auth, env, skip, tell: report });
+  if (skip.length > 0) write(`skip  ${skip.join(", ")}: To check these, run countersign doctor where the bot runs.\n`);
   const count = (level: Finding["level"]) => told.filter((finding) => finding.level === level).length;
-  process.stdout.write(`\n${count("ok")} ok, ${counted(count("warn"), "warning")}, ${count("fail")} failed\n`);
-  return count("fail") > 0 ? 1 : 0;
-};
+  const counts = { ok: count("ok"), warnings: count("warn"), failed: count("fail") };
+  write(`\n${counts.ok} ok, ${counted(counts.warnings, "warning")}, ${counts.failed} failed\n`);
+  return counts;
+}
 
 type Report = (findings: readonly Finding[]) => void;
 
@@ -105,44 +130,46 @@ async function trySlackToken(
   return probeSlack(method, { token, apiUrl: given(env.SLACK_API_URL), clock: systemClock });
 }
 
-const checks: readonly (readonly [string, Check])[] = [
-  ["changes", checkChanges],
-  ["accepted configuration", checkAccepted],
+const checks: readonly (readonly [what: string, check: Check, part?: DoctorPart])[] = [
+  ["changes", checkChanges, "store"],
+  ["accepted configuration", checkAccepted, "store"],
   ["scopes", checkScopes],
   ["channels", checkChannels],
   ["groups", checkGroups],
-  ["sign-in", checkIdentity],
-  ["agents' tokens", checkAgentTokens],
-  ["outside systems", checkSystems],
-  ["alert webhook", checkWebhook],
-  ["approval service", checkCallers],
-  ["clusters", checkClusters],
-  ["rights", checkRights],
-  ["ends of grants", checkGrantEnds],
-  ["addresses for people", checkPublicServers],
-  ["impersonation", checkImpersonation],
-  ["accounts", checkAccounts],
-  ["Helm", checkHelm],
-  ["clocks", checkClocks],
-  ["data directory", checkStore],
-  ["database", checkDatabase],
-  ["keys", checkKeys],
-  ["queue", checkQueue],
-  ["checkpoints", checkCheckpoints],
-  ["archive", checkArchive],
-  ["audit log", checkAuditLog],
+  ["sign-in", checkIdentity, "systems"],
+  ["agents' tokens", checkAgentTokens, "systems"],
+  ["outside systems", checkSystems, "systems"],
+  ["alert webhook", checkWebhook, "systems"],
+  ["approval service", checkCallers, "systems"],
+  ["clusters", checkClusters, "clusters"],
+  ["rights", checkRights, "clusters"],
+  ["ends of grants", checkGrantEnds, "clusters"],
+  ["addresses for people", checkPublicServers, "clusters"],
+  ["impersonation", checkImpersonation, "clusters"],
+  ["accounts", checkAccounts, "clusters"],
+  ["Helm", checkHelm, "clusters"],
+  ["clocks", checkClocks, "clusters"],
+  ["data directory", checkStore, "directories"],
+  ["database", checkDatabase, "store"],
+  ["keys", checkKeys, "store"],
+  ["queue", checkQueue, "store"],
+  ["checkpoints", checkCheckpoints, "directories"],
+  ["archive", checkArchive, "directories"],
+  ["audit log", checkAuditLog, "store"],
 ];
 
 async function runChecks(
   config: Config,
-  by: { readonly auth: SlackProbeResult | null; readonly env: NodeJS.ProcessEnv; readonly tell: Report },
+  by: Required<Pick<DoctorOptions, "env" | "skip">> & { readonly auth: SlackProbeResult | null; readonly tell: Report },
 ): Promise<void> {
   const clock = systemClock;
   const version = readVersion();
-  const clusters = await Promise.all(config.clusters.map((cluster) => inspectCluster(cluster, { clock, version })));
+  const inspected = by.skip.includes("clusters") ? [] : config.clusters;
+  const clusters = await Promise.all(inspected.map((cluster) => inspectCluster(cluster, { clock, version })));
   const slack = by.auth === null ? null : await slackOf(config, by.auth, by.env);
-  const bot = await findBot(config.dataDirectory).catch(() => null);
-  const { database, findings } = databaseFor(config, by.env);
+  const hasStore = !by.skip.includes("store");
+  const bot = hasStore ? await findBot(config.dataDirectory).catch(() => null) : null;
+  const { database, findings } = hasStore ? databaseFor(config, by.env) : { database: null, findings: [] };
   by.tell(findings);
   const context: CheckContext = {
     config,
@@ -154,7 +181,8 @@ async function runChecks(
     secrets: { named: (name) => by.env[name] },
   };
   try {
-    for (const [what, check] of checks) {
+    for (const [what, check, part] of checks) {
+      if (part !== undefined && by.skip.includes(part)) continue;
       by.tell(
         await check(context).catch((error: unknown) => [
           fail(

@@ -69,17 +69,15 @@ const reads: readonly string[] = ["get", "list", "watch"];
 
 /** Pure: the same input gives the same objects, in the order in which they can be applied. */
 export function rbacObjects(input: RbacInput): readonly JsonObject[] {
-  const roles = input.verbs
-    .map(({ role, access }) => ({ name: approvedGroup(role), rules: writeRules(access, input) }))
-    .filter(({ rules }) => [...rules.namespaces, ...rules.accounts, ...rules.cluster].length > 0);
+  const roles = approvedRoles(input);
   const places: RbacScopes = { namespaces: input.namespaces, accounts: input.granted.accounts };
   const names = roles.map(({ name }) => name);
   const bot = subjectOf(input.bot);
   const toBot = { places, subject: bot };
-  const shown = bindRules(everyRole(input), ["get"]);
+  const shown = catalogueRules(input);
   return [
     ...(places.accounts === null ? [] : [namespaceObject(places.accounts)]),
-    clusterRole("countersign", [...cacheRules(input), ...impersonationRules(input, names)]),
+    clusterRole("countersign", [...cacheRules(input), reviewRule, ...impersonationRules(input, names)]),
     clusterRoleBinding("countersign", "countersign", bot),
     ...(input.constrained ? scopedRbacObjects("countersign:acts", actRules(roles), toBot) : []),
     ...(shown.length === 0
@@ -95,6 +93,16 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
   ];
 }
 
+/** What decides which rules a verb's calls need. */
+export type WriteInput = Pick<RbacInput, "verbs" | "listed" | "granted" | "clusterScoped">;
+
+/** The verbs that get any right, each by the name of its approved group. */
+export function approvedRoles(input: WriteInput): readonly { readonly name: string; readonly rules: ScopedRules }[] {
+  return input.verbs
+    .map(({ role, access }) => ({ name: approvedGroup(role), rules: writeRules(access, input) }))
+    .filter(({ rules }) => [...rules.namespaces, ...rules.accounts, ...rules.cluster].length > 0);
+}
+
 export const reviewRule: Rule = {
   apiGroups: ["authorization.k8s.io"],
   resources: ["subjectaccessreviews"],
@@ -102,7 +110,10 @@ export const reviewRule: Rule = {
 };
 
 /** Everybody has discovery and self-reviews already, through system:discovery and system:basic-user. */
-const cacheRules = ({ watchesSecrets, watchesApps }: RbacInput): readonly Rule[] => [
+export const cacheRules = ({
+  watchesSecrets,
+  watchesApps,
+}: Pick<RbacInput, "watchesSecrets" | "watchesApps">): readonly Rule[] => [
   {
     apiGroups: [""],
     resources: ["configmaps", "nodes", "pods", ...(watchesSecrets ? ["secrets"] : [])],
@@ -117,7 +128,6 @@ const cacheRules = ({ watchesSecrets, watchesApps }: RbacInput): readonly Rule[]
     resources: [resource],
     verbs: ["list", "watch"],
   })),
-  reviewRule,
 ];
 
 function impersonationRules(input: RbacInput, approved: readonly string[]): readonly Rule[] {
@@ -151,12 +161,13 @@ export function impersonating({
 /**
  * A requester of a grant reads the role's current rules with their own rights. Each card shows the same to everybody.
  */
-function everyRole({ granted }: RbacInput): Pick<Granted, "clusterRoles" | "roles"> {
-  return { clusterRoles: [...new Set([...granted.clusterRoles, ...granted.wide])], roles: granted.roles };
+export function catalogueRules({ granted }: Pick<RbacInput, "granted">): readonly Rule[] {
+  const clusterRoles = [...new Set([...granted.clusterRoles, ...granted.wide])];
+  return bindRules({ clusterRoles, roles: granted.roles }, ["get"]);
 }
 
 /** The bot ends grants with its own rights, so that this also works for people who have left. */
-function endRules({ granted }: RbacInput): ScopedRules {
+export function endRules({ granted }: Pick<RbacInput, "granted">): ScopedRules {
   const verbs = ["get", "delete"];
   const one = (group: string, resources: readonly string[]): readonly Rule[] => [
     { apiGroups: [group], resources, verbs },
@@ -189,7 +200,7 @@ function actRules(roles: readonly { readonly rules: ScopedRules }[]): ScopedRule
 
 type PlainRule = Exclude<AccessRule, { granted: true } | { listed: true }>;
 
-function writeRules(access: readonly AccessRule[], { listed, granted, clusterScoped }: RbacInput): ScopedRules {
+export function writeRules(access: readonly AccessRule[], { listed, granted, clusterScoped }: WriteInput): ScopedRules {
   const bound = access.flatMap((rule) => ("granted" in rule ? rule.verbs : []));
   const isEmpty = granted.clusterRoles.length + granted.roles.length + granted.wide.length === 0;
   if (bound.length > 0 && isEmpty) return { namespaces: [], accounts: [], cluster: [] };
@@ -226,10 +237,11 @@ function bindRules(
   ].filter(({ resourceNames }) => resourceNames.length > 0);
 }
 
-/** One rule for each group and set of verbs. */
-function merged(rules: readonly Rule[]): readonly Rule[] {
+/** One rule for each group and set of verbs. Rules for certain names stay as they are. */
+export function merged(rules: readonly Rule[]): readonly Rule[] {
   const verbsOf = new Map<string, Set<string>>();
-  for (const { apiGroups, resources, verbs } of rules)
+  const named = new Map(rules.flatMap((rule) => (rule.resourceNames ? [[JSON.stringify(rule), rule] as const] : [])));
+  for (const { apiGroups, resources, verbs } of rules.filter(({ resourceNames }) => resourceNames === undefined))
     for (const group of apiGroups)
       for (const resource of resources) {
         const key = `${group} ${resource}`;
@@ -239,11 +251,12 @@ function merged(rules: readonly Rule[]): readonly Rule[] {
     [...verbsOf].sort(),
     ([key, verbs]) => `${key.split(" ")[0]} ${[...verbs].sort().join(",")}`,
   );
-  return [...alike.values()].map((some) => ({
+  const general = [...alike.values()].map((some) => ({
     apiGroups: [some[0]?.[0].split(" ")[0] ?? ""],
     resources: some.map(([key]) => key.split(" ")[1] ?? ""),
     verbs: [...(some[0]?.[1] ?? [])].sort(),
   }));
+  return [...general, ...named.values()];
 }
 
 export function subjectOf(bot: BotAccount): JsonObject {

@@ -1,9 +1,10 @@
-// Checks whether a person could use a verb anywhere, so that help lists only what they may do.
+// Checks whether a verb could ever run: for a person, so that help lists only what they may do, and in a cluster, for its RBAC.
 
 import { assurances, type Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Policy, Question, Rule } from "../../core/policy/policy.ts";
 import { namesVerbsOf } from "../../core/policy/rule-verbs.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import { traitsOf } from "../../core/verbs/verb-traits.ts";
 import { matchesAnyWildcard } from "./glob.ts";
 import { isOfAgent } from "./match-agent.ts";
@@ -22,19 +23,52 @@ export function mayEverUse(
   const { agent, ...self } = person;
   if (agent !== undefined && !mayEverUse(policy, verb, verbKind, self, system)) return false;
   const concerned = rulesAbout(policy, verb, verbKind).filter(({ match }) => isOneOf(match, person));
-  const isReplaced = (rule: Rule) => policy.rules.some((other) => other.replaces === rule.name);
-  const { intent = verb, shows = [] } = traitsOf(policy.verbs, verb) ?? {};
-  const deniedEverywhere = [...new Set([verb, intent === "other" ? verb : intent, ...shows])]
-    .flatMap((one) => rulesAbout(policy, one, verbKind))
-    .some(
-      (rule) =>
-        rule.effect.kind === "deny" && isOneOf(rule.match, person) && asksNothingElse(rule.match) && !isReplaced(rule),
-    );
-  const canWait = verbKind === "change" || onlyExplainsRules(verb);
-  const lets = ({ effect }: Rule) => effect.kind === "allow" || (effect.kind === "approvals" && canWait);
-  return (
-    !deniedEverywhere && concerned.some((rule) => lets(rule) && isSure(rule, person) && mayBeIn(rule, verb, system))
+  const deniedEverywhere = denialsOf(policy, verb, verbKind).some(
+    ({ match }) => isOneOf(match, person) && asksNothingElse(match),
   );
+  return (
+    !deniedEverywhere &&
+    concerned.some((rule) => lets(rule, verb, verbKind) && isSure(rule, person) && mayBeIn(rule, verb, system))
+  );
+}
+
+/**
+ * The rules that could let somebody run the verb in the cluster. Conditions that depend on the person, the object or the
+ * time count as met. None if a rule denies the verb there to everybody and always.
+ */
+export function rulesLettingIn(
+  policy: Policy,
+  { name, kind, system }: Pick<AnyAction, "name" | "kind" | "system">,
+  cluster: { readonly name: string; readonly environment: string },
+): readonly Rule[] {
+  const fits = (wanted: readonly string[], given: string) => wanted.length === 0 || matchesAnyWildcard(wanted, given);
+  const isHere = ({ clusters, environments }: Match) =>
+    fits(clusters, cluster.name) && fits(environments, cluster.environment);
+  const isDenied = denialsOf(policy, name, kind).some(
+    ({ match }) =>
+      isHere(match) && isForEverybody(match) && asksNothingElse({ ...match, clusters: [], environments: [] }),
+  );
+  if (isDenied) return [];
+  return rulesAbout(policy, name, kind).filter(
+    (rule) => lets(rule, name, kind) && isHere(rule.match) && mayBeIn(rule, name, system),
+  );
+}
+
+/** The rules that deny the verb, its intent or what it shows, and that no other rule replaces. */
+function denialsOf(policy: Policy, verb: string, verbKind: Question["verbKind"]): readonly Rule[] {
+  const { intent = verb, shows = [] } = traitsOf(policy.verbs, verb) ?? {};
+  return [...new Set([verb, intent === "other" ? verb : intent, ...shows])]
+    .flatMap((one) => rulesAbout(policy, one, verbKind))
+    .filter(({ effect, name }) => effect.kind === "deny" && !policy.rules.some(({ replaces }) => replaces === name));
+}
+
+function lets({ effect }: Rule, verb: string, verbKind: Question["verbKind"]): boolean {
+  const canWait = verbKind === "change" || onlyExplainsRules(verb);
+  return effect.kind === "allow" || (effect.kind === "approvals" && canWait);
+}
+
+function isForEverybody({ groups, subjects = [], agent, assurance }: Match): boolean {
+  return groups.length + subjects.length === 0 && agent === undefined && (assurance ?? "none") === "none";
 }
 
 /** Whether a rule that requires approvals could apply. For a verb that cannot wait, that rule explains the refusal. */

@@ -1,0 +1,103 @@
+// Builds the RBAC manifest of one cluster from the configuration, without asking the cluster.
+
+import type { ClusterConfig, Config, ImpersonationConfig } from "../core/config/config.ts";
+import type { JsonObject } from "../core/json/json.ts";
+import { catalogueManifests, grantedRoles } from "../features/access/model/manifests.ts";
+import { type BotAccount, type ListedKind, rbacObjects } from "../kubernetes/rbac.ts";
+import { accountObjects } from "../kubernetes/rbac-accounts.ts";
+import { ownRbacObjects } from "../kubernetes/rbac-own.ts";
+import { exactYaml } from "../kubernetes/yaml-text.ts";
+import { UsageError } from "./args.ts";
+import { type Rights, rbacSummary } from "./rbac-summary.ts";
+import { basicReads, verbRightsIn } from "./rbac-verbs.ts";
+
+/** The flags of `countersign rbac`. */
+export interface RbacOptions {
+  readonly bot: BotAccount;
+  readonly constrained: boolean;
+  readonly namespaces?: readonly string[] | undefined;
+  /** Such as `configmaps` and `deployments.apps`. */
+  readonly kinds?: readonly string[] | undefined;
+  readonly groups?: readonly string[] | undefined;
+  readonly users?: readonly string[] | undefined;
+  readonly clusterScoped?: boolean | undefined;
+  readonly standing?: boolean | undefined;
+  readonly watchSecrets?: boolean | undefined;
+  readonly watchApps?: boolean | undefined;
+  readonly allVerbs?: boolean | undefined;
+}
+
+/** YAML for `kubectl apply` or the chart's `rbac.objects`. Throws a `UsageError` for a wrong kind or unlisted groups. */
+export function rbacManifest(config: Config, cluster: ClusterConfig, options: RbacOptions): string {
+  const rights = rightsOf(config, cluster, options);
+  const objects = [
+    ...catalogueManifests(config.access),
+    ...(cluster.impersonation === undefined ? ownRbacObjects(rights) : rbacObjects(rights)),
+    ...accountObjects(config, rights),
+  ];
+  return rbacSummary(config, cluster, rights) + objects.map(compactYaml).join("---\n");
+}
+
+export function rightsOf(config: Config, cluster: ClusterConfig, options: RbacOptions): Rights {
+  checkGroupsListed(cluster, options.groups);
+  const mapping = cluster.impersonation;
+  const listed = (options.kinds ?? []).map(kindOf);
+  const allVerbs = options.allVerbs === true;
+  const verbs = verbRightsIn(config, cluster, { listed, allVerbs });
+  const unlinked = mapping?.unlinked ?? null;
+  return {
+    bot: options.bot,
+    verbs,
+    allVerbs,
+    reads: [...basicReads, ...verbs.flatMap(({ reads }) => reads)],
+    listed,
+    granted: grantedRoles(config.access),
+    namespaces: options.namespaces ?? null,
+    clusterScoped: options.namespaces === undefined || options.clusterScoped === true,
+    groups: [...new Set([...(listedGroups(mapping) ?? []), ...(options.groups ?? []), ...(unlinked?.groups ?? [])])],
+    users: options.users === undefined ? null : [...options.users, ...(unlinked === null ? [] : [unlinked.user])],
+    standing: options.standing === true,
+    watchesSecrets: options.watchSecrets === true || cluster.watchTlsSecrets === true,
+    watchesApps: options.watchApps === true,
+    hasUid: (mapping?.uidClaim ?? null) !== null,
+    extraKeys: Object.keys(mapping?.extra ?? {}),
+    constrained: options.constrained,
+  };
+}
+
+/** `configmaps`, `deployments.apps` */
+export function kindOf(word: string): ListedKind {
+  const [resource = "", ...group] = word.split(".");
+  if (!/^[a-z0-9-]+$/.test(resource))
+    throw new UsageError(
+      `--kinds “${word}” is not a resource name. Use names as in kubectl api-resources, such as configmaps,deployments.apps.`,
+    );
+  return { resource, group: group.join(".") };
+}
+
+/** The list is never unbounded: a bot that may impersonate any group may impersonate system:masters. */
+export function checkGroupsListed({ name, impersonation }: ClusterConfig, given: readonly string[] | undefined): void {
+  if (listedGroups(impersonation) !== null || given !== undefined) return;
+  throw new UsageError(
+    `The groups of people in cluster ${name} are not listed. Add --groups NAME,NAME, or list them in clusters[].impersonation.groups.only, without *.`,
+  );
+}
+
+/** null: the mapping takes groups that it does not name. */
+function listedGroups(mapping: ImpersonationConfig | undefined): readonly string[] | null {
+  const groups = mapping?.groups ?? null;
+  if (groups === null) return [];
+  if (groups.only === null || groups.only.some((pattern) => pattern.includes("*"))) return null;
+  return groups.only.map((group) => `${groups.prefix}${group}`);
+}
+
+/** Puts the short lists of a rule on one line each, as Kubernetes' own docs do. */
+function compactYaml(object: JsonObject): string {
+  const lists = /^((?:- | {2})(?:apiGroups|resources|verbs):)\n((?: {2}- .*\n)+)/gm;
+  return exactYaml(object).replace(lists, (whole: string, key: string, items: string) => {
+    const words = items.trimEnd().split("\n");
+    const line = `${key} [${words.map((item) => item.slice("  - ".length)).join(", ")}]\n`;
+    // Some parsers take a colon inside brackets for a key.
+    return line.length > 120 || items.includes(":") ? whole : line;
+  });
+}

@@ -1,0 +1,115 @@
+// Writes the ten comment lines at the top of an RBAC manifest, by which an admin can judge it.
+
+import type { ClusterConfig, Config } from "../core/config/config.ts";
+import { counted } from "../core/text/plural.ts";
+import { merged, type RbacInput, writeRules } from "../kubernetes/rbac.ts";
+import type { Rule } from "../kubernetes/rbac-objects.ts";
+import type { OwnRbacInput } from "../kubernetes/rbac-own.ts";
+import { kindText, type VerbRights } from "./rbac-verbs.ts";
+
+export type Rights = Omit<RbacInput & OwnRbacInput, "verbs"> & {
+  readonly verbs: readonly VerbRights[];
+  readonly allVerbs: boolean;
+};
+
+const reading: readonly string[] = ["get", "list", "watch"];
+
+export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Rights): string {
+  const isOwn = cluster.impersonation === undefined;
+  const { bot, listed } = rights;
+  const writing = rights.verbs.filter((verb) => writesOf(verb, rights).length > 0);
+  const written = resourcesOf(writing.flatMap((verb) => writesOf(verb, rights)));
+  const lines = [
+    `Countersign's rights in cluster ${cluster.name}, printed by countersign rbac; apply with kubectl apply -f -`,
+    `Who: ${bot.kind === "User" ? `the user ${bot.name}` : `the service account ${bot.namespace}/${bot.name}`}.`,
+    `Where: ${where(rights, isOwn)}`,
+    `Reads: ${isOwn ? ownReads(rights) : "of its own, only what it watches. Everything else as the person who asks, within their rights."}`,
+    `Changes${rights.allVerbs ? " (all verbs)" : " that the policy can allow"}: ${writing.map(({ name }) => name).join(", ") || "none"}.`,
+    `Writes: ${written.length === 0 ? "nothing." : `${written.join(", ")}. ${whoWrites(rights, isOwn)}`}`,
+    `Other kinds: ${listed.length === 0 ? "none. List what apply and delete may work on with --kinds" : `apply, delete and Helm, where the policy allows them, work on ${listed.map(kindText).join(", ")}`}.`,
+    `Secrets: ${secrets(cluster, rights)}`,
+    `Impersonation: ${impersonation(config, rights, isOwn)}`,
+    "Print it again after an upgrade, and when the policy allows more verbs or roles, accounts or groups change. countersign doctor says when.",
+  ];
+  // A line break in a flag must not end the comment.
+  return lines.map((line) => `# ${line.replace(/[\r\n\u0085\u2028\u2029]/g, " ")}\n`).join("");
+}
+
+function writesOf({ access }: VerbRights, rights: Rights): readonly Rule[] {
+  const { namespaces, accounts, cluster } = writeRules(access, rights);
+  return [...namespaces, ...accounts, ...cluster].filter(
+    ({ verbs }) => !verbs.includes("bind") && verbs.some((verb) => !reading.includes(verb)),
+  );
+}
+
+function resourcesOf(rules: readonly Rule[]): readonly string[] {
+  const all = merged(rules).flatMap(({ resources }) => resources);
+  return [
+    ...new Set(all.filter((one) => !all.some((other) => one.startsWith(`${other}/`) && !one.endsWith("/token")))),
+  ];
+}
+
+function where({ namespaces, clusterScoped, watchesApps }: Rights, isOwn: boolean): string {
+  const watched = `workloads, pods, ConfigMaps, Certificates${watchesApps ? ", GitOps apps" : ""} and nodes`;
+  if (namespaces === null) return `in all namespaces (narrow it with --namespaces). It watches ${watched}.`;
+  const what = isOwn ? "reads and changes" : "changes";
+  const nodes = clusterScoped ? ", and changes of nodes" : "";
+  return `${what} in ${namespaces.join(", ") || "no namespace"}${nodes}. It watches ${watched} everywhere.`;
+}
+
+function ownReads({ reads }: Rights): string {
+  const all = resourcesOf(reads);
+  const has = (resource: string) => reads.some(({ resources }) => resources.includes(resource));
+  const notable = [
+    "workloads",
+    has("pods/log") ? "pods and their logs" : "pods without their logs",
+    ...(has("events") ? ["events"] : []),
+    ...(has("configmaps") ? ["ConfigMaps"] : []),
+    ...(has("rolebindings") ? ["roles and bindings"] : []),
+  ];
+  return `${counted(all.length, "kind")}, among them ${notable.join(", ")}. Only the policy limits who sees them.`;
+}
+
+function whoWrites({ standing }: Rights, isOwn: boolean): string {
+  if (isOwn) return "Whoever has the bot's token can write them without an approval.";
+  return standing
+    ? "Approvals give no rights: people need their own."
+    : "Approvals give these rights, each for its verb.";
+}
+
+function secrets({ impersonation, watchTlsSecrets }: ClusterConfig, rights: Rights): string {
+  const isOwn = impersonation === undefined;
+  const hasSecrets = (rules: readonly Rule[]) => rules.some(({ resources }) => resources.includes("secrets"));
+  const names = (has: (verb: VerbRights) => boolean) => rights.verbs.filter(has).map(({ name }) => name);
+  const readers = isOwn ? names(({ reads }) => hasSecrets(reads)) : [];
+  const writers =
+    rights.standing && !isOwn ? [] : names(({ access }) => hasSecrets(writeRules(access, rights).namespaces));
+  const { accounts } = rights.granted;
+  const said = [
+    ...(readers.length === 0 ? [] : [`reads them for ${readers.join(", ")}`]),
+    ...(writers.length === 0 ? [] : [`writes them for ${writers.join(", ")}`]),
+    ...(rights.watchesSecrets
+      ? [
+          `may list and watch Secrets everywhere: it asks for their metadata ${watchTlsSecrets ? "and for whole TLS Secrets" : "alone"}, and its token could read their data`,
+        ]
+      : []),
+    ...(accounts === null ? [] : [`manages the tokens of grants in ${accounts}`]),
+  ];
+  if (said.length > 0) return `the bot ${said.join("; ")}.`;
+  return isOwn
+    ? 'none. Helm releases are in Secrets: for those, name the verbs in a rule, as in verbs: ["helm *"].'
+    : "none, except what the person who asks may read.";
+}
+
+function impersonation({ accounts }: Config, { users, groups, constrained }: Rights, isOwn: boolean): string {
+  const ofAccounts = accounts.map(({ user }) => user).join(", ");
+  const form = constrained ? "constrained" : "not constrained";
+  if (isOwn)
+    return accounts.length === 0
+      ? "none. The cluster's audit log names the bot, and the bot's own log names the person."
+      : `no people, only the accounts ${ofAccounts} (${form}).`;
+  const who =
+    users === null ? "a user of any name (list them with --users where you can)" : users.join(", ") || "no user";
+  const inGroups = [...groups, "countersign:approved:VERB"].join(", ");
+  return `${form}. The bot may act as ${who}, in the groups ${inGroups} and no other${ofAccounts && `; and as the accounts ${ofAccounts}`}.`;
+}

@@ -1,0 +1,95 @@
+// Picks the verbs that can run in a cluster, with the rights that each needs. `countersign rbac` and `doctor` both use it.
+
+import { matchesWildcard } from "../approvals/policy/glob.ts";
+import { rulesLettingIn } from "../approvals/policy/may-ever.ts";
+import { verbs } from "../commands/index.ts";
+import { alwaysRead, isClusterScoped, isHelmVerb, readsListed, readsOf } from "../commands/reads.ts";
+import type { ClusterConfig, Config } from "../core/config/config.ts";
+import { listAt } from "../core/json/json.ts";
+import { roleOf } from "../core/kube/role.ts";
+import type { Rule as PolicyRule } from "../core/policy/policy.ts";
+import type { AccessRule, AnyAction } from "../core/verbs/action.ts";
+import type { ListedKind } from "../kubernetes/rbac.ts";
+import type { ReadRule } from "../kubernetes/rbac-own.ts";
+
+export interface VerbRights {
+  readonly name: string;
+  readonly role: string;
+  readonly access: readonly AccessRule[];
+  readonly reads: readonly ReadRule[];
+}
+
+export interface VerbChoice {
+  readonly listed: readonly ListedKind[];
+  /** Every verb, whatever the policy and the configuration say. */
+  readonly allVerbs: boolean;
+}
+
+/** When it is not certain that a verb can't run, it is in the list. */
+export function verbRightsIn(config: Config, cluster: ClusterConfig, choice: VerbChoice): readonly VerbRights[] {
+  return [...verbs.values()].flatMap((verb) => {
+    const rules = isConfigured(config, verb) ? rulesFor(config, cluster, verb) : [];
+    const isNeeded = rules.length > 0 || choice.allVerbs || isReadForRules(config, verb);
+    return isNeeded ? [rightsOf(verb, choice.listed, isNamed(verb, rules))] : [];
+  });
+}
+
+function rulesFor({ policy }: Config, cluster: ClusterConfig, verb: AnyAction): readonly PolicyRule[] {
+  // An extension is decided as the grant that it extends.
+  const names = verb.name === "extend" ? ["extend", "grant"] : [verb.name];
+  return names.flatMap((name) => rulesLettingIn(policy, { ...verb, name }, cluster));
+}
+
+/** A rule with a quality gate reads the dataset as `quality` does. */
+function isReadForRules({ policy }: Config, { name }: AnyAction): boolean {
+  return name === "quality" && policy.rules.some(({ match }) => match.quality !== undefined);
+}
+
+function isConfigured({ file, runbooks }: Config, { name, system, asks }: AnyAction): boolean {
+  if (name === "rotate") return runbooks.length > 0;
+  const own = name === "resize" || name === "query clusters" ? "query-engine" : system;
+  const systems = own === undefined ? asks : [own];
+  return systems === undefined || systems.some((one) => listAt(file, one).length > 0);
+}
+
+/** `actions: read` and `verbs: "*"` were not written with Secrets in mind, so only a name gives a right on them. */
+function isNamed({ name }: AnyAction, rules: readonly PolicyRule[]): boolean {
+  return rules.some(({ match }) => match.verbs.some((one) => !one.startsWith("*") && matchesWildcard(one, name)));
+}
+
+/** What a release can hold while the admin lists no kinds. */
+const chartKinds: readonly ListedKind[] = [
+  ...["configmaps", "services"].map((resource) => ({ group: "", resource })),
+  ...["daemonsets", "deployments", "statefulsets"].map((resource) => ({ group: "apps", resource })),
+];
+
+function rightsOf(verb: AnyAction, listed: readonly ListedKind[], isNamed: boolean): VerbRights {
+  const ofHelm =
+    isNamed && isHelmVerb(verb) ? [{ group: "", resource: "secrets" }, ...(listed.length > 0 ? [] : chartKinds)] : [];
+  const access = (verb.access ?? []).flatMap((rule): readonly AccessRule[] =>
+    "listed" in rule ? [rule, ...ofHelm.map((kind) => ({ ...kind, verbs: rule.verbs }))] : [rule],
+  );
+  const resources = [
+    ...readsOf(verb).filter((resource) => isNamed || resource !== "secrets"),
+    ...(readsListed(verb) ? listed.map(kindText) : []),
+  ];
+  return { name: verb.name, role: roleOf(verb.name), access, reads: resources.map(readRule) };
+}
+
+export const kindText = ({ group, resource }: ListedKind): string => (group === "" ? resource : `${resource}.${group}`);
+
+function readRule(text: string): ReadRule {
+  const [kind = "", subresource] = text.split("/");
+  const [resource = "", ...parts] = kind.split(".");
+  const group = parts.join(".");
+  // A right to watch Secrets would start the cache that --watch-secrets asks for.
+  const isWatched = kind !== "secrets" && group !== "metrics.k8s.io";
+  return {
+    apiGroups: [group],
+    resources: [subresource === undefined ? resource : `${resource}/${subresource}`],
+    verbs: subresource !== undefined ? ["get"] : isWatched ? ["get", "list", "watch"] : ["get", "list"],
+    isClusterScoped: isClusterScoped(kind),
+  };
+}
+
+export const basicReads: readonly ReadRule[] = alwaysRead.map(readRule);

@@ -1,0 +1,161 @@
+// Lists what each verb reads in a cluster. A bot that impersonates nobody needs these rights itself.
+
+import type { AnyAction } from "../core/verbs/action.ts";
+
+/** `RESOURCE[.GROUP][/SUBRESOURCE]`, such as `deployments.apps/scale`. */
+type Resource = string;
+
+/** Every command needs these to find its target, and every plan to see what is around a workload. */
+export const alwaysRead: readonly Resource[] = [
+  "namespaces",
+  "nodes",
+  "pods",
+  "deployments.apps",
+  "statefulsets.apps",
+  "daemonsets.apps",
+  "replicasets.apps",
+  "controllerrevisions.apps",
+  "horizontalpodautoscalers.autoscaling",
+  "poddisruptionbudgets.policy",
+];
+
+const rollouts = ["rollouts.argoproj.io", "analysisruns.argoproj.io"];
+const apps = [
+  "applications.argoproj.io",
+  "applicationsets.argoproj.io",
+  "kustomizations.kustomize.toolkit.fluxcd.io",
+  "helmreleases.helm.toolkit.fluxcd.io",
+];
+const sources = ["gitrepositories", "ocirepositories", "helmrepositories", "buckets"].map(
+  (one) => `${one}.source.toolkit.fluxcd.io`,
+);
+/** A plan names the app that would take its change back, and where to change it instead. */
+const owners = [...apps, ...sources];
+const jobs = ["jobs.batch", "cronjobs.batch"];
+const log = "pods/log";
+const usage = ["pods.metrics.k8s.io", "nodes.metrics.k8s.io"];
+const roles = ["roles", "rolebindings", "clusterroles", "clusterrolebindings"].map(
+  (one) => `${one}.rbac.authorization.k8s.io`,
+);
+const backends = ["services", "endpointslices.discovery.k8s.io"];
+const mesh = [...backends, "destinationrules.networking.istio.io", "peerauthentications.security.istio.io"];
+const backups = [
+  ...jobs,
+  "schedules.velero.io",
+  "backups.velero.io",
+  ...["clusters", "scheduledbackups", "backups"].map((one) => `${one}.postgresql.cnpg.io`),
+];
+const spark = ["sparkapplications.sparkoperator.k8s.io", "scheduledsparkapplications.sparkoperator.k8s.io"];
+const secretSources = ["certificates.cert-manager.io", "externalsecrets.external-secrets.io"];
+
+/** What `get` and `describe` show besides the kinds that the admin lists. */
+const usual = [
+  ...jobs,
+  ...backends,
+  "configmaps",
+  "events",
+  "persistentvolumeclaims",
+  "resourcequotas",
+  "serviceaccounts",
+  "ingresses.networking.k8s.io",
+  "networkpolicies.networking.k8s.io",
+];
+
+/** Without Secrets, `diagnose` and `checks` say what they could not read, and go on. */
+const diagnosed = [
+  ...usual,
+  ...rollouts,
+  ...spark,
+  ...secretSources,
+  ...apps,
+  ...usage,
+  log,
+  "storageclasses.storage.k8s.io",
+  "ingressclasses.networking.k8s.io",
+  "mutatingwebhookconfigurations.admissionregistration.k8s.io",
+  "validatingwebhookconfigurations.admissionregistration.k8s.io",
+  "apiservices.apiregistration.k8s.io",
+  "leases.coordination.k8s.io",
+];
+
+/** What a verb reads besides its targets, the kinds that it shows and those that it writes. */
+const further: Readonly<Record<string, readonly Resource[]>> = {
+  status: rollouts,
+  diagnose: diagnosed,
+  get: usual,
+  describe: usual,
+  diff: usual,
+  logs: [log],
+  events: usual,
+  changes: ["configmaps"],
+  top: usage,
+  "who-can": roles,
+  drain: jobs,
+  rollouts,
+  promote: rollouts,
+  abort: rollouts,
+  retry: rollouts,
+  undo: rollouts,
+  owner: [...owners, ...rollouts, ...usual],
+  apps: owners,
+  sync: rollouts,
+  certificates: ["ingresses.networking.k8s.io"],
+  secrets: [...secretSources, ...jobs],
+  rotate: [...secretSources, ...jobs],
+  traffic: mesh,
+  switch: backends,
+  canary: mesh,
+  backups,
+  backup: backups,
+  checks: [...usual, ...backups, ...roles, ...secretSources, ...usage, ...apps, log],
+  versions: rollouts,
+  "access review start": roles,
+  quality: [...jobs, log],
+  validate: [...jobs, log],
+  quarantine: [...jobs, log],
+  unquarantine: [...jobs, log],
+  "spark status": ["events"],
+  "spark logs": [log],
+  "spark size": usage,
+};
+
+/** Kinds that are in no namespace, so that a RoleBinding gives no right on them. */
+const clusterScoped: ReadonlySet<string> = new Set([
+  "namespaces",
+  "nodes",
+  "storageclasses",
+  "ingressclasses",
+  "mutatingwebhookconfigurations",
+  "validatingwebhookconfigurations",
+  "apiservices",
+  "clusterroles",
+  "clusterrolebindings",
+]);
+
+export const isClusterScoped = (resource: Resource): boolean => clusterScoped.has(resource.split(".")[0] ?? "");
+
+/** Helm keeps its releases in Secrets. */
+export const isHelmVerb = ({ name }: AnyAction): boolean => name.startsWith("helm ");
+
+/** Whether it works on any kind that the admin lists. */
+export const readsListed = ({ name, access = [] }: AnyAction): boolean =>
+  ["get", "describe", "diff", "events", "diagnose"].includes(name) || access.some((rule) => "listed" in rule);
+
+export function readsOf(verb: AnyAction): readonly Resource[] {
+  const { name, params, showsKinds = [], access = [] } = verb;
+  if (!verb.needs.includes("clusters")) return [];
+  const isGrant = access.some((rule) => "granted" in rule);
+  // A grant's rights name its reads, each in the narrowest scope.
+  const written = (isGrant ? [] : access).flatMap((rule) => {
+    if (!("resource" in rule) || rule.subresource === "eviction") return [];
+    return [`${rule.resource}${rule.group && `.${rule.group}`}${rule.subresource ? `/${rule.subresource}` : ""}`];
+  });
+  return [
+    ...Object.values(params).flatMap(({ target }) => target?.kinds ?? []),
+    ...showsKinds,
+    ...written,
+    ...(access.length === 0 || isGrant ? [] : [...owners, "rollouts.argoproj.io"]),
+    ...(isHelmVerb(verb) ? ["secrets", ...apps] : []),
+    ...(further[name] ?? []),
+  ];
+}
