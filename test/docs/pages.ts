@@ -13,6 +13,7 @@ import { sections } from "../../src/integrations/index.ts";
 import { causesPage } from "./causes-page.ts";
 import { casesReference, configReference } from "./config-page.ts";
 import { decisionsPage } from "./decisions-page.ts";
+import { editorSchema } from "./editor-schema.ts";
 import { guaranteesPage } from "./guarantees-page.ts";
 import { anchorOf } from "./headings.ts";
 import { diagnosisShape, planShape, riskShape } from "./json-shapes.ts";
@@ -37,6 +38,7 @@ export const pages: readonly Page[] = [
   { file: "docs/reference/cases.md", text: casesReference },
   { file: "docs/reference/audit-events.md", text: auditEventsPage },
   { file: "docs/reference/metrics.md", text: () => metricsPage(ofProcess) },
+  { file: "countersign.schema.json", text: () => editorSchema(sections) },
 ];
 
 const kindTitles = {
