@@ -12,7 +12,8 @@ import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
 import { UsageError } from "../args.ts";
 import { checkHttpUrl } from "./answers.ts";
 import type { Draft } from "./draft.ts";
-import { execKey, reachFromPod } from "./pod-access.ts";
+import { execKey, execOf } from "./exec-key.ts";
+import { reachFromPod } from "./pod-access.ts";
 import { addClusterRules, type Approvals } from "./policies.ts";
 import type { Questions } from "./questions.ts";
 import { type Tool, toolsIn } from "./tools.ts";
@@ -110,11 +111,8 @@ async function pickContext(
 async function reach(context: KubeContext, file: string | null, prefersBuiltIn: boolean): Promise<Reached> {
   const { signIn } = context;
   const withPlugin = async (plugin: ContextPlugin | null): Promise<Reached> => {
-    if (plugin?.command === null) throw new Error("the program that it signs in with is not installed");
-    const exec = plugin === null ? {} : { exec: { command: plugin.command, args: plugin.args, env: plugin.env } };
-    const access = { kind: "kubeconfig", file, context: context.name, ...exec } as const;
-    const cluster = { name: context.name, access } as Parameters<typeof surveyCluster>[0];
-    return { context, plugin, survey: await surveyCluster(cluster, { clock: systemClock, version: readVersion() }) };
+    const access = { kind: "kubeconfig", file, context: context.name, ...(plugin && { exec: execOf(plugin) }) } as const;
+    return { context, plugin, survey: await surveyCluster(context.name, access, { clock: systemClock, version: readVersion() }) };
   };
   if (signIn.kind === "unsupported") throw new Error(signIn.why);
   if (signIn.kind !== "cloud") return withPlugin(signIn.kind === "exec" ? signIn : null);

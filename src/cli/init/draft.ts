@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type Document, isCollection, isMap, isSeq, parseDocument, type YAMLMap } from "yaml";
 import { readLimited } from "../../core/files/read-limited.ts";
-import { type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { textOrThrow } from "../../core/text/decode-text.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
 
@@ -60,6 +60,10 @@ export class YamlFile {
     if (comment !== "") node.comment = ` ${comment}`;
     this.#isChanged = true;
     this.#document.addIn(path, node);
+  }
+
+  addOnce(path: Path, word: string | number): void {
+    if (![at(this.json, ...path), ...listAt(this.json, ...path)].includes(word)) this.add(path, word);
   }
 
   /** Writes the keys of a map on lines of their own. */

@@ -2,8 +2,7 @@
 import { dirname, resolve } from "node:path";
 import { readLimited } from "../../core/files/read-limited.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { redact, redactJson } from "../../core/secrets/secrets.ts";
-import type { ContextPlugin, KubeContext } from "../../integrations/kubernetes/contexts.ts";
+import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import { type Entry, loadKubeconfig } from "../../integrations/kubernetes/kubeconfig.ts";
 import type { Survey } from "../../integrations/kubernetes/survey.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
@@ -11,6 +10,7 @@ import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
 import { checkLine } from "./answers.ts";
 import { beside, type Draft, YamlFile } from "./draft.ts";
+import { execKey } from "./exec-key.ts";
 import type { Questions } from "./questions.ts";
 
 export const podKubeconfigName = "countersign.kubeconfig";
@@ -33,16 +33,6 @@ const clouds = {
     user: "The object id (principal id) of that identity",
   },
 } as const;
-
-/** The `exec` key of a cluster. Throws if that would put a secret into the configuration. */
-export function execKey({ command, args, env }: ContextPlugin): JsonObject {
-  const key = { command, ...(args.length > 0 && { args }), ...(Object.keys(env).length > 0 && { env }) };
-  const looksSecret = JSON.stringify(redactJson(key)) !== JSON.stringify(key) || redact(args.join(" ")) !== args.join(" ");
-  if (!looksSecret) return key;
-  throw new UsageError(
-    "The arguments or variables of this context's plugin seem to hold a secret, and the configuration must name them all. Let the plugin read the secret from a file.",
-  );
-}
 
 interface Further {
   readonly context: KubeContext;
@@ -68,12 +58,22 @@ export async function reachFromPod(
   const user = signIn.kind === "cloud" ? await askCloudIdentity(questions, draft, signIn.cloud) : (questions.take("bot-user") ?? survey.user);
   if (user === "") throw new UsageError("The cluster does not say who the context's user is. Add --bot-user NAME.");
   copyContext(draft, further);
+  allowPortOf(context.server, draft);
   draft.values?.addNamed(["files"], { name: "kubeconfig", secret: podKubeconfigSecret });
   const kubeconfig = `/etc/countersign/files/kubeconfig/${podKubeconfigName}`;
   return {
     access: { kubeconfig, context: name, ...(signIn.kind === "exec" && { exec: execKey(signIn) }) },
     bot: { kind: "User", name: user },
   };
+}
+
+/** The chart can't see into the kubeconfig, and allows these two ports by default. */
+function allowPortOf(server: string, { values }: Draft): void {
+  const port = Number(URL.parse(server)?.port || 443);
+  if (values === null || [443, 6443].includes(port)) return;
+  const path = ["networkPolicy", "egressPorts"];
+  if (at(values.json, ...path) === undefined) values.set(path, [443, 6443]);
+  values.addOnce(path, port);
 }
 
 /** Returns the bot's user name in the cluster. */
@@ -84,6 +84,9 @@ async function askCloudIdentity(questions: Questions, { values, manualSteps }: D
   if (known === "") manualSteps.push("Create the bot's cloud identity, and let it into the cluster: docs/operate/cluster-credentials.md.");
   const identity = known || (await questions.text({ flag: "cloud-identity", message: messages.identity, check: checkLine }));
   if (identity !== "none") values?.set(path, identity);
+  // The chart's NetworkPolicy shuts out the metadata service unless it is named.
+  const service = cloud === "gke" ? "gke" : identity === "none" ? "eks-pod-identity" : null;
+  if (service !== null) values?.addOnce(["networkPolicy", "cloudIdentity"], service);
   if (cloud === "aks") values?.set(["podLabels", "azure.workload.identity/use"], "true");
   const initial = { eks: "countersign", gke: identity, aks: undefined }[cloud];
   return questions.text({ flag: "bot-user", message: messages.user, check: checkLine, ...(initial !== undefined && { initial }) });

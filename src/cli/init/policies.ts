@@ -1,5 +1,5 @@
 // Writes the three starting policies, the rules of each tool, and the cases that show what they decide.
-import { at, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { at, type JsonObject, numberAt } from "../../core/json/json.ts";
 import type { Draft } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 import type { Tool } from "./tools.ts";
@@ -92,9 +92,7 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
 /** Extends a list in a rule's `when`. A rule without that list matches everything already. */
 function addNames({ config }: Draft, rule: string, key: string, names: readonly string[]): void {
   const path = [...(config.find(rules, rule) ?? []), "when", key];
-  if (at(config.json, ...path) === undefined) return;
-  const present = [textAt(config.json, ...path), ...listAt(config.json, ...path)];
-  for (const name of new Set(names)) if (!present.includes(name)) config.add(path, name);
+  if (at(config.json, ...path) !== undefined) for (const name of names) config.addOnce(path, name);
 }
 
 function addCases({ cases }: Draft, { name, environment }: NewCluster, approvals: Approvals): void {

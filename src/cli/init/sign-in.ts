@@ -74,10 +74,8 @@ async function addIdpGroups(questions: Questions, { config }: Draft): Promise<re
 }
 
 function addIngress({ values, manualSteps }: Draft, host: string): void {
-  if (values === null) return;
-  values.set(["http", "enabled"], true);
-  if (at(values.json, "ingress") !== undefined) return;
-  values.set(["ingress"], { enabled: true, className: "", hosts: [host], tls: [{ hosts: [host], secretName: "countersign-tls" }] });
+  if (values === null || at(values.json, "ingress") !== undefined) return;
+  values.set(["ingress"], { enabled: true, className: "", hosts: [{ host }], tls: [{ hosts: [host], secretName: "countersign-tls" }] });
   values.unfold(["ingress"]);
   manualSteps.push(`Set the class and the certificate of “ingress” in ${values.file}, and point ${host} at it.`);
 }

@@ -23,10 +23,11 @@ export interface Survey {
 
 /** Throws if the cluster does not answer or refuses the credentials. */
 export async function surveyCluster(
-  { name, access }: Pick<ClusterConfig, "name" | "access">,
+  name: string,
+  access: ClusterConfig["access"],
   by: { readonly clock: Clock; readonly version: string },
 ): Promise<Survey> {
-  const connection = await connect(access);
+  const connection = await connect(access, by.clock);
   const http = new ClusterHttp(connection, by.clock, by.version);
   const api = new Api(name, http, defaultTiming);
   const send = async (path: string, more: Partial<ApiRequest> = {}) =>

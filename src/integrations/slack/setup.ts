@@ -20,6 +20,7 @@ export interface ListedPerson {
 }
 
 export interface ListedUserGroup {
+  readonly id: string;
   readonly handle: string;
   readonly members: readonly string[];
 }
@@ -60,6 +61,7 @@ export async function listUserGroups(api: Api): Promise<readonly ListedUserGroup
     throw error;
   });
   return listAt(answer, "usergroups").map((group) => ({
+    id: textAt(group, "id"),
     handle: textAt(group, "handle"),
     members: listAt(group, "users").map((id) => textAt(id)),
   }));

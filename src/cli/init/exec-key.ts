@@ -1,0 +1,30 @@
+// Turns a kubeconfig's exec plugin into the `exec` key of a cluster, without copying a secret.
+import type { ExecConfig } from "../../core/config/config.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import type { ContextPlugin } from "../../integrations/kubernetes/contexts.ts";
+import { UsageError } from "../args.ts";
+
+const hasSecret = (text: string): boolean => redact(text) !== text;
+
+/** A variable that looks like a secret is only named, and keeps its value in the kubeconfig. */
+export function execOf({ command, args, env }: ContextPlugin): ExecConfig {
+  if (command === null) throw new Error("the program that it signs in with is not installed");
+  const passEnv = Object.keys(env).filter((name) => hasSecret(`${name}=${env[name]}`));
+  const plain = Object.entries(env).filter(([name]) => !passEnv.includes(name));
+  return { command, args, env: Object.fromEntries(plain), passEnv };
+}
+
+export function execKey(plugin: ContextPlugin): JsonObject {
+  const { command, args, env, passEnv } = execOf(plugin);
+  if (hasSecret(args.join(" ")))
+    throw new UsageError(
+      "An argument of this context's plugin seems to be a secret, and the configuration must name them all. Let the plugin read it from a file or a variable.",
+    );
+  return {
+    command,
+    ...(args.length > 0 && { args }),
+    ...(Object.keys(env).length > 0 && { env }),
+    ...(passEnv.length > 0 && { passEnv }),
+  };
+}
