@@ -48,8 +48,19 @@ const options = {
 
 export const init: CliRun = async (argv, env) => {
   const { values } = parseOptions({ args: [...argv], options, strict: true });
-  const { config: file, kubeconfig = null, link, "no-input": noInput, overwrite, "allow-lockout": allowLockout, ...answers } = values;
-  const questions = new Questions(answers, noInput !== true && process.stdin.isTTY === true && process.stdout.isTTY === true);
+  const {
+    config: file,
+    kubeconfig = null,
+    link,
+    "no-input": noInput,
+    overwrite,
+    "allow-lockout": allowLockout,
+    ...answers
+  } = values;
+  const questions = new Questions(
+    answers,
+    noInput !== true && process.stdin.isTTY === true && process.stdout.isTTY === true,
+  );
   if (link === true) {
     questions.print(appLink());
     return 0;
@@ -65,7 +76,11 @@ export const init: CliRun = async (argv, env) => {
     const changed = await writeFiles(questions, filesOf(draft, config), overwrite === true);
     questions.say(`Wrote ${changed.join(", ")}.`);
     await afterWriting?.();
-    return await finish(questions, { draft, config, changed, kubeconfig }, { ...env, ...Object.fromEntries(draft.secrets) });
+    return await finish(
+      questions,
+      { draft, config, changed, kubeconfig },
+      { ...env, ...Object.fromEntries(draft.secrets) },
+    );
   } catch (error) {
     if (!(error instanceof Cancelled)) throw error;
     questions.print("Stopped. No file was written.");
@@ -76,26 +91,46 @@ export const init: CliRun = async (argv, env) => {
 async function openDraft(questions: Questions, file: string): Promise<Draft> {
   const schema = relative(resolve(dirname(file)), packageFile("countersign.schema.json"));
   const config = new YamlFile(file, `# yaml-language-server: $schema=${schema}\n\nclusters: []\n`);
-  if (config.isNew && questions.has("add")) throw new UsageError(`There is no ${file} to add to. Run init without --add first.`);
+  if (config.isNew && questions.has("add"))
+    throw new UsageError(`There is no ${file} to add to. Run init without --add first.`);
   const isInPod = config.isNew
     ? (await questions.select({ flag: "runs-on", message: "Where will the bot run?" }, [
         { value: "cluster", label: "In a cluster", hint: "by Helm, with a service account of its own" },
         { value: "machine", label: "On this machine", hint: "with a context of your kubeconfig" },
       ])) === "cluster"
     : readConfig(file).clusters.some(({ access }) => access.kind === "in-cluster");
-  const values = isInPod ? new YamlFile(join(dirname(file), "values.yaml"), "# Values of Countersign's Helm chart.\n\nimage: {}\n") : null;
+  const values = isInPod
+    ? new YamlFile(join(dirname(file), "values.yaml"), "# Values of Countersign's Helm chart.\n\nimage: {}\n")
+    : null;
   if (values?.isNew === true && !config.isNew)
-    throw new UsageError(`The bot runs in a cluster, so init also edits the chart's values. Put them into ${values.file}.`);
+    throw new UsageError(
+      `The bot runs in a cluster, so init also edits the chart's values. Put them into ${values.file}.`,
+    );
   if (values !== null && config.isNew) {
     const repository = await questions.text({
       flag: "image",
       message: "To which repository will you push its image? Such as registry.example.com/countersign",
-      check: (answer) => (/^[a-z0-9][\w.-]*(:\d+(?=\/))?(\/[a-z0-9][a-z0-9._-]*)*$/.test(answer) ? null : "Write the repository without a tag and without https://."),
+      check: (answer) =>
+        /^[a-z0-9][\w.-]*(:\d+(?=\/))?(\/[a-z0-9][a-z0-9._-]*)*$/.test(answer)
+          ? null
+          : "Write the repository without a tag and without https://.",
     });
     values.set(["image", "repository"], repository);
   }
-  const cases = new YamlFile(casesFileOf(file), `# To run these cases: countersign policy test ${basename(casesFileOf(file))}\n\npolicy: ${JSON.stringify(basename(file))}\n`);
-  return { config, cases, values, podKubeconfig: null, secrets: new Map(), otherFiles: new Map(), addedClusters: new Map(), manualSteps: [] };
+  const cases = new YamlFile(
+    casesFileOf(file),
+    `# To run these cases: countersign policy test ${basename(casesFileOf(file))}\n\npolicy: ${JSON.stringify(basename(file))}\n`,
+  );
+  return {
+    config,
+    cases,
+    values,
+    podKubeconfig: null,
+    secrets: new Map(),
+    otherFiles: new Map(),
+    addedClusters: new Map(),
+    manualSteps: [],
+  };
 }
 
 interface Run {
@@ -124,17 +159,23 @@ async function setUp({ questions, draft, workspace, kubeconfig }: Run): Promise<
   do await addCluster(questions, draft, { kubeconfig, approvals });
   while (await questions.confirm("Add another cluster?", false));
   const hasAlertmanager = listAt(config.json, "alertmanager").length > 0;
-  if (questions.has("on-call") || (hasAlertmanager && (await questions.confirm("Should critical alerts open incidents?", true))))
+  if (
+    questions.has("on-call") ||
+    (hasAlertmanager && (await questions.confirm("Should critical alerts open incidents?", true)))
+  )
     await addAlerts(questions, draft, workspace);
   return () => prepareChannels(questions, workspace, channels, [...people]);
 }
 
 async function add({ questions, draft, workspace, kubeconfig, env }: Run): Promise<undefined> {
-  const what = await questions.select({ flag: "add", message: `${draft.config.file} exists. What do you want to add?` }, [
-    { value: "cluster", label: "A cluster" },
-    { value: "alerts", label: "Incidents from Alertmanager's alerts" },
-    { value: "sign-in", label: "Company sign-in", hint: "people then act with their own rights" },
-  ]);
+  const what = await questions.select(
+    { flag: "add", message: `${draft.config.file} exists. What do you want to add?` },
+    [
+      { value: "cluster", label: "A cluster" },
+      { value: "alerts", label: "Incidents from Alertmanager's alerts" },
+      { value: "sign-in", label: "Company sign-in", hint: "people then act with their own rights" },
+    ],
+  );
   if (what === "cluster") await addCluster(questions, draft, { kubeconfig, approvals: startingPolicyOf(draft) });
   else if (what === "alerts") await addAlerts(questions, draft, workspace);
   else await addSignIn(questions, draft, env);
@@ -143,7 +184,9 @@ async function add({ questions, draft, workspace, kubeconfig, env }: Run): Promi
 function load({ config: { text, file } }: Draft): Config {
   const config = loadConfig(text, file, { ...loadContext, check: checkPolicy, runbookFiles: runbookFilesBeside(file) });
   if (!isConfigErrors(config)) return config;
-  throw new UsageError(`These answers give a configuration with errors, so no file was written.\n${renderConfigErrors(config)}`);
+  throw new UsageError(
+    `These answers give a configuration with errors, so no file was written.\n${renderConfigErrors(config)}`,
+  );
 }
 
 function filesOf(draft: Draft, config: Config): readonly OutputFile[] {
@@ -153,13 +196,19 @@ function filesOf(draft: Draft, config: Config): readonly OutputFile[] {
   const ignored = [envFileName, podKubeconfigName, ".countersign/", "countersign-checkpoints/"];
   if (secrets.size > 0 && readText(gitignore)?.includes(envFileName) === false)
     draft.manualSteps.push(`Keep the secrets out of Git. Add to ${gitignore}: ${ignored.join(" ")}`);
-  const yamlFiles = [draft.config, ...(listAt(cases.json, "cases").length > 0 ? [cases] : []), ...(values ? [values] : [])];
+  const yamlFiles = [
+    draft.config,
+    ...(listAt(cases.json, "cases").length > 0 ? [cases] : []),
+    ...(values ? [values] : []),
+  ];
   return [
     ...yamlFiles.map(({ file, text }) => ({ file, text })),
     ...rbacFiles(draft, config),
     ...[...draft.otherFiles].map(([file, text]) => ({ file, text })),
     ...(podKubeconfig ? [{ file: podKubeconfig.file, text: podKubeconfig.text, isSecret: true }] : []),
-    ...(secrets.size > 0 ? [{ file: envFile, text: withVariables(readText(envFile) ?? "", secrets), isSecret: true }] : []),
+    ...(secrets.size > 0
+      ? [{ file: envFile, text: withVariables(readText(envFile) ?? "", secrets), isSecret: true }]
+      : []),
     ...(existsSync(gitignore) || !draft.config.isNew ? [] : [{ file: gitignore, text: `${ignored.join("\n")}\n` }]),
   ];
 }
@@ -171,14 +220,21 @@ async function finish(questions: Questions, written: Written, env: NodeJS.Proces
   let rbac = rbacSteps(written);
   if (isLocal && questions.isInteractive && rbac.length > 0) {
     questions.print(`\n${rbac.join("\n")}\n`);
-    const isApplied = await questions.confirm("Is it applied? Then doctor checks the rights too.", true).catch(() => false);
+    const isApplied = await questions
+      .confirm("Is it applied? Then doctor checks the rights too.", true)
+      .catch(() => false);
     if (isApplied) rbac = [];
   }
   const skip = isLocal ? (rbac.length > 0 ? (["clusters"] as const) : []) : podParts;
   const write = (text: string): void => void process.stdout.write(text);
   write("\n");
   const { failed } = await runDoctor({ file: draft.config.file, env, write, skip });
-  const fix = failed === 0 ? [] : [`Fix what doctor found. To check again:\n  ${ownCommand(env)} doctor --config ${shellWord(draft.config.file)}`];
+  const fix =
+    failed === 0
+      ? []
+      : [
+          `Fix what doctor found. To check again:\n  ${ownCommand(env)} doctor --config ${shellWord(draft.config.file)}`,
+        ];
   const steps = [...fix, ...rbac, ...startSteps(written, env), ...draft.manualSteps, firstCommand(written)];
   questions.print(`\nNext:\n${steps.map((step, index) => `${index + 1}. ${step.replaceAll("\n", "\n ")}`).join("\n")}`);
   return failed === 0 ? 0 : 1;

@@ -15,44 +15,102 @@ export function service(namespace: string, name: string, spec: object, metadata:
 }
 
 const selecting = (name: string, more: object = {}) => ({ "app.kubernetes.io/name": name, ...more });
-const port = (name: string, number: number, targetPort: number | string = number) => ({ name, port: number, targetPort });
+const port = (name: string, number: number, targetPort: number | string = number) => ({
+  name,
+  port: number,
+  targetPort,
+});
 const reloader = port("reloader-web", 8080, "reloader-web");
 const byHelm = { annotations: { "meta.helm.sh/release-name": "kps" } };
 const loki = (component: string) => selecting("loki", { "app.kubernetes.io/component": component });
 
 /** The Services of the charts kube-prometheus-stack and loki, with the selectors and ports that they have. */
 export const monitoringServices: readonly JsonObject[] = [
-  service("monitoring", "alertmanager-operated", { clusterIP: "None", selector: selecting("alertmanager"), ports: [port("http-web", 9093, "http-web"), port("tcp-mesh", 9094)] }),
-  service("monitoring", "kps-alertmanager", { selector: selecting("alertmanager"), ports: [port("http-web", 9093), reloader] }, byHelm),
-  service("monitoring", "kps-operator", { selector: { app: "kube-prometheus-stack-operator" }, ports: [port("https", 443, "https")] }),
-  service("monitoring", "kps-prometheus", { selector: selecting("prometheus"), ports: [reloader, port("http-web", 9090)] }, byHelm),
-  service("monitoring", "kps-prometheus-node-exporter", { selector: selecting("prometheus-node-exporter"), ports: [port("http-metrics", 9100)] }),
-  service("monitoring", "kps-thanos-discovery", { clusterIP: "None", selector: selecting("prometheus"), ports: [port("grpc", 10901, "grpc"), port("http", 10902, "http")] }),
-  service("monitoring", "prometheus-operated", { clusterIP: "None", selector: selecting("prometheus"), ports: [port("http-web", 9090, "http-web")] }),
-  service("monitoring", "loki-backend", { selector: loki("backend"), ports: [port("http-metrics", 3100, "http-metrics")] }),
+  service("monitoring", "alertmanager-operated", {
+    clusterIP: "None",
+    selector: selecting("alertmanager"),
+    ports: [port("http-web", 9093, "http-web"), port("tcp-mesh", 9094)],
+  }),
+  service(
+    "monitoring",
+    "kps-alertmanager",
+    { selector: selecting("alertmanager"), ports: [port("http-web", 9093), reloader] },
+    byHelm,
+  ),
+  service("monitoring", "kps-operator", {
+    selector: { app: "kube-prometheus-stack-operator" },
+    ports: [port("https", 443, "https")],
+  }),
+  service(
+    "monitoring",
+    "kps-prometheus",
+    { selector: selecting("prometheus"), ports: [reloader, port("http-web", 9090)] },
+    byHelm,
+  ),
+  service("monitoring", "kps-prometheus-node-exporter", {
+    selector: selecting("prometheus-node-exporter"),
+    ports: [port("http-metrics", 9100)],
+  }),
+  service("monitoring", "kps-thanos-discovery", {
+    clusterIP: "None",
+    selector: selecting("prometheus"),
+    ports: [port("grpc", 10901, "grpc"), port("http", 10902, "http")],
+  }),
+  service("monitoring", "prometheus-operated", {
+    clusterIP: "None",
+    selector: selecting("prometheus"),
+    ports: [port("http-web", 9090, "http-web")],
+  }),
+  service("monitoring", "loki-backend", {
+    selector: loki("backend"),
+    ports: [port("http-metrics", 3100, "http-metrics")],
+  }),
   service("monitoring", "loki-read", { selector: loki("read"), ports: [port("http-metrics", 3100, "http-metrics")] }),
-  service("monitoring", "loki-gateway", { selector: loki("gateway"), ports: [port("http-metrics", 80, "http-metrics")] }),
+  service("monitoring", "loki-gateway", {
+    selector: loki("gateway"),
+    ports: [port("http-metrics", 80, "http-metrics")],
+  }),
 ];
 
 export const people = ["--engineers", "@platform", "--approvers", "@payments-leads"];
-export const onMachine = ["--runs-on", "machine", "--policy", "two-approvals", "--context", "bot", "--name", "production", ...people];
+export const onMachine = [
+  "--runs-on",
+  "machine",
+  "--policy",
+  "two-approvals",
+  "--context",
+  "bot",
+  "--name",
+  "production",
+  ...people,
+];
 export const inCluster = [
   ...["--runs-on", "cluster", "--image", "registry.example/countersign", "--policy", "one-approval"],
   ...["--context", "admin", "--name", "production", ...people],
 ];
 
 /** The kubeconfig has the contexts `admin` and `bot`, and one for each of `users`. */
-export async function startInitEnv(t: TestContext, options: { slack?: Partial<LocalSlackOptions>; users?: Record<string, object> } = {}) {
+export async function startInitEnv(
+  t: TestContext,
+  options: { slack?: Partial<LocalSlackOptions>; users?: Record<string, object> } = {},
+) {
   const slack = await startLocalSlack({ port: 0, limits: "off", ...options.slack });
   t.after(() => slack.stop());
   const cluster = await startSampleCluster({
-    tokens: { "token-of-admin": { user: "admin", groups: ["system:masters"] }, "token-of-bot": { user: "bot", groups: [] } },
+    tokens: {
+      "token-of-admin": { user: "admin", groups: ["system:masters"] },
+      "token-of-bot": { user: "bot", groups: [] },
+    },
     seed: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: "monitoring" } }, ...monitoringServices],
   });
   t.after(() => cluster.stop());
-  const directory = temporaryDirectory();
-  const kubeconfig = join(temporaryDirectory(), "config");
-  const users = Object.entries({ admin: { token: "token-of-admin" }, bot: { token: "token-of-bot" }, ...options.users });
+  const directory = temporaryDirectory(t);
+  const kubeconfig = join(temporaryDirectory(t), "config");
+  const users = Object.entries({
+    admin: { token: "token-of-admin" },
+    bot: { token: "token-of-bot" },
+    ...options.users,
+  });
   writeFileSync(
     kubeconfig,
     JSON.stringify({
@@ -76,6 +134,7 @@ export async function startInitEnv(t: TestContext, options: { slack?: Partial<Lo
     read,
     cli,
     yaml: (name: string) => parse(read(name)),
-    init: (flags: readonly string[], env: Record<string, string> = tokens) => cli(["init", "--no-input", "--kubeconfig", kubeconfig, ...flags], env),
+    init: (flags: readonly string[], env: Record<string, string> = tokens) =>
+      cli(["init", "--no-input", "--kubeconfig", kubeconfig, ...flags], env),
   };
 }

@@ -30,7 +30,8 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
   const when = { actions: "read", subjects: "account:alerts", assurance: "none" };
   config.addNamed(["policy", "rules"], { name: "alert-evidence", when, allow: true });
   const system = ["prometheus", "alertmanager"].filter((name) => listAt(config.json, name).length > 0);
-  if (system.length > 0) config.addNamed(["policy", "rules"], { name: "alert-systems", when: { system, ...when }, allow: true });
+  if (system.length > 0)
+    config.addNamed(["policy", "rules"], { name: "alert-systems", when: { system, ...when }, allow: true });
   addSecret(draft, tokenEnv, randomBytes(32).toString("base64url"));
   values?.set(["http", "enabled"], true);
   const file = beside(draft, "alertmanager-receiver.yaml");
@@ -74,7 +75,11 @@ function checkTimeZone(timeZone: string): string | null {
 
 function receiverText(url: string): string {
   const credentials = { credentials_file: `/etc/alertmanager/secrets/${tokenSecret}/token` };
-  const webhook = { url: `${url.replace(/\/+$/, "")}/alertmanager`, max_alerts: 20_000, http_config: { authorization: credentials } };
+  const webhook = {
+    url: `${url.replace(/\/+$/, "")}/alertmanager`,
+    max_alerts: 20_000,
+    http_config: { authorization: credentials },
+  };
   const parts: JsonObject = {
     route: { routes: [{ receiver: "countersign", matchers: ['severity="critical"'], continue: true }] },
     receivers: [{ name: "countersign", webhook_configs: [webhook] }],

@@ -14,7 +14,7 @@ import { checkHttpUrl } from "./answers.ts";
 import type { Draft } from "./draft.ts";
 import { execKey, execOf } from "./exec-key.ts";
 import { reachFromPod } from "./pod-access.ts";
-import { addClusterRules, type Approvals } from "./policies.ts";
+import { type Approvals, addClusterRules } from "./policies.ts";
 import type { Questions } from "./questions.ts";
 import { type Tool, toolsIn } from "./tools.ts";
 
@@ -25,7 +25,11 @@ interface Options {
   readonly approvals: Approvals | undefined;
 }
 
-export async function addCluster(questions: Questions, draft: Draft, { kubeconfig, approvals }: Options): Promise<void> {
+export async function addCluster(
+  questions: Questions,
+  draft: Draft,
+  { kubeconfig, approvals }: Options,
+): Promise<void> {
   const { config, values } = draft;
   const others = listAt(config.json, "clusters");
   const isHome = values !== null && others.length === 0;
@@ -36,7 +40,9 @@ export async function addCluster(questions: Questions, draft: Draft, { kubeconfi
     initial: shortName(context.name),
     check: (answer) => {
       if (others.some((one) => textAt(one, "name") === answer)) return "Another cluster has this name.";
-      return /^[a-z][a-z0-9-]{0,39}$/.test(answer) ? null : "Begin with a letter, and use lower-case letters, digits and dashes.";
+      return /^[a-z][a-z0-9-]{0,39}$/.test(answer)
+        ? null
+        : "Begin with a letter, and use lower-case letters, digits and dashes.";
     },
   });
   // A guess from the name could drop the approvals of a production cluster.
@@ -72,7 +78,12 @@ const chartAccount: BotAccount = { kind: "ServiceAccount", namespace: "countersi
 /** `arn:aws:eks:eu-west-1:1:cluster/prod`, `ana@prod.eu-west-1.eksctl.io` and `gke_acme_europe-west1_prod` give `prod`. */
 function shortName(context: string): string {
   const last = context.replace(/^.*[/@]|^gke_.*_/, "").replace(/\.[a-z0-9-]+\.eksctl\.io$/, "");
-  const name = last.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-").replace(/^[^a-z]+/, "").slice(0, 40).replace(/-$/, "");
+  const name = last
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, "-")
+    .replace(/^[^a-z]+/, "")
+    .slice(0, 40)
+    .replace(/-$/, "");
   return name || "production";
 }
 
@@ -95,7 +106,11 @@ async function pickContext(
   const choices = contexts.map(({ name, server }) => ({ value: name, label: name, hint: server }));
   const message = isHome ? "In which cluster will the bot run?" : "Which cluster should the bot work on?";
   for (;;) {
-    const picked = await questions.select({ flag: "context", message }, choices, contexts.find((one) => one.isCurrent)?.name);
+    const picked = await questions.select(
+      { flag: "context", message },
+      choices,
+      contexts.find((one) => one.isCurrent)?.name,
+    );
     const [context] = contexts.filter(({ name }) => name === picked) as [KubeContext];
     try {
       return await reach(context, kubeconfig, values === null);
@@ -111,8 +126,17 @@ async function pickContext(
 async function reach(context: KubeContext, file: string | null, prefersBuiltIn: boolean): Promise<Reached> {
   const { signIn } = context;
   const withPlugin = async (plugin: ContextPlugin | null): Promise<Reached> => {
-    const access = { kind: "kubeconfig", file, context: context.name, ...(plugin && { exec: execOf(plugin) }) } as const;
-    return { context, plugin, survey: await surveyCluster(context.name, access, { clock: systemClock, version: readVersion() }) };
+    const access = {
+      kind: "kubeconfig",
+      file,
+      context: context.name,
+      ...(plugin && { exec: execOf(plugin) }),
+    } as const;
+    return {
+      context,
+      plugin,
+      survey: await surveyCluster(context.name, access, { clock: systemClock, version: readVersion() }),
+    };
   };
   if (signIn.kind === "unsupported") throw new Error(signIn.why);
   if (signIn.kind !== "cloud") return withPlugin(signIn.kind === "exec" ? signIn : null);
@@ -132,7 +156,11 @@ function reachFromMachine(
   if (user === "") throw new UsageError("The cluster does not say who the context's user is. Add --bot-user NAME.");
   const isInOneFile = kubeconfig !== null || !(process.env.KUBECONFIG ?? "").includes(delimiter);
   return {
-    access: { ...(isInOneFile && { kubeconfig: context.file }), context: context.name, ...(plugin && { exec: execKey(plugin) }) },
+    access: {
+      ...(isInOneFile && { kubeconfig: context.file }),
+      context: context.name,
+      ...(plugin && { exec: execKey(plugin) }),
+    },
     bot: { kind: "User", name: user },
   };
 }
@@ -142,7 +170,9 @@ async function askTools(questions: Questions, survey: Survey, isHome: boolean): 
   const found = tools.filter(({ isFound }) => isFound).map(({ title }) => title);
   questions.say(`Kubernetes ${survey.version}${found.length === 0 ? "" : `, with ${found.join(", ")}`}.`);
   if (survey.services === null)
-    questions.say("This context may not list Services, so Prometheus, Alertmanager, Loki and Helm were not looked for.");
+    questions.say(
+      "This context may not list Services, so Prometheus, Alertmanager, Loki and Helm were not looked for.",
+    );
   // Outside its cluster, a system needs an address from the admin. Helm needs Secrets.
   const initial = tools.filter(({ name, isFound, urls }) =>
     urls === undefined ? isFound && name !== "helm" : (isFound && isHome) || questions.has(`${name}-url`),
@@ -164,7 +194,12 @@ async function addSystem(
   const [first, ...more] = isHome ? (tool.urls ?? []) : [];
   if (more.length > 0) questions.say(`${tool.title} also answers at ${more.join(", ")}.`);
   const message = `Under which address does the bot reach ${tool.title}?`;
-  const url = await questions.text({ flag, message, check: checkHttpUrl, ...(first !== undefined && { initial: first }) });
+  const url = await questions.text({
+    flag,
+    message,
+    check: checkHttpUrl,
+    ...(first !== undefined && { initial: first }),
+  });
   const servers = listAt(config.json, tool.name);
   const shared = servers.findIndex((one) => textAt(one, "url") === url);
   if (shared >= 0) {
@@ -172,5 +207,10 @@ async function addSystem(
     return;
   }
   const isPrivate = url.startsWith("http:") || /\.svc(\.|$)/.test(new URL(url).hostname);
-  config.add([tool.name], { ...(servers.length > 0 && { name }), url, clusters: [name], ...(isPrivate && { allowPrivateNetwork: true }) });
+  config.add([tool.name], {
+    ...(servers.length > 0 && { name }),
+    url,
+    clusters: [name],
+    ...(isPrivate && { allowPrivateNetwork: true }),
+  });
 }

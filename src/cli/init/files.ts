@@ -22,7 +22,9 @@ export async function writeFiles(
   files: readonly OutputFile[],
   mayOverwrite: boolean,
 ): Promise<readonly string[]> {
-  const changed = files.map((one) => ({ ...one, before: readText(one.file) })).filter(({ text, before }) => text !== before);
+  const changed = files
+    .map((one) => ({ ...one, before: readText(one.file) }))
+    .filter(({ text, before }) => text !== before);
   const existing = changed.filter(({ before }) => before !== null);
   if (existing.length > 0 && !mayOverwrite) {
     for (const { file, text, before, isSecret } of existing)
@@ -50,7 +52,10 @@ export async function writeFiles(
 }
 
 function formatDiff(file: string, before: string, after: string): string {
-  const patch = createTwoFilesPatch(file, file, redact(before), redact(after), "", "", { context: 0, stripTrailingCr: true });
+  const patch = createTwoFilesPatch(file, file, redact(before), redact(after), "", "", {
+    context: 0,
+    stripTrailingCr: true,
+  });
   const lines = patch.split(/\r?\n/).filter((line) => /^[+-](?!\+\+ |-- )/.test(line));
   const more = lines.length > maxDiffLines ? [`… and ${lines.length - maxDiffLines} more lines`] : [];
   return [`${file}:`, ...lines.slice(0, maxDiffLines), ...more].join("\n");

@@ -14,7 +14,9 @@ export async function confirmApprovable(
 ): Promise<void> {
   const inSlack = (name: string | null): readonly string[] =>
     userGroups.find(({ id, handle }) => name === id || name?.replace(/^@/, "") === handle)?.members ?? [];
-  const members = new Map(config.policy.groups.map((one) => [one.name, [...one.members, ...inSlack(one.slackUserGroup)]]));
+  const members = new Map(
+    config.policy.groups.map((one) => [one.name, [...one.members, ...inSlack(one.slackUserGroup)]]),
+  );
   const problem = checkPolicyCanChange(config, members, systemClock.now());
   if (problem === null) return;
   const warning = `Once this policy is in force, nobody can approve a change of it. ${problem} A requester's own approval never counts.`;

@@ -54,8 +54,12 @@ export async function reachFromPod(
       `The context ${context.name} holds an admin's credentials, which would be copied to the bot. Pick a context with a user of the bot's own: docs/operate/cluster-credentials.md.`,
     );
   if (signIn.kind === "static") questions.warn(`The credentials of ${survey.user} are copied to ${podKubeconfigName}.`);
-  if (signIn.kind === "exec") draft.manualSteps.push(`The pod needs the program ${signIn.command}. Add it to the image, or mount it there.`);
-  const user = signIn.kind === "cloud" ? await askCloudIdentity(questions, draft, signIn.cloud) : (questions.take("bot-user") ?? survey.user);
+  if (signIn.kind === "exec")
+    draft.manualSteps.push(`The pod needs the program ${signIn.command}. Add it to the image, or mount it there.`);
+  const user =
+    signIn.kind === "cloud"
+      ? await askCloudIdentity(questions, draft, signIn.cloud)
+      : (questions.take("bot-user") ?? survey.user);
   if (user === "") throw new UsageError("The cluster does not say who the context's user is. Add --bot-user NAME.");
   copyContext(draft, further);
   allowPortOf(context.server, draft);
@@ -77,19 +81,32 @@ function allowPortOf(server: string, { values }: Draft): void {
 }
 
 /** Returns the bot's user name in the cluster. */
-async function askCloudIdentity(questions: Questions, { values, manualSteps }: Draft, cloud: keyof typeof clouds): Promise<string> {
+async function askCloudIdentity(
+  questions: Questions,
+  { values, manualSteps }: Draft,
+  cloud: keyof typeof clouds,
+): Promise<string> {
   const { annotation, ...messages } = clouds[cloud];
   const path = ["serviceAccount", "annotations", annotation];
   const known = textAt(values?.json, ...path);
-  if (known === "") manualSteps.push("Create the bot's cloud identity, and let it into the cluster: docs/operate/cluster-credentials.md.");
-  const identity = known || (await questions.text({ flag: "cloud-identity", message: messages.identity, check: checkLine }));
+  if (known === "")
+    manualSteps.push(
+      "Create the bot's cloud identity, and let it into the cluster: docs/operate/cluster-credentials.md.",
+    );
+  const identity =
+    known || (await questions.text({ flag: "cloud-identity", message: messages.identity, check: checkLine }));
   if (identity !== "none") values?.set(path, identity);
   // The chart's NetworkPolicy shuts out the metadata service unless it is named.
   const service = cloud === "gke" ? "gke" : identity === "none" ? "eks-pod-identity" : null;
   if (service !== null) values?.addOnce(["networkPolicy", "cloudIdentity"], service);
   if (cloud === "aks") values?.set(["podLabels", "azure.workload.identity/use"], "true");
   const initial = { eks: "countersign", gke: identity, aks: undefined }[cloud];
-  return questions.text({ flag: "bot-user", message: messages.user, check: checkLine, ...(initial !== undefined && { initial }) });
+  return questions.text({
+    flag: "bot-user",
+    message: messages.user,
+    check: checkLine,
+    ...(initial !== undefined && { initial }),
+  });
 }
 
 function copyContext(draft: Draft, { context, name, kubeconfig }: Further): void {
@@ -100,7 +117,8 @@ function copyContext(draft: Draft, { context, name, kubeconfig }: Further): void
   const file = beside(draft, podKubeconfigName);
   const copy = draft.podKubeconfig ?? new YamlFile(file, exactYaml({ apiVersion: "v1", kind: "Config" }));
   draft.podKubeconfig = copy;
-  if (copy.find(["contexts"], name) !== null) throw new UsageError(`${file} has a context ${name} already. Remove it, or choose another name.`);
+  if (copy.find(["contexts"], name) !== null)
+    throw new UsageError(`${file} has a context ${name} already. Remove it, or choose another name.`);
   copy.add(["clusters"], { name, cluster });
   copy.add(["users"], { name, user: forPod(user, context) });
   copy.add(["contexts"], { name, context: { cluster: name, user: name } });
@@ -111,7 +129,9 @@ function withFilesInline(entry: Entry | null): JsonObject {
   const keys = Object.entries(entry?.written ?? {}).map(([key, value]): [string, Json] => {
     const read = (): Buffer => readLimited(resolve(dirname(entry?.file ?? ""), textAt(value)));
     if (key === "tokenFile") return ["token", read().toString().trim()];
-    return /^(certificate-authority|client-certificate|client-key)$/.test(key) ? [`${key}-data`, read().toString("base64")] : [key, value];
+    return /^(certificate-authority|client-certificate|client-key)$/.test(key)
+      ? [`${key}-data`, read().toString("base64")]
+      : [key, value];
   });
   return Object.fromEntries(keys);
 }
@@ -121,7 +141,8 @@ function forPod(user: JsonObject, { signIn }: KubeContext): JsonObject {
   const exec = at(user, "exec");
   if (!isJsonObject(exec)) return user;
   if (signIn.kind === "exec") return { ...user, exec: { ...exec, command: signIn.command } };
-  const ofAdmin = /^(--profile|--client-secret|--client-id|--login|-l|--federated-token-file|--role-arn|--role|-r)(=|$)/;
+  const ofAdmin =
+    /^(--profile|--client-secret|--client-id|--login|-l|--federated-token-file|--role-arn|--role|-r)(=|$)/;
   const given = listAt(exec, "args").map((arg) => textAt(arg));
   const args = given.filter((arg, index) => !ofAdmin.test(arg) && ofAdmin.exec(given[index - 1] ?? "")?.[2] !== "");
   const login = signIn.kind === "cloud" && signIn.cloud === "aks" ? ["--login", "workloadidentity"] : [];

@@ -68,7 +68,12 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
   if (approvals !== null) {
     const when = { environments: environment, groups: everybody };
     config.addNamed(rules, { name: environment, when: { ...when, verbs: basicVerbs }, ...effect });
-    addNames(draft, environment, "verbs", tools.flatMap(({ verbs }) => verbs));
+    addNames(
+      draft,
+      environment,
+      "verbs",
+      tools.flatMap(({ verbs }) => verbs),
+    );
     if (tools.some((tool) => tool.name === "alertmanager"))
       config.addNamed(rules, {
         name: `${environment}-silences`,
@@ -78,12 +83,20 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
   }
   // The bot gets its right on Secrets only for verbs that a rule names.
   if (tools.some((tool) => tool.name === "helm")) {
-    config.addNamed(rules, { name: "helm", when: { verbs: helmReads, clusters: [name], groups: everybody }, allow: true });
+    config.addNamed(rules, {
+      name: "helm",
+      when: { verbs: helmReads, clusters: [name], groups: everybody },
+      allow: true,
+    });
     addNames(draft, "helm", "clusters", [name]);
   }
   const systems = tools.filter(({ urls }) => urls !== undefined).map((tool) => tool.name);
   if (systems.length > 0) {
-    config.addNamed(rules, { name: "systems", when: { system: systems, actions: "read", groups: everybody }, allow: true });
+    config.addNamed(rules, {
+      name: "systems",
+      when: { system: systems, actions: "read", groups: everybody },
+      allow: true,
+    });
     addNames(draft, "systems", "system", systems);
   }
   addCases(draft, cluster, approvals);

@@ -32,7 +32,9 @@ export class Questions {
 
   constructor(flags: Readonly<Record<string, string | boolean | undefined>>, isInteractive: boolean) {
     this.isInteractive = isInteractive;
-    this.#flags = new Map(Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
+    this.#flags = new Map(
+      Object.entries(flags).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
+    );
   }
 
   /** A flag answers one question, so that a second cluster is asked about again. */
@@ -73,13 +75,21 @@ export class Questions {
     if (given !== null) return chosen(flag, given, choices);
     const asked = { message, options: optionsOf(choices), ...(initial !== undefined && { initialValue: initial }) };
     const answer = await (choices.length > maxPlainChoices
-      ? prompts.autocomplete({ ...asked, maxItems: maxPlainChoices, validate: (one) => (one ? undefined : "Pick one.") })
+      ? prompts.autocomplete({
+          ...asked,
+          maxItems: maxPlainChoices,
+          validate: (one) => (one ? undefined : "Pick one."),
+        })
       : prompts.select(asked));
     return chosen(flag, answered(answer), choices);
   }
 
   /** The flag takes a list with commas, or `none`. */
-  async several<T extends string>({ flag, message }: Question, choices: readonly Choice<T>[], initial: readonly T[]): Promise<readonly T[]> {
+  async several<T extends string>(
+    { flag, message }: Question,
+    choices: readonly Choice<T>[],
+    initial: readonly T[],
+  ): Promise<readonly T[]> {
     const given = this.take(flag);
     if (given !== null) return given === "none" ? [] : given.split(",").map((one) => chosen(flag, one.trim(), choices));
     if (!this.isInteractive) return initial;
@@ -123,12 +133,16 @@ export class Questions {
 
 /** Labels come from Slack and from clusters, and must not steer the terminal. */
 function optionsOf(choices: readonly Choice[]): { value: string; label: string; hint?: string }[] {
-  return choices.map(({ value, label, hint }) => ({ value, label: visible(label), ...(hint && { hint: visible(hint) }) }));
+  return choices.map(({ value, label, hint }) => ({
+    value,
+    label: visible(label),
+    ...(hint && { hint: visible(hint) }),
+  }));
 }
 
-function answered<T>(answer: T | symbol): T {
-  if (typeof answer === "symbol") throw new Cancelled();
-  return answer;
+function answered<T>(answer: T): Exclude<T, symbol> {
+  if (prompts.isCancel(answer)) throw new Cancelled();
+  return answer as Exclude<T, symbol>;
 }
 
 function chosen<T extends string>(flag: string, given: string, choices: readonly Choice<T>[]): T {

@@ -14,7 +14,8 @@ export function rbacFiles(draft: Draft, config: Config): readonly OutputFile[] {
   return config.clusters.flatMap((cluster) => {
     const file = rbacFileOf(draft, cluster.name);
     const choice = draft.addedClusters.get(cluster.name) ?? choiceIn(readText(file) ?? "");
-    if (choice !== null) return [{ file, text: `${rbacManifest(config, cluster, choice)}${binding}${lastLine(choice)}` }];
+    if (choice !== null)
+      return [{ file, text: `${rbacManifest(config, cluster, choice)}${binding}${lastLine(choice)}` }];
     draft.manualSteps.push(ownManifestStep(cluster, binding !== ""));
     return [];
   });
@@ -28,10 +29,14 @@ function lastLine({ bot, constrained }: RbacChoice): string {
 }
 
 function choiceIn(text: string): RbacChoice | null {
-  const [, no, flag, name] = new RegExp(`^${marker} --(no-)?constrained --(bot|bot-user) (.+?)\\r?$`, "m").exec(text) ?? [];
+  const [, no, flag, name] =
+    new RegExp(`^${marker} --(no-)?constrained --(bot|bot-user) (.+?)\\r?$`, "m").exec(text) ?? [];
   if (name === undefined) return null;
   const [namespace = "", account = ""] = name.split("/");
-  const bot = flag === "bot" ? ({ kind: "ServiceAccount", namespace, name: account } as const) : ({ kind: "User", name } as const);
+  const bot =
+    flag === "bot"
+      ? ({ kind: "ServiceAccount", namespace, name: account } as const)
+      : ({ kind: "User", name } as const);
   return { bot, constrained: no === undefined };
 }
 

@@ -17,7 +17,11 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
     if (problem !== null) throw new UsageError(`${variable} ${problem}.`);
     addSecret(draft, variable, value);
   };
-  const url = await text("url", "Under which address do browsers reach the bot?", values === null ? checkHttpUrl : checkHttpsUrl);
+  const url = await text(
+    "url",
+    "Under which address do browsers reach the bot?",
+    values === null ? checkHttpUrl : checkHttpsUrl,
+  );
   const baseUrl = url.replace(/\/+$/, "");
   questions.say(
     `At your identity provider, register a confidential client whose ID token has the claims email and groups. Its redirect URI is\n${baseUrl}/login/provider/callback`,
@@ -63,7 +67,9 @@ async function addIdpGroups(questions: Questions, { config }: Draft): Promise<re
   const added: string[] = [];
   for (const [index, group] of listAt(config.json, "groups").entries()) {
     const name = textAt(group, "name");
-    const isAsked = ["engineers", "approvers"].includes(name) || (questions.isInteractive && at(group, "slackUserGroup") !== undefined);
+    const isAsked =
+      ["engineers", "approvers"].includes(name) ||
+      (questions.isInteractive && at(group, "slackUserGroup") !== undefined);
     if (!isAsked || at(group, "idpGroups") !== undefined) continue;
     const message = `Which group of the provider are the ${name}?`;
     const idpGroup = await questions.text({ flag: `idp-${name}`, message, check: checkLine });
@@ -75,7 +81,12 @@ async function addIdpGroups(questions: Questions, { config }: Draft): Promise<re
 
 function addIngress({ values, manualSteps }: Draft, host: string): void {
   if (values === null || at(values.json, "ingress") !== undefined) return;
-  values.set(["ingress"], { enabled: true, className: "", hosts: [{ host }], tls: [{ hosts: [host], secretName: "countersign-tls" }] });
+  values.set(["ingress"], {
+    enabled: true,
+    className: "",
+    hosts: [{ host }],
+    tls: [{ hosts: [host], secretName: "countersign-tls" }],
+  });
   values.unfold(["ingress"]);
   manualSteps.push(`Set the class and the certificate of “ingress” in ${values.file}, and point ${host} at it.`);
 }

@@ -97,7 +97,11 @@ export interface PickedChannel {
   readonly existing: slack.ListedChannel | null;
 }
 
-export async function askChannels(questions: Questions, { lookup }: Workspace, draft: Draft): Promise<readonly PickedChannel[]> {
+export async function askChannels(
+  questions: Questions,
+  { lookup }: Workspace,
+  draft: Draft,
+): Promise<readonly PickedChannel[]> {
   const channels = await slack.listChannels(lookup);
   const pick = async (flag: string, message: string, usual: string): Promise<PickedChannel> => {
     const flagged = questions.take(flag)?.replace(/^#/, "").toLowerCase();
@@ -111,9 +115,12 @@ export async function askChannels(questions: Questions, { lookup }: Workspace, d
     ];
     const name = flagged ?? (await questions.select({ flag, message }, choices, usual));
     const existing = channels.find((one) => one.name === name) ?? null;
-    if (existing?.isShared === true) throw new UsageError(`--${flag}: other organisations can read #${name}. Pick another.`);
+    if (existing?.isShared === true)
+      throw new UsageError(`--${flag}: other organisations can read #${name}. Pick another.`);
     if (existing === null && name !== usual)
-      throw new UsageError(`--${flag}: the bot sees no channel #${visible(name)}. Create it; if it is private, invite the bot.`);
+      throw new UsageError(
+        `--${flag}: the bot sees no channel #${visible(name)}. Create it; if it is private, invite the bot.`,
+      );
     return { name, existing };
   };
   const approvals = await pick("approvals-channel", "Where do people approve requests?", "approvals");
@@ -159,11 +166,17 @@ export async function askPeople(
     throw new UsageError(`--${flag} is missing. ${message} Name a Slack user group, or people with commas between.`);
   const groups = workspace.userGroups.filter(({ members }) => members.length > 0);
   const choices = [
-    ...groups.map(({ handle, members }) => ({ value: `@${handle}`, label: `@${handle}`, hint: counted(members.length, "person", "people") })),
+    ...groups.map(({ handle, members }) => ({
+      value: `@${handle}`,
+      label: `@${handle}`,
+      hint: counted(members.length, "person", "people"),
+    })),
     { value: "people", label: "Pick single people" },
   ];
   const answer = flagged ?? (groups.length === 0 ? "people" : await questions.select(question, choices));
-  const group = groups.find(({ handle }) => [`@${handle}`, ...(flagged === null ? [] : [handle])].includes(answer.toLowerCase()));
+  const group = groups.find(({ handle }) =>
+    [`@${handle}`, ...(flagged === null ? [] : [handle])].includes(answer.toLowerCase()),
+  );
   if (group !== undefined) return { ids: group.members, source: { slackUserGroup: `@${group.handle}` }, comment: "" };
   const people = await workspace.people();
   const listed = people.map(({ id, name, handle }) => ({ value: id, label: `${name} (@${handle})` }));
@@ -180,7 +193,9 @@ function personCalled(typed: string, people: readonly slack.ListedPerson[], flag
   const byName = people.filter(({ handle, name }) => [handle, name].some((one) => one.toLowerCase() === wanted));
   const [found, ...others] = byId.length > 0 ? byId : byName;
   if (found === undefined)
-    throw new UsageError(`--${flag}: Slack has no user group with members, and no full member, called “${visible(typed)}”.`);
+    throw new UsageError(
+      `--${flag}: Slack has no user group with members, and no full member, called “${visible(typed)}”.`,
+    );
   if (others.length === 0) return found;
   const all = byName.map(({ id, handle }) => `${id} (@${visible(handle)})`).join(", ");
   throw new UsageError(`--${flag}: several people are called “${visible(typed)}”. Write one of: ${all}.`);

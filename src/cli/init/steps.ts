@@ -19,7 +19,11 @@ export interface Written {
 }
 
 /** The context of a cluster from an earlier run is known only where the bot itself uses it. */
-function contextFlags({ draft, config, kubeconfig }: Written, cluster: string, flag: "--context" | "--kube-context"): string {
+function contextFlags(
+  { draft, config, kubeconfig }: Written,
+  cluster: string,
+  flag: "--context" | "--kube-context",
+): string {
   const access = config.clusters.find(({ name }) => name === cluster)?.access;
   const own = draft.values === null && access?.kind === "kubeconfig" ? access.context : null;
   const context = draft.addedClusters.get(cluster)?.context ?? own;
@@ -32,8 +36,12 @@ export function rbacSteps(written: Written): readonly string[] {
   const { draft, config, changed } = written;
   const commands = config.clusters
     .filter(({ name, access }) => access.kind !== "in-cluster" && changed.includes(rbacFileOf(draft, name)))
-    .map(({ name }) => `kubectl${contextFlags(written, name, "--context")} apply -f ${shellWord(rbacFileOf(draft, name))}`);
-  return commands.length === 0 ? [] : [step("Read the summary at the top of the RBAC, and apply it as the cluster's admin:", commands)];
+    .map(
+      ({ name }) => `kubectl${contextFlags(written, name, "--context")} apply -f ${shellWord(rbacFileOf(draft, name))}`,
+    );
+  return commands.length === 0
+    ? []
+    : [step("Read the summary at the top of the RBAC, and apply it as the cluster's admin:", commands)];
 }
 
 export function startSteps(written: Written, env: NodeJS.ProcessEnv): readonly string[] {
@@ -57,9 +65,16 @@ function chartSteps(written: Written, values: NonNullable<Draft["values"]>): rea
     if (!changed.includes(beside(draft, file))) return [];
     const create = `${kubectl} create secret generic ${name} ${from}=${shellWord(beside(draft, file))}`;
     // A client-side apply would copy the secrets into an annotation.
-    return [draft.config.isNew ? create : `${create} --dry-run=client -o yaml | ${kubectl} apply --server-side --force-conflicts -f -`];
+    return [
+      draft.config.isNew
+        ? create
+        : `${create} --dry-run=client -o yaml | ${kubectl} apply --server-side --force-conflicts -f -`,
+    ];
   };
-  const secrets = [...secret(secretName, envFileName, "--from-env-file"), ...secret(podKubeconfigSecret, podKubeconfigName, "--from-file")];
+  const secrets = [
+    ...secret(secretName, envFileName, "--from-env-file"),
+    ...secret(podKubeconfigSecret, podKubeconfigName, "--from-file"),
+  ];
   const rbac = rbacFileOf(draft, home);
   const helm = [
     `helm${contextFlags(written, home, "--kube-context")} ${draft.config.isNew ? "install --create-namespace" : "upgrade"} -n countersign countersign`,
