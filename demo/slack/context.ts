@@ -24,6 +24,10 @@ export interface AppSettings {
   readonly installed: boolean;
   /** False: the workspace has no canvases. */
   readonly canvases: boolean;
+  /** False: the free plan, which has no user groups. */
+  readonly paidPlan: boolean;
+  /** What the workspace lets people and apps upload. */
+  readonly uploads: "all" | "images" | "none";
   readonly commands: readonly CommandSetting[];
   readonly shortcuts: readonly ShortcutSetting[];
   /** Bot events the app subscribes to, by the names of the app manifest (`message.channels`). */

@@ -58,6 +58,10 @@ export interface AppChange {
   readonly installed?: boolean;
   /** False: the workspace has no canvases. */
   readonly canvases?: boolean;
+  /** False: the free plan, which has no user groups. */
+  readonly paidPlan?: boolean;
+  /** What the workspace lets people and apps upload. */
+  readonly uploads?: "all" | "images" | "none";
   readonly events?: readonly string[];
   readonly commands?: readonly CommandSetting[];
   readonly shortcuts?: readonly ShortcutSetting[];

@@ -64,6 +64,9 @@ export interface Channel {
   readonly archived: boolean;
   readonly isGeneral: boolean;
   readonly extShared: boolean;
+  readonly readOnly?: boolean;
+  /** Besides admins, only these may post. Absent: everybody. */
+  readonly posters?: readonly string[];
   readonly pins: readonly Pin[];
   readonly bookmarks: readonly Bookmark[];
   readonly canvas?: { readonly id: string; readonly markdown: string };

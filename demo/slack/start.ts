@@ -45,6 +45,8 @@ export async function startLocalSlack(options: LocalSlackOptions): Promise<Local
     scopes: new Set(allScopes),
     installed: true,
     canvases: true,
+    paidPlan: true,
+    uploads: "all",
     commands: options.commands ?? defaultCommands,
     shortcuts: options.shortcuts ?? defaultShortcuts,
     events: new Set(allEvents),

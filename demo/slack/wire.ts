@@ -85,8 +85,12 @@ export function channelJson(channel: Channel): Obj {
     num_members: channel.members.length,
     shared_team_ids: [TEAM.id],
     previous_names: [],
-    ...(channel.canvas !== undefined && {
-      properties: { canvas: { file_id: channel.canvas.id, is_empty: channel.canvas.markdown === "" } },
+    ...(channel.readOnly === true && { is_read_only: true }),
+    ...((channel.canvas ?? channel.posters) !== undefined && {
+      properties: {
+        ...(channel.canvas && { canvas: { file_id: channel.canvas.id, is_empty: channel.canvas.markdown === "" } }),
+        ...(channel.posters && { posting_restricted_to: { type: ["admin"], user: channel.posters } }),
+      },
     }),
   };
 }

@@ -1,4 +1,5 @@
-// `countersign doctor`: checks everything that the bot depends on and says how to fix problems. Changes nothing.
+// `countersign doctor`: checks everything that the bot depends on and says how to fix problems.
+// It changes nothing, except that it uploads a test file to Slack and deletes it.
 
 import { findBot } from "../app/server/control-client.ts";
 import { readVersion } from "../app/version.ts";
@@ -31,6 +32,7 @@ import { checkCheckpoints } from "./doctor/checkpoints.ts";
 import { checkClocks } from "./doctor/clocks.ts";
 import { checkClusters } from "./doctor/clusters.ts";
 import { checkDatabase } from "./doctor/database.ts";
+import { checkDeadEnds } from "./doctor/dead-ends.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, type Slack, warn } from "./doctor/finding.ts";
 import { checkGrantEnds } from "./doctor/grant-ends.ts";
 import { checkGroups } from "./doctor/groups.ts";
@@ -46,6 +48,7 @@ import { checkStore } from "./doctor/store.ts";
 import { checkSystems } from "./doctor/systems.ts";
 import { checkTokens } from "./doctor/tokens.ts";
 import { checkWebhook } from "./doctor/webhook.ts";
+import { checkCards, checkPlan, checkUploads } from "./doctor/workspace.ts";
 import { openLog } from "./log.ts";
 import { configFile, given, readConfigFile } from "./settings.ts";
 
@@ -135,7 +138,11 @@ const checks: readonly (readonly [what: string, check: Check, part?: DoctorPart]
   ["accepted configuration", checkAccepted, "store"],
   ["scopes", checkScopes],
   ["channels", checkChannels],
+  ["cards and forms", checkCards],
+  ["file uploads", checkUploads],
+  ["the workspace's plan", checkPlan],
   ["groups", checkGroups],
+  ["who can act", checkDeadEnds],
   ["sign-in", checkIdentity, "systems"],
   ["agents' tokens", checkAgentTokens, "systems"],
   ["outside systems", checkSystems, "systems"],
@@ -234,7 +241,7 @@ async function slackOf(config: Config, auth: SlackProbeResult, env: NodeJS.Proce
       groupMaxAgeMs,
       restricting: () => new Set(groups.map((group) => group.name)),
     });
-  return { auth, open: { api, directory } };
+  return { auth, open: { api, uncached: clients.outbox, directory } };
 }
 
 const marks = { ok: "ok  ", warn: "warn", fail: "FAIL" } as const;

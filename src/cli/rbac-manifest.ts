@@ -38,7 +38,12 @@ export function rbacManifest(config: Config, cluster: ClusterConfig, options: Rb
   return rbacSummary(config, cluster, rights) + objects.map(compactYaml).join("---\n");
 }
 
-export function rightsOf(config: Config, cluster: ClusterConfig, options: RbacOptions): Rights {
+/** What every output for this configuration gives, whatever its flags. `doctor` asks the cluster about it. */
+export function narrowestRights(config: Config, cluster: ClusterConfig): Rights {
+  return rightsOf(config, cluster, { bot: { kind: "User", name: "" }, constrained: false, namespaces: [], groups: [] });
+}
+
+function rightsOf(config: Config, cluster: ClusterConfig, options: RbacOptions): Rights {
   checkGroupsListed(cluster, options.groups);
   const mapping = cluster.impersonation;
   const listed = (options.kinds ?? []).map(kindOf);

@@ -10,6 +10,7 @@ import type { CommandContext } from "../core/verbs/context.ts";
 import { commandContextOf } from "./command-context.ts";
 import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
+import { withSetupHint } from "./decide/missing-setup.ts";
 import { signInFirst } from "./decide/sign-in-first.ts";
 import { handleChange } from "./handle-change.ts";
 import { deniedCommand, readAs } from "./handle-read.ts";
@@ -37,7 +38,9 @@ export async function handle(
   input: CommandInput,
   parsed: Parsed | Refusal = parse(input.text, handling.deps.verbs),
 ): Promise<Reply> {
-  return signInFirst(handling.deps, input.origin.account.userId, await replyTo(handling, input, parsed));
+  const reply = await signInFirst(handling.deps, input.origin.account.userId, await replyTo(handling, input, parsed));
+  if (reply.kind !== "refusal" || isRefusal(parsed)) return reply;
+  return refusal(withSetupHint(handling.deps.config, parsed.action, reply.refusal));
 }
 
 async function replyTo(handling: CommandDeps, typed: CommandInput, asTyped: Parsed | Refusal): Promise<Reply> {

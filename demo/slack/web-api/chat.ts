@@ -32,6 +32,8 @@ function seekToPost(inside: SlackContext, args: Obj): ChannelLookup {
 
 function mayPost(inside: SlackContext, channel: Channel): Obj | undefined {
   if (channel.archived) return no("is_archived");
+  if (channel.readOnly === true) return no("restricted_action_read_only_channel");
+  if (channel.posters?.includes(BOT_USER) === false) return no("restricted_action");
   if (channel.members.includes(BOT_USER)) return undefined;
   const canAnyway = channel.kind === "public" && checkScope(inside, "chat:write.public") === undefined;
   return canAnyway ? undefined : no("not_in_channel");

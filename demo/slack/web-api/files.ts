@@ -17,6 +17,9 @@ function getUploadUrl(inside: SlackContext, args: Obj): Obj {
   if (name === "") return errorWithMessages("invalid_arguments", ["missing required field: filename"]);
   if (length <= 0)
     return no("missing_argument", { response_metadata: { messages: ["[ERROR] length must be above 0"] } });
+  const { uploads } = inside.app();
+  if (uploads === "none") return no("file_uploads_disabled");
+  if (uploads === "images" && !/\.(png|jpe?g|gif)$/i.test(name)) return no("file_uploads_except_images_disabled");
   const id = inside.state.newId("F");
   const path = inside.uploads.expect({ id, name, snippet: textOf(args.snippet_type) !== "" });
   return ok({ upload_url: `${inside.url()}${path}`, file_id: id });

@@ -6,6 +6,7 @@ import { applyFaultAfter, applyFaultBefore } from "../fault-effects.ts";
 import { readBody, sendJson } from "../http.ts";
 import { isObj, parseJson, textOf } from "../read.ts";
 import type { Obj } from "../records.ts";
+import { blocks } from "./blocks.ts";
 import { canvases } from "./canvases.ts";
 import { channels } from "./channels.ts";
 import { chat } from "./chat.ts";
@@ -19,6 +20,7 @@ import { users } from "./users.ts";
 import { views } from "./views.ts";
 
 const methods: Methods = {
+  ...blocks,
   ...canvases,
   ...channels,
   ...chat,
@@ -59,7 +61,9 @@ export async function serveMethod(
   if (blow.kind === "struck") return inside.log.call({ method, token, args, status: blow.status, reply: blow.body });
   const reply = call.broken === undefined ? answer(inside, call) : refused(call.broken);
   inside.log.call({ method, token, args, status: reply.status, reply: reply.body });
-  if (reply.body.ok === false) inside.log.breach(textOf(reply.body.error), describe(call, reply));
+  // Asking for a canvas is the only way to learn whether the workspace has any.
+  const isQuestion = method === "canvases.getContent" && reply.body.error === "canvas_not_found";
+  if (reply.body.ok === false && !isQuestion) inside.log.breach(textOf(reply.body.error), describe(call, reply));
   if (applyFaultAfter(fault, exchange, JSON.stringify(reply.body))) return;
   sendJson(response, reply.status, reply.body, reply.headers);
 }

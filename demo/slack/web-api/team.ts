@@ -53,6 +53,7 @@ export const team: Methods = {
     scopes: ["usergroups:read"],
     tier: 2,
     run: (inside, args) => {
+      if (!inside.app().paidPlan) return no("plan_upgrade_required");
       const groups = [...inside.state.usergroups.values()].filter(
         (group) => !group.disabled || truthy(args.include_disabled),
       );
@@ -80,6 +81,7 @@ export const team: Methods = {
     scopes: ["usergroups:read"],
     tier: 2,
     run: (inside, args) => {
+      if (!inside.app().paidPlan) return no("plan_upgrade_required");
       const group = inside.state.usergroups.get(textOf(args.usergroup));
       if (group === undefined || (group.disabled && !truthy(args.include_disabled))) return no("no_such_subteam");
       return ok({ users: group.users });

@@ -15,6 +15,7 @@ import { needProblems } from "./need.ts";
 import { pairProblems } from "./pairs.ts";
 import { assuranceProblems, notifyGroupProblems, slackGroupProblems, tierProblems } from "./people.ts";
 import { reasonProblems, ticketProblems } from "./reason.ts";
+import { signInProblems } from "./sign-in.ts";
 import { calendarProblems, windowProblems } from "./time.ts";
 import { unreachableRuleProblems } from "./unreachable.ts";
 import { waitingProblems } from "./waiting.ts";
@@ -38,6 +39,7 @@ export function checkPolicy(facts: PolicyFacts): readonly PolicyProblem[] {
     ...(facts.setsOnePersonMeets === true ? [] : pairProblems(policy.rules)),
     ...breakGlassProblems(facts),
     ...agentProblems(facts),
+    ...signInProblems(facts),
   ];
 }
 

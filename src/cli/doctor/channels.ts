@@ -1,8 +1,8 @@
-// Checks that the configured Slack channels exist, have the bot as a member and have no outside readers.
+// Checks that the configured Slack channels exist, have no outside readers, and let the bot post.
 import type { Config } from "../../core/config/config.ts";
-import { at } from "../../core/json/json.ts";
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { type Check, type CheckContext, type Finding, fail, ok } from "./finding.ts";
+import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 
 export const checkChannels: Check = async (context) => {
   const written = new Set(writtenTo(context.config));
@@ -54,7 +54,25 @@ async function checkChannel({ slack }: CheckContext, name: string): Promise<Find
     );
   if (at(info, "channel", "is_member") !== true)
     return fail(what, "The bot is not a member.", `Type in that channel: /invite @countersign`);
-  return ok(what, `The bot is a member of #${seen.name}.`);
+  const bot = textAt(await api.call("auth.test", {}), "user_id");
+  return checkPosting(what, at(info, "channel"), bot) ?? ok(what, `The bot is a member of #${seen.name}.`);
+}
+
+/** Source: docs.slack.dev/reference/objects/conversation-object */
+function checkPosting(what: string, channel: Json | undefined, bot: string): Finding | null {
+  const fix = "Change the channel's posting permissions in Slack, or set another channel in the configuration.";
+  if (at(channel, "is_read_only") === true) return fail(what, "The channel is read-only.", fix);
+  if (at(channel, "is_thread_only") === true) return fail(what, "The channel takes only replies in threads.", fix);
+  if (at(channel, "is_non_threadable") === true) return fail(what, "The channel takes no replies in threads.", fix);
+  const limits = { posting_restricted_to: "Posting", threads_restricted_to: "Replying in threads" };
+  for (const [key, deed] of Object.entries(limits)) {
+    const [types = [], users = []] = ["type", "user"].map((list) => listAt(channel, "properties", key, list));
+    // Slack does not document the types, or whether they bind an app. So this only warns, and only of the narrow ones.
+    const isNarrow = types.length + users.length > 0 && types.every((type) => type === "admin" || type === "owner");
+    if (isNarrow && !users.includes(bot))
+      return warn(what, `${deed} is restricted to admins or chosen people, and the bot is not among them.`, fix);
+  }
+  return null;
 }
 
 function spelling(name: string): string {

@@ -37,7 +37,10 @@ export interface Slack {
   readonly auth: SlackProbeResult;
   /** Set only when the bot's token is valid. */
   readonly open: {
+    /** Keeps its answers, and waits out rate limits. */
     readonly api: Api;
+    /** For calls that change something. */
+    readonly uncached: Api;
     /** Builds a directory of these groups only, so that a broken group does not hide the status of the others. */
     readonly directory: (groups: readonly GroupConfig[]) => Directory;
   } | null;

@@ -1,33 +1,36 @@
 // Checks that the bot can impersonate the configured people and groups in each cluster, and nobody else.
 
-import { verbs } from "../../commands/index.ts";
-import type { ImpersonationConfig } from "../../core/config/config.ts";
 import type { Access } from "../../core/kube/access.ts";
-import { approvedGroup, roleOf } from "../../core/kube/role.ts";
+import { approvedGroup, approvedPrefix } from "../../core/kube/role.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { AccessRule } from "../../core/verbs/action.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
+import { approvedRoles } from "../../kubernetes/rbac.ts";
 import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
+import { narrowestRights } from "../rbac-manifest.ts";
+import type { Rights } from "../rbac-summary.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
+import { applyRbac, briefly } from "./reviews.ts";
 
 const authentication = "authentication.k8s.io";
-const apply = (name: string): string =>
-  `To see the right RBAC: countersign rbac --cluster ${name}. Then apply it: countersign rbac --cluster ${name} … | kubectl apply -f -`;
 
 export const checkImpersonation: Check = async ({ clusters, config }) => {
   const found = clusters.map(async (cluster) => {
-    const mapping = config.clusters.find(({ name }) => name === cluster.name)?.impersonation;
-    return cluster.trouble !== null || mapping === undefined ? [] : await checkCluster(cluster, mapping);
+    const settings = config.clusters.find(({ name }) => name === cluster.name);
+    if (cluster.trouble !== null || settings?.impersonation === undefined) return [];
+    return checkCluster(cluster, narrowestRights(config, settings));
   });
   return (await Promise.all(found)).flat();
 };
 
-async function checkCluster(cluster: InspectedCluster, mapping: ImpersonationConfig): Promise<readonly Finding[]> {
+async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<readonly Finding[]> {
   const what = `impersonation in ${cluster.name}`;
-  const [above, anybody, missing] = await Promise.all([
+  const { usual, optional } = approvedGroupsOf(rights);
+  const [above, anybody, missing, unusable] = await Promise.all([
     excessiveRights(cluster),
     mayActAs(cluster, "users"),
-    missingRights(cluster, mapping),
+    missingRights(cluster, rights, [...rights.groups, ...usual]),
+    Promise.all(optional.map(async (group) => ((await mayActAs(cluster, "groups", group)) ? [] : [group]))),
   ]);
   const findings: Finding[] = [];
   if (above.length > 0)
@@ -35,15 +38,24 @@ async function checkCluster(cluster: InspectedCluster, mapping: ImpersonationCon
       fail(
         what,
         `The bot can act as anybody: ${above.join(", ")}, without resourceNames.`,
-        `An attacker who controls the bot would be cluster admin. Remove these rights, and * as a verb, from its roles. ${apply(cluster.name)}`,
+        `An attacker who controls the bot would be cluster admin. Remove these rights, and * as a verb, from its roles. ${applyRbac(cluster.name)}`,
       ),
     );
   if (missing.length > 0)
     findings.push(
       fail(
         what,
-        `The bot has no permission to: ${missing.join(", ")}.`,
-        `People's commands are refused. ${apply(cluster.name)}`,
+        `The bot has no permission to ${briefly(missing)}.`,
+        `People's commands are refused. ${applyRbac(cluster.name)}`,
+      ),
+    );
+  const refused = unusable.flat().map((group) => group.slice(approvedPrefix.length));
+  if (missing.length === 0 && refused.length > 0)
+    findings.push(
+      warn(
+        what,
+        `The policy allows verbs that the cluster would refuse: ${briefly(refused)}.`,
+        applyRbac(cluster.name),
       ),
     );
   if (anybody)
@@ -88,7 +100,11 @@ async function excessiveRights(cluster: InspectedCluster): Promise<readonly stri
   return found.includes("impersonate every group") ? found.filter((says) => !says.endsWith("system:masters")) : found;
 }
 
-async function missingRights(cluster: InspectedCluster, mapping: ImpersonationConfig): Promise<readonly string[]> {
+async function missingRights(
+  cluster: InspectedCluster,
+  rights: Rights,
+  groups: readonly string[],
+): Promise<readonly string[]> {
   const review: Access = {
     verb: "create",
     group: "authorization.k8s.io",
@@ -97,11 +113,11 @@ async function missingRights(cluster: InspectedCluster, mapping: ImpersonationCo
   };
   const asked: readonly (readonly [string, Promise<boolean>])[] = [
     ["create subjectaccessreviews", cluster.may(review).then((allowed) => allowed === true)],
-    ...groupsOf(mapping).map((group) => [`impersonate group ${group}`, mayActAs(cluster, "groups", group)] as const),
+    ...groups.map((group) => [`impersonate group ${group}`, mayActAs(cluster, "groups", group)] as const),
     ["impersonate userextras/countersign.dev/request", extra(cluster, "countersign.dev/request")],
-    ["impersonate-on:user-info:list pods", actsOn(cluster)],
-    ...(mapping.uidClaim === null ? [] : [["impersonate uids", mayActAs(cluster, "uids")] as const]),
-    ...Object.keys(mapping.extra).map((key) => [`impersonate userextras/${key}`, extra(cluster, key)] as const),
+    ["impersonate-on:user-info:list pods", actsOn(cluster, groups)],
+    ...(!rights.hasUid ? [] : [["impersonate uids", mayActAs(cluster, "uids")] as const]),
+    ...rights.extraKeys.map((key) => [`impersonate userextras/${key}`, extra(cluster, key)] as const),
   ];
   const told = await Promise.all(asked.map(async ([says, allowed]) => ({ says, allowed: await allowed })));
   return told.filter(({ allowed }) => !allowed).map(({ says }) => says);
@@ -112,32 +128,31 @@ function extra(cluster: InspectedCluster, subresource: string): Promise<boolean>
 }
 
 /** Constrained impersonation takes a second right, on what is done; plain impersonation of the same group does not. */
-async function actsOn(cluster: InspectedCluster): Promise<boolean> {
-  const name = approvedGroup("restart");
+async function actsOn(cluster: InspectedCluster, [name]: readonly string[]): Promise<boolean> {
+  const sent =
+    name === undefined
+      ? { group: authentication, resource: "userextras", subresource: "countersign.dev/request" }
+      : { group: "", resource: "groups", name };
   const [plain, onBehalf] = await Promise.all([
-    cluster.may({ verb: "impersonate", group: "", resource: "groups", namespace: null, name }),
+    cluster.may({ verb: "impersonate", ...sent, namespace: null }),
     cluster.may({ verb: "impersonate-on:user-info:list", group: "", resource: "pods", namespace: null }),
   ]);
   return plain === true || onBehalf === true;
 }
 
-/**
- * A cluster may have no use for verbs that work on listed kinds, a role catalogue, custom resources or cluster-scoped
- * objects.
- */
+/** The approved groups of `countersign rbac`. Those of verbs for custom resources are of use only in some clusters. */
+function approvedGroupsOf(rights: Rights): Record<"usual" | "optional", readonly string[]> {
+  const roles = approvedRoles(rights).map(({ name }) => name);
+  const usual = rights.verbs.flatMap(({ name, role, access }) =>
+    // An installation without blue-green needs no right to patch Services.
+    name !== "switch" && isOfEveryCluster(access) ? [approvedGroup(role)] : [],
+  );
+  return { usual: roles.filter((one) => usual.includes(one)), optional: roles.filter((one) => !usual.includes(one)) };
+}
+
 function isOfEveryCluster(access: readonly AccessRule[]): boolean {
   // The first rule says what a verb is for. One for a custom resource may change a Deployment too.
   const [first] = access;
   const isBuiltIn = first !== undefined && "resource" in first && isBuiltInGroup(first.group);
   return isBuiltIn && access.every((rule) => "resource" in rule && rule.in === undefined);
-}
-
-/** Returns the groups that are known by name: the approved groups, and those that the mapping lists. */
-function groupsOf({ groups, unlinked }: ImpersonationConfig): readonly string[] {
-  const approved = [...verbs.values()].flatMap(({ name, access }) =>
-    // An installation without blue-green needs no right to patch Services.
-    name !== "switch" && isOfEveryCluster(access ?? []) ? [approvedGroup(roleOf(name))] : [],
-  );
-  const named = (groups?.only ?? []).filter((name) => !name.includes("*")).map((name) => `${groups?.prefix}${name}`);
-  return [...named, ...(unlinked?.groups ?? []), ...approved];
 }

@@ -144,7 +144,7 @@ function forged(value: string): Refusal {
 }
 
 /** Shows exactly what is being approved, from the stored request, risks first. */
-function formBody(request: Request, choice: "approve" | "deny"): Message {
+export function formBody(request: Request, choice: "approve" | "deny"): Message {
   const parts: Part[] = [
     { kind: "text", text: [bold(request.plan.title)] },
     ...planParts(request.plan),

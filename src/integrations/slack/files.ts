@@ -165,7 +165,7 @@ export async function shareFileOnce(
 }
 
 /** The file's id. */
-async function upload(api: Api, { name, bytes }: Upload): Promise<string> {
+export async function upload(api: Api, { name, bytes }: Upload): Promise<string> {
   const ticket = await api.call("files.getUploadURLExternal", { filename: name, length: bytes.byteLength });
   const url = textAt(ticket, "upload_url");
   const response = await fetch(url, {

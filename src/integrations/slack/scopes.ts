@@ -4,6 +4,7 @@
 export const methods = {
   "apps.connections.open": [],
   "auth.test": [],
+  "blocks.validate": [],
   "bookmarks.add": ["bookmarks:write"],
   "bookmarks.list": ["bookmarks:read"],
   "canvases.edit": ["canvases:write"],
@@ -24,6 +25,7 @@ export const methods = {
   "conversations.replies": ["channels:history", "groups:history", "im:history", "mpim:history"],
   "conversations.setTopic": ["channels:manage", "groups:write"],
   "files.completeUploadExternal": ["files:write"],
+  "files.delete": ["files:write"],
   "files.getUploadURLExternal": ["files:write"],
   "files.info": ["files:read"],
   "pins.add": ["pins:write"],

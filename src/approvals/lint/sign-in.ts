@@ -1,0 +1,45 @@
+// Warns of settings that need a sign-in where none is configured. Such files have always loaded, so these are no errors.
+
+import type { ClusterConfig, PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
+import { requiresSignIn } from "../policy/match-who.ts";
+import { requiresLinkedAccount } from "../quorum/assurance.ts";
+
+/** Whether the cluster refuses everybody who is not signed in. */
+export const needsSignIn = ({ impersonation }: ClusterConfig): boolean => impersonation?.unlinked === null;
+
+export function signInProblems({ issuer, clusters, policy }: PolicyFacts): readonly PolicyProblem[] {
+  if (issuer !== undefined) return [];
+  const warning = (path: PolicyProblem["path"], what: string, otherwise: string): readonly PolicyProblem[] => [
+    { path, says: `${what}, since nobody can sign in. Add “identity”, or ${otherwise}`, isWarning: true },
+  ];
+  const { breakGlass } = policy;
+  return [
+    ...clusters.flatMap((cluster, index) =>
+      needsSignIn(cluster)
+        ? warning(
+            ["clusters", index, "impersonation"],
+            `Nobody can use cluster ${cluster.name}`,
+            "remove “impersonation”",
+          )
+        : [],
+    ),
+    ...policy.rules.flatMap(({ name, match, effect }, index) => {
+      const path = ["policy", "rules", index];
+      return [
+        ...(effect.kind !== "deny" && requiresSignIn(match)
+          ? warning([...path, "when", "assurance"], `Rule “${name}” allows nothing`, "remove “assurance”")
+          : []),
+        ...(effect.kind === "approvals" && requiresLinkedAccount(effect.requirement)
+          ? warning(
+              [...path, "approvals"],
+              `Nobody can approve under rule “${name}”`,
+              "remove “assurance” and “stepUp”",
+            )
+          : []),
+      ];
+    }),
+    ...(breakGlass !== undefined && requiresSignIn(breakGlass)
+      ? warning(["breakglass", "assurance"], "Nobody can use break-glass", "remove “assurance”")
+      : []),
+  ];
+}

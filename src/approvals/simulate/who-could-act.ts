@@ -1,0 +1,152 @@
+// Finds out whether the people in the groups could ask for what the rules allow, and give the approvals.
+
+import type { Config } from "../../core/config/config.ts";
+import { asHumanId, type GroupName } from "../../core/ids.ts";
+import { subjectIn } from "../../core/person.ts";
+import { groupsAbove } from "../../core/policy/groups.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Decision, PolicyRequester, Requirement, Rule } from "../../core/policy/policy.ts";
+import { hourMs } from "../../core/time/duration.ts";
+import { requiresSignIn } from "../policy/match-who.ts";
+import { decidePolicy } from "../policy/policy.ts";
+import { meetsAssurance, verifiedGroups } from "../quorum/assurance.ts";
+import { formatMissingApprovals } from "../quorum/format-need.ts";
+import { solve, withAnybody } from "../quorum/quorum.ts";
+import { voteModesOf, votesIn } from "../quorum/vote-conditions.ts";
+
+type Settings = Pick<Config, "policy" | "identity" | "onCall">;
+
+/**
+ * The Slack member ids of the active people in each group, by its name: its `members` and those of its Slack user group.
+ * A group that is absent has the `members` of the configuration.
+ */
+export type GroupMembers = ReadonlyMap<string, readonly string[]>;
+
+/** Stands for members of the workspace who are in no group. */
+const outsider = "somebody in no group";
+
+/** Everybody counts as signed in where they can sign in, and a group of the identity provider as large enough. */
+export function peopleOf({ policy, identity, onCall }: Settings, members: GroupMembers): readonly PolicyRequester[] {
+  const sure = new Map<string, GroupName[]>([[outsider, []]]);
+  const all = new Map<string, GroupName[]>([[outsider, []]]);
+  const join = (to: typeof all, who: string, group: GroupName) => to.set(who, [...(to.get(who) ?? []), group]);
+  const enough = 1 + Math.max(0, ...policy.rules.map(votesAsked)) * 2;
+  for (const { name, members: listed, idpGroups = [] } of policy.groups) {
+    const unknown = idpGroups.length === 0 ? [] : Array.from({ length: enough }, (_, at) => `member ${at} of ${name}`);
+    for (const who of [...(members.get(name) ?? listed), ...unknown]) {
+      join(all, who, name);
+      if (listed.includes(who) || unknown.includes(who)) join(sure, who, name);
+    }
+  }
+  for (const who of policy.rules.flatMap(({ match }) => match.subjects ?? [])) all.set(who, all.get(who) ?? []);
+  return [...all].map(([userId, own]) => {
+    const [groups, verified] = [groupsAbove(policy.groups, own), groupsAbove(policy.groups, sure.get(userId) ?? [])];
+    return {
+      userId,
+      groups,
+      weakGroups: groups.filter((group) => !verified.includes(group)),
+      assurance: identity === null ? "directory" : "linked-step-up",
+      subject: identity === null ? null : subjectIn(userId) === null ? `${identity.provider.issuer}#${userId}` : userId,
+      onCall: onCall.schedules.map(({ name }) => name),
+    };
+  });
+}
+
+function votesAsked({ effect }: Rule): number {
+  return effect.kind === "approvals" ? votesIn(effect.requirement.need).reduce((sum, { count }) => sum + count, 0) : 0;
+}
+
+/** One person for each set of groups: the others would fare the same. */
+export function requestersOf(match: Match, people: readonly PolicyRequester[]): readonly PolicyRequester[] {
+  const { groups, subjects = [] } = match;
+  return distinct(
+    people.filter((who) => {
+      if (requiresSignIn(match) && who.subject === null) return false;
+      const own = requiresSignIn(match) ? who.groups.filter((one) => !who.weakGroups?.includes(one)) : who.groups;
+      if (groups.length > 0 && !groups.some((group) => own.includes(group))) return false;
+      return subjects.length === 0 || subjects.includes(who.userId);
+    }),
+  );
+}
+
+function distinct(people: readonly PolicyRequester[], named: readonly string[] = []): readonly PolicyRequester[] {
+  const key = ({ groups, weakGroups, userId }: PolicyRequester) =>
+    JSON.stringify([groups, weakGroups, named.includes(userId) ? userId : ""]);
+  return [...new Map(people.map((who) => [key(who), who])).values()];
+}
+
+/** What would still be missing if everybody but the requester approved; null if nothing. */
+export function missingApprovals(
+  requirement: Requirement,
+  requester: PolicyRequester,
+  people: readonly PolicyRequester[],
+): string | null {
+  const others = people.filter(({ userId }) => userId !== requester.userId);
+  const known = new Map(others.map((who) => [asHumanId(who.userId), who]));
+  const voters = withAnybody(
+    requirement.need,
+    [...known].map(([human, { groups }]) => ({ human, groups })),
+  );
+  // All people have the same assurance here.
+  const ways = voteModesOf(requirement).filter(({ asked }) => meetsAssurance(asked, requester.assurance));
+  const counted = (ways.length === 0 ? [] : voters).map(({ human, groups }) => {
+    const standing = { groups, weakGroups: known.get(human)?.weakGroups ?? [] };
+    return { human, groups: ways.flatMap(({ asked, as }) => as(verifiedGroups(asked, standing))) };
+  });
+  const { met, missing } = solve(requirement.need, counted);
+  return met ? null : formatMissingApprovals(missing);
+}
+
+/** Returns why nobody could get a `policy apply` approved, in a sentence, or null if somebody could. */
+export function checkPolicyCanChange(config: Settings, members: GroupMembers, now: number): string | null {
+  const people = peopleOf(config, members);
+  const named = config.policy.rules.flatMap(({ match }) => match.subjects ?? []);
+  const reasons: string[] = [];
+  let denial = "";
+  for (const who of distinct(people, named))
+    for (const at of momentsFrom(config, now)) {
+      const decision = decideApply(config, who, at);
+      if (decision.kind === "allow") return null;
+      if (decision.kind === "deny") {
+        if (decision.code === "no-rule" && dependsOnMore(config)) return null;
+        if (decision.code !== "no-rule") denial = decision.reason;
+        continue;
+      }
+      const missing = missingApprovals(decision.requirement, who, people);
+      if (missing === null) return null;
+      reasons.push(`Whoever asks for “policy apply”, too few people are left for ${missing}.`);
+    }
+  return reasons[0] ?? (denial === "" ? "No rule lets anybody ask for “policy apply”." : denial);
+}
+
+/** Each hour of a week, where rules have hours. */
+function momentsFrom({ policy }: Settings, now: number): readonly number[] {
+  const hasHours = policy.rules.some(({ match }) => (match.hours ?? match.outside) !== undefined);
+  return Array.from({ length: hasHours ? 7 * 24 : 1 }, (_, hour) => now + hour * hourMs);
+}
+
+function decideApply({ policy }: Settings, who: PolicyRequester, now: number): Decision {
+  const verb = "policy apply";
+  const risks = ["policy-change"] as const;
+  return decidePolicy(policy, {
+    verb,
+    typed: verb,
+    verbKind: "change",
+    args: {},
+    who,
+    places: [],
+    risks,
+    dryRun: false,
+    now,
+  });
+}
+
+/** A rule that names the verb may match with a reason, on a day or in an incident that is not tried here. */
+function dependsOnMore({ policy }: Settings): boolean {
+  return policy.rules.some(
+    ({ effect, match }) =>
+      effect.kind === "approvals" &&
+      match.verbs.includes("policy apply") &&
+      (match.if ?? match.incident ?? match.calendars ?? match.outsideCalendars) !== undefined,
+  );
+}

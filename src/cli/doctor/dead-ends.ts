@@ -1,0 +1,121 @@
+// Checks that somebody could use each cluster, get each rule's approvals, and change the policy.
+
+import { needsSignIn } from "../../approvals/lint/sign-in.ts";
+import { requiresSignIn } from "../../approvals/policy/match-who.ts";
+import { rulesLettingIn } from "../../approvals/policy/may-ever.ts";
+import { requiresLinkedAccount } from "../../approvals/quorum/assurance.ts";
+import {
+  checkPolicyCanChange,
+  type GroupMembers,
+  missingApprovals,
+  peopleOf,
+  requestersOf,
+} from "../../approvals/simulate/who-could-act.ts";
+import { verbs } from "../../commands/index.ts";
+import type { Config } from "../../core/config/config.ts";
+import type { PolicyRequester, Rule } from "../../core/policy/policy.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
+import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
+
+const addSignIn = "Add “identity” (docs/operate/sign-in.md)";
+
+export const checkDeadEnds: Check = async (context) => {
+  const { config } = context;
+  const members = await membersOf(context);
+  return [...signInFindings(config), ...(members === null ? [] : peopleFindings(config, members))];
+};
+
+/** null if a group can't be read. The check of the groups reports that. */
+async function membersOf({ config, slack }: CheckContext): Promise<GroupMembers | null> {
+  const open = slack?.open ?? null;
+  if (open === null) return null;
+  const members = new Map<string, readonly string[]>();
+  for (const group of config.policy.groups) {
+    const found = await open.directory([group]).members(group.name);
+    if (isRefusal(found)) return null;
+    members.set(
+      group.name,
+      found.map(({ userId }) => userId),
+    );
+  }
+  return members;
+}
+
+function signInFindings({ identity, clusters, policy }: Config): readonly Finding[] {
+  if (identity !== null) return [];
+  const findings = clusters
+    .filter(needsSignIn)
+    .map(({ name }) =>
+      fail(
+        `people in ${name}`,
+        "Nobody can use this cluster: “impersonation” needs a sign-in, and none is configured.",
+        `${addSignIn}, or name one user for everybody in impersonation.unlinked, or remove “impersonation” and apply: countersign rbac --cluster ${name}`,
+      ),
+    );
+  const letting = policy.rules.filter(({ effect }) => effect.kind !== "deny");
+  if (letting.length === 0 || !letting.every(({ match }) => requiresSignIn(match))) return findings;
+  const says = "Nobody can do anything: every rule needs a sign-in, and none is configured.";
+  return [...findings, fail("rules", says, `${addSignIn}, or remove “assurance” from the rules.`)];
+}
+
+function peopleFindings(config: Config, members: GroupMembers): readonly Finding[] {
+  const people = peopleOf(config, members);
+  const stuck = checkPolicyCanChange(config, members, systemClock.now());
+  return [
+    ...requesterFindings(config, people),
+    ...config.policy.rules.flatMap((rule) => approvalFindings(config, rule, people)),
+    stuck === null
+      ? ok("policy changes", "Somebody can ask for a change of the policy, and others can approve it.")
+      : fail(
+          "policy changes",
+          `Nobody could change the policy. ${stuck}`,
+          "Add a rule with “verbs: policy apply” and approvals that others than the requester can give: docs/policy/policy-changes.md",
+        ),
+  ];
+}
+
+/** Fails if the rules allow reads or changes in clusters, and all of them only to groups without people. */
+function requesterFindings(
+  { policy, clusters, identity }: Config,
+  people: readonly PolicyRequester[],
+): readonly Finding[] {
+  const inClusters = [...verbs.values()].filter(({ needs }) => needs.includes("clusters"));
+  return (["read", "change"] as const).flatMap((kind) => {
+    const some = inClusters.filter((verb) => verb.kind === kind);
+    const rules = [...new Set(clusters.flatMap((one) => some.flatMap((verb) => rulesLettingIn(policy, verb, one))))];
+    if (rules.length === 0 || rules.some(({ match }) => requestersOf(match, people).length > 0)) return [];
+    const lacksSignIn = identity === null && rules.some(({ match }) => requiresSignIn(match));
+    const why = lacksSignIn ? "need a sign-in, and none is configured" : "are for groups in which nobody counts";
+    return [
+      fail(
+        "rules",
+        `Nobody can ${kind === "read" ? "read" : "change"} anything: the rules for that (${rules.map(({ name }) => name).join(", ")}) ${why}.`,
+        lacksSignIn
+          ? `${addSignIn}, or remove “assurance” from these rules.`
+          : "Add people to their groups. Where a rule needs a sign-in, Slack's user groups do not count.",
+      ),
+    ];
+  });
+}
+
+function approvalFindings({ identity }: Config, rule: Rule, people: readonly PolicyRequester[]): readonly Finding[] {
+  if (rule.effect.kind !== "approvals") return [];
+  const { requirement } = rule.effect;
+  const what = `rule ${rule.name}`;
+  if (identity === null && requiresLinkedAccount(requirement))
+    return [
+      fail(
+        what,
+        "Nobody can approve: approvers must be signed in, and no sign-in is configured.",
+        `${addSignIn}, or remove “assurance” and “stepUp” from its approvals.`,
+      ),
+    ];
+  const tried = requestersOf(rule.match, people).map((who) => missingApprovals(requirement, who, people));
+  const missing = tried.find((one) => one !== null);
+  if (missing === undefined) return [];
+  const fix = "Add people to these groups, or ask for fewer approvals. A requester's own approval never counts.";
+  return tried.includes(null)
+    ? [warn(what, `When one of its approvers asks, too few people are left for ${missing}.`, fix)]
+    : [fail(what, `No request could be approved: too few people are left for ${missing}.`, fix)];
+}

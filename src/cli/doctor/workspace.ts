@@ -1,0 +1,89 @@
+// Lets Slack judge sample cards, tries a file upload, and names what the workspace does not offer.
+
+import type { Api } from "../../integrations/slack/clients.ts";
+import { failureText } from "../../integrations/slack/failure.ts";
+import { canvasesRefusal, tryUpload, userGroupsRefusal, validate } from "../../integrations/slack/workspace-checks.ts";
+import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
+import { briefly } from "./reviews.ts";
+import { samplePayloads } from "./sample-cards.ts";
+
+export const checkCards: Check = async ({ slack, config }) => {
+  const api = slack?.open?.api;
+  if (api === undefined) return [];
+  const what = "cards and forms";
+  const samples = samplePayloads(config);
+  const findings: Finding[] = [];
+  for (const { name, payload } of samples) {
+    const verdict = await validate(api, payload);
+    if (verdict.kind === "unknown") {
+      const says = `Slack did not judge the samples (blocks.validate: ${failureText(verdict.failure)}).`;
+      return [...findings, warn(what, says, `To see whether they work, type ${config.command} status in Slack.`)];
+    }
+    if (verdict.kind === "invalid")
+      findings.push(
+        fail(
+          what,
+          `Slack rejects the sample ${name}: ${briefly(verdict.errors)}.`,
+          "Slack's rules for blocks differ from this version's. Upgrade Countersign, or report this line as a bug.",
+        ),
+      );
+  }
+  return findings.length > 0 ? findings : [ok(what, `Slack accepts ${samples.length} samples of them.`)];
+};
+
+/** Source: the errors of docs.slack.dev/reference/methods/files.getUploadURLExternal */
+const uploadRestrictions: Readonly<Record<string, string>> = {
+  file_uploads_disabled: "The workspace forbids file uploads",
+  file_uploads_except_images_disabled: "The workspace forbids uploads of anything but images",
+  file_type_not_allowed: "The workspace forbids uploads of text files",
+  file_upload_size_restricted: "The workspace restricts the size of uploads",
+  storage_limit_reached: "The workspace's file storage is full",
+};
+
+export const checkUploads: Check = async ({ slack }) => {
+  if (slack?.open == null) return [];
+  const what = "file uploads";
+  const trial = await tryUpload(slack.open.uncached);
+  if (trial.kind === "works") return [ok(what, "A test file was uploaded, shared with nobody, and deleted.")];
+  const why = failureText(trial.failure);
+  if (trial.kind === "left")
+    return [
+      warn(
+        what,
+        `Uploads work, but the test file ${trial.file} was not deleted (${why}).`,
+        "It is shared with nobody. A Slack admin can delete it.",
+      ),
+    ];
+  const restriction = Object.hasOwn(uploadRestrictions, why) ? uploadRestrictions[why] : undefined;
+  return [
+    warn(
+      what,
+      `${restriction ?? "The upload of a test file failed"} (${why}). Diffs and logs come as messages or in the approval form instead.`,
+      restriction === undefined
+        ? "Check that this machine can reach files.slack.com, and that the token has the scope files:write."
+        : "A Slack admin can change that in the workspace's settings.",
+    ),
+  ];
+};
+
+export const checkPlan: Check = async ({ slack, config }) => {
+  const api = slack?.open?.api;
+  if (api === undefined) return [];
+  const using = config.policy.groups.filter(({ slackUserGroup }) => slackUserGroup !== null).map(({ name }) => name);
+  return [...(await userGroupFindings(api, using)), ...(await canvasFindings(api))];
+};
+
+async function userGroupFindings(api: Api, using: readonly string[]): Promise<readonly Finding[]> {
+  const code = await userGroupsRefusal(api);
+  if (code === null) return [];
+  const [what, says] = ["user groups", `The workspace's plan has none (${code}).`];
+  if (using.length === 0) return [ok(what, `${says} The configuration uses none.`)];
+  return [fail(what, `${says} These groups name one: ${briefly(using)}.`, "Replace “slackUserGroup” with “members”.")];
+}
+
+async function canvasFindings(api: Api): Promise<readonly Finding[]> {
+  const code = await canvasesRefusal(api);
+  if (code === null) return [];
+  const says = `They are off in this workspace (${code}), so an incident's report can't be edited in its channel.`;
+  return [warn("canvases", says, "A Slack admin can turn them on. Everything else works without them.")];
+}

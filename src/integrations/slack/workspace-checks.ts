@@ -1,0 +1,72 @@
+// The calls with which `doctor` finds out what Slack accepts in this workspace. People see none of them.
+
+import { WebAPIPlatformError } from "@slack/web-api";
+import { type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import type { Api } from "./clients.ts";
+import { type Failure, failureOf } from "./failure.ts";
+import { upload } from "./files.ts";
+
+/** Source: docs.slack.dev/reference/methods/blocks.validate */
+export type Payload = { readonly message: object } | { readonly view: object };
+
+export type Verdict =
+  | { readonly kind: "valid" }
+  | { readonly kind: "invalid"; readonly errors: readonly string[] }
+  | { readonly kind: "unknown"; readonly failure: Failure };
+
+export async function validate(api: Api, payload: Payload): Promise<Verdict> {
+  try {
+    await api.call("blocks.validate", payload);
+    return { kind: "valid" };
+  } catch (error) {
+    if (!(error instanceof WebAPIPlatformError) || !/^invalid_(blocks|message|view)$/.test(error.data.error))
+      return { kind: "unknown", failure: failureOf(error) };
+    const errors = listAt(error.data as unknown as JsonObject, "errors").map(
+      (one) => `${textAt(one, "pointer")}: ${textAt(one, "message") || textAt(one, "code")}`,
+    );
+    return { kind: "invalid", errors: errors.length === 0 ? [error.data.error] : errors };
+  }
+}
+
+export type UploadTrial =
+  | { readonly kind: "works" }
+  | { readonly kind: "fails"; readonly failure: Failure }
+  /** The upload worked, and its file is still there. */
+  | { readonly kind: "left"; readonly file: string; readonly failure: Failure };
+
+/** A file that is shared in no channel is the bot's alone. Slack discards an upload that is never completed. */
+export async function tryUpload(api: Api): Promise<UploadTrial> {
+  const title = "countersign doctor";
+  let id: string;
+  try {
+    id = await upload(api, { name: "countersign-doctor.txt", title, bytes: Buffer.from("A test of file uploads.\n") });
+  } catch (error) {
+    return { kind: "fails", failure: failureOf(error) };
+  }
+  const unfinished = await failureIn(api.call("files.completeUploadExternal", { files: [{ id, title }] }));
+  if (unfinished?.kind === "refused") return { kind: "fails", failure: unfinished };
+  // Without an answer the file may exist too.
+  const kept = await failureIn(api.call("files.delete", { file: id }));
+  if (unfinished !== null) return { kind: "fails", failure: unfinished };
+  return kept === null ? { kind: "works" } : { kind: "left", file: id, failure: kept };
+}
+
+/** Slack's code if the workspace's plan has no user groups, else null. */
+export function userGroupsRefusal(api: Api): Promise<string | null> {
+  return refusalAmong(
+    ["plan_upgrade_required", "paid_teams_only"],
+    api.call("usergroups.list", { include_users: true }),
+  );
+}
+
+/** Slack's code if canvases are off. No method asks just that, so this reads a canvas that does not exist. */
+export function canvasesRefusal(api: Api): Promise<string | null> {
+  return refusalAmong(["canvas_disabled_user_team"], api.call("canvases.getContent", { canvas_id: "F0000000000" }));
+}
+
+async function refusalAmong(codes: readonly string[], call: Promise<unknown>): Promise<string | null> {
+  const failure = await failureIn(call);
+  return failure?.kind === "refused" && codes.includes(failure.code) ? failure.code : null;
+}
+
+const failureIn = (call: Promise<unknown>): Promise<Failure | null> => call.then(() => null, failureOf);
