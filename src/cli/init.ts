@@ -152,7 +152,10 @@ async function setUp({ questions, draft, workspace, kubeconfig }: Run): Promise<
     config.add(["groups"], { name, ...source }, comment);
     for (const id of ids) people.add(id);
   }
-  const checkpoints = draft.values === null ? "./countersign-checkpoints" : "/var/lib/countersign-checkpoints";
+  // In full, so that a start from another folder does not begin a second store.
+  const inFull = (name: string): string => resolve(beside(draft, name));
+  if (draft.values === null) config.set(["dataDirectory"], inFull(".countersign"));
+  const checkpoints = draft.values === null ? inFull("countersign-checkpoints") : "/var/lib/countersign-checkpoints";
   config.set(["audit"], { checkpoints });
   const approvals = await askPolicy(questions);
   addBaseRules(draft, approvals);
