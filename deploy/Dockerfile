@@ -1,33 +1,47 @@
-# The bot's image: Node as the lockfile pins it, on a base without a shell. Build it at the root of the repository:
+# The bot's image: Node as the lockfile pins it and Helm, on a base without a shell. Build it at the root of the repository:
 #   docker build -f deploy/Dockerfile -t countersign:0.1.0 .
-# Both bases are arguments, so that a registry of your own and digests can be named.
+# The bases are arguments, so that a registry of your own and digests can be named.
+ARG HELM_BASE=docker.io/library/golang:1.26-bookworm
 ARG BUILD_BASE=docker.io/library/node:24-bookworm-slim
 ARG RUN_BASE=gcr.io/distroless/cc-debian12:nonroot
+
+# The Helm that the tests use. Go checks every module against go.sum.
+FROM ${HELM_BASE} AS helm
+WORKDIR /src
+COPY test/cluster/go/helm/go.mod test/cluster/go/helm/go.sum ./
+RUN go list -m -f '{{.Version}}' helm.sh/helm/v4 > helm-version
+RUN CGO_ENABLED=0 GOTOOLCHAIN=local go build -mod=readonly -trimpath -buildvcs=false \
+  -ldflags "-s -w -X helm.sh/helm/v4/internal/version.version=$(cat helm-version)" -o helm helm.sh/helm/v4/cmd/helm
+RUN cp "$(go list -m -f '{{.Dir}}' helm.sh/helm/v4)/LICENSE" HELM-LICENSE
 
 FROM ${BUILD_BASE} AS build
 WORKDIR /src
 RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci
-COPY tsconfig.json tsconfig.build.json ./
-COPY deploy/build.ts deploy/bundle.ts deploy/compiled-schema.ts deploy/notices.ts deploy/
+COPY tsconfig.json tsconfig.build.json manifest.json countersign.schema.json ./
+COPY deploy/build.ts deploy/bundle.ts deploy/compiled-schema.ts deploy/image-sbom.ts deploy/notices.ts deploy/sbom.ts deploy/
 COPY src src
 COPY demo demo
 RUN npm run build
-# What went into the program; and Node, which is one of the locked packages, for this machine's kind.
-RUN npm sbom --package-lock-only --omit dev --sbom-format cyclonedx > sbom.cdx.json
+# Node is one of the locked packages, for this machine's kind.
 RUN cp -L node_modules/.bin/node node
+COPY --from=helm /src/helm-version helm-version
+RUN ./node deploy/image-sbom.ts "$(cat helm-version)" > sbom.cdx.json
 
 FROM ${RUN_BASE}
 WORKDIR /app
 COPY --from=build /usr/bin/tini-static /usr/bin/tini
 COPY --from=build /src/node /usr/bin/node
+COPY --from=helm /src/helm /usr/bin/helm
+COPY --from=helm /src/HELM-LICENSE HELM-LICENSE
 COPY --from=build /src/sbom.cdx.json sbom.cdx.json
 COPY --from=build /src/dist dist
-COPY package.json LICENSE countersign.example.yaml ./
+COPY package.json LICENSE manifest.json countersign.schema.json countersign.example.yaml ./
 # By number, so that a cluster that demands a user other than root can see that it is one.
 USER 65532:65532
-ENV NODE_ENV=production COUNTERSIGN_CONFIG=/etc/countersign/countersign.yaml
+# The bot looks for helm on the PATH, and gives it a home below /tmp.
+ENV NODE_ENV=production COUNTERSIGN_CONFIG=/etc/countersign/countersign.yaml PATH=/usr/local/bin:/usr/bin:/bin
 EXPOSE 8080 8081
 ENTRYPOINT ["/usr/bin/tini", "--", "/usr/bin/node", "/app/dist/src/cli.js"]
 CMD ["start"]

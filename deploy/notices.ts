@@ -4,9 +4,14 @@ import { join } from "node:path";
 
 /** Of every package that one of the files is of; `files` are paths from `root`. Throws for a package without a licence. */
 export function noticesOf(root: string, files: readonly string[]): string {
-  const folders = new Set(files.flatMap((file) => packageFolder(file) ?? []));
-  const notices = [...folders].sort().map((folder) => noticeOf(join(root, folder)));
+  const notices = packageFolders(root, files).map(noticeOf);
   return `Countersign contains these libraries.\n\n${[...new Set(notices)].join("\n")}`;
+}
+
+/** The installed packages that the files belong to. */
+export function packageFolders(root: string, files: readonly string[]): readonly string[] {
+  const folders = new Set(files.flatMap((file) => packageFolder(file) ?? []));
+  return [...folders].sort().map((folder) => join(root, folder));
 }
 
 /** `node_modules/a/node_modules/@b/c` of a file in it; null for a file of our own. */

@@ -1,7 +1,7 @@
 // Tests installing the program from a built package and from a git URL, and starting it in a fresh clone.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
@@ -14,7 +14,7 @@ import { freshClone } from "./fresh-clone.ts";
 const run = promisify(execFile);
 const repository = fileURLToPath(new URL("../..", import.meta.url));
 const env = plainEnv(process.env);
-/** npm installs some 240 packages, from git twice: once to build the program, once to run it. */
+/** From git and in a clone, npm installs several hundred packages. */
 const timeout = 900_000;
 
 function emptyFolder(t: TestContext): string {
@@ -66,6 +66,7 @@ test("a git URL serves the demo where it is installed", { timeout }, async (t) =
   const folder = emptyFolder(t);
   const url = `git+${pathToFileURL(repository).href}`;
   await run("npm", ["install", "--no-audit", "--no-fund", "--allow-git=all", url], { cwd: folder, env });
+  assert.ok(!existsSync(join(folder, "node_modules", "yaml")), "the libraries were only needed to build it");
   await servesItsPage(t, folder, ["npx", "countersign", "demo"]);
 });
 

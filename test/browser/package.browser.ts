@@ -15,7 +15,7 @@ const repository = join(import.meta.dirname, "../..");
 test("the packed files run the demo by themselves", async (t) => {
   const parent = mkdtempSync(join(tmpdir(), "countersign-package-"));
   t.after(() => rmSync(parent, { recursive: true, force: true }));
-  // Away from the libraries that npm installed beside it.
+  // Away from the Node that npm installed beside it.
   const packed = join(parent, "packed");
   cpSync((await installedPackage()).root, packed, { recursive: true });
   const files = globSync("**", { cwd: packed });
@@ -30,6 +30,8 @@ test("the packed files run the demo by themselves", async (t) => {
     "dist/types/src/operator-kit/index.d.ts",
     "dist/THIRD-PARTY-LICENSES",
     "manifest.json",
+    "countersign.schema.json",
+    ...globSync("examples/**/*.*", { cwd: repository }),
   ])
     assert.ok(files.includes(path), `${path} is packed`);
   assert.deepEqual(

@@ -10,7 +10,7 @@ test("every Node that npm may install beside the program is looked for", () => {
 });
 
 test("any Node before the one that package.json demands is too old", () => {
-  assert.equal(manifest.engines.node, ">=24");
+  assert.equal(manifest.engines.node, ">=20", "npm does not warn about a Node that hands over");
   assert.deepEqual(["18.20.8", "20.20.2", "23.11.1", "24.0.0", "26.1.0"].map(isTooOld), [
     true,
     true,

@@ -3,11 +3,14 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { test } from "node:test";
-import { makeImage } from "./image.ts";
+import type { Sbom } from "../../deploy/sbom.ts";
+import { findHelm, runProgram } from "../../src/integrations/kubernetes/helm/program.ts";
+import { components, pinned } from "../cluster/components.ts";
+import { makeImage, startedAs } from "./image.ts";
 
-test("the steps of the Dockerfile make a program that runs with nothing else, and a list of what it is made of", (t) => {
+test("the steps of the Dockerfile make a program that runs with nothing else, and a list of what it is made of", async (t) => {
   const parent = mkdtempSync(join(tmpdir(), "countersign-image-"));
   t.after(() => rmSync(parent, { recursive: true, force: true }));
   const image = makeImage(parent);
@@ -20,12 +23,24 @@ test("the steps of the Dockerfile make a program that runs with nothing else, an
   assert.match(run("--help"), /^ {2}start +run the bot$/m);
   assert.match(run("risk", "--help"), /countersign risk/);
   assert.ok(!existsSync(join(image, "app/node_modules")), "the program has its libraries in it");
-  const sbom = JSON.parse(readFileSync(join(image, "app/sbom.cdx.json"), "utf8")) as {
-    bomFormat: string;
-    components: { name: string }[];
-  };
+  for (const file of ["manifest.json", "countersign.schema.json", "HELM-LICENSE", "dist/THIRD-PARTY-LICENSES"])
+    assert.ok(existsSync(join(image, "app", file)), file);
+
+  const searchPath = (startedAs().env.PATH ?? "").split(":").map((directory) => join(image, directory));
+  const helm = findHelm(searchPath.join(delimiter));
+  assert.ok(helm !== null, "the bot finds helm");
+  const tested = await pinned(components.find(({ name }) => name === "helm") ?? assert.fail());
+  const args = ["version", "--template", "{{.Version}}"];
+  assert.deepEqual(await runProgram(helm, "http://127.0.0.1:9", { args, withinMs: 30_000 }), {
+    output: tested.version,
+    error: null,
+  });
+
+  const sbom = JSON.parse(readFileSync(join(image, "app/sbom.cdx.json"), "utf8")) as Sbom;
   assert.equal(sbom.bomFormat, "CycloneDX");
-  const named = sbom.components.map(({ name }) => name);
-  for (const one of ["@slack/bolt", "@kubernetes/client-node", "kysely"]) assert.ok(named.includes(one), one);
-  assert.ok(!named.includes("typescript"));
+  const versions = new Map(sbom.components.map(({ name, version }) => [name, version]));
+  for (const one of ["@slack/bolt", "@kubernetes/client-node", "kysely"]) assert.ok(versions.has(one), one);
+  assert.equal(versions.get("helm"), tested.version);
+  assert.equal(`v${versions.get("node")}\n`, String(execFileSync(join(image, "usr/bin/node"), ["--version"])));
+  assert.ok(!versions.has("typescript"));
 });

@@ -25,7 +25,7 @@ before(() => {
 });
 after(() => rmSync(parent, { recursive: true, force: true }));
 
-const { user, entry, command } = startedAs();
+const { user, entry, command, env: imageEnv } = startedAs();
 
 /** A directory that the image's user, and nobody else but root, may write. */
 function stateOf(name: string): string {
@@ -55,6 +55,20 @@ test("inside, the first process is the image's user's, and nothing can be writte
   // New files meet the read-only root; what is there is root's besides.
   const readOnly = ["EROFS", "EACCES", "EACCES", "EROFS"];
   assert.deepEqual(JSON.parse(run.output()), [uid, gid, 1, ...readOnly, "written", "written"]);
+});
+
+test("helm is on the PATH, and renders a chart with a home below /tmp, as the bot runs it", async () => {
+  addBase(image);
+  const state = stateOf("helm");
+  const probe = `
+    const home = require("node:fs").mkdtempSync("/tmp/helm-");
+    const env = { PATH: process.env.PATH, HOME: home, TMPDIR: home };
+    const helm = (...args) => require("node:child_process").execFileSync("helm", args, { cwd: home, env });
+    helm("create", "chart");
+    console.log(String(helm("template", "blog", "./chart")));`;
+  const run = startContainer({ image, state, user, command: ["/usr/bin/node", "-e", probe], env: imageEnv });
+  assert.equal(await run.ended, 0, run.output());
+  assert.match(run.output(), /^kind: Deployment$/m);
 });
 
 /** Slack and a cluster outside of it, and its configuration on its state. */

@@ -39,7 +39,7 @@ function copy(
   }
 }
 
-/** Where what the last stage holds lies, below the directory; npm's packages are fetched. */
+/** Where what the last stage holds lies, below the directory; npm's packages and Go's modules are fetched. */
 export function makeImage(parent: string): string {
   const roots = new Map<string, string>();
   stages.forEach((stage, index) => {
@@ -56,8 +56,14 @@ export function startedAs(): {
   readonly user: string;
   readonly entry: readonly string[];
   readonly command: readonly string[];
+  readonly env: Readonly<Record<string, string>>;
 } {
   const last = stages.at(-1)?.instructions ?? [];
   const of = (wanted: string) => last.find(({ name }) => name === wanted);
-  return { user: of("USER")?.text ?? "", entry: of("ENTRYPOINT")?.words ?? [], command: of("CMD")?.words ?? [] };
+  return {
+    user: of("USER")?.text ?? "",
+    entry: of("ENTRYPOINT")?.words ?? [],
+    command: of("CMD")?.words ?? [],
+    env: Object.fromEntries((of("ENV")?.words ?? []).map((word) => word.split("="))),
+  };
 }

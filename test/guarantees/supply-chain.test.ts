@@ -56,8 +56,8 @@ test("Guarantee (packages): Every dependency is pinned to one exact version", ()
   }
 });
 
-// npm leaves out optional packages that ask for another Node than the one npm runs on, and says nothing.
-test("what the program imports is no optional dependency: only the builds of Node for each platform are", () => {
+test("the package depends only on the builds of Node for each platform, since its libraries are bundled", () => {
+  assert.equal(manifest.dependencies, undefined, "Add a library with npm install --save-dev --save-exact.");
   assert.deepEqual(
     Object.keys(manifest.optionalDependencies ?? {}).filter((name) => !/^node-(bin-)?(darwin|linux|win)-/.test(name)),
     [],

@@ -1,6 +1,6 @@
 // Builds and packs this working tree, and installs the package with npm in an empty folder.
 import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
@@ -14,7 +14,11 @@ export interface Installed {
   /** The package's own folder. */
   readonly root: string;
   readonly cli: string;
+  /** The file with all that npm printed, at its default log level. */
+  readonly installLog: string;
 }
+
+const logName = "install.log";
 
 let installing: Promise<string> | undefined;
 
@@ -24,7 +28,7 @@ export async function installedPackage(): Promise<Installed> {
   const folder = await installing;
   process.env.TEST_INSTALLED = folder;
   const root = join(folder, "node_modules", "countersign");
-  return { folder, root, cli: join(root, "dist", "src", "cli.js") };
+  return { folder, root, cli: join(root, "dist", "src", "cli.js"), installLog: join(folder, logName) };
 }
 
 async function install(): Promise<string> {
@@ -33,10 +37,9 @@ async function install(): Promise<string> {
   const env = plainEnv(process.env);
   const packing = [join(repository, "deploy", "package.ts"), "--pack-destination", folder];
   const { stdout } = await run(process.execPath, packing, { env });
-  await run("npm", ["install", "--no-audit", "--no-fund", "--prefix", folder, `./${stdout.trim()}`], {
-    cwd: folder,
-    env,
-  });
+  const flags = ["--no-audit", "--no-fund", "--no-update-notifier", "--loglevel=notice", "--prefix", folder];
+  const printed = await run("npm", ["install", ...flags, `./${stdout.trim()}`], { cwd: folder, env });
+  writeFileSync(join(folder, logName), printed.stdout + printed.stderr);
   return folder;
 }
 
