@@ -8,7 +8,7 @@ import { isConfigErrors, loadConfig } from "../../src/config/load.ts";
 import { operatorCrds } from "../cluster/operator-crds.ts";
 import { startTestCluster, type TestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
-import { type Chart, chartDirectory, documentsOf, type KubeDocument, openChart, release } from "./chart.ts";
+import { type Chart, chartDirectory, documentsOf, type KubeDocument, named, openChart, release } from "./chart.ts";
 import { rbacText } from "./rbac-text.ts";
 
 const example = readFileSync("countersign.example.yaml", "utf8");
@@ -38,12 +38,6 @@ const httpMode = {
   },
   monitoring: monitored,
 };
-
-function named(documents: readonly KubeDocument[], kind: string, name: string = release.name): KubeDocument {
-  const found = documents.find((one) => one.kind === kind && one.metadata.name === name);
-  assert.ok(found, `${kind} ${name}`);
-  return found;
-}
 
 describe("the Helm chart", () => {
   let chart: Chart;

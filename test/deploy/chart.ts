@@ -1,4 +1,5 @@
 // Renders the Helm chart with the real Helm and parses its documents.
+import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -25,6 +26,10 @@ export interface Chart {
   uninstall(kubeconfig: string, name: string, namespace: string): Promise<Rendered>;
   /** Twice is once; what is said on standard error is kept. */
   lint(values: object): Promise<Rendered>;
+  /** What `helm install` would print, without a cluster. */
+  notes(values: object): Promise<string>;
+  /** The objects; fails if Helm refuses the values. */
+  objects(values: object, directory?: string): Promise<readonly KubeDocument[]>;
   template(values: object, files?: Readonly<Record<string, string>>, namespace?: string): Promise<Rendered>;
 }
 
@@ -39,6 +44,18 @@ export async function openChart(): Promise<Chart> {
     uninstall: (kubeconfig, name, namespace) =>
       run(helm, ["uninstall", name, "--namespace", namespace, "--kubeconfig", kubeconfig], null, {}),
     lint: (values) => run(helm, ["lint", "--strict", chartDirectory], values, {}),
+    async notes(values) {
+      const args = ["install", release.name, chartDirectory, "--namespace", release.namespace, "--dry-run=client"];
+      const { code, stderr, text } = await run(helm, args, values, {});
+      assert.equal(code, 0, stderr);
+      return text.slice(text.indexOf("\nNOTES:\n"));
+    },
+    async objects(values, directory = chartDirectory) {
+      const args = ["template", release.name, directory, "--namespace", release.namespace];
+      const { code, stderr, text } = await run(helm, args, values, {});
+      assert.equal(code, 0, stderr);
+      return documentsOf(text);
+    },
     template: (values, files = {}, namespace = release.namespace) =>
       run(helm, ["template", release.name, chartDirectory, "--namespace", namespace], values, files),
   };
@@ -76,3 +93,13 @@ export function documentsOf(text: string): readonly KubeDocument[] {
     return value === null ? [] : [value as KubeDocument];
   });
 }
+
+export function named(documents: readonly KubeDocument[], kind: string, name: string = release.name): KubeDocument {
+  const found = documents.find((one) => one.kind === kind && one.metadata.name === name);
+  assert.ok(found, `${kind} ${name}`);
+  return found;
+}
+
+/** The entries of `secrets` for a Secret made with `kubectl create secret generic countersign --from-env-file`. */
+export const secretsFor = (...variables: readonly string[]): readonly object[] =>
+  variables.map((env) => ({ env, secret: "countersign", key: env }));

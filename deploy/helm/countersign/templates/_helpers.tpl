@@ -48,3 +48,27 @@ allowPrivilegeEscalation: false
 readOnlyRootFilesystem: true
 capabilities: { drop: [ALL] }
 {{- end }}
+
+{{- /* JSON: the bot's variables by name, each with its `value` if the chart can read it. Those of envFrom are unknown. */}}
+{{- define "countersign.variables" -}}
+{{- $variables := dict }}
+{{- range .Values.secrets }}{{ $_ := set $variables .env dict }}{{ end }}
+{{- if .Values.database.secret }}{{ $_ := set $variables "DATABASE_URL" dict }}{{ end }}
+{{- range .Values.env }}{{ $_ := set $variables .name (pick . "value") }}{{ end }}
+{{- toJson $variables }}
+{{- end }}
+
+{{- /* True unless switched off: `helm upgrade --reuse-values` from an older chart lacks the default. */}}
+{{- define "countersign.followsConfig" -}}
+{{- if ne (toString .Values.networkPolicy.fromConfig) "false" }}true{{ end }}
+{{- end }}
+
+{{- /* Takes `constraints` and the pods' `labels`. A constraint without a selector would count no pod, so it gets theirs. */}}
+{{- define "countersign.spread" -}}
+{{- $byNode := dict "maxSkew" 1 "topologyKey" "kubernetes.io/hostname" "whenUnsatisfiable" "ScheduleAnyway" }}
+{{- $selected := list }}
+{{- range .constraints | default (list $byNode) }}
+{{- $selected = append $selected (set (deepCopy .) "labelSelector" (.labelSelector | default (dict "matchLabels" $.labels))) }}
+{{- end }}
+{{- toYaml $selected }}
+{{- end }}

@@ -1,6 +1,8 @@
 {{- define "countersign.pod" -}}
 metadata:
-  labels: {{- include "countersign.labels" . | nindent 4 }}
+  labels:
+    {{- include "countersign.labels" . | nindent 4 }}
+    {{- with .Values.podLabels }}{{- toYaml . | nindent 4 }}{{- end }}
   annotations:
     checksum/config: {{ include "countersign.config" . | sha256sum }}
     {{- with .Values.podAnnotations }}{{- toYaml . | nindent 4 }}{{- end }}
@@ -22,13 +24,15 @@ spec:
   {{- with .Values.tolerations }}
   tolerations: {{- toYaml . | nindent 4 }}
   {{- end }}
-  topologySpreadConstraints:
-    - maxSkew: 1
-      topologyKey: kubernetes.io/hostname
-      whenUnsatisfiable: ScheduleAnyway
-      labelSelector:
-        matchLabels: {{- include "countersign.selector" . | nindent 10 }}
+  {{- with .Values.affinity }}
+  affinity: {{- toYaml . | nindent 4 }}
+  {{- end }}
+  {{- $labels := include "countersign.selector" . | fromYaml }}
+  topologySpreadConstraints: {{- include "countersign.spread" (dict "constraints" .Values.topologySpreadConstraints "labels" $labels) | nindent 4 }}
   securityContext: {{- include "countersign.podSecurity" . | nindent 4 }}
+  {{- with .Values.initContainers }}
+  initContainers: {{- toYaml . | nindent 4 }}
+  {{- end }}
   containers:
     - name: countersign
       image: {{ include "countersign.image" . }}
@@ -40,13 +44,17 @@ spec:
         {{- range .Values.secrets }}
         - name: {{ .env }}
           valueFrom:
-            secretKeyRef: { name: {{ .secret }}, key: {{ .key }} }
+            secretKeyRef: { name: {{ quote .secret }}, key: {{ quote .key }} }
         {{- end }}
         {{- with .Values.database }}{{- if .secret }}
         - name: DATABASE_URL
           valueFrom:
-            secretKeyRef: { name: {{ .secret }}, key: {{ .key }} }
+            secretKeyRef: { name: {{ quote .secret }}, key: {{ quote .key }} }
         {{- end }}{{- end }}
+        {{- with .Values.env }}{{- toYaml . | nindent 8 }}{{- end }}
+      {{- with .Values.envFrom }}
+      envFrom: {{- toYaml . | nindent 8 }}
+      {{- end }}
       ports:
         - { name: http, containerPort: 8080 }
         - { name: operations, containerPort: 8081 }
@@ -84,6 +92,8 @@ spec:
         {{- range .Values.files }}
         - { name: file-{{ .name }}, mountPath: /etc/countersign/files/{{ .name }}, readOnly: true }
         {{- end }}
+        {{- with .Values.extraVolumeMounts }}{{- toYaml . | nindent 8 }}{{- end }}
+    {{- with .Values.extraContainers }}{{- toYaml . | nindent 4 }}{{- end }}
   volumes:
     - name: config
       configMap: { name: {{ .Release.Name }}-config }
@@ -112,4 +122,5 @@ spec:
     - name: file-{{ .name }}
       secret: { secretName: {{ .secret }}, defaultMode: 0440 }
     {{- end }}
+    {{- with .Values.extraVolumes }}{{- toYaml . | nindent 4 }}{{- end }}
 {{- end }}

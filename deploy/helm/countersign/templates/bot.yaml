@@ -6,9 +6,9 @@ metadata:
   labels: {{- include "countersign.labels" . | nindent 4 }}
 spec:
   replicas: {{ .Values.replicas }}
-  {{- $named := list }}
-  {{- range .Values.secrets }}{{ $named = append $named .env }}{{ end }}
-  {{- if and .Values.database.secret (has "SLACK_APP_TOKEN" $named) (ge (int .Values.replicas) 5) }}
+  {{- $variables := include "countersign.variables" . | fromJson }}
+  {{- $mayUseSockets := or (hasKey $variables "SLACK_APP_TOKEN") .Values.envFrom }}
+  {{- if and .Values.database.secret $mayUseSockets (ge (int .Values.replicas) 5) }}
   # All five seats in Socket Mode are taken: one is left before another can have it.
   strategy:
     type: RollingUpdate

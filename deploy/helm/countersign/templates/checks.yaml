@@ -37,17 +37,38 @@
 {{- fail (printf "config: in a pod %s must be %s, not %v. Leave it out, or set it to that." (index . 0) (index . 2) $came) }}
 {{- end }}
 {{- end }}
-{{- $named := list }}
+{{- $named := list "COUNTERSIGN_CONFIG" }}
 {{- range .Values.secrets }}{{ $named = append $named .env }}{{ end }}
-{{- if not (has "SLACK_BOT_TOKEN" $named) }}
+{{- if .Values.database.secret }}{{ $named = append $named "DATABASE_URL" }}{{ end }}
+{{- range .Values.env }}
+{{- if has .name $named }}
+{{- fail (printf "env: %s is set already, by env, secrets, database or the chart itself. Set it once." .name) }}
+{{- end }}
+{{- if and (hasKey . "value") (has .name (list "SLACK_BOT_TOKEN" "SLACK_APP_TOKEN" "SLACK_SIGNING_SECRET")) }}
+{{- fail (printf "env: %s is a secret, and anybody who may read the Deployment would see its value. Put it into a Secret, and name that in secrets." .name) }}
+{{- end }}
+{{- $named = append $named .name }}
+{{- end }}
+{{- range $key, $labels := dict "podLabels" .Values.podLabels "reaper.podLabels" .Values.reaper.podLabels }}
+{{- range $label, $_ := $labels }}
+{{- if hasKey (include "countersign.labels" $ | fromYaml) $label }}
+{{- fail (printf "%s: the chart sets %s itself. Remove it." $key $label) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- if and (eq (toString .Values.serviceAccount.create) "false") .Values.serviceAccount.annotations }}
+{{- fail "serviceAccount.annotations: the chart does not create the account, so it can't annotate it. Annotate it yourself, or set serviceAccount.create to true." }}
+{{- end }}
+{{- /* The chart can't see which variables envFrom brings. */}}
+{{- if not (or .Values.envFrom (has "SLACK_BOT_TOKEN" $named)) }}
 {{- fail "secrets: SLACK_BOT_TOKEN is missing, and the bot needs it to start. Add it to secrets." }}
 {{- end }}
-{{- if not (or (has "SLACK_APP_TOKEN" $named) (has "SLACK_SIGNING_SECRET" $named)) }}
+{{- if not (or .Values.envFrom (has "SLACK_APP_TOKEN" $named) (has "SLACK_SIGNING_SECRET" $named)) }}
 {{- fail "secrets: add SLACK_APP_TOKEN for Socket Mode, or SLACK_SIGNING_SECRET for HTTP mode." }}
 {{- end }}
 {{- if and (has "SLACK_APP_TOKEN" $named) (gt (int .Values.replicas) 5) }}
 {{- fail "replicas: at most five in Socket Mode, because Slack allows ten sockets per app and each replica uses two. Use HTTP mode for more." }}
 {{- end }}
-{{- if and (has "SLACK_SIGNING_SECRET" $named) (not (has "SLACK_APP_TOKEN" $named)) (not .Values.http.enabled) }}
+{{- if and (has "SLACK_SIGNING_SECRET" $named) (not (has "SLACK_APP_TOKEN" $named)) (not .Values.envFrom) (not (include "countersign.hasService" .)) }}
 {{- fail "http.enabled: HTTP mode needs the Service. Set http.enabled to true." }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- if .Values.http.enabled }}
+{{- if include "countersign.hasService" . }}
 apiVersion: v1
 kind: Service
 metadata:
@@ -40,40 +40,3 @@ spec:
   maxUnavailable: 1
   selector:
     matchLabels: {{- include "countersign.selector" . | nindent 6 }}
-{{- if .Values.networkPolicy.enabled }}
----
-apiVersion: networking.k8s.io/v1
-kind: NetworkPolicy
-metadata:
-  name: {{ .Release.Name }}
-  namespace: {{ .Release.Namespace }}
-  labels: {{- include "countersign.labels" . | nindent 4 }}
-spec:
-  podSelector:
-    matchLabels: {{- include "countersign.selector" . | nindent 6 }}
-  policyTypes: [Ingress, Egress]
-  ingress:
-    - ports: [{ protocol: TCP, port: operations }]
-      {{- with .Values.networkPolicy.metricsFrom }}
-      from: {{- toYaml . | nindent 8 }}
-      {{- end }}
-    {{- if .Values.http.enabled }}
-    - ports: [{ protocol: TCP, port: http }]
-      {{- with .Values.networkPolicy.httpFrom }}
-      from: {{- toYaml . | nindent 8 }}
-      {{- end }}
-    {{- end }}
-  egress:
-    - ports: # names of hosts
-        - { protocol: UDP, port: 53 }
-        - { protocol: TCP, port: 53 }
-    {{- with .Values.networkPolicy.egressPorts }}
-    - ports:
-        {{- range . }}
-        - { protocol: TCP, port: {{ . }} }
-        {{- end }}
-    {{- end }}
-    {{- with .Values.networkPolicy.egress }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-{{- end }}

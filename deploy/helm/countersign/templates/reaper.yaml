@@ -77,7 +77,12 @@ spec:
     matchLabels: { app.kubernetes.io/name: countersign-reaper }
   template:
     metadata:
-      labels: { app.kubernetes.io/name: countersign-reaper }
+      labels:
+        app.kubernetes.io/name: countersign-reaper
+        {{- with .Values.reaper.podLabels }}{{- toYaml . | nindent 8 }}{{- end }}
+      {{- with .Values.reaper.podAnnotations }}
+      annotations: {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       serviceAccountName: {{ .Release.Name }}-reaper
       {{- with .Values.reaper.priorityClassName }}
@@ -88,12 +93,15 @@ spec:
         - name: {{ . }}
         {{- end }}
       {{- end }}
-      topologySpreadConstraints:
-        - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels: { app.kubernetes.io/name: countersign-reaper }
+      {{- /* It runs on the nodes that the bot may run on, unless it has keys of its own. The bot's pod affinity is about the bot's pods. */}}
+      {{- $ofBot := dict "nodeSelector" .Values.nodeSelector "tolerations" .Values.tolerations "affinity" (pick (.Values.affinity | default dict) "nodeAffinity") }}
+      {{- range $key, $value := $ofBot }}
+      {{- with ternary (get $.Values.reaper $key) $value (hasKey $.Values.reaper $key) }}
+      {{ $key }}: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- end }}
+      {{- $labels := dict "app.kubernetes.io/name" "countersign-reaper" }}
+      topologySpreadConstraints: {{- include "countersign.spread" (dict "constraints" .Values.reaper.topologySpreadConstraints "labels" $labels) | nindent 8 }}
       securityContext:
         runAsNonRoot: true
         seccompProfile: { type: RuntimeDefault }

@@ -1,0 +1,42 @@
+{{- /* Finds who connects to the bot's HTTP port. */}}
+
+{{- define "countersign.hasService" -}}
+{{- if or .Values.http.enabled (.Values.ingress).enabled }}true{{ end }}
+{{- end }}
+
+{{- /* JSON: the `namespaces` of the Alertmanagers that send alerts, and whether one of them `mayBeOutside` the cluster. */}}
+{{- define "countersign.alertSenders" -}}
+{{- $config := fromYaml .Values.config }}
+{{- $senders := dict "namespaces" list "mayBeOutside" false }}
+{{- if ($config.incidents).alerts }}
+  {{- $_ := set $senders "mayBeOutside" (empty $config.alertmanager) }}
+  {{- range $config.alertmanager }}
+    {{- $found := dict "ports" dict "namespaces" dict }}
+    {{- $shared := dict "found" $found "variables" dict "namespace" $.Release.Namespace }}
+    {{- include "countersign.addAddress" (dict "shared" $shared "at" "url" "value" (toString .url) "isPrivate" .allowPrivateNetwork) }}
+    {{- $_ := set $senders "namespaces" (concat $senders.namespaces (keys $found.namespaces) | uniq) }}
+    {{- if not $found.namespaces }}{{ $_ := set $senders "mayBeOutside" true }}{{ end }}
+  {{- end }}
+{{- end }}
+{{- toJson $senders }}
+{{- end }}
+
+{{- /* JSON: the paths that this configuration serves to callers outside the cluster. */}}
+{{- define "countersign.publicPaths" -}}
+{{- $config := fromYaml .Values.config }}
+{{- $variables := include "countersign.variables" . | fromJson }}
+{{- $hasGithubWebhook := false }}
+{{- range get $config "github-actions" | default list }}{{ if (.protects).webhookSecretEnv }}{{ $hasGithubWebhook = true }}{{ end }}{{ end }}
+{{- $isNeeded := dict
+  "/slack/events" (not (hasKey $variables "SLACK_APP_TOKEN"))
+  "/login" (hasKey $config "identity")
+  "/mcp" (hasKey $config "agents")
+  "/.well-known/oauth-protected-resource" (hasKey $config "agents")
+  "/approvals" (hasKey $config "approval-service")
+  "/github" $hasGithubWebhook
+  "/alertmanager" (include "countersign.alertSenders" . | fromJson).mayBeOutside
+  "/admission" ($config.http).admissionWebhook }}
+{{- $paths := list }}
+{{- range $path, $is := $isNeeded }}{{ if $is }}{{ $paths = append $paths (dict "path" $path) }}{{ end }}{{ end }}
+{{- toJson $paths }}
+{{- end }}
