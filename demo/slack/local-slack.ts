@@ -22,6 +22,8 @@ import type { DisconnectReason } from "./sockets.ts";
 export interface LocalSlackOptions {
   /** 0 for any free port. Only 127.0.0.1 is listened on. */
   readonly port: number;
+  /** The host in its own addresses, in place of 127.0.0.1: a name that a proxy resolves. */
+  readonly host?: string;
   readonly clock?: Clock;
   readonly users?: readonly User[];
   readonly channels?: readonly Channel[];

@@ -86,7 +86,7 @@ export async function startLocalSlack(options: LocalSlackOptions): Promise<Local
   const page = { greeting: options.greeting ?? [], completions: options.completions ?? [] };
   const server = createServer((request, response) => void route(inside, page, request, response));
   server.on("upgrade", sockets.upgrade);
-  url = await listen(server, options.port);
+  url = `http://${options.host ?? "127.0.0.1"}:${await listen(server, options.port)}`;
   const stopSaving = dataFile === undefined ? () => {} : keepSaved(dataFile, hub, state.snapshot);
   return makeLocalSlack(inside, {
     line,
@@ -105,13 +105,12 @@ export async function startLocalSlack(options: LocalSlackOptions): Promise<Local
   });
 }
 
-function listen(server: Server, port: number): Promise<string> {
+function listen(server: Server, port: number): Promise<number> {
   return new Promise((resolve, reject) => {
     server.once("error", reject);
     server.listen(port, "127.0.0.1", () => {
       const address = server.address();
-      const bound = typeof address === "object" && address !== null ? address.port : port;
-      resolve(`http://127.0.0.1:${bound}`);
+      resolve(typeof address === "object" && address !== null ? address.port : port);
     });
   });
 }

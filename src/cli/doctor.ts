@@ -38,6 +38,7 @@ import { checkHelm } from "./doctor/helm.ts";
 import { checkIdentity } from "./doctor/identity.ts";
 import { checkImpersonation } from "./doctor/impersonation.ts";
 import { checkKeys } from "./doctor/keys.ts";
+import { checkProxy } from "./doctor/proxy.ts";
 import { checkPublicServers } from "./doctor/public-servers.ts";
 import { checkQueue } from "./doctor/queue.ts";
 import { checkRights } from "./doctor/rights.ts";
@@ -58,6 +59,7 @@ export const doctor: CliRun = async (argv, env) => {
     process.stdout.write(findings.map((finding) => withoutSecrets(lineOf(finding), env)).join(""));
   };
   const config = checkConfigFile(file, report);
+  report(checkProxy());
   const auth = await trySlackToken("auth.test", env.SLACK_BOT_TOKEN, env);
   const socket = await trySlackToken("apps.connections.open", env.SLACK_APP_TOKEN, env);
   report(checkTokens({ auth, socket, hasSigningSecret: (env.SLACK_SIGNING_SECRET ?? "") !== "" }));

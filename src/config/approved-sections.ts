@@ -30,7 +30,8 @@ const limitsNeedingApproval: readonly string[] = ["slackGroupCacheTtl", "delegat
 
 /** Returns the parts of a validated file that need approval, as they were written. */
 export function partsNeedingApproval(file: JsonObject, more: readonly Section[] = []): JsonObject {
-  const names = [...wholeSections, ...more.filter((one) => one.needsApprovalToChange).map((one) => one.name)];
+  const approved = more.filter((one) => one.needsApprovalToChange || one.needsApprovalWith?.(file[one.name] ?? null));
+  const names = [...wholeSections, ...approved.map((one) => one.name)];
   const sections = names.flatMap((name) => (file[name] === undefined ? [] : [[name, file[name]]]));
   const limits = limitsIn(file, true);
   return Object.fromEntries([...sections, ...(Object.keys(limits).length === 0 ? [] : [["limits", limits]])]);

@@ -2,6 +2,7 @@
 
 import { casesSchema } from "../../src/cli/policy-tests/schema.ts";
 import { configSchema, configSchemaWith } from "../../src/config/schema.ts";
+import { auth } from "../../src/core/config/auth.ts";
 import { oldName, type Schema, type Section } from "../../src/core/config/settings.ts";
 import { isJsonObject } from "../../src/core/json/json.ts";
 
@@ -14,6 +15,7 @@ export function configReference(sections: readonly Section[] = []): string {
     "Where a list of names is asked for, one name alone will do. Durations are written as `90s`, `15m`, `2h` or `3d`.",
     "",
     ...section("The file", "", configSchemaWith(sections)),
+    ...section("`auth`", "auth", auth),
     ...section("A needed approval", "all[], any[]", configSchema.$defs?.need ?? {}),
   ];
   return `${lines.join("\n").trimEnd()}\n`;
@@ -50,6 +52,8 @@ function section(title: string, path: string, schema: Schema): readonly string[]
 function inner(path: string, schema: Schema): readonly string[] {
   // These have the keys of a step, which stand above them.
   if (path === "runbooks[].finally" || path === "runbooks[].steps[].undo") return [];
+  // Every outside system has the same keys here, which stand once at the end.
+  if (schema === auth) return [];
   const { additionalProperties: each } = schema;
   if (typeof each === "object" && each.properties !== undefined) return inner(`${path}.NAME`, each);
   if (schema.properties !== undefined) return section(`\`${path}\``, path, schema);
@@ -73,6 +77,7 @@ function row(key: string, schema: Schema, isRequired: boolean): string {
 }
 
 function valueWords(schema: Schema): string {
+  if (schema === auth) return "[map](#auth)";
   if (schema.enum !== undefined) return schema.enum.map((value) => `\`${String(value)}\``).join(", ");
   if (schema.items?.enum !== undefined) return `list of ${valueWords(schema.items)}`;
   if (schema.items?.$ref !== undefined) return "list of needed approvals";

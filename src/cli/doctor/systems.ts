@@ -2,7 +2,7 @@
 
 import type { Rule } from "../../core/policy/policy.ts";
 import { formatAllowingConditions, namesVerbsOf } from "../../core/policy/rule-verbs.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
@@ -12,6 +12,7 @@ import { configuredOf, type OpenedInstance, openInstance } from "../../integrati
 import type { ListedSystem } from "../../integrations/system/over-nats.ts";
 import { checkClusterLabel } from "./cluster-labels.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
+import { proxyHint } from "./proxy.ts";
 
 export const checkSystems: Check = async ({ config, secrets }) => {
   const configured = systems.flatMap((system) => configuredOf(system, config).map((one) => ({ system, one })));
@@ -73,13 +74,18 @@ async function checkInstance(
     const opened = openInstance(system, configured, named);
     if (!opened.isExamined) return ok(what, "It is configured, and not checked: it has no checkPath.");
     const wrong = await opened.examine().finally(opened.close);
-    if (wrong !== null) return fail(what, wrong.message, wrong.hint);
+    if (wrong !== null) return fail(what, wrong.message, fixOf(wrong, configured));
     const problem = (await checkOnCallMapping(opened)) ?? (await checkClusterLabel(system, opened));
     return problem ?? ok(what, "It answers and takes the credential.");
   } catch (error) {
     const fix = "Set what it names and see that its files can be read; the bot does not start without them.";
     return fail(what, errorMessage(error), fix);
   }
+}
+
+function fixOf({ code, hint }: Refusal, { url, privateAddresses }: Configured<unknown>): string {
+  const isHttp = url.startsWith("http");
+  return (isHttp && code === "target-unreachable" ? proxyHint(url, privateAddresses) : null) ?? hint;
 }
 
 /** Warns about people on call who are not mapped to a Slack user. */

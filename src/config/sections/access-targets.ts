@@ -1,10 +1,11 @@
 // Defines `access.targets`: systems besides Kubernetes in which people get temporary memberships.
 
 import type { AccessTargetConfig } from "../../core/config/access-targets.ts";
+import { auth, checkAuth } from "../../core/config/auth.ts";
 import * as s from "../../core/config/settings.ts";
 import { stableClaim as claim } from "../../core/config/stable-claim.ts";
 import type { JsonObject } from "../../core/json/json.ts";
-import { exactlyOne, uniqueNames, unlessText } from "../checks.ts";
+import { exactlyOne, keysIn, uniqueNames, unlessText } from "../checks.ts";
 import { allowPrivateNetwork, tokenEnv } from "../kinds.ts";
 
 const address = s.kind<string>({ type: "string", pattern: "^https://[^ @?#]{1,300}$" });
@@ -12,24 +13,20 @@ const identifier = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9][A-Za-
 const targetName = s.kind<string>({ type: "string", pattern: "^[a-z][a-z0-9-]{0,62}$" });
 const json = s.kind<JsonObject>({ type: "object", additionalProperties: true });
 
-const scim = s.object(
-  "Groups of an identity provider, by SCIM 2.0 (RFC 7644).",
-  ["base", "tokenEnv", "claim", "groups"],
-  {
-    base: address("The service provider's base URL.", { examples: ["https://idp.example.com/scim/v2"] }),
-    tokenEnv: tokenEnv("The environment variable with the bearer token.", "SCIM_TOKEN"),
-    userAttribute: s.choice(["id", "externalId"])("The attribute of users that has the value of the claim.", {
-      default: "externalId",
-    }),
-    claim: claim("The claim of the sign-in that identifies people: one with a permanent id.", { examples: ["sub"] }),
-    groups: s.map(
-      "Role → the group's `id`.",
-      identifier("The group's id.", { examples: ["e9e30dba-f08f-4109-8486-d5c6a331660a"] }),
-    ),
-  },
-);
+const scim = s.object("Groups of an identity provider, by SCIM 2.0 (RFC 7644).", ["base", "claim", "groups"], {
+  base: address("The service provider's base URL.", { examples: ["https://idp.example.com/scim/v2"] }),
+  tokenEnv: tokenEnv("The environment variable with the bearer token.", "SCIM_TOKEN"),
+  userAttribute: s.choice(["id", "externalId"])("The attribute of users that has the value of the claim.", {
+    default: "externalId",
+  }),
+  claim: claim("The claim of the sign-in that identifies people: one with a permanent id.", { examples: ["sub"] }),
+  groups: s.map(
+    "Role → the group's `id`.",
+    identifier("The group's id.", { examples: ["e9e30dba-f08f-4109-8486-d5c6a331660a"] }),
+  ),
+});
 
-const github = s.object("Teams of a GitHub organization.", ["organization", "tokenEnv", "claim", "teams"], {
+const github = s.object("Teams of a GitHub organization.", ["organization", "claim", "teams"], {
   organization: identifier("The organization. Only its members can join a team.", { examples: ["example-org"] }),
   tokenEnv: tokenEnv(
     "The environment variable with a token that can read and write the organization's members.",
@@ -52,7 +49,7 @@ const useCase = s.object("One use case.", ["id", "values"], {
 
 const dataos = s.object(
   "Use cases of DataOS, through its grant resources: docs/use/temporary-access.md.",
-  ["base", "tokenEnv", "claim", "useCases"],
+  ["base", "claim", "useCases"],
   {
     base: address("The instance's address.", { examples: ["https://example.dataos.app"] }),
     tokenEnv: tokenEnv("The environment variable with the API key.", "DATAOS_TOKEN"),
@@ -60,6 +57,8 @@ const dataos = s.object(
     useCases: s.map("Role → the use case: its `id`, and its `values` by authorization atom.", useCase),
   },
 );
+
+const kinds = ["scim", "github", "dataos"];
 
 const target = s.object(
   "One system: a name, and exactly one of `scim`, `github` and `dataos`.",
@@ -73,10 +72,18 @@ const target = s.object(
     scim,
     github,
     dataos,
+    auth,
     allowPrivateNetwork,
     caFile: s.file("A file of certificates (PEM) to trust for this system, in place of the usual ones."),
   },
-  { check: exactlyOne("Target", ["scim", "github", "dataos"]) },
+  {
+    check: (written) => [
+      ...exactlyOne("Target", kinds)(written),
+      ...keysIn(written, kinds).flatMap((kind) =>
+        checkAuth(written, { tokenEnv: [kind, "tokenEnv"], needsCredential: true }),
+      ),
+    ],
+  },
 );
 
 export const targets = s.list("Systems besides Kubernetes in which people can get temporary access.", target, {
@@ -88,7 +95,7 @@ export const targets = s.list("Systems besides Kubernetes in which people can ge
 export function targetConfigs(read: s.ValueOf<typeof targets>): readonly AccessTargetConfig[] {
   return read.flatMap((one): readonly AccessTargetConfig[] => {
     const { name, title = name, allowPrivateNetwork: privateAddresses, caFile = null } = one;
-    const common = { name, title, privateAddresses, caFile };
+    const common = { name, title, privateAddresses, caFile, ...(one.auth && { auth: one.auth }) };
     if (one.scim !== undefined) {
       const { groups, ...system } = one.scim;
       return [{ kind: "scim", ...common, ...system, roles: new Map(Object.entries(groups)) }];

@@ -1,4 +1,6 @@
 // Defines the `onCall` section: schedules from a static rotation, an iCalendar feed or PagerDuty.
+
+import { auth, checkAuth } from "../../core/config/auth.ts";
 import type { Config, OnCallConfig, RotationConfig, ScheduleConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
@@ -70,13 +72,14 @@ const calendar = s.object(
       somebody("Somebody."),
     ),
     ...remoteScheduleSettings,
+    auth,
   },
-  { check: isFreshEnough },
+  { check: (written) => [...isFreshEnough(written), ...checkAuth(written)] },
 );
 
 const pagerDuty = s.object(
   "A PagerDuty schedule, read through the REST API.",
-  ["schedule", "tokenEnv", "people"],
+  ["schedule", "people"],
   {
     schedule: s.kind<string>({ type: "string", pattern: "^[A-Z0-9]{4,40}$" })("The schedule's id.", {
       examples: ["PI7DH85"],
@@ -88,8 +91,9 @@ const pagerDuty = s.object(
       { default: "https://api.pagerduty.com", examples: ["https://api.eu.pagerduty.com"] },
     ),
     ...remoteScheduleSettings,
+    auth,
   },
-  { check: isFreshEnough },
+  { check: (written) => [...isFreshEnough(written), ...checkAuth(written, { needsCredential: true })] },
 );
 
 const schedule = s.object(

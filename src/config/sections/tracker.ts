@@ -1,5 +1,6 @@
 // Defines `incidents.tracker`: the issue tracker in which follow-ups become tickets.
 
+import { auth, checkAuth } from "../../core/config/auth.ts";
 import * as s from "../../core/config/settings.ts";
 import { trackerKinds } from "../../core/config/tracker.ts";
 import { at, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
@@ -16,6 +17,7 @@ export const tracker = s.object(
       examples: ["acme/shop"],
     }),
     tokenEnv: s.variable("The environment variable with its token; for Jira Cloud, EMAIL:TOKEN."),
+    auth,
     labels: s.names("Labels of each ticket.", { default: [] }),
     issueType: s.text("Jira only: the name or id of the issue type. Default: Task."),
     fields: s.kind<JsonObject>({ type: "object", additionalProperties: true })(
@@ -36,6 +38,7 @@ function problems(written: Json): readonly s.Problem[] {
   const shape = isJira ? /^[A-Z][A-Z0-9_]*$/ : kind === "github" ? /^[\w-]+\/\.?\w[\w.-]*$/ : /^\w[\w./-]*$/;
   const isUnsafe = textAt(written, "url").startsWith("http:") && at(written, "allowPrivateNetwork") !== true;
   return [
+    ...checkAuth(written),
     ...(shape.test(project)
       ? []
       : [{ path: ["project"], says: `Write it like ${isJira ? "OPS" : "acme/shop"}.`, came: project }]),

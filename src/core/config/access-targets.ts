@@ -1,13 +1,15 @@
 // Configuration types of the systems besides Kubernetes that grant access: SCIM, GitHub and DataOS.
 import { digestOf, shortDigest } from "../json/digest.ts";
 import type { JsonObject } from "../json/json.ts";
+import type { AuthConfig } from "./auth.ts";
 
 interface CommonTarget {
   /** The name that catalogue roles use in `on`. */
   readonly name: string;
   readonly title: string;
-  /** The environment variable that holds the credential. */
-  readonly tokenEnv: string;
+  /** The environment variable that holds the credential, unless `auth` has one. */
+  readonly tokenEnv?: string;
+  readonly auth?: AuthConfig;
   /** The sign-in claim that identifies people in this system. */
   readonly claim: string;
   /** Whether its address may be in a private network. */

@@ -8,6 +8,7 @@ import type { AccessConfig } from "../records/access.ts";
 import type { AgentsConfig } from "../records/agent.ts";
 import type { IncidentsConfig } from "../records/incident.ts";
 import type { Runbook } from "../runbooks/runbook.ts";
+import type { AuthConfig } from "./auth.ts";
 import type { Prices } from "./prices.ts";
 
 export interface Config {
@@ -234,13 +235,14 @@ export type ScheduleConfig =
   | (RemoteSchedule & {
       readonly kind: "pagerduty";
       readonly schedule: string;
-      /** The environment variable that holds the API key. */
-      readonly tokenEnv: string;
+      /** The environment variable that holds the API key, unless `auth` has a credential. */
+      readonly tokenEnv?: string;
       readonly api: string;
     });
 
 interface RemoteSchedule {
   readonly name: string;
+  readonly auth?: AuthConfig;
   /** The schedule provider's name for a person → Slack's member id. */
   readonly people: ReadonlyMap<string, string>;
   readonly refreshMs: number;

@@ -185,6 +185,8 @@ export interface Section<Value = unknown> {
   readonly setting: Setting<Value>;
   /** A change of it needs approval, as a change of the policy does. */
   readonly needsApprovalToChange: boolean;
+  /** Whether it needs that approval because of what is written in it. */
+  readonly needsApprovalWith?: (written: Json) => boolean;
 }
 
 /** null where the file does not have it. */

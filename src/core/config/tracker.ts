@@ -1,5 +1,6 @@
 // The configuration of the issue tracker that gets follow-ups.
 import type { JsonObject } from "../json/json.ts";
+import type { AuthConfig } from "./auth.ts";
 
 export const trackerKinds = ["github", "gitlab", "jira-cloud", "jira-data-center"] as const;
 
@@ -15,6 +16,7 @@ export interface TrackerSettings {
 export interface TrackerConfig extends TrackerSettings {
   readonly url: string;
   readonly tokenEnv?: string;
+  readonly auth?: AuthConfig;
   readonly caFile?: string;
   readonly allowPrivateNetwork: boolean;
 }

@@ -16,20 +16,27 @@ import { alertSource } from "./source.ts";
 
 const settings = s.object("Its own settings.", [], {
   longestSilence: s.duration("How long a silence may last.", { default: "24h" }),
+  tenant: s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9!_.*'()-]{1,150}$" })(
+    "Its tenant in Mimir or Cortex, sent as X-Scope-OrgID. By default it gets none.",
+    { examples: ["shop"] },
+  ),
 });
 
 export const system = defineSystem<Alertmanager, s.ValueOf<typeof settings>>({
   name: "alertmanager",
   title: "Alertmanager",
   settings,
-  open: (api, { longestSilenceMs }) => ({
-    alerts: (matchers) => alerts(api, matchers),
-    silences: (which) => silences(api, which?.withExpired === true),
-    startedAt: () => startedAt(api),
-    send: (ask, deadlineMs) => send(api, { ...ask, signal: AbortSignal.timeout(deadlineMs) }),
-    longestSilenceMs,
-    view: emptyView,
-  }),
+  open(server, { longestSilenceMs, tenant }) {
+    const api = tenant === undefined ? server : server.withHeaders({ "x-scope-orgid": tenant });
+    return {
+      alerts: (matchers) => alerts(api, matchers),
+      silences: (which) => silences(api, which?.withExpired === true),
+      startedAt: () => startedAt(api),
+      send: (ask, deadlineMs) => send(api, { ...ask, signal: AbortSignal.timeout(deadlineMs) }),
+      longestSilenceMs,
+      view: emptyView,
+    };
+  },
   inView: (port, view) => ({ ...port, view }),
   effects,
   signals: (port) => ({ ...signals(port), source: alertSource(port) }),

@@ -1,5 +1,6 @@
 // The configuration schema of a GitHub Actions server, apart from its address and token.
 
+import { authorizationsIn } from "../../core/config/auth.ts";
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import { readDuration } from "../../core/verbs/params.ts";
@@ -56,6 +57,8 @@ function check(written: Json): readonly s.Problem[] {
   if (has("protects") && !has("app"))
     problems.push({ path: ["protects"], says: "Only a GitHub App can be a protection rule. Add “app”." });
   if (has("app") && has("tokenEnv")) problems.push({ path: ["tokenEnv"], says: "Write either “app” or “tokenEnv”." });
+  for (const path of has("app") ? authorizationsIn(written) : [])
+    problems.push({ path, says: `Write either “app” or “${path.join(".")}”.` });
   if (typeof everyMs === "number" && everyMs < 10_000)
     problems.push({ path: ["protects", "pollEvery"], says: "Write 10s or more: GitHub limits the calls per hour." });
   return problems;

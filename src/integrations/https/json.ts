@@ -4,8 +4,9 @@ import { isJsonObject, type Json } from "../../core/json/json.ts";
 import { type JsonProblem, jsonLimits } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { type Authenticator, callWith } from "./authenticator.ts";
 import { serverErrorMessage } from "./error-message.ts";
-import { type CallOptions, call, tooLarge } from "./get.ts";
+import { type CallOptions, type CallResult, call, tooLarge } from "./get.ts";
 
 export interface JsonApiSettings {
   /** The system's name in messages. */
@@ -18,6 +19,8 @@ export interface JsonApiSettings {
   readonly ca?: string;
   /** Values that are redacted from every response. */
   readonly secrets?: readonly string[];
+  /** Adds to each call what `headers` can't hold. */
+  readonly authenticator?: Authenticator;
 }
 
 export type JsonAnswer =
@@ -84,9 +87,14 @@ export class JsonApi {
     });
   }
 
-  /** The last 4 MB of a text. One redirect is followed, under the same address rules and without any of the headers. */
+  /** The same server with further headers on every call. */
+  withHeaders(headers: Readonly<Record<string, string>>): JsonApi {
+    return new JsonApi({ ...this.#settings, headers: { ...this.#settings.headers, ...headers } });
+  }
+
+  /** The last 4 MB of a text. One redirect is followed, under the same address rules and without any header or credential. */
   async download(path: string): Promise<string | Refusal> {
-    const { base, headers, privateAddresses, ca, secrets } = this.#settings;
+    const { base, headers, privateAddresses, ca } = this.#settings;
     const how = {
       method: "GET",
       maxBytes,
@@ -97,11 +105,11 @@ export class JsonApi {
     } as const;
     const url = new URL(`${base.replace(/\/+$/, "")}${path}`);
     const locations: string[] = [];
-    const first = await call(url, { ...how, headers, onRedirect: (to) => locations.push(to) });
+    const first = await this.#call(url, { ...how, headers, isRead: true, onRedirect: (to) => locations.push(to) });
     const next = locations[0] === undefined ? null : URL.parse(locations[0], url.href);
     const got = next?.protocol === url.protocol ? await call(next, { ...how, headers: {} }) : first;
     if (got.kind !== "answer") return this.unreachable(got.why);
-    return got.status === 200 ? withoutSecrets(got.text, secrets) : this.says(`it answered ${got.status}`);
+    return got.status === 200 ? this.#redacted(got.text) : this.says(`it answered ${got.status}`);
   }
 
   /**
@@ -115,7 +123,8 @@ export class JsonApi {
     const url = new URL(ask.path === "" ? base : `${base.replace(/\/+$/, "")}${ask.path}`);
     for (const [name, values] of Object.entries(ask.query ?? {}))
       for (const value of [values].flat()) url.searchParams.append(name, value);
-    const called = await call(url, {
+    const called = await this.#call(url, {
+      isRead,
       method: ask.method,
       maxBytes,
       timeoutMs,
@@ -128,7 +137,7 @@ export class JsonApi {
     if (called.kind === "failed") return this.#away(called.why);
     if (called.kind === "unanswered")
       return isRead ? this.#away(called.why) : { kind: "unknown", says: `${system}: ${called.why}` };
-    const text = withoutSecrets(called.text, this.#settings.secrets);
+    const text = this.#redacted(called.text);
     const read = await readLargeJson(text, jsonLimits.outsideSystem);
     const body = read.kind === "json" ? read.value : null;
     const { status } = called;
@@ -182,6 +191,18 @@ export class JsonApi {
     return refuse("target-refuses", `${system} says no: ${why}.`, "Ask whoever runs it.");
   }
 
+  #call(url: URL, calling: CallOptions & { readonly isRead: boolean }): Promise<CallResult> {
+    const { authenticator } = this.#settings;
+    return authenticator === undefined ? call(url, calling) : callWith(authenticator, url, calling);
+  }
+
+  #redacted(text: string): string {
+    const { secrets = [], authenticator } = this.#settings;
+    // The longest first: one may contain another.
+    const all = [...secrets, ...(authenticator?.secrets() ?? [])].toSorted((a, b) => b.length - a.length);
+    return withoutSecrets(text, all);
+  }
+
   #away(why: string): JsonAnswer {
     return { kind: "refused", refusal: this.unreachable(why), why };
   }
@@ -205,7 +226,7 @@ export class JsonApi {
 }
 
 /** A server may repeat what it was sent; in JSON a slash may be written as `\/`. */
-function withoutSecrets(text: string, secrets: readonly string[] = []): string {
+function withoutSecrets(text: string, secrets: readonly string[]): string {
   const forms = secrets.flatMap((secret) => {
     const inJson = JSON.stringify(secret).slice(1, -1);
     return [secret, inJson, inJson.replaceAll("/", "\\/")];

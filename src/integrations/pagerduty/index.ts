@@ -6,7 +6,7 @@ import { onCalls } from "./on-calls.ts";
 export const pagerduty = defineSystem({
   name: "pagerduty",
   title: "PagerDuty",
-  configured: schedules("pagerduty", ({ name, schedule, people, api: url, tokenEnv }) => ({
+  configured: schedules("pagerduty", ({ name, schedule, people, api: url, tokenEnv = null }) => ({
     url,
     tokenEnv,
     settings: { name, schedule, people },

@@ -13,12 +13,13 @@ export function accessTargets<Kind extends AccessTargetConfig["kind"], Settings>
   const isOfKind = (target: AccessTargetConfig): target is Target<Kind> => target.kind === kind;
   return ({ access }) =>
     access.targets.filter(isOfKind).map((target) => {
-      const { name, title, tokenEnv, caFile, privateAddresses } = target;
+      const { name, title, tokenEnv = null, auth, caFile, privateAddresses } = target;
       return {
         name,
         title,
         called: `access target ${name}`,
         tokenEnv,
+        auth,
         caFile,
         privateAddresses,
         clusters: [],

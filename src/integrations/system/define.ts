@@ -1,5 +1,6 @@
 // Defines an outside system as one value, from which its configuration, health checks and verbs are derived.
 
+import type { AuthConfig } from "../../core/config/auth.ts";
 import type { ClusterScope, ClusterView } from "../../core/config/cluster-scope.ts";
 import type { Config } from "../../core/config/config.ts";
 import type { Setting } from "../../core/config/settings.ts";
@@ -37,6 +38,7 @@ export interface Configured<Settings = undefined> {
   readonly url: string;
   /** The environment variable that holds the token; null: it asks for none. */
   readonly tokenEnv: string | null;
+  readonly auth?: AuthConfig | undefined;
   /** Of a NATS server: the user whose password the token is. */
   readonly user?: string;
   readonly caFile: string | null;

@@ -2,10 +2,10 @@
 
 import { emptyScope, viewOf } from "../../core/config/cluster-scope.ts";
 import type { Config } from "../../core/config/config.ts";
-import { readLimited } from "../../core/files/read-limited.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { BrokerAddress, OpenBroker } from "../../core/ports/broker.ts";
 import type { ChangeMarks } from "../../core/ports/change-marks.ts";
+import type { Clock } from "../../core/ports/clock.ts";
 import type { EffectSystem, Effects } from "../../core/ports/effects.ts";
 import type { Gauge } from "../../core/ports/gauge.ts";
 import type { LogSearch } from "../../core/ports/log-search.ts";
@@ -18,7 +18,9 @@ import type { Tracker } from "../../core/ports/tracker.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { JsonApi } from "../https/json.ts";
 import { openNats } from "../nats/broker.ts";
+import { openAuth, withoutScheme } from "./auth.ts";
 import { portsByCluster } from "./by-cluster.ts";
+import { certificatesIn } from "./credential-files.ts";
 import type { AnySystem, Configured } from "./define.ts";
 import { isOverNats, type ListedSystem } from "./over-nats.ts";
 import { serversOf } from "./section.ts";
@@ -150,12 +152,15 @@ export function apiOf(
   { headers = { accept: "application/json" }, authorization = (token) => `Bearer ${token}`, ...more }: Credentials,
   configured: Configured<unknown>,
   named: SecretLookup,
+  // Servers judge tokens and signatures by the real time, whichever clock the bot runs on.
+  clock: Pick<Clock, "now"> = Date,
 ): JsonApi {
-  const { title, called, caFile, privateAddresses } = configured;
-  const { base, token, secrets } = filledIn(configured, named);
+  const { title, called, caFile, privateAddresses, auth } = configured;
+  const { base, token, secrets, secretIn } = filledIn(configured, named);
+  const authenticator = auth && openAuth(auth, { called, privateAddresses, secretIn, authorization, clock });
   const credential = token === null ? null : authorization(token);
   // Some systems take the token encoded, and may echo that form.
-  if (credential !== null) secrets.push(credential.slice(credential.indexOf(" ") + 1));
+  if (credential !== null) secrets.push(withoutScheme(credential));
   if (more.hasSecretAddress === true) secrets.push(new URL(base).pathname);
   // A port is no secret, and its digits appear in many other numbers.
   const { port } = new URL(base);
@@ -163,6 +168,7 @@ export function apiOf(
     system: title,
     base,
     privateAddresses,
+    ...(authenticator && { authenticator }),
     secrets: secrets.filter((one) => one !== port),
     headers: { ...headers, ...(credential === null ? {} : { authorization: credential }) },
     ...(caFile === null ? {} : { ca: certificatesIn(caFile, called) }),
@@ -190,13 +196,5 @@ function filledIn({ called, url, tokenEnv }: Configured<unknown>, named: SecretL
     return value;
   });
   if (!URL.canParse(base)) throw new Error(`The ${called} has an address that is none.`);
-  return { base, token, secrets };
-}
-
-function certificatesIn(file: string, called: string): string {
-  try {
-    return readLimited(file).toString();
-  } catch (cause) {
-    throw new Error(`${file}, the caFile of the ${called}, cannot be read.`, { cause });
-  }
+  return { base, token, secrets, secretIn };
 }

@@ -15,9 +15,9 @@ export function schedules<Kind extends HostedSchedule["kind"], Settings>(
   const isOfKind = (schedule: ScheduleConfig): schedule is Schedule<Kind> => schedule.kind === kind;
   return ({ onCall }) =>
     onCall.schedules.filter(isOfKind).map((schedule) => {
-      const { name, privateAddresses } = schedule;
+      const { name, auth, privateAddresses } = schedule;
       const called = `on-call schedule ${name}`;
-      return { name, title: called, called, caFile: null, privateAddresses, clusters: [], ...read(schedule) };
+      return { name, title: called, called, auth, caFile: null, privateAddresses, clusters: [], ...read(schedule) };
     });
 }
 

@@ -1,8 +1,9 @@
 // Builds and reads an outside system's configuration section: a list of servers with common and own settings.
+import { auth, checkAuth } from "../../core/config/auth.ts";
 import { clusterFieldKeys, clusterLabelKeys, scopeOf } from "../../core/config/cluster-settings.ts";
 import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
-import { isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
+import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { AnySystem, Configured } from "./define.ts";
 import { isOverNats } from "./over-nats.ts";
 
@@ -30,7 +31,8 @@ const common = {
     default: false,
   }),
 };
-const server = s.object("One server.", ["url"], common);
+const overHttp = { ...common, auth };
+const server = s.object("One server.", ["url"], overHttp);
 
 const natsAddress = s.kind<string>({ type: "string", pattern: "^(tls|nats)://[^ @?#/]{1,300}$" });
 const natsServer = s.object("One NATS server.", ["url"], {
@@ -50,8 +52,8 @@ type Sectioned = Pick<
   "name" | "title" | "settings" | "effects" | "logs" | "traces" | "gauge" | "signals" | "pages"
 >;
 
-const withLabel = s.object("One server.", ["url"], { ...common, ...clusterLabelKeys });
-const withField = s.object("One server.", ["url"], { ...common, ...clusterFieldKeys });
+const withLabel = s.object("One server.", ["url"], { ...overHttp, ...clusterLabelKeys });
+const withField = s.object("One server.", ["url"], { ...overHttp, ...clusterFieldKeys });
 
 /** Every system that holds data about places in clusters gets the cluster label. */
 function serverOf(system: Sectioned) {
@@ -62,18 +64,26 @@ function serverOf(system: Sectioned) {
 
 export const takesClusterLabel = (system: Sectioned): boolean => "clusterLabel" in serverOf(system).properties;
 
-/** Edits of the section need approval if the bot can make changes in that system. */
+/**
+ * Edits of the section need approval if the bot can make changes in that system, or if a server has `auth`. That can
+ * send any file of the bot, or a token of its cloud identity, to the server's address.
+ */
 export function sectionOf(system: Sectioned): s.Section {
   const { name: key, title, settings, effects } = system;
   const base = serverOf(system);
   const own = settings?.properties ?? {};
   const required = ["url", ...(settings?.required ?? [])];
-  const check = settings?.[s.check];
-  const one = { ...base, ...(check && { [s.check]: check }), required, properties: { ...base.properties, ...own } };
+  const check: s.Check = (written) => [...(settings?.[s.check]?.(written) ?? []), ...checkAuth(written)];
+  const one = { ...base, [s.check]: check, required, properties: { ...base.properties, ...own } };
   const servers = s.list(`Servers of ${title}, for instance one for each cluster.`, one, {
     check: (written) => [...duplicateNames(written, key, title), ...unsafe(written)],
   });
-  return { name: key, setting: servers, needsApprovalToChange: effects !== undefined };
+  return {
+    name: key,
+    setting: servers,
+    needsApprovalToChange: effects !== undefined,
+    needsApprovalWith: (written) => listAt(written).some((one) => at(one, "auth") !== undefined),
+  };
 }
 
 /** Reads the servers from a validated file. Throws for a cluster that is not configured, naming it. */

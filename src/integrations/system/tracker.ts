@@ -15,10 +15,9 @@ export function trackerOf(name: string, title: string, kinds: readonly TrackerSe
     title,
     configured({ incidents: { tracker } }: Config): readonly Configured<TrackerSettings>[] {
       if (tracker === undefined || !kinds.includes(tracker.kind)) return [];
-      const { url, tokenEnv = null, caFile = null, allowPrivateNetwork: privateAddresses, ...settings } = tracker;
-      return [
-        { name, title, called: `tracker ${title}`, url, tokenEnv, caFile, privateAddresses, clusters: [], settings },
-      ];
+      const { url, auth, tokenEnv = null, caFile = null, allowPrivateNetwork: privateAddresses, ...settings } = tracker;
+      const called = `tracker ${title}`;
+      return [{ name, title, called, url, tokenEnv, auth, caFile, privateAddresses, clusters: [], settings }];
     },
     examine: (port: Tracker) => port.examine(),
     tracker: (port: Tracker) => port,

@@ -1,0 +1,37 @@
+// Names the proxy that the environment sets, and says when a server that failed behind it belongs in NO_PROXY.
+import { isIP } from "node:net";
+import { errorMessage } from "../../core/text/error-message.ts";
+import { checkIpAddress } from "../../integrations/https/addresses.ts";
+import { namedProxies, proxyFor } from "../../integrations/https/proxy.ts";
+import { hostOf } from "../../integrations/https/tunnel.ts";
+import { type Finding, fail, ok } from "./finding.ts";
+
+/** No finding where no proxy is set. */
+export function checkProxy(): readonly Finding[] {
+  try {
+    const named = namedProxies().map(({ source, origin }) => `${source} is ${origin}`);
+    return named.length === 0 ? [] : [ok("proxy", `${named.join(", and ")}. Hosts in NO_PROXY are called directly.`)];
+  } catch (error) {
+    return [
+      fail("proxy", `${errorMessage(error)}.`, "Correct or unset it. Until then, the calls that it is for fail."),
+    ];
+  }
+}
+
+/** What to do about a server that could not be reached; null if it is called directly. */
+export function proxyHint(address: string, mayBePrivate: boolean): string | null {
+  // Its port or path may be a variable's name.
+  const url = URL.parse(address.replaceAll(/\$\{\w+\}/g, "1"));
+  const proxy = url === null ? null : proxyFor(url);
+  if (url === null || proxy === null) return null;
+  const host = hostOf(url);
+  const way = `It is called through the proxy ${proxy.origin} of ${proxy.source}.`;
+  return mayBePrivate || looksInternal(host)
+    ? `${way} It is probably in your own network: add ${host} to NO_PROXY.`
+    : `${way} Let the proxy connect to ${url.host}, or add ${host} to NO_PROXY.`;
+}
+
+function looksInternal(host: string): boolean {
+  if (isIP(host) !== 0) return checkIpAddress(host, { privateAddresses: false }) !== null;
+  return !host.includes(".") || /\.(svc|local|internal)$/.test(host);
+}

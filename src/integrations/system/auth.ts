@@ -1,0 +1,129 @@
+// Turns a server's `auth` into the credential of each call, and lists the secrets that answers must not show.
+import type { AuthConfig } from "../../core/config/auth.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import { awsSigner, azureTokens, CredentialError, googleTokens, type TokenSource } from "../cloud/index.ts";
+import type { Authenticator, Credential } from "../https/authenticator.ts";
+import type { CallOptions } from "../https/get.ts";
+import { certificatesIn, clientCertificateIn, tokenIn } from "./credential-files.ts";
+import { encodedClient, oauth2Tokens } from "./oauth2.ts";
+
+export interface AuthContext {
+  /** The server's name in messages to the admin. */
+  readonly called: string;
+  readonly privateAddresses: boolean;
+  /** Returns an environment variable's value. Throws if it is not set. */
+  readonly secretIn: (variable: string) => string;
+  /** The system's own form of the Authorization header for a token. */
+  readonly authorization: (token: string) => string;
+  readonly clock: Pick<Clock, "now">;
+}
+
+interface Authorized extends Pick<Credential, "headers" | "reject"> {
+  readonly secrets: readonly string[];
+}
+
+type Authorize = (url: URL, calling: CallOptions) => Promise<Authorized>;
+
+/** A log system may show an earlier token that is still valid. */
+const keptSecrets = 32;
+
+/** Calls nobody. Throws, naming the server and the culprit, if a variable is not set or a file is unfit. */
+export function openAuth(auth: AuthConfig, context: AuthContext): Authenticator {
+  const { clientCertificate: files, tokenFile } = auth;
+  try {
+    if (tokenFile !== undefined) tokenIn(tokenFile);
+    if (files !== undefined) clientCertificateIn(files);
+  } catch (error) {
+    throw new Error(`The ${context.called} has no credential: ${reasonOf(error)}.`);
+  }
+  const extra = extraHeaders(auth, context);
+  const authorize = authorizerOf(auth, context);
+  const latest = new Set<string>();
+  return {
+    secrets: () => [...extra.secrets, ...latest],
+    async credentialFor(url, calling) {
+      try {
+        const { secrets, headers, ...rest } = await authorize(url, {
+          ...calling,
+          headers: { ...calling.headers, ...extra.headers },
+        });
+        for (const secret of secrets) {
+          latest.delete(secret);
+          latest.add(secret);
+        }
+        for (const old of [...latest].slice(0, -keptSecrets)) latest.delete(old);
+        const certificate = files && { clientCertificate: clientCertificateIn(files) };
+        return { ...rest, ...certificate, headers: { ...extra.headers, ...headers } };
+      } catch (error) {
+        return { why: reasonOf(error) };
+      }
+    },
+  };
+}
+
+/** Any other error may quote a secret. */
+const reasonOf = (error: unknown): string =>
+  error instanceof CredentialError ? error.message : "the bot could not make its credential";
+
+/** What follows the scheme, which a server may echo on its own. */
+export const withoutScheme = (value: string): string => value.slice(value.indexOf(" ") + 1);
+
+function extraHeaders({ headers = {}, headersEnv = {} }: AuthConfig, { secretIn, called }: AuthContext): Authorized {
+  const secret = Object.entries(headersEnv).map(([name, variable]) => {
+    const value = secretIn(variable);
+    if (!/^[!-~]([ -~]*[!-~])?$/.test(value))
+      throw new Error(`${variable}, of the ${called}, has characters that a header cannot hold.`);
+    return [name, value] as const;
+  });
+  return {
+    headers: Object.fromEntries(
+      [...Object.entries(headers), ...secret].map(([name, value]) => [name.toLowerCase(), value]),
+    ),
+    secrets: secret.flatMap(([name, value]) =>
+      /authorization$/i.test(name) ? [value, withoutScheme(value)] : [value],
+    ),
+  };
+}
+
+function authorizerOf({ basic, tokenFile, oauth2, aws, google, azure }: AuthConfig, context: AuthContext): Authorize {
+  const { called, privateAddresses, secretIn, clock } = context;
+  if (basic !== undefined) {
+    const password = secretIn(basic.passwordEnv);
+    const encoded = Buffer.from(`${basic.user}:${password}`).toString("base64");
+    return async () => ({ headers: { authorization: `Basic ${encoded}` }, secrets: [password, encoded] });
+  }
+  if (tokenFile !== undefined)
+    return async () => {
+      const token = tokenIn(tokenFile);
+      const authorization = context.authorization(token);
+      return { headers: { authorization }, secrets: [token, withoutScheme(authorization)] };
+    };
+  if (oauth2 !== undefined) {
+    const ca = oauth2.caFile === undefined ? {} : { ca: certificatesIn(oauth2.caFile, called) };
+    const client = { ...oauth2, ...ca, privateAddresses, secret: secretIn(oauth2.clientSecretEnv) };
+    return bearer(oauth2Tokens(client, clock), [client.secret, encodedClient(client)]);
+  }
+  if (aws !== undefined) {
+    const signer = awsSigner(aws, clock);
+    return async (url, { method, headers: given, body = "" }) => {
+      const headers = await signer.sign({ method, url, headers: given, body });
+      // AWS quotes the session token when it rejects a signature.
+      const token = headers["x-amz-security-token"];
+      return { headers, secrets: token === undefined ? [] : [token] };
+    };
+  }
+  if (google !== undefined) return bearer(googleTokens(google, clock));
+  if (azure !== undefined) return bearer(azureTokens(azure, clock));
+  return async () => ({ headers: {}, secrets: [] });
+}
+
+function bearer(tokens: TokenSource, secrets: readonly string[] = []): Authorize {
+  return async () => {
+    const token = await tokens.get();
+    return {
+      headers: { authorization: `Bearer ${token}` },
+      secrets: [...secrets, token],
+      reject: () => tokens.reject(token),
+    };
+  };
+}

@@ -1,0 +1,47 @@
+// Reads the files that a server's configuration names. No error quotes their content.
+import { createSecureContext } from "node:tls";
+import type { AuthConfig } from "../../core/config/auth.ts";
+import { mebibyte, readLimited } from "../../core/files/read-limited.ts";
+import { CredentialError } from "../cloud/index.ts";
+import type { ClientCertificate } from "../https/get.ts";
+
+export function certificatesIn(file: string, called: string): string {
+  try {
+    return readLimited(file).toString();
+  } catch (cause) {
+    throw new Error(`${file}, the caFile of the ${called}, cannot be read.`, { cause });
+  }
+}
+
+/** Throws `CredentialError`. */
+export function tokenIn(file: string): string {
+  const token = textIn(file, "tokenFile").trim();
+  // The token must not be able to start another header.
+  if (!/^[!-~]+$/.test(token)) throw new CredentialError(`its tokenFile ${file} is empty, or has more than a token`);
+  return token;
+}
+
+/** Throws `CredentialError`, also in the moment of a rotation when only one of the two files is new. */
+export function clientCertificateIn({
+  certFile,
+  keyFile,
+}: NonNullable<AuthConfig["clientCertificate"]>): ClientCertificate {
+  const pair = { cert: textIn(certFile, "certFile"), key: textIn(keyFile, "keyFile") };
+  try {
+    // Node takes an empty text for no certificate.
+    if (pair.cert !== "" && pair.key !== "" && createSecureContext(pair)) return pair;
+  } catch {
+    // The message below says more than OpenSSL's.
+  }
+  throw new CredentialError(
+    `${certFile} and ${keyFile} are not a certificate and its key, as PEM without a passphrase`,
+  );
+}
+
+function textIn(file: string, key: string): string {
+  try {
+    return readLimited(file, mebibyte).toString();
+  } catch (error) {
+    throw new CredentialError(`its ${key} ${file} cannot be read (${(error as NodeJS.ErrnoException).code})`);
+  }
+}
