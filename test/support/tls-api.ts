@@ -35,10 +35,14 @@ export interface TlsApi {
   stop(): Promise<void>;
 }
 
-export async function startTlsApi(answer: (call: ApiCall) => ApiAnswer): Promise<TlsApi> {
+/** Its certificate is for 127.0.0.1 and for `hosts`. */
+export async function startTlsApi(
+  answer: (call: ApiCall) => ApiAnswer,
+  hosts: readonly string[] = [],
+): Promise<TlsApi> {
   const validity = validAround(new Date());
   const authority = newAuthority("test", validity);
-  const leaf = issue(authority, { commonName: "stand-in", use: "server", ips: ["127.0.0.1"] }, validity);
+  const leaf = issue(authority, { commonName: "stand-in", use: "server", ips: ["127.0.0.1"], hosts }, validity);
   const calls: ApiCall[] = [];
   const troubles: { readonly method: string; readonly trouble: ApiFault }[] = [];
   const server = createServer({ key: leaf.keyPem, cert: leaf.certificatePem }, (request, response) => {

@@ -83,9 +83,11 @@ async function checkInstance(
   }
 }
 
-function fixOf({ code, hint }: Refusal, { url, privateAddresses }: Configured<unknown>): string {
-  const isHttp = url.startsWith("http");
-  return (isHttp && code === "target-unreachable" ? proxyHint(url, privateAddresses) : null) ?? hint;
+/** The proxy matters only where no answer came. */
+function fixOf({ message, hint }: Refusal, { url, auth, privateAddresses }: Configured<unknown>): string {
+  const address = (message.includes("its token endpoint") ? auth?.oauth2?.tokenUrl : undefined) ?? url;
+  const isUnanswered = address.startsWith("http") && /the proxy \S+ of|answer in time|is unreachable/.test(message);
+  return (isUnanswered ? proxyHint(address, privateAddresses) : null) ?? hint;
 }
 
 /** Warns about people on call who are not mapped to a Slack user. */

@@ -1,0 +1,86 @@
+// Tests `auth` in the configuration: where it may stand, what contradicts it, and that it needs approval.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { loadContext } from "../../../src/app/load-context.ts";
+import { isConfigErrors, withPolicy } from "../../../src/config/load.ts";
+import type { Config } from "../../../src/core/config/config.ts";
+import { systems } from "../../../src/integrations/index.ts";
+import { configuredOf } from "../../../src/integrations/system/open.ts";
+import { isOverNats } from "../../../src/integrations/system/over-nats.ts";
+import { configWith, errorsOf } from "./open-server.ts";
+
+const basic = "basic: { user: bot, passwordEnv: P }";
+const oauth2 = (more: string) => `oauth2: { clientId: c, clientSecretEnv: S, ${more} }`;
+const server = (keys: string, auth: string, section = "prometheus") =>
+  `${section}:\n  - { ${keys.includes("url") ? "" : "url: https://a.example, "}${keys}\n      auth: { ${auth} } }`;
+const scim = (keys: string, more = "") =>
+  `access: { roles: [], targets: [{ name: idp, scim: { base: "https://a.example", claim: sub, groups: { sre: g1 }, ${keys} }, ${more} }] }`;
+const pagerDuty = (keys: string) =>
+  `onCall: { schedules: [{ name: web, pagerduty: { schedule: PI7DH85, people: {}, ${keys} } }] }`;
+
+const wrong: readonly (readonly [string, RegExp])[] = [
+  [server("tokenEnv: T,", basic), /c\.yaml:17: prometheus\[0\]\.auth\.basic: “tokenEnv” and “auth\.basic” both set/],
+  [server("", "tokenFile: /t, google: {}"), /:17: .*“auth\.tokenFile” and “auth\.google” both/],
+  [server("", `${basic}, headersEnv: { Authorization: A }`), /:17: .*“auth\.headersEnv\.Authorization” both/],
+  [server("", "headers: { Authorization: x }"), /:17: .*Its value is a secret/],
+  [server("", "headers: { Host: x }"), /:17: .*sets this header itself/],
+  [server("", 'headers: { "X Y": x }'), /:17: .*no header name/],
+  [server("", 'headers: { X-A: "a\\nb" }'), /:17: .*X-A/],
+  [server("", "headers: { X-A: a }, headersEnv: { x-a: A }"), /:17: .*written twice/],
+  [server("tenant: a,", "headers: { X-Scope-OrgID: b }", "alertmanager"), /:17: .*both name the tenant/],
+  [server("", oauth2('tokenUrl: "http://id.example"')), /:17: .*tokenUrl: Write https/],
+  [server("", oauth2('tokenUrl: "https://id.example", params: { scope: x }')), /:17: .*params\.scope/],
+  [
+    server("url: http://a, allowPrivateNetwork: true,", "clientCertificate: { certFile: c, keyFile: k }"),
+    /:17: .*needs TLS/,
+  ],
+  [server("url: tls://a:4222,", basic, "operators"), /:17: .*auth/],
+  [scim("tokenEnv: T", `auth: { ${basic} }`), /:15: .*“scim\.tokenEnv” and “auth\.basic” both/],
+  [scim("", "auth: { headers: { X-A: a } }"), /:15: .*“tokenEnv” is missing/],
+  [pagerDuty(""), /:15: .*“tokenEnv” is missing/],
+];
+
+for (const [text, says] of wrong)
+  test(`it is named with its line: ${says.source}`, () => assert.match(errorsOf(text), says));
+
+const serversIn = (config: Config) => systems.flatMap((system) => configuredOf(system, config));
+
+test("trackers, access targets, PagerDuty and calendars take it too", () => {
+  const auth = "auth: { tokenFile: /token }";
+  for (const text of [
+    `${scim("", auth)}\nidentity: { baseUrl: "https://ops.example", provider: { title: IdP, issuer: "https://id.example", clientId: c } }`,
+    pagerDuty(auth),
+    `onCall: { schedules: [{ name: web, ical: { url: "https://a.example/a.ics", people: {}, ${auth} } }] }`,
+    `incidents: { tracker: { kind: github, url: "https://a.example", project: a/b, ${auth} } }`,
+  ]) {
+    const config = configWith(text);
+    assert.deepEqual(serversIn(config)[0]?.auth, { tokenFile: "/token" }, text);
+    assert.match(JSON.stringify(config.policySource), /tokenFile/, "it needs approval");
+  }
+});
+
+test("every system over HTTP with a section of its own has it, and needs approval with it", () => {
+  const overHttp = systems.filter((system) => !isOverNats(system)).map(({ name }) => name);
+  const sections = (loadContext.sections ?? []).filter(({ name }) => overHttp.includes(name));
+  assert.ok(sections.length > 10);
+  for (const { name, setting, needsApprovalWith } of sections)
+    assert.ok(setting.items?.properties?.auth && needsApprovalWith?.([{}, { auth: {} }]), name);
+});
+
+test("Guarantee (secrets): No file and no cloud token is sent to an outside system until its auth and its address are approved", () => {
+  const file = (url: string, auth: string) => configWith(`prometheus: [{ url: "${url}", ${auth} }]`);
+  const inForce = (edited: Config, accepted: Config) => {
+    const config = withPolicy(edited, accepted.policySource, loadContext);
+    assert.ok(!isConfigErrors(config));
+    return serversIn(config).map(({ url, auth }) => [url, auth?.tokenFile]);
+  };
+  const [plain, approved] = [file("https://a.example", ""), file("https://a.example", "auth: { tokenFile: /a }")];
+  assert.deepEqual(inForce(approved, plain), []);
+  for (const edited of [
+    file("https://b.example", "auth: { tokenFile: /a }"),
+    file("https://a.example", "auth: { tokenFile: /b }"),
+    file("https://b.example", ""),
+  ])
+    assert.deepEqual(inForce(edited, approved), [["https://a.example", "/a"]]);
+  assert.equal(file("https://b.example", "").policy.digest, plain.policy.digest, "without auth it needs none");
+});

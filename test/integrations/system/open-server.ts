@@ -1,0 +1,45 @@
+// Opens the client of one outside system from the text of a configuration, as the bot does.
+import assert from "node:assert/strict";
+import { loadContext } from "../../../src/app/load-context.ts";
+import { isConfigErrors, loadConfig } from "../../../src/config/load.ts";
+import { renderConfigErrors } from "../../../src/config/problem.ts";
+import type { Config } from "../../../src/core/config/config.ts";
+import type { Clock } from "../../../src/core/ports/clock.ts";
+import type { JsonApi } from "../../../src/integrations/https/json.ts";
+import { system as prometheus } from "../../../src/integrations/prometheus/system.ts";
+import { apiOf, configuredOf } from "../../../src/integrations/system/open.ts";
+import { configText } from "../../cli/config.ts";
+
+const load = (more: string) =>
+  loadConfig(configText({ dataDirectory: "/data", checkpoints: "/checkpoints", more }), "c.yaml", loadContext);
+
+export function configWith(more: string): Config {
+  const config = load(more);
+  assert.ok(!isConfigErrors(config), isConfigErrors(config) ? renderConfigErrors(config) : "");
+  return config;
+}
+
+/** `more` begins in line 15. */
+export function errorsOf(more: string): string {
+  const config = load(more);
+  return isConfigErrors(config) ? renderConfigErrors(config) : "";
+}
+
+/** `server` is an entry of the section `prometheus`. */
+export function clientOf(
+  server: object,
+  env: Readonly<Record<string, string>> = {},
+  clock?: Pick<Clock, "now">,
+): JsonApi {
+  const config = configWith(`prometheus: ${JSON.stringify([{ allowPrivateNetwork: true, ...server }])}`);
+  const [configured] = configuredOf(prometheus, config);
+  assert.ok(configured);
+  return apiOf(prometheus, configured, (name) => env[name], clock);
+}
+
+/** The text of the answer, the message of the refusal, or `unknown`. */
+export async function ask(api: JsonApi, method: "GET" | "POST" = "GET", path = "/"): Promise<string> {
+  const answer = await api.send({ method, path });
+  if (answer.kind === "unknown") return "unknown";
+  return answer.kind === "answer" ? answer.text : answer.refusal.message;
+}
