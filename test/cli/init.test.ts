@@ -114,7 +114,7 @@ for (const [what, flags, says, env] of refusals)
 
 test("--allow-lockout writes such a policy, and doctor fails it", async (t) => {
   const { init } = await startInitEnv(t);
-  const { code, out } = await init([...inCluster, "--engineers", "eve", "--approvers", "eve", "--allow-lockout"]);
+  const { code, out } = await init([...inCluster, "--engineers", "eve", "--approvers", "@security", "--allow-lockout"]);
   assert.equal(code, 1);
   assert.match(out, /Warning: Once this policy is in force[\s\S]*FAIL {2}policy changes/);
 });

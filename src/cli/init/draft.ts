@@ -9,7 +9,7 @@ import type { BotAccount } from "../../kubernetes/rbac.ts";
 
 type Path = readonly (string | number)[];
 
-/** The text of a file, or null if it does not exist. */
+/** The text of a file with plain line ends, or null if it does not exist. */
 export function readText(file: string): string | null {
   return existsSync(file) ? textOrThrow(readLimited(file), file) : null;
 }
@@ -40,9 +40,7 @@ export class YamlFile {
   }
 
   get text(): string {
-    if (!this.#isChanged) return this.#before;
-    const text = this.#document.toString({ lineWidth: 0 });
-    return this.#before.includes("\r\n") ? text.replaceAll(/\r?\n/g, "\r\n") : text;
+    return this.#isChanged ? this.#document.toString({ lineWidth: 0 }) : this.#before;
   }
 
   /** A map or list is written on one line, unless `isBlock`. */

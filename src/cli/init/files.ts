@@ -2,6 +2,7 @@
 import { chmodSync, existsSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { createTwoFilesPatch } from "diff";
+import { readLimited } from "../../core/files/read-limited.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { UsageError } from "../args.ts";
 import { readText } from "./draft.ts";
@@ -41,7 +42,8 @@ export async function writeFiles(
       const target = existsSync(file) ? realpathSync(file) : file;
       const temporary = `${target}.${process.pid}.tmp`;
       staged.push([temporary, target]);
-      writeFileSync(temporary, text, { flag: "wx", ...(isSecret === true && { mode: 0o600 }) });
+      const hasCrlf = existsSync(target) && readLimited(target).includes("\r");
+      writeFileSync(temporary, hasCrlf && isSecret !== true ? text.replaceAll("\n", "\r\n") : text, { flag: "wx", ...(isSecret === true && { mode: 0o600 }) });
       if (isSecret !== true && existsSync(target)) chmodSync(temporary, statSync(target).mode);
     }
     for (const [temporary, target] of staged) renameSync(temporary, target);
@@ -54,9 +56,8 @@ export async function writeFiles(
 function formatDiff(file: string, before: string, after: string): string {
   const patch = createTwoFilesPatch(file, file, redact(before), redact(after), "", "", {
     context: 0,
-    stripTrailingCr: true,
   });
-  const lines = patch.split(/\r?\n/).filter((line) => /^[+-](?!\+\+ |-- )/.test(line));
+  const lines = patch.split("\n").filter((line) => /^[+-](?!\+\+ |-- )/.test(line));
   const more = lines.length > maxDiffLines ? [`… and ${lines.length - maxDiffLines} more lines`] : [];
   return [`${file}:`, ...lines.slice(0, maxDiffLines), ...more].join("\n");
 }
