@@ -92,6 +92,8 @@ test("an argument matches however it is spelled: 2h is 120m, and a person has an
   const isLet = (when: string, args: Readonly<Record<string, string>>) =>
     decidePolicy(load(when).policy, makeQuestion({ verb: "grant", args })).kind === "allow";
   assert.ok(isLet("{ args: { for: 2h } }", { for: "120m" }));
+  assert.ok(isLet("{ args: { for: 90m } }", { for: "1h30m" }));
+  assert.ok(isLet("{ args: { for: 1h30m } }", { for: "90m" }));
   assert.ok(isLet("{ args: { as: TOKEN } }", { as: "token" }));
   assert.ok(isLet("{ args: { person: '@U001' } }", { person: "U001" }));
   assert.ok(!isLet("{ args: { for: 2h } }", { for: "2m" }));

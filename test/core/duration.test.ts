@@ -13,10 +13,18 @@ import {
   formatWholeDaysOrHours,
   hourMs,
   minuteMs,
+  parseDuration,
 } from "../../src/core/time/duration.ts";
 
 test("the units are in milliseconds", () => {
   assert.deepEqual([minuteMs, hourMs, dayMs], [60_000, 3_600_000, 86_400_000]);
+});
+
+test("a duration has each unit at most once, the longest first", () => {
+  for (const text of ["0s", "45s", "1h30m", "1d12h", "2d3h4m5s"])
+    assert.equal(formatDuration(parseDuration(text) ?? 1e9), text);
+  for (const text of ["", "90", "h", "1h30", "30m1h", "1h1h", "1.5h", "1h 30m", "5ms", "1h\n"])
+    assert.equal(parseDuration(text), null, text);
 });
 
 const cases: readonly (readonly [(ms: number) => string, Readonly<Record<string, number>>])[] = [

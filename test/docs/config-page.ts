@@ -11,7 +11,7 @@ export function configReference(sections: readonly Section[] = []): string {
     "# Configuration",
     "",
     "Generated from `src/config/sections/`. `countersign.example.yaml` is a whole configuration with comments.",
-    "Where a list of names is asked for, one name alone will do. Durations are written as `90s`, `15m`, `2h` or `3d`.",
+    "Where a list of names is asked for, one name alone will do. Durations are written as `90s`, `15m`, `1h30m` or `3d`.",
     "",
     ...section("The file", "", configSchemaWith(sections)),
     ...section("A needed approval", "all[], any[]", configSchema.$defs?.need ?? {}),

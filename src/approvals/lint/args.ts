@@ -1,6 +1,7 @@
 // Checks that the arguments in a policy rule exist for its verbs, and that their values can be typed.
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Match } from "../../core/policy/match.ts";
+import { durationPattern } from "../../core/time/duration.ts";
 import { argumentDomains } from "../cel/types.ts";
 import { matchesAnyWildcard, matchesWildcard } from "../policy/glob.ts";
 import { normalizeArgument } from "../policy/normalize-argument.ts";
@@ -57,5 +58,5 @@ const forms: Readonly<Record<string, { readonly what: string; readonly is: RegEx
   Object.assign(Object.create(null) as Record<string, never>, {
     person,
     replicas,
-    for: { what: "duration", is: /^\d{1,6}[smhd]$/, example: "30m or 2h" },
+    for: { what: "duration", is: new RegExp(`(?=.)${durationPattern}`), example: "30m or 2h" },
   });

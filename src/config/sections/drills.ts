@@ -1,7 +1,8 @@
 // Defines `incidents.drills`: the length of a drill and the team's target times.
 import * as s from "../../core/config/settings.ts";
 
-const length = (says: string, usual: string) => s.duration(says, { default: usual, pattern: "^[1-9][0-9]{0,2}[mh]$" });
+const pattern = "^[1-9][0-9]{0,2}(h([0-9]{1,3}m)?|m)([0-9]{1,3}s)?$";
+const length = (says: string, usual: string) => s.duration(says, { default: usual, pattern });
 
 export const drills = s.optional("Drills. Nobody can start one until a rule names `drill start`.", {
   defaultFor: length("How long a drill lasts when the command names no duration.", "30m"),

@@ -12,7 +12,7 @@ import { drills } from "./drills.ts";
 import { tracker } from "./tracker.ts";
 
 const severity = s.choice(severities);
-const atLeastAMinute = "^[1-9][0-9]{0,3}[mhd]$";
+const atLeastAMinute = "^[1-9][0-9]{0,3}(d([0-9]{1,4}h)?([0-9]{1,4}m)?|h([0-9]{1,4}m)?|m)([0-9]{1,4}s)?$";
 
 const responseTime = s.kind(
   { type: "string", pattern: `${atLeastAMinute}|^next-business-day$`, examples: ["15m"] },

@@ -1,6 +1,7 @@
 // Builders for configuration settings. One definition gives the JSON Schema, the TypeScript type and the defaults.
 import type { Json, JsonObject } from "../json/json.ts";
 import { isRefusal } from "../refusal.ts";
+import { durationPattern } from "../time/duration.ts";
 import { readDuration } from "../verbs/params.ts";
 
 /** A part of a JSON Schema (2020-12), as far as it is used here. */
@@ -147,7 +148,7 @@ export const flag = kind<boolean>({ type: "boolean" });
 export const whole = kind<number>({ type: "integer" });
 export const text = kind<string>({ type: "string", minLength: 1, maxLength: 500 });
 export const file = kind<string>({ type: "string", minLength: 1, maxLength: 4096 });
-export const duration = kind({ type: "string", pattern: "^[0-9]{1,6}[smhd]$", examples: ["15m"] }, ms, "Ms");
+export const duration = kind({ type: "string", pattern: durationPattern, minLength: 1, examples: ["15m"] }, ms, "Ms");
 /** The name of an environment variable: secrets never stand in the file. */
 export const variable = kind<string>({ type: "string", pattern: "^[A-Z][A-Z0-9_]{0,127}$", examples: ["API_TOKEN"] });
 

@@ -6,7 +6,18 @@ export const hourMs = 60 * minuteMs;
 export const dayMs = 24 * hourMs;
 
 /** By the letter that people type after a number. */
-export const unitMs = { s: 1_000, m: minuteMs, h: hourMs, d: dayMs } as const;
+const unitMs = { s: 1_000, m: minuteMs, h: hourMs, d: dayMs } as const;
+
+/** `90m` or `1h30m`: each unit at most once, the longest first. It matches "" too, because RE2 has no lookahead. */
+export const durationPattern = "^([0-9]{1,6}d)?([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$";
+const durationForm = new RegExp(durationPattern);
+
+/** In milliseconds; null for a text that is no duration. */
+export function parseDuration(text: string): number | null {
+  if (text === "" || !durationForm.test(text)) return null;
+  const parts = [...text.matchAll(/(\d+)(\D)/g)];
+  return parts.reduce((ms, [, count, unit]) => ms + Number(count) * unitMs[unit as keyof typeof unitMs], 0);
+}
 
 /** Exact to the second, the longest unit first: `45s`, `1m30s`, `2h`, `1d12h`. */
 export function formatDuration(ms: number): string {

@@ -2,7 +2,7 @@
 import type { ObjectRef } from "../kube/kube.ts";
 import type { Refusal } from "../refusal.ts";
 import { isRefusal, refuse } from "../refusal.ts";
-import { unitMs } from "../time/duration.ts";
+import { parseDuration } from "../time/duration.ts";
 
 /**
  * A verb's parameter. `place` is `word` (positional), `rest` (all remaining words), `flag` (--name VALUE), `switch`
@@ -209,16 +209,11 @@ export function withKeyword<T>(word: string, param: Param<T>): Param<T> {
   return { ...param, after: word };
 }
 
-const durationPattern = /^(\d{1,6})(s|m|h|d)$/;
-
-/** `90s 15m 2h 3d` in milliseconds; nothing else, so that no two people read it differently. */
+/** `90s 15m 1h30m 3d` in milliseconds; nothing else, so that no two people read it differently. */
 export function readDuration(text: string): number | Refusal {
-  const match = durationPattern.exec(text);
-  const unit = match?.[2];
-  if (match === null || unit === undefined || !(unit in unitMs)) {
-    return refuse("bad-argument", `“${text}” is not a duration.`, "Write it like 90s, 15m, 2h or 3d.");
-  }
-  return Number(match[1]) * unitMs[unit as keyof typeof unitMs];
+  return (
+    parseDuration(text) ?? refuse("bad-argument", `“${text}” is not a duration.`, "Write it like 90s, 15m, 2h or 3d.")
+  );
 }
 
 /** Wraps a reader so that its refusals end with a valid example command. */

@@ -9,7 +9,7 @@ const asks: readonly RegExp[] = [
 
 /** “what changed in shop since 6h” is `changes shop --since 6h`. */
 const asksForChanges = /^what(?:'s| has|s)? changed(?: (?:with|in|on|at|to|for))?(?: |$)/;
-const sinceWhen = /(?:^| )since (\d+[smhd])$/;
+const sinceWhen = /(?:^| )since ((?:\d+[smhd]){1,4})$/;
 /** `changes` reaches back a day at most. */
 const aDay = /(?:^| )(?:since )?(?:today|yesterday|last night)$/;
 
