@@ -8,6 +8,7 @@ import type { ReasonRule } from "../core/policy/match.ts";
 import type { WeeklyWindow } from "../core/policy/policy.ts";
 import { weekdayNumber, weekdays } from "../core/time/weekdays.ts";
 import { isZone } from "../core/time/zone.ts";
+import { fromWindowsZone } from "../core/time/zone-names.ts";
 import { isRealDay, isRealMoment, unless, unlessText } from "./checks.ts";
 
 const namePattern = { pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$", examples: ["platform"] };
@@ -45,9 +46,14 @@ export const moment = s.kind(
 export const daySchema = { type: "string", pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}$", examples: ["2026-12-24"] };
 export const day = s.kind<string>({ ...daySchema, check: isRealDay });
 
-export const zone = s.kind<string>({ type: "string", minLength: 1, maxLength: 500, examples: ["Europe/Berlin"] });
+export const zone = s.kind({ type: "string", minLength: 1, maxLength: 500, examples: ["Europe/Berlin"] }, (written) =>
+  fromWindowsZone(String(written)),
+);
 /** The policy's time zones are checked with the policy. This checks all others. */
-export const isRealZone = unlessText(isZone, "is not an IANA time zone; write one such as Europe/Berlin or UTC.");
+export const isRealZone = unlessText(
+  (name) => isZone(fromWindowsZone(name)),
+  "is not an IANA time zone; write one such as Europe/Berlin or UTC.",
+);
 
 export const allowPrivateNetwork = s.flag(
   "Allow an address in a private network. By default the bot does not connect to one.",

@@ -82,11 +82,13 @@ async function checkInstance(
   }
 }
 
-/** Warns about people on call who are not mapped to a Slack user. */
+/** Warns about shifts that may be misread, and people on call who are not mapped to a Slack user. */
 async function checkOnCallMapping({ called, shifts }: OpenedInstance): Promise<Finding | null> {
   const now = systemClock.now();
   const found = (await shifts?.between(now, now + 1)) ?? [];
   if (isRefusal(found)) return fail(called, found.message, found.hint);
+  const misread = shifts?.warnings?.() ?? [];
+  if (misread.length > 0) return warn(called, misread.join(" "), "Export it with an IANA zone, such as Europe/Berlin.");
   const strangers = found.filter(({ userId }) => userId === null).map(({ label }) => `“${label}”`);
   if (strangers.length === 0) return null;
   const names = [...new Set(strangers)].join(", ");

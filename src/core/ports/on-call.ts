@@ -38,4 +38,6 @@ export interface ShiftSource {
    * cannot be known. Never throws, never takes longer than its own time limit; asking twice changes nothing.
    */
   between(from: number, until: number): Promise<readonly Shift[] | Refusal>;
+  /** What its last answer may have misread, each a sentence for the admin. */
+  warnings?(): readonly string[];
 }

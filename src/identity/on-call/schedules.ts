@@ -50,6 +50,7 @@ function cachedSchedule(
   let cached: CachedShifts | null = null;
   let refused: { readonly refusal: Refusal; readonly at: number } | null = null;
   let inFlight: Promise<void> | null = null;
+  const warned = new Set<string>();
   const isWithin = (at: number | undefined, ms: number): boolean =>
     at !== undefined && clock.now() >= at && clock.now() - at < ms;
   const ask = async (): Promise<void> => {
@@ -59,6 +60,10 @@ function cachedSchedule(
       if (refused === null) log.warn("an on-call schedule is not known", { schedule: name, why: shifts.message });
       refused = { refusal: shifts, at };
     } else {
+      for (const says of source.warnings?.() ?? []) {
+        if (!warned.has(says)) log.warn("an on-call schedule may be misread", { schedule: name, says });
+        warned.add(says);
+      }
       cached = { shifts, at };
       refused = null;
     }

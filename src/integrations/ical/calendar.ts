@@ -16,13 +16,16 @@ const timeoutMs = 5_000;
 
 export function calendar(api: JsonApi, settings: CalendarSettings): ShiftSource {
   const people = new Map([...settings.people].map(([whom, userId]) => [key(whom), userId]));
+  let warnings: readonly string[] = [];
   return {
+    warnings: () => warnings,
     async between(from, until) {
       const answer = await api.send({ method: "GET", path: "", signal: AbortSignal.timeout(timeoutMs) });
       if (answer.kind !== "answer") return unknown(settings, answer.kind === "refused" ? answer.why : answer.says);
       if (answer.status !== 200) return unknown(settings, `it answered ${answer.status}`);
       const read = await readCalendar(answer.text, { from, until });
       if (read.kind === "failed") return unknown(settings, read.why);
+      warnings = read.warnings;
       return read.occurrences.flatMap((one) => shiftsOf(one, people));
     },
   };

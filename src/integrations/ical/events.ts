@@ -1,6 +1,7 @@
 // Parses an iCalendar text into the events in a time range, with recurrences expanded (RFC 5545).
 import ICAL from "ical.js";
-import { isZone, momentIn } from "../../core/time/zone.ts";
+import { momentIn } from "../../core/time/zone.ts";
+import { defineZones } from "./zones.ts";
 
 /** One occurrence of an event. */
 export interface Occurrence {
@@ -16,14 +17,20 @@ export interface TimeRange {
   readonly until: number;
 }
 
+export interface CalendarEvents {
+  readonly occurrences: readonly Occurrence[];
+  /** What may have been read otherwise than it was meant, each a sentence. */
+  readonly warnings: readonly string[];
+}
+
 /** Recurrences are expanded from the first one. A calendar with more than this many is not an on-call schedule. */
 const maxRepetitions = 100_000;
 
 /** Throws for a text that is no calendar, and for one that repeats too often. Cancelled events are left out. */
-export function occurrencesIn(text: string, wanted: TimeRange): readonly Occurrence[] {
-  const calendar = ICAL.Component.fromString(text);
+export function eventsIn(text: string, wanted: TimeRange): CalendarEvents {
+  const calendar = ICAL.Component.fromString(withPlainLines(text));
   if (calendar.name !== "vcalendar") throw new Error("it is no calendar");
-  const zone = zoneOf(calendar);
+  const { usual: zone, warnings } = defineZones(calendar, text);
   const components = calendar.getAllSubcomponents("vevent");
   const changed = components.filter((one) => one.hasProperty("recurrence-id"));
   const masters = components.filter((one) => !one.hasProperty("recurrence-id"));
@@ -40,7 +47,20 @@ export function occurrencesIn(text: string, wanted: TimeRange): readonly Occurre
     const event = new ICAL.Event(one);
     return occurrence(event, event.startDate, event.endDate, zone);
   });
-  return [...found, ...single].filter((one) => one.from < wanted.until && one.until > wanted.from);
+  const occurrences = [...found, ...single].filter((one) => one.from < wanted.until && one.until > wanted.from);
+  return { occurrences, warnings };
+}
+
+/** Takes any line end, and spaces before it. Folded lines are joined first, because a space before a fold is text. */
+function withPlainLines(text: string): string {
+  const lines = text
+    .replaceAll(/\r\n?/g, "\n")
+    .replaceAll(/\n[ \t]/g, "")
+    .split("\n");
+  return lines
+    .map((line) => line.trim())
+    .filter((line) => line !== "")
+    .join("\r\n");
 }
 
 interface Counting {
@@ -59,14 +79,13 @@ function repeated(event: ICAL.Event, { wanted, zone, budget }: Counting): readon
     const { item, startDate, endDate } = event.getOccurrenceDetails(next);
     found.push(...occurrence(item, startDate, endDate, zone));
     // An overridden recurrence may have moved, so its original time decides when to stop.
-    if (msOf(next, zone, tzidOf(event)) >= wanted.until) break;
+    if (msOf(next, zone) >= wanted.until) break;
   }
   return found;
 }
 
 function occurrence(event: ICAL.Event, start: ICAL.Time, end: ICAL.Time, zone: string): readonly Occurrence[] {
   if (String(event.component.getFirstPropertyValue("status") ?? "").toUpperCase() === "CANCELLED") return [];
-  const tzid = tzidOf(event);
   const attendees = event.attendees
     .filter((one) => String(one.getParameter("partstat") ?? "").toUpperCase() !== "DECLINED")
     .map((one) =>
@@ -74,25 +93,13 @@ function occurrence(event: ICAL.Event, start: ICAL.Time, end: ICAL.Time, zone: s
         .replace(/^mailto:/i, "")
         .toLowerCase(),
     );
-  return [
-    { title: String(event.summary ?? ""), attendees, from: msOf(start, zone, tzid), until: msOf(end, zone, tzid) },
-  ];
+  return [{ title: String(event.summary ?? ""), attendees, from: msOf(start, zone), until: msOf(end, zone) }];
 }
 
-/** Dates and floating times use the calendar's zone. A zone that is named but not defined is taken from IANA. */
-function msOf(time: ICAL.Time, zone: string, tzid: string): number {
+/** Dates and floating times use the calendar's zone. */
+function msOf(time: ICAL.Time, zone: string): number {
   if (!time.isDate && time.zone !== ICAL.Timezone.localTimezone) return time.toUnixTime() * 1_000;
   const day = Date.UTC(time.year, time.month - 1, time.day);
   const minute = time.isDate ? 0 : time.hour * 60 + time.minute;
-  return momentIn(!time.isDate && isZone(tzid) ? tzid : zone, day, minute) + (time.isDate ? 0 : time.second * 1_000);
-}
-
-function tzidOf(event: ICAL.Event): string {
-  return String(event.component.getFirstProperty("dtstart")?.getParameter("tzid") ?? "");
-}
-
-/** Google, Apple and others name the calendar's zone in X-WR-TIMEZONE. The default is UTC. */
-function zoneOf(calendar: ICAL.Component): string {
-  const named = String(calendar.getFirstPropertyValue("x-wr-timezone") ?? "");
-  return isZone(named) ? named : "UTC";
+  return momentIn(zone, day, minute) + (time.isDate ? 0 : time.second * 1_000);
 }

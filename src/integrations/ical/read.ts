@@ -1,10 +1,10 @@
 // Parses an iCalendar text in a worker thread, with limits on time and memory.
 import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
-import type { Occurrence, TimeRange } from "./events.ts";
+import type { CalendarEvents, TimeRange } from "./events.ts";
 
 export type CalendarResult =
-  | { readonly kind: "read"; readonly occurrences: readonly Occurrence[] }
+  | ({ readonly kind: "read" } & CalendarEvents)
   | { readonly kind: "failed"; readonly why: string };
 
 const deadlineMs = 5_000;
