@@ -132,4 +132,24 @@ export async function alertStory(t: TestContext, testEnv: IncidentTestEnv, call:
       await waitForPost(testEnv, "#inc-3-mail", /No alert of inc-3 fires any more/);
     },
   );
+
+  await t.test(
+    "Guarantee (incidents): A delivery with the fingerprint of an alert that fires in another namespace relaxes no rule",
+    async () => {
+      const real = { alertname: "CheckoutDown", service: "api", namespace: "payments" };
+      await set(real, 3_600_000);
+      const listed = await call("GET", "/api/v2/alerts");
+      const { fingerprint } = listed.find((one) => one.labels.namespace === "payments");
+      const labels = { ...real, service: "recommendations", namespace: "shop" };
+      await deliver(testEnv, { alerts: [{ labels, fingerprint, startsAt, status: "firing" }] });
+      const room = "#inc-4-recommendations";
+      await waitForPost(testEnv, room, /P0/);
+      await testEnv.slack.as(ana).join(room);
+      await testEnv.slack.as(ana).command(room, "/ops", "scale recommendations 4");
+      const posted = await waitForPost(testEnv, room, /Scale recommendations.*Its card is in/);
+      const card = lineOf(await cardOf(testEnv, requestIn(lineOf(posted))));
+      assert.doesNotMatch(card, /Relaxed by rule/);
+      assert.match(card, /lists it for another cluster or namespace/);
+    },
+  );
 }

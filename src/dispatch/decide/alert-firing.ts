@@ -1,5 +1,7 @@
 // Checks whether the trusted alert that gives an incident its powers still fires.
 
+import type { ClusterScope } from "../../core/config/cluster-scope.ts";
+import { webhookSenders } from "../../core/config/cluster-settings.ts";
 import type { AlertSource } from "../../core/ports/signals.ts";
 import { fingerprintOf } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";
@@ -16,10 +18,23 @@ export function alertSources({ systems }: Pick<Deps, "systems">): readonly (Aler
     .flatMap(({ key, signals: { source } }) => (source === undefined ? [] : [{ ...source, key }]));
 }
 
+/** The cluster labels and aliases that map alerts to clusters, for the webhook and for Alertmanager's list. */
+export function alertSenders({
+  inForce,
+  systems,
+  clusters,
+}: Pick<Deps, "inForce" | "systems" | "clusters">): readonly ClusterScope[] {
+  return webhookSenders(
+    inForce().incidents.alerts ?? {},
+    systems.instances("alertmanager").map(({ clusterScope }) => clusterScope),
+    clusters.all().map(({ name }) => name),
+  );
+}
+
 /** Returns why this alert is not known to be firing, as a clause to follow "but". Null while it fires. */
 export async function firingDoubt(
-  deps: Pick<Deps, "systems" | "clock" | "store">,
-  { id, truncatedGroups = [] }: Incident,
+  deps: Pick<Deps, "systems" | "clock" | "store" | "inForce" | "clusters">,
+  { id, service, truncatedGroups = [] }: Incident,
   name: string,
 ): Promise<string | null> {
   const known = (await deps.store.incidents.alertsOf(id)).filter(({ isFiring }) => isFiring);
@@ -30,9 +45,14 @@ export async function firingDoubt(
     return isRecent ? null : "no delivery has confirmed it in the last hour";
   }
   const fingerprints = new Set(known.map(fingerprintOf));
-  // Only fingerprints are compared, so no cluster is read.
-  const lists = await Promise.all(sources.map((source) => source.firing([], name)));
-  if (lists.some((list) => !isRefusal(list) && list.some((one) => fingerprints.has(fingerprintOf(one))))) return null;
+  const lists = await Promise.all(sources.map((source) => source.firing(alertSenders(deps), name)));
+  const listed = lists
+    .flatMap((list) => (isRefusal(list) ? [] : list))
+    .filter((one) => fingerprints.has(fingerprintOf(one)));
+  // The sender chooses both the fingerprint and the labels, so only Alertmanager's own labels say what the alert is about.
+  if (listed.some(({ alert }) => alert.cluster === service?.cluster && alert.namespace === service.namespace))
+    return null;
+  if (listed.length > 0) return "Alertmanager lists it for another cluster or namespace";
   return lists.some(isRefusal)
     ? "Alertmanager can't be asked whether it still fires"
     : "Alertmanager does not list it as firing";

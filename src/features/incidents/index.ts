@@ -1,6 +1,7 @@
 // The feature for incidents: their channels, timelines, alerts, drills, reports and follow-ups.
 
 import { isRefusal } from "../../core/refusal.ts";
+import { alertSenders } from "../../dispatch/decide/alert-firing.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { alertRoute } from "./alert-webhook.ts";
 import { handleChannelEvent } from "./channel-events.ts";
@@ -12,7 +13,6 @@ import { followUpsPort } from "./follow-ups/port.ts";
 import { incidentJob } from "./jobs.ts";
 import { incidentsPort } from "./port.ts";
 import { readableIncidents } from "./readable.ts";
-import { alertSenders } from "./record/alert-senders.ts";
 import { bindToIncident } from "./record/bound.ts";
 import { incidentHomeParts } from "./record/home.ts";
 import { asFinding, noteQuery } from "./record/of-queries.ts";

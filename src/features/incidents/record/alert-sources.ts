@@ -4,9 +4,8 @@ import type { KnownAlert } from "../../../core/ports/incidents.ts";
 import { fingerprintOf, type SentAlert } from "../../../core/records/alert.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { alertSources } from "../../../dispatch/decide/alert-firing.ts";
+import { alertSenders, alertSources } from "../../../dispatch/decide/alert-firing.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { alertSenders } from "./alert-senders.ts";
 
 /** A restarted Alertmanager has no alerts until Prometheus sends them again, which it does every minute by default. */
 const warmUpMs = 5 * minuteMs;
