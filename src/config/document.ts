@@ -5,11 +5,13 @@ import { withoutSecretsOf } from "../core/secrets/secrets.ts";
 import { decodeText, type TextDecodeProblem } from "../core/text/decode-text.ts";
 import { causeNear, type YamlMistake } from "../core/text/yaml-causes.ts";
 import type { Path, Problem } from "./problem.ts";
+import type { YamlSource } from "./slips.ts";
 
 export interface ConfigDocument {
   readonly value: Json;
   /** Returns the line of the value at a path, or of its nearest existing parent. */
   readonly lineOf: (path: Path) => number;
+  readonly source: YamlSource;
   readonly problems: readonly (Problem & { readonly line: number })[];
 }
 
@@ -20,7 +22,8 @@ export function parseConfigText(written: string | Uint8Array): ConfigDocument {
 }
 
 function unreadable({ line, says, hint }: TextDecodeProblem): ConfigDocument {
-  return { value: null, lineOf: () => line, problems: [{ path: [], line, says: `The file ${says}. ${hint}` }] };
+  const source = { text: "", root: null, lineAt: () => line };
+  return { value: null, source, lineOf: () => line, problems: [{ path: [], line, says: `The file ${says}. ${hint}` }] };
 }
 
 function parsed(text: string): ConfigDocument {
@@ -36,7 +39,7 @@ function parsed(text: string): ConfigDocument {
   const lineAt = (offset: number) => Math.max(lines.linePos(offset).line, 1);
   const problems = [...document.errors, ...document.warnings].map((error) => {
     const line = lineAt(error.pos[0]);
-    const cause = causeNear(text.split("\n"), line - 1, [barePlaceholder]);
+    const cause = causeNear(text.split("\n"), line - 1, [barePlaceholder, bareChannel]);
     const why =
       error.code === "MULTIPLE_DOCS"
         ? "a second document begins here, and a file holds one"
@@ -49,13 +52,21 @@ function parsed(text: string): ConfigDocument {
     };
   });
   const root = document.contents;
-  return { value: jsonOf(document, text, problems), lineOf: (path) => lineAt(offsetOf(root, path)), problems };
+  const source = { text, root, lineAt };
+  return { value: jsonOf(document, text, problems), source, lineOf: (path) => lineAt(offsetOf(root, path)), problems };
 }
 
 function barePlaceholder(text: string): YamlMistake | null {
   const [placeholder] = /\{\{ *[\w-]+ *\}\}/.exec(text.replace(/"[^"]*"|'[^']*'/g, "")) ?? [];
   if (placeholder === undefined || !/(^\s*-|:) +[[{]/.test(text)) return null;
   return { says: `${placeholder} stands without quotes`, hint: "Put the whole text that holds it in double quotes." };
+}
+
+function bareChannel(text: string): YamlMistake | null {
+  const unquoted = text.replace(/"[^"]*"|'[^']*'/g, '""');
+  const [, channel] = /^[^#]*[[{][^#]*(#[a-z0-9][\w-]*)[^#]*[\]}]/.exec(unquoted) ?? [];
+  if (channel === undefined) return null;
+  return { says: `${channel} begins a comment`, hint: "Put the channel, or the text that holds it, in double quotes." };
 }
 
 function jsonOf(

@@ -10,12 +10,13 @@ import { crossSectionProblems } from "./cross-checks.ts";
 import { parseConfigText } from "./document.ts";
 import { problemsOutsidePlaceholders, withPlaceholders } from "./placeholders.ts";
 import { type ConfigErrors, errorsAt, errorText, type Problem } from "./problem.ts";
-import { type RunbookFiles, withRunbookFiles } from "./runbook-files.ts";
+import { type RawConfig, type RunbookFiles, withRunbookFiles } from "./runbook-files.ts";
 import { configSchemaWith } from "./schema.ts";
 import { incidentProblems } from "./sections/incidents.ts";
 import { reportProblems } from "./sections/reports.ts";
 import { runbookProblems, type StepCommand } from "./sections/runbooks/checks.ts";
 import { yamlPitfallProblems } from "./sections/runbooks/value-checks.ts";
+import { slipsIn, withCauses } from "./slips.ts";
 import { withSuggestion } from "./suggestion.ts";
 import { configOf } from "./typed.ts";
 import { checkShape } from "./validate.ts";
@@ -45,13 +46,13 @@ export interface LoadContext extends KnownNames {
 
 /** The same text or bytes, with the same runbook files, give the same configuration. An unreadable or empty policy never loads. */
 export function loadConfig(text: string | Uint8Array, fileName: string, context: LoadContext): Config | ConfigErrors {
-  const { value, lineOf, problems } = parseConfigText(text);
+  const { value, source, lineOf, problems } = parseConfigText(text);
   if (problems.length > 0) return errorsAt(lineOf, fileName, problems);
   const schema = configSchemaWith(context.sections);
   // Problems use the current key names, but an older file may use the former ones.
   const errors: Errors = (all) => errorsAt((path) => lineOf(pathIn(schema, value, path)), fileName, all);
-  const whole = withRunbookFiles({ value, errors }, context.runbookFiles);
-  return "kind" in whole ? whole : configIn(whole.value, context, whole.errors);
+  const whole = withRunbookFiles({ value, errors, slips: slipsIn(source, schema) }, context.runbookFiles);
+  return "kind" in whole ? whole : configIn(whole, context);
 }
 
 /**
@@ -61,19 +62,21 @@ export function loadConfig(text: string | Uint8Array, fileName: string, context:
 export function withPolicy(config: Config, source: JsonObject, context: LoadContext): Config | ConfigErrors {
   const accepted = withNewNames(configSchemaWith(context.sections), completeApprovedParts(source, config.file));
   const file = withApprovedParts(config.file, mapAt(accepted), context.sections);
-  return configIn(file, context, (all) => errorsAt(() => 0, "the accepted policy", all));
+  return configIn({ value: file, slips: [], errors: (all) => errorsAt(() => 0, "the accepted policy", all) }, context);
 }
 
 type Errors = (problems: readonly Problem[]) => ConfigErrors;
 
-function configIn(value: Json, context: LoadContext, errors: Errors): Config | ConfigErrors {
+function configIn({ value, slips, errors: located }: RawConfig, context: LoadContext): Config | ConfigErrors {
+  const errors: Errors = (all) => located(withCauses(all, slips));
   const odd = yamlPitfallProblems(at(value, "runbooks"), ["runbooks"]);
   if (odd.length > 0) return errors(odd);
   const { file, problems: misshapen } = checkShape(value, context.sections);
   if (misshapen.length > 0) return errors([...misshapen, ...furtherProblems(value, misshapen, context)]);
   const { config, problems, warnings } = analyzeConfig(file, context);
   if (problems.length > 0) return errors([...problems, ...warnings]);
-  return warnings.length === 0 ? config : { ...config, warnings: errors(warnings).errors.map(errorText) };
+  const all = located([...new Set([...withCauses(warnings, slips), ...slips])]).errors;
+  return all.length === 0 ? config : { ...config, warnings: all.map(errorText) };
 }
 
 function furtherProblems(value: Json, known: readonly Problem[], context: LoadContext): readonly Problem[] {

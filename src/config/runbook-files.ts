@@ -2,6 +2,8 @@
 import { at, isJsonObject, type Json, mapAt, textAt } from "../core/json/json.ts";
 import { type ConfigDocument, parseConfigText } from "./document.ts";
 import { type ConfigErrors, errorsAt, type Problem } from "./problem.ts";
+import { configSchema } from "./schema.ts";
+import { type Slip, slipsIn } from "./slips.ts";
 
 export interface RunbookFile {
   readonly name: string;
@@ -14,6 +16,7 @@ export type RunbookFiles = (directory: string) => readonly RunbookFile[] | strin
 /** A configuration before it is checked. */
 export interface RawConfig {
   readonly value: Json;
+  readonly slips: readonly Slip[];
   /** Gives problems their file and line. */
   readonly errors: (problems: readonly Problem[]) => ConfigErrors;
 }
@@ -33,6 +36,10 @@ export function withRunbookFiles(main: RawConfig, read: RunbookFiles | undefined
   const inFile = (problem: Problem): Problem => ({ ...problem, path: problem.path.slice(2) });
   return {
     value: { ...mapAt(main.value), runbooks: [...own, ...documents.map(({ value }) => value)] },
+    slips: [
+      ...main.slips,
+      ...documents.flatMap(({ source }, index) => slipsIn(source, configSchema, ["runbooks", own.length + index])),
+    ],
     errors: (problems) => {
       const of = Map.groupBy(problems, documentOf);
       const ofFiles = documents.map((one) => errorsAt(one.lineOf, one.name, (of.get(one) ?? []).map(inFile)));

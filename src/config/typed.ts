@@ -4,6 +4,7 @@ import { readSetting, type Section } from "../core/config/settings.ts";
 import { type Digest, digestOf } from "../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { mappedClaims } from "../core/kube/impersonation-claims.ts";
+import { isZone } from "../core/time/zone.ts";
 import { partsNeedingApproval } from "./approved-sections.ts";
 import { configSchemaWith, configuration } from "./schema.ts";
 import { accessConfig } from "./sections/access.ts";
@@ -31,6 +32,8 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
   const assurance = identity === undefined ? "none" : "linked";
   const policyContext = { groups: groupConfigs(read.groups), assurance, breakGlass, agents: read.agents } as const;
   const policy = policyOf(read.policy, policyContext);
+  // An unknown zone is only a warning here. UTC is not looked up, because the first lookup slows the start.
+  const timeZone = read.policy.timeZone !== "UTC" && isZone(read.policy.timeZone) ? read.policy.timeZone : "UTC";
   const named = mappedClaims(
     clusters.map((cluster) => cluster.impersonation),
     [...access.targets, ...listAt(file, "dataos").map((server) => ({ claim: textAt(server, "claim") || "sub" }))],
@@ -50,8 +53,8 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
     agents: read.agents ?? null,
     onCall: onCallConfig(read.onCall),
     accounts: read.accounts,
-    reports: reportConfigs(read.reports, read.policy.timeZone),
-    incidents: { timeZone: read.policy.timeZone, ...read.incidents },
+    reports: reportConfigs(read.reports, timeZone),
+    incidents: { timeZone, ...read.incidents },
     prices: pricesConfig(
       read.prices,
       clusters.map(({ name }) => name),
