@@ -11,7 +11,7 @@ import { isRefusal } from "../core/refusal.ts";
 import { parse } from "../dispatch/parse/parse.ts";
 import { simulateQuestion } from "../dispatch/plan/simulate.ts";
 import type { CasesContext } from "./policy-tests/cases.ts";
-import type { ReadCommand } from "./policy-tests/given.ts";
+import type { GivenContext, ReadCommand } from "./policy-tests/given.ts";
 
 export function questionFor(config: Config, given: SimulatedRequest): Question {
   const people = { groups: config.policy.groups, issuer: config.identity?.provider.issuer ?? null };
@@ -46,21 +46,24 @@ export function casesContext(config: Config): CasesContext {
     policy: config.policy,
     clusters: config.clusters,
     verbs: verbNames.verbs,
+    channels: config.channels.defaults,
     readCommand,
     targetsOf,
     check: (given) => simulationProblems(given, facts),
   };
 }
 
-function targetsOf(verb: string): readonly string[] {
-  return Object.entries(verbs.get(verb)?.params ?? {}).flatMap(([name, { place }]) =>
-    place === "target" ? [name] : [],
+function targetsOf(verb: string): ReturnType<GivenContext["targetsOf"]> {
+  return Object.entries(verbs.get(verb)?.params ?? {}).flatMap(([name, { target }]) =>
+    target === undefined ? [] : [{ name, spec: target }],
   );
 }
 
 export function readCommand(text: string): ReadCommand | { readonly says: string } {
-  const parsed = parse(text, verbs);
+  const parsed = parse(text.replace(/^(!|@[\w.-]+ +)/, ""), verbs);
   if (isRefusal(parsed)) return { says: `${parsed.message} ${parsed.hint}` };
-  const { action, typed, reason, dryRun } = parsed;
-  return { verb: action.name, args: { ...typed }, reason, dryRun };
+  const { action, typed, reason, dryRun, cluster, namespace } = parsed;
+  // Some verbs have these two flags as parameters of their own.
+  const flags = { cluster: cluster ?? typed.cluster ?? null, namespace: namespace ?? typed.namespace ?? null };
+  return { verb: action.name, args: { ...typed }, reason, dryRun, flags };
 }

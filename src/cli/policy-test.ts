@@ -11,7 +11,7 @@ import { parseOptions } from "../core/text/cli-options.ts";
 import { visible } from "../core/text/visible.ts";
 import { UsageError } from "./args.ts";
 import { casesContext, questionFor } from "./policy-question.ts";
-import { loadCases } from "./policy-tests/cases.ts";
+import { loadCases, type ReadCases } from "./policy-tests/cases.ts";
 import { configFile, readConfig } from "./settings.ts";
 
 /** Exit status 1 when a case differs, or a file cannot be read. Throws for a configuration that is wrong. */
@@ -28,6 +28,7 @@ export async function testPolicy(argv: readonly string[], env: NodeJS.ProcessEnv
       process.stderr.write(`${renderConfigErrors(cases)}\n`);
       return 1;
     }
+    for (const warning of cases.warnings) process.stderr.write(`warning: ${warning}\n`);
     const results = cases.cases.map((each) => ({ each, result: runAgainst(cases.config, each) }));
     all += results.length;
     for (const { each, result } of results.filter((one) => one.result.differs.length > 0)) {
@@ -44,9 +45,8 @@ function runAgainst(config: Config, { given, expect }: PolicyCase): CaseResult {
   return runCase(config.policy, questionFor(config, given), expect);
 }
 
-interface Cases {
+interface Cases extends ReadCases {
   readonly config: Config;
-  readonly cases: readonly PolicyCase[];
 }
 
 function casesIn(file: string, configFor: (named: string | null) => Config): Cases | ConfigErrors {
@@ -54,7 +54,7 @@ function casesIn(file: string, configFor: (named: string | null) => Config): Cas
   if ("kind" in loaded) return loaded;
   const config = configFor(loaded.policy);
   const cases = loaded.casesUnder(casesContext(config));
-  return "kind" in cases ? cases : { config, cases };
+  return "kind" in cases ? cases : { config, ...cases };
 }
 
 /** --config overrides the policy that the file names, so that the same cases can test another policy. */

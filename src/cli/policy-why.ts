@@ -71,6 +71,7 @@ function caseFromFlags(config: Config, text: string, given: Given): SimulatedReq
   const read = readGiven(rawGiven(text, given, context.verbs), [], context);
   const [problem] = [...read.problems, ...context.check(read.given).map((one) => withSuggestion(one))];
   if (problem !== undefined) throw wrong(problem);
+  for (const { says } of read.warnings) process.stderr.write(`warning: ${says}\n`);
   return { ...read.given, now: momentOf(given.at) };
 }
 

@@ -4,6 +4,7 @@ import { checkPolicy } from "../approvals/lint/check.ts";
 import { isConfigErrors } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { counted } from "../core/text/plural.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import type { CliRun } from "./commands.ts";
 import { problem } from "./output.ts";
@@ -45,7 +46,7 @@ async function checkFile(argv: readonly string[], env: NodeJS.ProcessEnv): Promi
     return 1;
   }
   process.stdout.write(
-    `${file} is valid: ${config.policy.rules.length} rules, ${config.policy.freezes.length} freezes, policy ${config.policy.digest}\n`,
+    `${file} is valid: ${counted(config.policy.rules.length, "rule")}, ${counted(config.policy.freezes.length, "freeze")}, policy ${config.policy.digest}\n`,
   );
   for (const warning of config.warnings ?? []) process.stderr.write(`warning: ${warning}\n`);
   return 0;

@@ -3,7 +3,8 @@
 import { prefixProblemPaths } from "../../config/checks.ts";
 import { compileSchema } from "../../config/compile-schema.ts";
 import { parseConfigText } from "../../config/document.ts";
-import { type ConfigErrors, errorsAt, type Path, type Problem } from "../../config/problem.ts";
+import { type ConfigErrors, errorsAt, errorText, type Path, type Problem } from "../../config/problem.ts";
+import { slipsIn, withCauses } from "../../config/slips.ts";
 import { unlessKnown, withSuggestion } from "../../config/suggestion.ts";
 import { shapeProblems } from "../../config/validate.ts";
 import { problemsIn } from "../../config/walk-schema.ts";
@@ -22,18 +23,26 @@ export interface CasesContext extends GivenContext {
   readonly check: (given: SimulatedRequest) => readonly PolicyProblem[];
 }
 
+export interface ReadCases {
+  readonly cases: readonly PolicyCase[];
+  /** Each with its file and line. */
+  readonly warnings: readonly string[];
+}
+
 export interface CasesFile {
   /** The configuration file that it names; null if it names none. */
   readonly policy: string | null;
-  readonly casesUnder: (context: CasesContext) => readonly PolicyCase[] | ConfigErrors;
+  readonly casesUnder: (context: CasesContext) => ReadCases | ConfigErrors;
 }
 
 /** Loads in two steps, because the file itself names the configuration that its cases are checked against. */
 export function loadCases(text: string | Uint8Array, fileName: string): CasesFile | ConfigErrors {
   const document = parseConfigText(text);
   if (document.problems.length > 0) return errorsAt(document.lineOf, fileName, document.problems);
+  const slips = slipsIn(document.source, casesSchema);
+  const errors = (all: readonly Problem[]) => errorsAt(document.lineOf, fileName, withCauses(all, slips));
   const misshapen = shapeProblems(compileSchema(casesSchema), document.value);
-  if (misshapen.length > 0) return errorsAt(document.lineOf, fileName, misshapen);
+  if (misshapen.length > 0) return errors(misshapen);
   const wrong = problemsIn(cases, document.value);
   const file = readSetting(cases, document.value);
   return {
@@ -41,8 +50,9 @@ export function loadCases(text: string | Uint8Array, fileName: string): CasesFil
     casesUnder(context) {
       const read = file.cases.map((each, index) => readCase(each, ["cases", index], context));
       const problems = [...wrong, ...read.flatMap((one) => one.problems)];
-      if (problems.length > 0) return errorsAt(document.lineOf, fileName, problems);
-      return read.map((one) => one.made);
+      if (problems.length > 0) return errors(problems);
+      const warnings = errors([...slips, ...read.flatMap((one) => one.warnings)]).errors.map(errorText);
+      return { cases: read.map((one) => one.made), warnings };
     },
   };
 }
@@ -51,6 +61,7 @@ interface ReadCase {
   /** As far as it can be read. */
   readonly made: PolicyCase;
   readonly problems: readonly Problem[];
+  readonly warnings: readonly Problem[];
 }
 
 function readCase({ name, given, expect }: Case, path: Path, context: CasesContext): ReadCase {
@@ -60,6 +71,7 @@ function readCase({ name, given, expect }: Case, path: Path, context: CasesConte
   return {
     made: { name, given: read.given, expect: expectationOf(expect) },
     problems: [...read.problems, ...strange, ...expected],
+    warnings: read.warnings,
   };
 }
 

@@ -2,11 +2,12 @@
 
 import { exactlyOne } from "../../config/checks.ts";
 import type { Path, Problem } from "../../config/problem.ts";
-import { unknownNameProblem } from "../../config/suggestion.ts";
+import { unknownNameProblem, unlessKnown } from "../../config/suggestion.ts";
 import type { Place } from "../../core/policy/policy.ts";
 import type { SimulatedIncident, SimulatedPerson, SimulatedRequest } from "../../core/policy/policy-case.ts";
 import { type PlaceContext, readPlace } from "./place.ts";
 import type { Given, GivenPerson, GivenPlace } from "./schema.ts";
+import { readTypedPlace, type Scope, type Typed } from "./typed-place.ts";
 
 /** A parsed command. */
 export interface ReadCommand {
@@ -14,13 +15,15 @@ export interface ReadCommand {
   readonly args: Readonly<Record<string, string>>;
   readonly reason: string | null;
   readonly dryRun: boolean;
+  readonly flags: Scope;
 }
 
 export interface GivenContext extends PlaceContext {
   readonly verbs: readonly string[];
+  readonly channels: readonly { readonly channel: string; readonly cluster?: string; readonly namespace?: string }[];
   readonly readCommand: (text: string) => ReadCommand | { readonly says: string };
   /** The parameters of a verb that are places, such as a grant's `on`. */
-  readonly targetsOf: (verb: string) => readonly string[];
+  readonly targetsOf: (verb: string) => readonly { readonly name: string; readonly spec: Typed["spec"] }[];
 }
 
 /** The default time: within most people's working hours, and on no holiday. */
@@ -30,13 +33,14 @@ export interface ReadGiven {
   /** As far as it can be read. */
   readonly given: SimulatedRequest;
   readonly problems: readonly Problem[];
+  readonly warnings: readonly Problem[];
 }
 
 export function readGiven(given: Given, path: Path, context: GivenContext): ReadGiven {
   const read = commandIn(given, path, context);
   const parsedCommand = "says" in read ? emptyCommand : read;
   const people = (["who", "beneficiary"] as const).flatMap((one) => personProblems(given[one], [...path, one]));
-  const places = placesIn(given, parsedCommand, { path, context });
+  const { places, warnings } = placesIn(given, parsedCommand, { path, context });
   const { beneficiary, waiting } = given;
   const incident = incidentIn(given, { path: [...path, "incident"], context });
   return {
@@ -60,13 +64,23 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
     problems: [
       ...("says" in read ? [read] : []),
       ...people,
+      ...(given.channel === undefined
+        ? []
+        : unlessKnown(
+            [...path, "channel"],
+            "channel with defaults",
+            given.channel,
+            context.channels.map(({ channel }) => channel),
+          )),
       ...(incident !== null && "says" in incident ? [incident] : []),
       ...places.flatMap((place) => ("says" in place ? [place] : [])),
     ],
+    warnings,
   };
 }
 
-const emptyCommand: ReadCommand = { verb: "", args: {}, reason: null, dryRun: false };
+const noScope: Scope = { cluster: null, namespace: null };
+const emptyCommand: ReadCommand = { verb: "", args: {}, reason: null, dryRun: false, flags: noScope };
 
 function commandIn(given: Given, path: Path, { verbs, readCommand }: GivenContext): ReadCommand | Problem {
   const { command, verb, args } = given;
@@ -81,7 +95,7 @@ function commandIn(given: Given, path: Path, { verbs, readCommand }: GivenContex
   // As can-i takes it: set-image.
   const found = verbs.find((one) => one === verb || one.replaceAll(" ", "-") === verb);
   if (found === undefined) return unknownNameProblem([...path, "verb"], "verb", verb ?? "", verbs);
-  return { verb: found, args, reason: null, dryRun: false };
+  return { ...emptyCommand, verb: found, args };
 }
 
 interface Here {
@@ -89,19 +103,34 @@ interface Here {
   readonly context: GivenContext;
 }
 
-/** The listed places, or else those that the command names in full. */
-function placesIn(given: Given, parsedCommand: ReadCommand, { path, context }: Here): readonly (Place | Problem)[] {
-  if (given.places !== undefined)
-    return given.places.flatMap((place, index) =>
+interface ReadPlaces {
+  readonly places: readonly (Place | Problem)[];
+  readonly warnings: readonly Problem[];
+}
+
+/** The listed places, or else those that the command names. */
+function placesIn(given: Given, command: ReadCommand, { path, context }: Here): ReadPlaces {
+  if (given.places !== undefined) {
+    const places = given.places.flatMap((place, index) =>
       placesOf(typeof place === "string" ? { on: place } : place, { path: [...path, "places", index], context }),
     );
-  const named = context
-    .targetsOf(parsedCommand.verb)
-    .flatMap((name) => (parsedCommand.args[name] === undefined ? [] : [name]));
-  return named.flatMap((name) => {
-    const at = given.command === undefined ? [...path, "args", name] : [...path, "command"];
-    return placesOf({ on: parsedCommand.args[name] ?? "" }, { path: at, context });
-  });
+    return { places, warnings: [] };
+  }
+  const { args, flags } = command;
+  const channel = { ...noScope, ...context.channels.find((one) => one.channel === given.channel) };
+  const named = context.targetsOf(command.verb).filter(({ name }) => args[name] !== undefined);
+  const hasDefault = context.clusters.some(({ isDefault }) => isDefault === true);
+  const hasScope =
+    (flags.cluster ?? channel.cluster) !== null || (hasDefault && (flags.namespace ?? channel.namespace) !== null);
+  const targets = named.length === 0 && hasScope ? [{ name: "", spec: { kinds: [], scope: "place" } } as const] : named;
+  const read = targets.map(({ name, spec }) => ({
+    path: given.command === undefined ? [...path, "args", name] : [...path, "command"],
+    ...readTypedPlace(args[name] ?? "", { spec, flags, channel }, context),
+  }));
+  return {
+    places: read.map((one) => ("says" in one ? one : one.place)),
+    warnings: read.flatMap((one) => ("warning" in one ? [{ path: one.path, says: one.warning }] : [])),
+  };
 }
 
 function placesOf(written: Exclude<GivenPlace, string>, { path, context }: Here): readonly (Place | Problem)[] {

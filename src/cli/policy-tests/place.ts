@@ -1,5 +1,6 @@
 // Parses a place written as cluster:namespace/kind/name, in policy test cases and on the command line.
 
+import { spelledKind } from "../../approvals/lint/kinds.ts";
 import { suggestion } from "../../config/suggestion.ts";
 import type { Place } from "../../core/policy/policy.ts";
 
@@ -26,7 +27,7 @@ export function readPlace(text: string, context: PlaceContext): Place | { readon
     cluster,
     environment: known.environment,
     namespace: namespace === "" ? null : namespace,
-    kind,
+    kind: kind === "" ? "" : spelledKind(kind.toLowerCase()),
     name,
     labels: {},
   };

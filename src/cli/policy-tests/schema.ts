@@ -1,7 +1,7 @@
 // The schema of a file of policy test cases, for `countersign policy test`.
 
 import { exactlyOne } from "../../config/checks.ts";
-import { assurance, moment } from "../../config/kinds.ts";
+import { assurance, channel, moment } from "../../config/kinds.ts";
 import * as s from "../../core/config/settings.ts";
 import type { RiskKind } from "../../core/policy/risk.ts";
 import { ciResults } from "../../core/records/ci.ts";
@@ -42,16 +42,20 @@ export const given = s.object("What is asked: a `command`, or a `verb` with its 
   who: person("The requester."),
   agent: s.text("The client id of an agent that asks for the requester. Default: they ask themselves."),
   beneficiary: person("Who gains access. Default: the person in the command, else the requester."),
-  command: s.text("The command as people type it in Slack, without its prefix.", {
-    examples: ["grant @U024BE7LH read-logs on production:shop/ for 2h"],
-  }),
+  command: s.text(
+    "The command as people type it in Slack. No cluster is asked: a target without a cluster is in the default one, and one without a kind is of the verb's first kind, such as a Deployment for `restart`.",
+    {
+      examples: ["restart production:shop/checkout"],
+    },
+  ),
+  channel: channel("Where it is typed. Its entry in `channels.defaults` gives the cluster and namespace."),
   verb: s.text("The verb."),
   waiting: s.text("For `breakglass`: the verb of the waiting request."),
   args: s.map("Its arguments.", s.kind({ type: ["string", "integer"], maxLength: 1_000 }, String)("A value."), {
     default: {},
   }),
   places: s.list(
-    "What it changes or reads: `cluster:namespace/kind/name`, `cluster:namespace/` or `cluster:`, or a map with more. Default: what the command names this way.",
+    "What it changes or reads: `cluster:namespace/kind/name`, `cluster:namespace/` or `cluster:`, or a map with more. Default: what the command names.",
     place("A place."),
   ),
   risks: s.namesOf<RiskKind>()("Risk facts of the plan.", { default: [] }),

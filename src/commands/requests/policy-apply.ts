@@ -53,7 +53,7 @@ export const policyApply = defineChange({
         {
           kind: "policy-change",
           level: "high",
-          says: `Changes who may do or approve what, in ${sections.join(", ")} (${inForce.rules} rules become ${offered.rules}). Read the whole diff.`,
+          says: `Changes who may do or approve what, in ${sections.join(", ")} (rules: ${inForce.rules} before, ${offered.rules} after). Read the whole diff.`,
           object: "",
         },
       ],

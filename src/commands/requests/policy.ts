@@ -5,6 +5,7 @@ import { code, message, type Part, type Text, time } from "../../core/messages/m
 import { differingSections } from "../../core/policy/policy-sections.ts";
 import type { PolicyInForce, PolicyText } from "../../core/ports/policy-file.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 
@@ -31,7 +32,13 @@ export const policy = defineRead({
       {
         kind: "text",
         icon: "lock",
-        text: ["Active: policy ", code(shortDigest(inForce.digest)), ` with ${inForce.rules} rules`, ...since, "."],
+        text: [
+          "Active: policy ",
+          code(shortDigest(inForce.digest)),
+          ` with ${counted(inForce.rules, "rule")}`,
+          ...since,
+          ".",
+        ],
       },
       offeredPart(inForce, offered),
     ];
@@ -54,7 +61,7 @@ function offeredPart(inForce: PolicyInForce, offered: PolicyText | Refusal): Par
     text: [
       "The configuration file has a different policy, ",
       code(shortDigest(offered.digest)),
-      `, with ${offered.rules} rules; it differs in ${differingSections(inForce.source, offered.source).join(", ")}. To apply it: `,
+      `, with ${counted(offered.rules, "rule")}; it differs in ${differingSections(inForce.source, offered.source).join(", ")}. To apply it: `,
       code("/ops policy apply because REASON"),
     ],
   };
