@@ -9,6 +9,7 @@ import type { OwnForm } from "../core/verbs/action.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
 import { commandContextOf } from "./command-context.ts";
 import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
+import { withAwaitedApproval } from "./decide/awaits-approval.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import { signInFirst } from "./decide/sign-in-first.ts";
 import { handleChange } from "./handle-change.ts";
@@ -57,7 +58,12 @@ async function replyTo(handling: CommandDeps, typed: CommandInput, asTyped: Pars
   // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
   const reply = await replyToParsed(handling, input, parsed);
   if (reply.kind !== "refusal" || origin.surface === "form" || input.document !== null) return reply;
-  return refusal(withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, reply.refusal));
+  const said = await withAwaitedApproval(
+    deps.policyFile,
+    isRefusal(parsed) ? undefined : parsed.action.system,
+    reply.refusal,
+  );
+  return refusal(withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, said));
 }
 
 async function replyToParsed(handling: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {

@@ -1,5 +1,6 @@
 // Tests which configuration changes need approval: those that affect who counts, with which rights and where.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { checkRestartNeeded } from "../../src/app/needs-restart.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
@@ -7,7 +8,9 @@ import { verbs } from "../../src/commands/index.ts";
 import { completeApprovedParts, partsNeedingApproval, withApprovedParts } from "../../src/config/approved-sections.ts";
 import { isConfigErrors, loadConfig, withPolicy } from "../../src/config/load.ts";
 import { renderConfigErrors } from "../../src/config/problem.ts";
+import { configSchemaWith } from "../../src/config/schema.ts";
 import type { Config } from "../../src/core/config/config.ts";
+import { sections } from "../../src/integrations/index.ts";
 
 const file = `
 clusters:
@@ -85,6 +88,17 @@ for (const [what, from, to] of countersigned)
     assert.equal(ruled.policy.digest, before.policy.digest);
     assert.deepEqual({ ...ruled, file: null }, { ...before, file: null });
   });
+
+test("the page on policy changes lists exactly the parts that need approval", () => {
+  const emptyKeys = (properties: object = {}) => Object.fromEntries(Object.keys(properties).map((key) => [key, {}]));
+  const { properties } = configSchemaWith(sections);
+  const whole = { ...emptyKeys(properties), limits: emptyKeys(properties?.limits?.properties) };
+  const { limits, ...others } = partsNeedingApproval(whole, sections);
+  const needed = [...Object.keys(others), ...Object.keys(limits ?? {}).map((key) => `limits.${key}`)];
+  const cells = readFileSync("docs/policy/policy-changes.md", "utf8").match(/^\| `[^|]+/gm) ?? [];
+  const listed = cells.flatMap((cell) => cell.match(/[\w.-]+/g) ?? []);
+  assert.deepEqual(listed.sort(), needed.sort());
+});
 
 test("channels, ports, rates and places of the record are the file's own", () => {
   for (const [from, to] of [

@@ -1,0 +1,21 @@
+// Tells people that the outside system they asked for is in the configuration file, and only waits for approval.
+import { differingSections } from "../../core/policy/policy-sections.ts";
+import type { PolicyFile } from "../../core/ports/policy-file.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+
+/** Returns any other refusal as it is. */
+export async function withAwaitedApproval(
+  file: PolicyFile,
+  system: string | undefined,
+  said: Refusal,
+): Promise<Refusal> {
+  if (said.code !== "no-such-system" || system === undefined) return said;
+  const offered = await file.offered();
+  if (isRefusal(offered) || offered.source[system] === undefined) return said;
+  const { source } = file.inForce();
+  if (!differingSections(source, offered.source).includes(system)) return said;
+  const hint = "See the change with `/ops policy`, and request it with `/ops policy apply because …`";
+  if (source[system] === undefined)
+    return refuse(said.code, `“${system}” is in the configuration file, and waits for approval.`, hint);
+  return { ...said, message: `${said.message} A change of “${system}” in the configuration file waits for approval.` };
+}
