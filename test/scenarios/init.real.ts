@@ -117,17 +117,23 @@ test("from an empty folder, by init in a terminal, to a rollback that two people
 
   const bot = startTerminal(t, "countersign start", shell);
   await bot.waitFor("countersign is listening");
-  await slack.waitForMessage(({ text }) => text.includes("Three things to try"), 60_000);
+  await slack.waitForConnections(1, 60_000);
+  const posted = (wanted: (message: Message) => boolean): Promise<Message> =>
+    slack.waitForMessage(wanted, 60_000).catch((cause: unknown) => {
+      const seen = [...slack.messages("#approvals"), ...slack.ephemerals(ana)].map(({ text }) => text);
+      throw new Error(`${wanted} fits none of:\n${seen.join("\n")}\n${bot.screen()}`, { cause });
+    });
+  await posted(({ text }) => text.includes("Three things to try"));
   await slack.as(ana).command("#approvals", "/ops", "status");
-  await slack.waitForMessage(({ blocks }) => JSON.stringify(blocks ?? []).includes("checkout"), 60_000);
+  await posted(({ blocks }) => JSON.stringify(blocks ?? []).includes("checkout"));
   await slack.as(ana).command("#approvals", "/ops", "rollback checkout because v42 is broken");
   const approvals = slack.channel("#approvals")?.id;
-  const card = await slack.waitForMessage(({ channel, text }) => channel === approvals && /Roll back checkout.*waits/.test(text), 60_000);
+  const card = await posted(({ channel, text }) => channel === approvals && /Roll back checkout.*waits/.test(text));
   await approve(slack, ben, card);
-  await slack.waitForMessage(({ ts, blocks }) => ts === card.ts && JSON.stringify(blocks).includes("approved"), 60_000);
+  await posted(({ ts, blocks }) => ts === card.ts && JSON.stringify(blocks).includes("approved"));
   assert.equal(await imageOfCheckout(), "registry.test/checkout:v42-broken", "one approval is not enough");
   await approve(slack, chloe, card);
-  await slack.waitForMessage(({ ts, text }) => ts === card.ts && text.includes("is done and verified"), 60_000);
+  await posted(({ ts, text }) => ts === card.ts && text.includes("is done and verified"));
   assert.equal(await imageOfCheckout(), "registry.test/checkout:v41");
   await bot.answer("", keys.interrupt);
   await bot.exitCode;
