@@ -150,6 +150,8 @@ async function setUp({ questions, draft, workspace, kubeconfig }: Run): Promise<
   for (const [name, message] of Object.entries(groups)) {
     const { ids, source, comment } = await askPeople(questions, workspace, { flag: name, message });
     config.add(["groups"], { name, ...source }, comment);
+    if (name === "approvers" && source.slackUserGroup !== undefined)
+      questions.say("Whoever may edit this user group can become an approver. In Slack's settings, allow that only to admins.");
     for (const id of ids) people.add(id);
   }
   // In full, so that a start from another folder does not begin a second store.

@@ -124,8 +124,11 @@ test("from an empty folder, by init in a terminal, to a rollback that two people
       throw new Error(`${wanted} fits none of:\n${seen.join("\n")}\n${bot.screen()}`, { cause });
     });
   await posted(({ text }) => text.includes("Three things to try"));
-  await slack.as(ana).command("#approvals", "/ops", "status");
-  await posted(({ blocks }) => JSON.stringify(blocks ?? []).includes("checkout"));
+  // Right after the start, the answer is that the cluster is still loading.
+  await until({ what: "a status that names checkout", withinMs: 60_000, everyMs: 2_000 }, async () => {
+    await slack.as(ana).command("#approvals", "/ops", "status");
+    return JSON.stringify(slack.ephemerals(ana)).includes("checkout") ? true : undefined;
+  });
   await slack.as(ana).command("#approvals", "/ops", "rollback checkout because v42 is broken");
   const approvals = slack.channel("#approvals")?.id;
   const card = await posted(({ channel, text }) => channel === approvals && /Roll back checkout.*waits/.test(text));
