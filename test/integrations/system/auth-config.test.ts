@@ -48,7 +48,7 @@ const serversIn = (config: Config) => systems.flatMap((system) => configuredOf(s
 test("trackers, access targets, PagerDuty and calendars take it too", () => {
   const auth = "auth: { tokenFile: /token }";
   for (const text of [
-    `${scim("", auth)}\nidentity: { baseUrl: "https://ops.example", provider: { title: IdP, issuer: "https://id.example", clientId: c } }`,
+    `${scim("", auth)}\nidentity: { baseUrl: "https://ops.example", provider: { title: IdP, issuer: "https://id.example", clientId: c }, slack: { clientId: "1.2" } }`,
     pagerDuty(auth),
     `onCall: { schedules: [{ name: web, ical: { url: "https://a.example/a.ics", people: {}, ${auth} } }] }`,
     `incidents: { tracker: { kind: github, url: "https://a.example", project: a/b, ${auth} } }`,
