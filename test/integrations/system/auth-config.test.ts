@@ -14,7 +14,7 @@ const oauth2 = (more: string) => `oauth2: { clientId: c, clientSecretEnv: S, ${m
 const server = (keys: string, auth: string, section = "prometheus") =>
   `${section}:\n  - { ${keys.includes("url") ? "" : "url: https://a.example, "}${keys}\n      auth: { ${auth} } }`;
 const scim = (keys: string, more = "") =>
-  `access: { roles: [], targets: [{ name: idp, scim: { base: "https://a.example", claim: sub, groups: { sre: g1 }, ${keys} }, ${more} }] }`;
+  `access: { roles: [{ name: sre, title: SRE, on: idp }], targets: [{ name: idp, scim: { base: "https://a.example", claim: sub, groups: { sre: g1 }, ${keys} }, ${more} }] }`;
 const pagerDuty = (keys: string) =>
   `onCall: { schedules: [{ name: web, pagerduty: { schedule: PI7DH85, people: {}, ${keys} } }] }`;
 

@@ -10,8 +10,21 @@ import { system as prometheus } from "../../../src/integrations/prometheus/syste
 import { apiOf, configuredOf } from "../../../src/integrations/system/open.ts";
 import { configText } from "../../cli/config.ts";
 
+/** A configuration with `identity` needs this. */
+const clusters =
+  "  - { name: a, environment: test, kubeconfig: /k, impersonation: { user: { claim: sub, prefix: 'a:' } } }";
+
 const load = (more: string) =>
-  loadConfig(configText({ dataDirectory: "/data", checkpoints: "/checkpoints", more }), "c.yaml", loadContext);
+  loadConfig(
+    configText({
+      dataDirectory: "/data",
+      checkpoints: "/checkpoints",
+      more,
+      ...(more.includes("identity:") && { clusters }),
+    }),
+    "c.yaml",
+    loadContext,
+  );
 
 export function configWith(more: string): Config {
   const config = load(more);
