@@ -14,6 +14,7 @@ import { exportTo } from "../../src/cli/audit-export-to.ts";
 import { plainEvent } from "../../src/dispatch/audit-events.ts";
 import { prunedLineAt } from "../audit/pruned-logs.ts";
 import { issue, newAuthority, validAround } from "../cluster/certificates.ts";
+import { startFakeClouds } from "../support/fake-clouds.ts";
 import { startS3 } from "../support/fake-s3.ts";
 
 function logOf(count: number): readonly string[] {
@@ -33,7 +34,7 @@ function bed(t: TestContext) {
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   const ca = join(directory, "ca.pem");
   const state = join(directory, "state.json");
-  const send = (to: string, lines: readonly string[], env: Readonly<Record<string, string>> = {}) =>
+  const send = (to: string, lines: readonly string[], env: NodeJS.ProcessEnv = {}) =>
     exportTo(["--to", to, "--state", state, "--ca", ca], () => lines, env);
   return { ca, state, send };
 }
@@ -75,6 +76,17 @@ test("S3 gets every record once, in objects that are in order, and goes on where
   ]);
   const whole = [...s3.objects].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, text]) => text);
   assert.equal(whole.join(""), log.map((line) => `${line}\n`).join(""), "byte for byte");
+});
+
+test("S3 takes the credentials of the pod's role", async (t) => {
+  const { ca, send } = bed(t);
+  const aws = await startFakeClouds(t);
+  const s3 = await startS3({ ASIAAUDIT: "secret-of-audit" });
+  t.after(() => s3.stop());
+  writeFileSync(ca, s3.ca);
+  const env = { ...process.env, ...aws.irsa("audit"), AWS_REGION: "eu-central-1", AWS_ENDPOINT_URL_S3: s3.url };
+  assert.equal(await send("s3://records/audit(eu)", logOf(2), env), "2 entries sent to bucket records.\n");
+  assert.deepEqual([...s3.objects.keys()], ["/records/audit(eu)/000000000000-000000000001.jsonl"]);
 });
 
 test("S3 takes nothing by a wrong secret, and what is said holds none", async (t) => {

@@ -1,14 +1,16 @@
 // Tests that the bundle runs without installed packages, including worker threads and lazily loaded modules.
 import assert from "node:assert/strict";
-import { execFileSync } from "node:child_process";
+import { execFile } from "node:child_process";
 import { cpSync, globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
+import { promisify } from "node:util";
 import { bundle, workers } from "../../deploy/bundle.ts";
 import { noticesOf } from "../../deploy/notices.ts";
 import { readVersion } from "../../src/app/version.ts";
 import { checkShape } from "../../src/config/validate.ts";
+import { keyIdOf, startFakeClouds } from "../support/fake-clouds.ts";
 import { misshapen } from "./misshapen.ts";
 
 const repository = join(import.meta.dirname, "../..");
@@ -32,8 +34,15 @@ test("threads and what is loaded late work in a folder without packages", async 
   const files = await bundle([{ in: "test/deploy/late-parts.ts", out: "src/late-parts" }, ...workers], folder);
   cpSync(join(repository, "package.json"), join(folder, "package.json"));
   const program = join(folder, "src", "late-parts.js");
-  const said = execFileSync(process.execPath, [program, join(folder, "data")], { encoding: "utf8", timeout: 60_000 });
-  assert.deepEqual(JSON.parse(said), {
+  const fake = await startFakeClouds(t);
+  const env = { ...process.env, ...fake.irsa("bot"), ...fake.googleMetadata, ...fake.azureWorkload };
+  const { stdout } = await promisify(execFile)(process.execPath, [program, join(folder, "data")], {
+    env,
+    timeout: 60_000,
+  });
+  const { clouds, ...said } = JSON.parse(stdout);
+  assert.deepEqual([keyIdOf(clouds[0]), ...clouds.slice(1)], ["ASIAASSUMED", "google-1", "entra-1"]);
+  assert.deepEqual(said, {
     version: readVersion(),
     // Its schema was compiled when it was built, and says the same.
     configuration: JSON.parse(JSON.stringify(checkShape(misshapen))),

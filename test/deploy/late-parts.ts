@@ -8,11 +8,13 @@ import { hashRecord } from "../../src/audit/chain.ts";
 import { checkShape } from "../../src/config/validate.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
+import { azureTokens, eksTokens, googleTokens } from "../../src/integrations/cloud/index.ts";
 import { readCalendar } from "../../src/integrations/ical/read.ts";
 import { openPictures } from "../../src/integrations/pictures/open.ts";
 import { findCredentials } from "../../src/integrations/secretlint/find.ts";
 import { openManifests } from "../../src/integrations/yaml/manifests.ts";
 import { openStore } from "../../src/store/open.ts";
+import { keepOnLoopback } from "../support/only-loopback.ts";
 import { misshapen, misspelt } from "./misshapen.ts";
 
 const [directory = ""] = process.argv.slice(2);
@@ -37,6 +39,12 @@ const pictures = openPictures(systemClock);
 const series = [{ name: "checkout", points: [from, until].map((at) => [at, 0.5] as const) }];
 const span = { fromMs: from, untilMs: until, zone: "UTC" };
 const png = await pictures.draw({ ...span, title: "Errors", unit: "share", series, moments: [], bounds: [] });
+keepOnLoopback();
+const cloudTokens = [
+  eksTokens({ cluster: "one", region: "eu-central-1", roleArn: "arn:aws:iam::111122223333:role/assumed" }, systemClock),
+  googleTokens({ scopes: ["any"] }, systemClock),
+  azureTokens({ scope: "any/.default" }, systemClock),
+];
 process.stdout.write(
   JSON.stringify({
     version: readVersion(),
@@ -49,6 +57,7 @@ process.stdout.write(
     health: health.status,
     metrics: (await metrics.text()).includes("process_cpu_seconds_total"),
     picture: Buffer.from(png).toString("latin1", 1, 4),
+    clouds: await Promise.all(cloudTokens.map((source) => source.get())),
     traced: await tracing.within({ name: "command", request: null }, async () => true),
   }),
 );

@@ -11,7 +11,6 @@ import { programsFor } from "../cluster/build.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
-import { kubeconfigText } from "../cluster/users.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
 import {
   approve,
@@ -24,6 +23,7 @@ import {
   waitForCardText,
 } from "../support/chat.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
+import { withExec, writePlugin } from "../support/exec-plugin.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
@@ -93,14 +93,14 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
     "--resource=secrets,configmaps,deployments,replicasets,pods,hpa,pdb",
   );
   await there("create", "rolebinding", "read", "--role=read", "--group=oidc:readers");
-  const kubeconfig = join(directory, "kubeconfig");
-  const token = (await there("create", "token", "bot")).trim();
-  writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"));
+  const plugin = writePlugin(t);
+  plugin.answer([{ token: (await there("create", "token", "bot")).trim() }]);
+  const kubeconfig = plugin.kubeconfig(cluster.server, {}, { "certificate-authority-data": btoa(cluster.caPem) });
   const place = await startBotEnv(t, {
     directory,
     kubeconfig,
-    context: "bot",
-    config: (text) => withWebhook(withMapping(oneApproval(text))),
+    context: "staging",
+    config: (text) => withWebhook(withMapping(oneApproval(withExec(text, plugin)))),
   });
   t.after(() => cluster.stop());
   await helm("install", "web", chart, "--set", `login=${password}`);
@@ -214,9 +214,9 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
       const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
       writeFileSync(
         kubeconfig,
-        kubeconfigText(cluster, [{ context: "bot", user: "bot", token: cluster.tokenOf("admin") }], "bot"),
+        kubeconfigText(cluster, [{ context: "staging", user: "bot", token: cluster.tokenOf("admin") }], "bot"),
       );
-      const testEnv = await startBotEnv(t, { directory, kubeconfig, context: "bot", config: oneApproval });
+      const testEnv = await startBotEnv(t, { directory, kubeconfig, context: "staging", config: oneApproval });
       let aheadMs = 0;
       const bot = new CrashingBot(testEnv, () => Date.now() + aheadMs);
       t.after(() => bot.end());
@@ -237,4 +237,9 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
       await bot.stop();
     },
   );
+
+  await t.test("Helm never ran the kubeconfig's exec plugin", () => {
+    const homes = new Set(plugin.runs().map(({ env }) => env.HOME));
+    assert.deepEqual([...homes], [process.env.HOME]);
+  });
 });

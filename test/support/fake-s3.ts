@@ -75,7 +75,8 @@ function checkSignature(
   if (!(Math.abs(Date.now() - sentAt) < 900_000)) return "RequestTimeTooSkewed";
   if (!names.split(";").includes("host")) return "AccessDenied";
   const lines = names.split(";").map((name) => `${name}:${String(request.headers[name])}\n`);
-  const canonical = `${request.method}\n${request.url}\n\n${lines.join("")}\n${names}\n${hash}`;
+  const path = request.url?.replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
+  const canonical = `${request.method}\n${path}\n\n${lines.join("")}\n${names}\n${hash}`;
   const scope = `${day}/${region}/s3/aws4_request`;
   const toSign = `AWS4-HMAC-SHA256\n${time}\n${scope}\n${createHash("sha256").update(canonical).digest("hex")}`;
   const hmac = (key: string | Buffer, part: string) => createHmac("sha256", key).update(part).digest();

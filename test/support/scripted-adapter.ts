@@ -29,9 +29,9 @@ export const byName: ImpersonationConfig = {
 };
 
 /** Linked people are known in the cluster by their name, in the groups `shop-team` and `oncall`. */
-export async function openScriptedAdapter(): Promise<ScriptedAdapter> {
+export async function openScriptedAdapter(given?: ScriptedCluster): Promise<ScriptedAdapter> {
   const clock = new HandClock();
-  const server = await startScriptedCluster();
+  const server = given ?? (await startScriptedCluster());
   const clusters = await openClusters({
     clusters: [{ ...server.config, impersonation: byName }],
     clock,

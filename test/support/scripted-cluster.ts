@@ -22,6 +22,7 @@ export interface ReceivedRequest {
 export type Script = (heard: ReceivedRequest, response: ServerResponse) => boolean;
 
 export interface ScriptedCluster {
+  readonly url: string;
   readonly config: ClusterConfig;
   readonly heard: readonly ReceivedRequest[];
   /** Later scripts come first. */
@@ -44,8 +45,10 @@ export async function startScriptedCluster(): Promise<ScriptedCluster> {
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const directory = await mkdtemp(join(tmpdir(), "scripted-cluster-"));
   const file = join(directory, "kubeconfig");
-  await writeFile(file, kubeconfig(`http://127.0.0.1:${(server.address() as AddressInfo).port}`));
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await writeFile(file, kubeconfig(url));
   return {
+    url,
     config: {
       name: asClusterName("staging"),
       environment: "staging",

@@ -126,3 +126,13 @@ function systemCodeOf(error: unknown): string | null {
     /\bE(NOENT|ACCES|ISDIR|CONNREFUSED|CONNRESET|NOTFOUND|TIMEDOUT|HOSTUNREACH|NETUNREACH)\b/.exec(text)?.[0] ?? null
   );
 }
+
+/** Returns a function that runs its works one after the other, for a library that has one HTTP client for the whole process. */
+export function takingTurns(): <T>(work: () => Promise<T>) => Promise<T> {
+  let last: Promise<unknown> = Promise.resolve();
+  return (work) => {
+    const next = last.then(work);
+    last = next.catch(() => undefined);
+    return next;
+  };
+}

@@ -1,7 +1,7 @@
 // Gets access tokens of Microsoft Entra ID: by workload identity, a service principal or a managed identity.
 import type { TokenCredential, TokenCredentialOptions } from "@azure/identity";
 import type { Clock } from "../../core/ports/clock.ts";
-import { attempt, type Calls, renewEarlyMs, type Source } from "./attempt.ts";
+import { attempt, type Calls, renewEarlyMs, type Source, takingTurns } from "./attempt.ts";
 import { CredentialError, type Expiring, renewing, type TokenSource } from "./renewing.ts";
 
 export interface AzureIdentity {
@@ -39,12 +39,14 @@ export function azureLoginIn(env: NodeJS.ProcessEnv): AzureLogin | null {
   return env.AZURE_CLIENT_SECRET || env.AZURE_CLIENT_CERTIFICATE_PATH ? "service-principal" : null;
 }
 
+const inTurn = takingTurns();
+
 export function azureTokens(
   { scope, login, env = process.env }: AzureIdentity,
   clock: Pick<Clock, "now">,
 ): TokenSource {
+  const chosen = login ?? azureLoginIn(env) ?? "managed-identity";
   const obtain = async (): Promise<Expiring<string>> => {
-    const chosen = login ?? azureLoginIn(env) ?? "managed-identity";
     const library = await import("@azure/identity");
     return await attempt(sources[chosen], async (calls) => {
       // A new credential each time, because it would keep a rejected token and an old token file.
@@ -53,7 +55,7 @@ export function azureTokens(
       return { value: got.token, expiresAt: got.expiresOnTimestamp };
     });
   };
-  return renewing(obtain, clock, renewEarlyMs);
+  return renewing(chosen === "managed-identity" ? () => inTurn(obtain) : obtain, clock, renewEarlyMs);
 }
 
 /** Not `DefaultAzureCredential`, which runs az, azd and PowerShell. */
@@ -96,6 +98,8 @@ let metadataCalls: Calls | null = null;
 function optionsOf(send: Calls["toTokenEndpoint"]): TokenCredentialOptions {
   return {
     retryOptions: { maxRetries: 0 },
+    // Never dialled: `send` chooses the proxy. The library would fail on a proxy address without a scheme.
+    proxyOptions: { host: "http://127.0.0.1", port: 1 },
     httpClient: {
       async sendRequest(request) {
         const { method, url, headers, body } = request;

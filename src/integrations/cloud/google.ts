@@ -1,6 +1,6 @@
 // Gets Google's access tokens from the application default credentials: a file, or else the metadata server.
 import type { Clock } from "../../core/ports/clock.ts";
-import { attempt, type Calls, renewEarlyMs, type Source } from "./attempt.ts";
+import { attempt, type Calls, renewEarlyMs, type Source, takingTurns } from "./attempt.ts";
 import { CredentialError, type Expiring, renewing, type TokenSource } from "./renewing.ts";
 
 export interface GoogleIdentity {
@@ -14,16 +14,10 @@ const source: Source = {
     "In a pod, turn on Workload Identity Federation for GKE. Elsewhere, run `gcloud auth application-default login`, or set GOOGLE_APPLICATION_CREDENTIALS",
 };
 
-/** The library asks the metadata server through one client for the whole process, so attempts take turns. */
-let lastAttempt: Promise<unknown> = Promise.resolve();
+const inTurn = takingTurns();
 
 export function googleTokens(identity: GoogleIdentity, clock: Pick<Clock, "now">): TokenSource {
-  const inTurn = (): Promise<Expiring<string>> => {
-    const next = lastAttempt.then(() => obtain(identity, clock));
-    lastAttempt = next.catch(() => undefined);
-    return next;
-  };
-  return renewing(inTurn, clock, renewEarlyMs);
+  return renewing(() => inTurn(() => obtain(identity, clock)), clock, renewEarlyMs);
 }
 
 async function obtain({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Promise<Expiring<string>> {
@@ -34,19 +28,32 @@ async function obtain({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Pr
       "GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES lets Google's library run a program. Unset it",
     );
   return await attempt(source, async (calls) => {
-    gaxios.instance.defaults.fetchImplementation = fetchBy(calls.toMetadataService);
+    routeCalls(gaxios, calls);
     // GKE's metadata server may not answer in a pod's first seconds, and the library would remember that for good.
     gcpMetadata.resetIsAvailableCache();
-    const transporter = new gaxios.Gaxios({ fetchImplementation: fetchBy(calls.toTokenEndpoint) });
     // Without a project, the library runs gcloud to find one. A token needs none.
-    const auth = new GoogleAuth({ scopes: [...scopes], projectId: "unused", clientOptions: { transporter } });
-    const client = await auth.getClient();
-    // The library passes no options to the clients of a file that impersonates a service account.
-    for (const one of [client, Reflect.get(client, "sourceClient")]) if (one) one.transporter = transporter;
+    const client = await new GoogleAuth({ scopes: [...scopes], projectId: "unused" }).getClient();
     const { token } = await client.getAccessToken();
     if (!token) throw new Error("no token");
     return { value: token, expiresAt: client.credentials.expiry_date ?? clock.now() + 2 * renewEarlyMs };
   });
+}
+
+type Gaxios = typeof import("google-auth-library")["gaxios"];
+
+let ownRequest: Gaxios["Gaxios"]["prototype"]["request"] | undefined;
+
+/**
+ * Several kinds of credentials make HTTP clients that take no option, and would follow other rules for proxies. So the
+ * class is changed, which nothing else in the process uses. Only the metadata server is asked by its shared instance.
+ */
+function routeCalls({ Gaxios, instance }: Gaxios, calls: Calls): void {
+  ownRequest ??= Gaxios.prototype.request;
+  const request = ownRequest;
+  Gaxios.prototype.request = function (this: unknown, options) {
+    const fetchImplementation = fetchBy(this === instance ? calls.toMetadataService : calls.toTokenEndpoint);
+    return Reflect.apply(request, this, [{ ...options, fetchImplementation, noProxy: [/./] }]);
+  };
 }
 
 function fetchBy(send: Calls["toTokenEndpoint"]): typeof fetch {

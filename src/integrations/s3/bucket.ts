@@ -20,7 +20,7 @@ const maxAnswerBytes = 64_000;
  */
 export async function putObject(settings: BucketSettings, key: string, body: string): Promise<void> {
   const { bucket, region, endpoint, signer, ca } = settings;
-  const path = key.split("/").map(encodeURIComponent).join("/");
+  const path = key.split("/").map(encoded).join("/");
   const url =
     endpoint === null
       ? new URL(`https://${bucket}.s3.${region}.amazonaws.com/${path}`)
@@ -44,4 +44,9 @@ export async function putObject(settings: BucketSettings, key: string, body: str
   if (answer.status === 200) return;
   const code = /<Code>(\w{1,64})<\/Code>/.exec(answer.text)?.[1] ?? "no code";
   throw new Error(`bucket ${bucket} answered ${answer.status} (${code})`);
+}
+
+/** S3 checks the signature against a path in which all but the unreserved characters of RFC 3986 are escaped. */
+function encoded(part: string): string {
+  return encodeURIComponent(part).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
 }

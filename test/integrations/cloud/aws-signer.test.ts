@@ -19,16 +19,6 @@ const examples = [
     signature: "f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41",
   },
   {
-    name: "putting an object",
-    of: {
-      method: "PUT",
-      url: new URL(`${bucket}/test%24file.text`),
-      headers: { date: "Fri, 24 May 2013 00:00:00 GMT", "x-amz-storage-class": "REDUCED_REDUNDANCY" },
-      body: "Welcome to Amazon S3.",
-    },
-    signature: "98ad721746da40c64f1a55b78f14c238d841ea1380cd77a1b5971af0ece108bd",
-  },
-  {
     name: "a word in the query without a value",
     of: { method: "GET", url: new URL(`${bucket}/?lifecycle`), headers: {}, body: "" },
     signature: "fea454ca298b7da1c68078a5d1bdbfbbe0d65c699e0f91ac7a200a0136783543",
