@@ -1,17 +1,15 @@
 // Uploads objects to an S3 or S3-compatible bucket, each with one signed PUT over https.
 import { createHash } from "node:crypto";
-import type { Clock } from "../../core/ports/clock.ts";
+import type { AwsSigner } from "../cloud/index.ts";
 import { call } from "../https/get.ts";
-import { type S3Credential, signed } from "./sign.ts";
 
 export interface BucketSettings {
   readonly bucket: string;
   readonly region: string;
   /** Replaces Amazon's endpoint. The bucket is then the first part of the path. */
   readonly endpoint: string | null;
-  readonly credential: S3Credential;
+  readonly signer: AwsSigner;
   readonly ca: string | null;
-  readonly clock: Pick<Clock, "now">;
 }
 
 const timeoutMs = 30_000;
@@ -21,8 +19,8 @@ const maxAnswerBytes = 64_000;
  * Resolves when S3 has stored it; safe to repeat. Throws with the status and S3's error code, which reveal no content.
  */
 export async function putObject(settings: BucketSettings, key: string, body: string): Promise<void> {
-  const { bucket, region, endpoint, credential, ca, clock } = settings;
-  const path = key.split("/").map(encodeURIComponent).join("/");
+  const { bucket, region, endpoint, signer, ca } = settings;
+  const path = key.split("/").map(encoded).join("/");
   const url =
     endpoint === null
       ? new URL(`https://${bucket}.s3.${region}.amazonaws.com/${path}`)
@@ -32,11 +30,11 @@ export async function putObject(settings: BucketSettings, key: string, body: str
     // A bucket with object lock takes no object without one: docs.aws.amazon.com/AmazonS3/latest/API/API_PutObject.html, "Content-MD5".
     "x-amz-checksum-sha256": createHash("sha256").update(body).digest("base64"),
   };
-  const request = { method: "PUT" as const, url, headers, body, region, now: clock.now() };
+  const request = { method: "PUT" as const, url, headers, body };
   const answer = await call(url, {
     method: request.method,
     body,
-    headers: signed(request, credential),
+    headers: await signer.sign(request),
     maxBytes: maxAnswerBytes,
     timeoutMs,
     privateAddresses: true,
@@ -46,4 +44,9 @@ export async function putObject(settings: BucketSettings, key: string, body: str
   if (answer.status === 200) return;
   const code = /<Code>(\w{1,64})<\/Code>/.exec(answer.text)?.[1] ?? "no code";
   throw new Error(`bucket ${bucket} answered ${answer.status} (${code})`);
+}
+
+/** S3 checks the signature against a path in which all but the unreserved characters of RFC 3986 are escaped. */
+function encoded(part: string): string {
+  return encodeURIComponent(part).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
 }
