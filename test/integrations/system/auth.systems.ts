@@ -88,9 +88,8 @@ for (const name of ["prometheus", "alertmanager"] as const)
       return async () => (opened === undefined ? "none" : ((await opened.examine())?.message ?? "healthy"));
     };
     const examine = open({});
-    await until(
-      { what: `${name} answers`, withinMs: 60_000, hopeless: () => started.ended() },
-      async () => ((await examine()) === "healthy" ? true : undefined),
+    await until({ what: `${name} answers`, withinMs: 60_000, hopeless: () => started.ended() }, async () =>
+      (await examine()) === "healthy" ? true : undefined,
     );
     assert.match(await open({}, "wrong")(), /does not accept the bot's credential/);
     const turnedAway =
