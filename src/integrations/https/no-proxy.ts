@@ -23,6 +23,8 @@ function matches(entry: string, host: string, port: number): boolean {
 function isInRange(host: string, range: string): boolean {
   const [, network = "", bits = ""] = /^(.+)\/(\d{1,3})$/.exec(range) ?? [];
   if (isIP(host) === 0 || isIP(network) === 0 || Number(bits) > (isIP(network) === 4 ? 32 : 128)) return false;
+  // BlockList finds IPv4 addresses in an IPv6 range such as ::/0, and Go does not.
+  if (isIP(host) === 4 && isIP(network) === 6) return false;
   const list = new BlockList();
   list.addSubnet(network, Number(bits), familyOf(network));
   return list.check(host, familyOf(host));
