@@ -76,11 +76,7 @@ export const init: CliRun = async (argv, env) => {
     const changed = await writeFiles(questions, filesOf(draft, config), overwrite === true);
     questions.say(`Wrote ${changed.join(", ")}.`);
     await afterWriting?.();
-    return await finish(
-      questions,
-      { draft, config, changed, kubeconfig },
-      { ...env, ...Object.fromEntries(draft.secrets) },
-    );
+    return await finish(questions, { draft, config, changed }, { ...env, ...Object.fromEntries(draft.secrets) });
   } catch (error) {
     if (!(error instanceof Cancelled)) throw error;
     questions.print("Stopped. No file was written.");
@@ -151,7 +147,9 @@ async function setUp({ questions, draft, workspace, kubeconfig }: Run): Promise<
     const { ids, source, comment } = await askPeople(questions, workspace, { flag: name, message });
     config.add(["groups"], { name, ...source }, comment);
     if (name === "approvers" && source.slackUserGroup !== undefined)
-      questions.say("Whoever may edit this user group can become an approver. In Slack's settings, allow that only to admins.");
+      questions.say(
+        "Whoever may edit this user group can become an approver. In Slack's settings, allow that only to admins.",
+      );
     for (const id of ids) people.add(id);
   }
   // In full, so that a start from another folder does not begin a second store.

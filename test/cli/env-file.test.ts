@@ -24,7 +24,16 @@ test("files from Windows give the same values", (t) => {
 });
 
 test("what a shell and kubectl would read differently is refused by its line, without its value", (t) => {
-  for (const line of ['B="hush"', "B='hush'", "export B=hush", "B = hush", "B=hush ", "B=hush # note", "A=hush", "hush"])
+  for (const line of [
+    'B="hush"',
+    "B='hush'",
+    "export B=hush",
+    "B = hush",
+    "B=hush ",
+    "B=hush # note",
+    "A=hush",
+    "hush",
+  ])
     assert.throws(
       () => load(t, `A=1\n${line}\n`),
       ({ message }: Error) => message.includes("countersign.env, line 2: ") && !message.includes("hush"),

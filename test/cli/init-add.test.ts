@@ -25,10 +25,17 @@ function installPrograms(t: TestContext): (name: string) => string {
 async function installed(t: TestContext, first = inCluster) {
   const bin = installPrograms(t);
   const users = {
-    eks: plugin(bin("aws"), ["--region", "eu-west-1", "eks", "get-token", "--cluster-name", "a", "--role", "arn:aws:iam::1:role/admin"], { AWS_PROFILE: "admin" }),
+    eks: plugin(
+      bin("aws"),
+      ["--region", "eu-west-1", "eks", "get-token", "--cluster-name", "a", "--role", "arn:aws:iam::1:role/admin"],
+      { AWS_PROFILE: "admin" },
+    ),
     gke: plugin(bin("gke-gcloud-auth-plugin"), []),
     aks: plugin(bin("kubelogin"), ["get-token", "--login", "azurecli", "--server-id", "6dae42f8"]),
-    teleport: plugin(bin("tsh"), ["kube", "credentials"], { PROXY: "tele.example", API_TOKEN: "s3cr3t-0f-the-plugin-91" }),
+    teleport: plugin(bin("tsh"), ["kube", "credentials"], {
+      PROXY: "tele.example",
+      API_TOKEN: "s3cr3t-0f-the-plugin-91",
+    }),
   };
   const env = await startInitEnv(t, { users });
   const { code, out, err } = await env.init([...first, "--approvers", "ben,chloe,finn"]);
@@ -50,7 +57,10 @@ test("a staging cluster gets its rule and cases, the first stays the default, an
   appendFileSync(path("countersign.yaml"), "# ask the platform team\n");
   const said = await add(["cluster", "--context", "admin", "--name", "staging", "--environment", "staging"]);
   assert.match(said, /In Slack, type: \/ops policy apply/);
-  assert.deepEqual(yaml("countersign.yaml").clusters.map((one: { default?: true }) => one.default), [true, undefined]);
+  assert.deepEqual(
+    yaml("countersign.yaml").clusters.map((one: { default?: true }) => one.default),
+    [true, undefined],
+  );
   assert.match(read("countersign.yaml"), /# ask the platform team/);
   assert.equal(await casesSay(), "All 9 cases are as expected.\n");
   assert.match(read("countersign.test.yaml"), /a rollback in staging runs at once/);
@@ -58,9 +68,27 @@ test("a staging cluster gets its rule and cases, the first stays the default, an
 });
 
 const clouds = [
-  ["eks", ["--cloud-identity", "arn:aws:iam::1:role/bot"], "countersign", /eks.amazonaws.com\/role-arn: arn:aws:iam::1:role\/bot/, ["--region", "eu-west-1", "eks", "get-token", "--cluster-name", "a"]],
-  ["gke", ["--cloud-identity", "bot@acme.iam.gserviceaccount.com"], "bot@acme.iam.gserviceaccount.com", /cloudIdentity:\n\s+- gke/, []],
-  ["aks", ["--cloud-identity", "c-1", "--bot-user", "o-1"], "o-1", /azure.workload.identity\/use: "true"/, ["get-token", "--server-id", "6dae42f8", "--login", "workloadidentity"]],
+  [
+    "eks",
+    ["--cloud-identity", "arn:aws:iam::1:role/bot"],
+    "countersign",
+    /eks.amazonaws.com\/role-arn: arn:aws:iam::1:role\/bot/,
+    ["--region", "eu-west-1", "eks", "get-token", "--cluster-name", "a"],
+  ],
+  [
+    "gke",
+    ["--cloud-identity", "bot@acme.iam.gserviceaccount.com"],
+    "bot@acme.iam.gserviceaccount.com",
+    /cloudIdentity:\n\s+- gke/,
+    [],
+  ],
+  [
+    "aks",
+    ["--cloud-identity", "c-1", "--bot-user", "o-1"],
+    "o-1",
+    /azure.workload.identity\/use: "true"/,
+    ["get-token", "--server-id", "6dae42f8", "--login", "workloadidentity"],
+  ],
 ] as const;
 
 for (const [context, flags, user, inValues, args] of clouds)
@@ -108,7 +136,10 @@ test("alerts get a token, an account with its rights, people to call, and a rece
   assert.deepEqual(yaml("countersign.yaml").onCall.schedules[0].static.members, [finn, ana]);
   assert.equal(yaml("values.yaml").http.enabled, true);
   assert.match(read("rbac-production.yaml"), /countersign:accounts[\s\S]*countersign:alerts-view/);
-  assert.equal(yaml("alertmanager-receiver.yaml").receivers[0].webhook_configs[0].url, "http://countersign.countersign.svc/alertmanager");
+  assert.equal(
+    yaml("alertmanager-receiver.yaml").receivers[0].webhook_configs[0].url,
+    "http://countersign.countersign.svc/alertmanager",
+  );
   assert.equal(await casesSay(), "All 5 cases are as expected.\n");
   assert.match(await add(["alerts"]), /has incidents.alerts already/);
 });
@@ -143,7 +174,16 @@ test("a configuration written by hand keeps its rules, and its RBAC is left to t
   example.set("dataDirectory", path("data"));
   writeFileSync(path("countersign.yaml"), example.toString());
   const before = yaml("countersign.yaml");
-  const { out } = await init(["--overwrite", "--add", "cluster", "--context", "bot", "--name", "lab", "--allow-lockout"]);
+  const { out } = await init([
+    "--overwrite",
+    "--add",
+    "cluster",
+    "--context",
+    "bot",
+    "--name",
+    "lab",
+    "--allow-lockout",
+  ]);
   const { clusters, ...rest } = yaml("countersign.yaml");
   assert.deepEqual({ ...rest, clusters: clusters.slice(0, 2) }, before);
   assert.deepEqual(clusters[2].impersonation, before.clusters[0].impersonation);

@@ -27,7 +27,9 @@ for (const policy of ["read-only", "one-approval", "two-approvals"])
 test("Guarantee (secrets): init writes tokens only into a file that its owner alone can read", async (t) => {
   const { init, slack, directory, path, read, cli } = await startInitEnv(t);
   const { out, err } = await init([...inCluster, ...approvers]);
-  const holding = readdirSync(directory).filter((name) => [slack.botToken, slack.appToken].some((one) => read(name).includes(one)));
+  const holding = readdirSync(directory).filter((name) =>
+    [slack.botToken, slack.appToken].some((one) => read(name).includes(one)),
+  );
   assert.deepEqual(holding, ["countersign.env"]);
   assert.equal(statSync(path("countersign.env")).mode & 0o777, 0o600);
   assert.doesNotMatch(out + err, /xoxb-\w|xapp-\w/);
@@ -48,7 +50,11 @@ test("it finds the Services that answer queries, and gives no right on Secrets u
   const { prometheus, alertmanager, loki } = yaml("countersign.yaml");
   assert.deepEqual(
     [prometheus, alertmanager, loki].map(([{ url }]) => url),
-    ["http://kps-prometheus.monitoring.svc:9090", "http://kps-alertmanager.monitoring.svc:9093", "http://loki-gateway.monitoring.svc"],
+    [
+      "http://kps-prometheus.monitoring.svc:9090",
+      "http://kps-alertmanager.monitoring.svc:9093",
+      "http://loki-gateway.monitoring.svc",
+    ],
   );
   assert.doesNotMatch(read("rbac-production.yaml"), /^[^#]*[ []secrets\b/m);
 });
@@ -56,9 +62,13 @@ test("it finds the Services that answer queries, and gives no right on Secrets u
 test("each picked tool brings its verbs and its rights", async (t) => {
   const { init, read } = await startInitEnv(t);
   await init([...inCluster, ...approvers, "--with", "helm,argo-cd,rollouts"]);
-  assert.match(read("countersign.yaml"), /name: production, when: .*sync.*promote.*helm rollback|name: production, when: .*helm rollback.*sync/);
+  assert.match(
+    read("countersign.yaml"),
+    /name: production, when: .*sync.*promote.*helm rollback|name: production, when: .*helm rollback.*sync/,
+  );
   assert.doesNotMatch(read("countersign.yaml"), /prometheus/);
-  for (const resource of [/[ []secrets\b/, /applications/, /rollouts\/status/]) assert.match(read("rbac-production.yaml"), resource);
+  for (const resource of [/[ []secrets\b/, /applications/, /rollouts\/status/])
+    assert.match(read("rbac-production.yaml"), resource);
 });
 
 test("on this machine the RBAC is for the context's user, and doctor leaves out what is not applied yet", async (t) => {
@@ -73,7 +83,10 @@ test("on this machine the RBAC is for the context's user, and doctor leaves out 
 
 test("an admin's context for the bot is named as such", async (t) => {
   const { init } = await startInitEnv(t);
-  assert.match((await init([...onMachine, ...approvers, "--context", "admin"])).out, /Warning: This context is an admin's/);
+  assert.match(
+    (await init([...onMachine, ...approvers, "--context", "admin"])).out,
+    /Warning: This context is an admin's/,
+  );
 });
 
 test("people are picked by name, a missing channel is created with them, and an existing one is joined", async (t) => {
@@ -91,15 +104,28 @@ test("people are picked by name, a missing channel is created with them, and an 
 
 const refusals: readonly (readonly [string, readonly string[], RegExp, Record<string, string>?])[] = [
   ["a guest as approver", ["--approvers", "gus"], /no full member, called “gus”/],
-  ["a channel that other organisations read", ["--audit-channel", "ext-partner"], /other organisations can read #ext-partner/],
+  [
+    "a channel that other organisations read",
+    ["--audit-channel", "ext-partner"],
+    /other organisations can read #ext-partner/,
+  ],
   ["a misspelt channel", ["--approvals-channel", "aprovals"], /sees no channel #aprovals/],
   ["an unknown context", ["--context", "prod"], /--context can't be “prod”. The choices are: admin, bot/],
   ["a flag that answers nothing", ["--issuer", "https://id.example"], /--issuer has no effect/],
   ["an image with a tag", ["--image", "registry.example/countersign:1"], /without a tag/],
-  ["a policy that nobody could change", ["--engineers", "eve", "--approvers", "@security"], /nobody can approve a change/],
+  [
+    "a policy that nobody could change",
+    ["--engineers", "eve", "--approvers", "@security"],
+    /nobody can approve a change/,
+  ],
   ["a missing token", [], /api\.slack\.com\/apps\?new_app=1&manifest_json=[\s\S]*SLACK_BOT_TOKEN is not set/, {}],
   ["swapped tokens", [], /SLACK_BOT_TOKEN must begin with xoxb-/, { SLACK_BOT_TOKEN: "xapp-1-abc" }],
-  ["a revoked token", [], /SLACK_BOT_TOKEN does not work \(auth.test: invalid_auth\)/, { SLACK_BOT_TOKEN: "xoxb-1-abc" }],
+  [
+    "a revoked token",
+    [],
+    /SLACK_BOT_TOKEN does not work \(auth.test: invalid_auth\)/,
+    { SLACK_BOT_TOKEN: "xoxb-1-abc" },
+  ],
 ];
 
 for (const [what, flags, says, env] of refusals)

@@ -33,7 +33,10 @@ test("init's commands install the chart, add alerts, and an alert opens an incid
   const directory = temporaryDirectory(t);
   const bin = join(temporaryDirectory(t), "bin");
   mkdirSync(bin);
-  for (const [name, program] of await programsFor({ environment: process.env, say: () => undefined }, ["kubectl", "helm"]))
+  for (const [name, program] of await programsFor({ environment: process.env, say: () => undefined }, [
+    "kubectl",
+    "helm",
+  ]))
     symlinkSync(program, join(bin, name));
   // The image has its own tests: test/deploy/image.real.ts.
   writeFileSync(join(bin, "docker"), "#!/bin/sh\n", { mode: 0o755 });
@@ -45,10 +48,18 @@ test("init's commands install the chart, add alerts, and an alert opens an incid
     SLACK_BOT_TOKEN: slack.botToken,
     SLACK_APP_TOKEN: slack.appToken,
   };
-  const shell = async (script: string) => (await promisify(execFile)("/bin/sh", ["-ec", script], { cwd: directory, env })).stdout;
+  const shell = async (script: string) =>
+    (await promisify(execFile)("/bin/sh", ["-ec", script], { cwd: directory, env })).stdout;
   const initAndFollow = async (flags: string): Promise<void> => {
-    const [, steps = ""] = (await shell(`${process.execPath} ${resolve("src/cli.ts")} init ${flags}`)).split("\nNext:\n");
-    await shell(steps.split("\n").filter((line) => line.startsWith("   ")).join("\n"));
+    const [, steps = ""] = (await shell(`${process.execPath} ${resolve("src/cli.ts")} init ${flags}`)).split(
+      "\nNext:\n",
+    );
+    await shell(
+      steps
+        .split("\n")
+        .filter((line) => line.startsWith("   "))
+        .join("\n"),
+    );
   };
 
   // The test bed has rights for the same account. They would hide a missing one.
@@ -63,10 +74,18 @@ test("init's commands install the chart, add alerts, and an alert opens an incid
   );
   await initAndFollow("--add alerts --on-call finn --overwrite");
 
-  const stored = async (namespace: string, object: string) => JSON.parse(await admin("-n", namespace, "get", object, "-o", "json")).data;
+  const stored = async (namespace: string, object: string) =>
+    JSON.parse(await admin("-n", namespace, "get", object, "-o", "json")).data;
   const decoded = (text: string): string => Buffer.from(text, "base64").toString();
   const secrets = await stored("countersign", "secret/countersign");
-  const named = await admin("-n", "countersign", "get", "deployment/countersign", "-o", "jsonpath={..secretKeyRef.key}");
+  const named = await admin(
+    "-n",
+    "countersign",
+    "get",
+    "deployment/countersign",
+    "-o",
+    "jsonpath={..secretKeyRef.key}",
+  );
   assert.deepEqual(named.split(" ").toSorted(), Object.keys(secrets));
   await admin("-n", "countersign", "get", "service/countersign");
 
@@ -87,13 +106,26 @@ test("init's commands install the chart, add alerts, and an alert opens an incid
   const bot = await startBot({
     ...reloadableConfig(join(directory, "pod.yaml")),
     log: openLog("error"),
-    secrets: { botToken: secret("SLACK_BOT_TOKEN"), appToken: secret("SLACK_APP_TOKEN"), signingSecret: null, apiUrl: slack.apiUrl, named: secret },
+    secrets: {
+      botToken: secret("SLACK_BOT_TOKEN"),
+      appToken: secret("SLACK_APP_TOKEN"),
+      signingSecret: null,
+      apiUrl: slack.apiUrl,
+      named: secret,
+    },
   });
   stops.unshift(() => bot.stop());
 
-  const [webhook] = parse(readFileSync(join(directory, "alertmanager-receiver.yaml"), "utf8")).receivers[0].webhook_configs;
+  const [webhook] = parse(readFileSync(join(directory, "alertmanager-receiver.yaml"), "utf8")).receivers[0]
+    .webhook_configs;
   const labels = { alertname: "KubePodCrashLooping", severity: "critical", namespace: "shop", deployment: "checkout" };
-  const alert = { status: "firing", fingerprint: "0123456789abcdef", startsAt: new Date().toISOString(), labels, annotations: {} };
+  const alert = {
+    status: "firing",
+    fingerprint: "0123456789abcdef",
+    startsAt: new Date().toISOString(),
+    labels,
+    annotations: {},
+  };
   const answer = await fetch(`http://127.0.0.1:${bot.port}${new URL(webhook.url).pathname}`, {
     method: "POST",
     headers: {
@@ -106,8 +138,7 @@ test("init's commands install the chart, add alerts, and an alert opens an incid
   const seen = (): string => JSON.stringify(slack.messages("#inc-1-checkout").map(({ blocks }) => blocks));
   await until({ what: "the call and the diagnosis", withinMs: 60_000 }, async () => {
     assert.ok(slack.channel("#inc-1-checkout")?.members.includes(finn));
-    assert.match(seen(), /crash/i);
-    assert.match(seen(), /v42-broken/);
+    assert.match(seen(), /Likely cause.*ends with exit code 1/);
     return true;
   });
 });

@@ -24,8 +24,14 @@ const { enter, down, tab } = keys;
 /** The context `bot` has a user without any right. Only the proxy can reach the server's name. */
 function writeKubeconfig(home: string, cluster: TestCluster): void {
   const apiVersion = "client.authentication.k8s.io/v1";
-  const credential = JSON.stringify({ apiVersion, kind: "ExecCredential", status: { token: cluster.tokenOf("stranger") } });
-  writeFileSync(join(home, "get-token"), `#!/bin/sh\n/usr/bin/env >>${home}/plugin-env\necho '${credential}'\n`, { mode: 0o755 });
+  const credential = JSON.stringify({
+    apiVersion,
+    kind: "ExecCredential",
+    status: { token: cluster.tokenOf("stranger") },
+  });
+  writeFileSync(join(home, "get-token"), `#!/bin/sh\n/usr/bin/env >>${home}/plugin-env\necho '${credential}'\n`, {
+    mode: 0o755,
+  });
   const server = {
     server: behindProxy(cluster.server, "cluster.test"),
     "tls-server-name": "localhost",
@@ -71,14 +77,28 @@ async function setUp(t: TestContext) {
   const starting = startTestCluster({ name: "init", environment: { ...process.env, TEST_KUBECONFIG: "" } });
   t.after(async () => await (await starting).stop());
   const [cluster, { folder }, proxy] = await Promise.all([starting, installedPackage(), startTinyproxy(t)]);
-  const slack = await startLocalSlack({ port: 0, limits: "off" });
+  const slack = await startLocalSlack({ port: 0, limits: "off", host: "slack.test" });
   t.after(() => slack.stop());
   const home = temporaryDirectory(t);
   writeKubeconfig(home, cluster);
   const programs = await programsFor({ environment: process.env, say: () => undefined }, ["kubectl"]);
-  const PATH = [join(folder, "node_modules", ".bin"), dirname(process.execPath), dirname(programs.get("kubectl") ?? ""), home, "/usr/bin", "/bin"];
-  const env = { ...proxy.env, HOME: home, PATH: PATH.join(delimiter), SLACK_API_URL: behindProxy(slack.apiUrl, "slack.test") };
-  return { cluster, proxy, slack, home, imageOfCheckout: await releaseTwice(cluster), shell: { cwd: temporaryDirectory(t), env } };
+  const PATH = [
+    join(folder, "node_modules", ".bin"),
+    dirname(process.execPath),
+    dirname(programs.get("kubectl") ?? ""),
+    home,
+    "/usr/bin",
+    "/bin",
+  ];
+  const env = { ...proxy.env, HOME: home, PATH: PATH.join(delimiter), SLACK_API_URL: slack.apiUrl };
+  return {
+    cluster,
+    proxy,
+    slack,
+    home,
+    imageOfCheckout: await releaseTwice(cluster),
+    shell: { cwd: temporaryDirectory(t), env },
+  };
 }
 
 test("from an empty folder, by init in a terminal, to a rollback that two people approved", async (t) => {
@@ -112,7 +132,10 @@ test("from an empty folder, by init in a terminal, to a rollback that two people
   await promisify(execFile)("/bin/sh", ["-c", apply.replace("--context bot", "--context admin")], shell);
   await init.answer("", enter);
   assert.equal(await init.exitCode, 0, init.screen());
-  assert.match(init.screen(), /RBAC OK[\s\S]* 0 failed\n\nNext:\n1\. Start the bot:\n +countersign start\n2\. In Slack, type: \/ops status\n/);
+  assert.match(
+    init.screen(),
+    /RBAC OK[\s\S]* 0 failed\n\nNext:\n1\. Start the bot:\n +countersign start\n2\. In Slack, type: \/ops status\n/,
+  );
   assert.ok(!init.screen().includes(slack.botToken));
 
   const bot = startTerminal(t, "countersign start", shell);

@@ -17,7 +17,11 @@ export interface Terminal {
   readonly exitCode: Promise<number | null>;
 }
 
-export function startTerminal(t: Teardown, command: string, options: { cwd: string; env: NodeJS.ProcessEnv }): Terminal {
+export function startTerminal(
+  t: Teardown,
+  command: string,
+  options: { cwd: string; env: NodeJS.ProcessEnv },
+): Terminal {
   const child = spawn("script", ["-qefc", `stty cols 200 rows 50; ${command}`, "/dev/null"], {
     cwd: options.cwd,
     env: { ...options.env, TERM: "xterm-256color", SHELL: "/bin/sh" },
@@ -33,7 +37,8 @@ export function startTerminal(t: Teardown, command: string, options: { cwd: stri
   const waitFor = async (text: string): Promise<void> => {
     const deadline = Date.now() + 120_000;
     while (!screen().includes(text, seenTo)) {
-      if (child.stdout.readableEnded || Date.now() > deadline) throw new Error(`“${text}” did not appear:\n${screen()}`);
+      if (child.stdout.readableEnded || Date.now() > deadline)
+        throw new Error(`“${text}” did not appear:\n${screen()}`);
       await pause();
     }
     seenTo = screen().indexOf(text, seenTo) + text.length;

@@ -49,7 +49,10 @@ export interface BotEnv {
   readonly faults: readonly string[];
   readonly databaseUrl: string | null;
   startBot(
-    options?: Pick<BotOptions, "clock" | "over" | "clusterNamesOf" | "accessTargets" | "openProviders" | "knownOf" | "postsWelcome"> &
+    options?: Pick<
+      BotOptions,
+      "clock" | "over" | "clusterNamesOf" | "accessTargets" | "openProviders" | "knownOf" | "postsWelcome"
+    > &
       Partial<Pick<BotOptions, "config" | "secrets" | "log" | "pace">>,
   ): Promise<Bot>;
   stopBot(): Promise<void>;

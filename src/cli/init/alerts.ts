@@ -1,10 +1,12 @@
 // Lets Alertmanager open incidents: the webhook's account and token, who is called, and Alertmanager's receiver.
 import { randomBytes } from "node:crypto";
-import { at, type JsonObject, listAt } from "../../core/json/json.ts";
+import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
-import { checkHttpUrl } from "./answers.ts";
+import { envFileBeside } from "../env-file.ts";
+import { checkHttpUrl, shellWord } from "./answers.ts";
+import { commandFor } from "./cluster-setup.ts";
 import { addSecret, beside, type Draft } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 import { askPeople, type Workspace } from "./slack.ts";
@@ -36,12 +38,19 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
   values?.set(["http", "enabled"], true);
   const file = beside(draft, "alertmanager-receiver.yaml");
   draft.otherFiles.set(file, receiverText(url));
-  draft.manualSteps.push(
-    `Give Alertmanager the token, in its namespace:\n  sed -n 's/^${tokenEnv}=//p' ${beside(draft, "countersign.env")} | kubectl -n monitoring create secret generic ${tokenSecret} --from-file=token=/dev/stdin`,
-    `Add ${file} to Alertmanager's configuration.`,
-  );
+  draft.manualSteps.push(tokenStep(draft), `Add ${file} to Alertmanager's configuration.`);
   if (values === null && !/^http:\/\/(127\.0\.0\.1|localhost)[:/]/.test(`${url}/`))
     draft.manualSteps.push(`Pass ${url} on to the bot's port 8080, or set http.host in ${config.file}.`);
+}
+
+/** In the cluster and namespace of the first Alertmanager, where the configuration tells them. */
+function tokenStep(draft: Draft): string {
+  const { json, file } = draft.config;
+  const cluster = textAt(json, "alertmanager", 0, "clusters", 0) || textAt(json, "clusters", 0, "name");
+  const namespace = /\.([a-z0-9-]+)\.svc\b/.exec(textAt(json, "alertmanager", 0, "url"))?.[1] ?? "monitoring";
+  const read = `sed -n 's/^${tokenEnv}=//p' ${shellWord(envFileBeside(file))}`;
+  const create = `-n ${namespace} create secret generic ${tokenSecret} --from-file=token=/dev/stdin`;
+  return `Give Alertmanager the token, in its namespace:\n  ${read} | ${commandFor("kubectl", draft, cluster)} ${create}`;
 }
 
 /** Without a schedule an incident invites nobody. */

@@ -65,7 +65,7 @@ export async function addCluster(
   config.add(["clusters"], { name, environment, ...access, ...(impersonation !== undefined && { impersonation }) });
   if (Object.keys(access).length > 1) config.unfold(["clusters", others.length]);
   const constrained = constrainsImpersonation(survey.version) === true;
-  draft.addedClusters.set(name, { context: context.name, bot, constrained });
+  draft.addedClusters.set(name, { context: context.name, kubeconfig, bot, constrained });
 
   const tools = await askTools(questions, survey, isHome);
   for (const tool of tools) if (tool.urls !== undefined) await addSystem(questions, draft, { tool, name, isHome });

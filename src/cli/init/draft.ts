@@ -84,15 +84,13 @@ export class YamlFile {
   }
 }
 
-/** What `countersign rbac` needs to know of a cluster. */
-export interface RbacChoice {
-  readonly bot: BotAccount;
-  readonly constrained: boolean;
-}
-
-export interface AddedCluster extends RbacChoice {
-  /** The admin's kubeconfig context, for the commands that `init` prints. */
+export interface ClusterSetup {
+  /** The admin's, for the commands that `init` prints. */
   readonly context: string;
+  readonly kubeconfig: string | null;
+  readonly bot: BotAccount;
+  /** Whether the cluster has constrained impersonation. */
+  readonly constrained: boolean;
 }
 
 export interface Draft {
@@ -106,7 +104,7 @@ export interface Draft {
   readonly secrets: Map<string, string>;
   /** Texts by path. */
   readonly otherFiles: Map<string, string>;
-  readonly addedClusters: Map<string, AddedCluster>;
+  readonly addedClusters: Map<string, ClusterSetup>;
   /** What the admin must do elsewhere, besides installing. */
   readonly manualSteps: string[];
 }

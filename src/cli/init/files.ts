@@ -43,7 +43,10 @@ export async function writeFiles(
       const temporary = `${target}.${process.pid}.tmp`;
       staged.push([temporary, target]);
       const hasCrlf = existsSync(target) && readLimited(target).includes("\r");
-      writeFileSync(temporary, hasCrlf && isSecret !== true ? text.replaceAll("\n", "\r\n") : text, { flag: "wx", ...(isSecret === true && { mode: 0o600 }) });
+      writeFileSync(temporary, hasCrlf && isSecret !== true ? text.replaceAll("\n", "\r\n") : text, {
+        flag: "wx",
+        ...(isSecret === true && { mode: 0o600 }),
+      });
       if (isSecret !== true && existsSync(target)) chmodSync(temporary, statSync(target).mode);
     }
     for (const [temporary, target] of staged) renameSync(temporary, target);

@@ -6,29 +6,14 @@ import type { Config } from "../../core/config/config.ts";
 import { textAt } from "../../core/json/json.ts";
 import { envFileName } from "../env-file.ts";
 import { shellWord } from "./answers.ts";
+import { commandFor, rbacFileOf } from "./cluster-setup.ts";
 import { beside, type Draft, secretName } from "./draft.ts";
 import { podKubeconfigName, podKubeconfigSecret } from "./pod-access.ts";
-import { rbacFileOf } from "./rbac-files.ts";
 
 export interface Written {
   readonly draft: Draft;
   readonly config: Config;
   readonly changed: readonly string[];
-  /** As given by --kubeconfig. */
-  readonly kubeconfig: string | null;
-}
-
-/** The context of a cluster from an earlier run is known only where the bot itself uses it. */
-function contextFlags(
-  { draft, config, kubeconfig }: Written,
-  cluster: string,
-  flag: "--context" | "--kube-context",
-): string {
-  const access = config.clusters.find(({ name }) => name === cluster)?.access;
-  const own = draft.values === null && access?.kind === "kubeconfig" ? access.context : null;
-  const context = draft.addedClusters.get(cluster)?.context ?? own;
-  const file = kubeconfig === null ? "" : ` --kubeconfig ${shellWord(kubeconfig)}`;
-  return `${file} ${flag} ${context === null ? `CONTEXT_OF_${cluster.toUpperCase().replaceAll("-", "_")}` : shellWord(context)}`;
 }
 
 /** The chart installs the RBAC of the cluster that the bot runs in. */
@@ -36,9 +21,7 @@ export function rbacSteps(written: Written): readonly string[] {
   const { draft, config, changed } = written;
   const commands = config.clusters
     .filter(({ name, access }) => access.kind !== "in-cluster" && changed.includes(rbacFileOf(draft, name)))
-    .map(
-      ({ name }) => `kubectl${contextFlags(written, name, "--context")} apply -f ${shellWord(rbacFileOf(draft, name))}`,
-    );
+    .map(({ name }) => `${commandFor("kubectl", draft, name)} apply -f ${shellWord(rbacFileOf(draft, name))}`);
   return commands.length === 0
     ? []
     : [step("Read the summary at the top of the RBAC, and apply it as the cluster's admin:", commands)];
@@ -60,7 +43,7 @@ export function firstCommand({ draft, config }: Written): string {
 function chartSteps(written: Written, values: NonNullable<Draft["values"]>): readonly string[] {
   const { draft, config, changed } = written;
   const home = config.clusters.find(({ access }) => access.kind === "in-cluster")?.name ?? "";
-  const kubectl = `kubectl${contextFlags(written, home, "--context")} -n countersign`;
+  const kubectl = `${commandFor("kubectl", draft, home)} -n countersign`;
   const secret = (name: string, file: string, from: string): readonly string[] => {
     if (!changed.includes(beside(draft, file))) return [];
     const create = `${kubectl} create secret generic ${name} ${from}=${shellWord(beside(draft, file))}`;
@@ -77,7 +60,7 @@ function chartSteps(written: Written, values: NonNullable<Draft["values"]>): rea
   ];
   const rbac = rbacFileOf(draft, home);
   const helm = [
-    `helm${contextFlags(written, home, "--kube-context")} ${draft.config.isNew ? "install --create-namespace" : "upgrade"} -n countersign countersign`,
+    `${commandFor("helm", draft, home)} ${draft.config.isNew ? "install --create-namespace" : "upgrade"} -n countersign countersign`,
     `${pathTo("deploy/helm/countersign")} -f ${shellWord(values.file)} --set-file config=${shellWord(draft.config.file)}`,
     ...(existsSync(rbac) ? [`--set-file rbac.objects=${shellWord(rbac)}`] : []),
   ].join(" ");
