@@ -15,6 +15,7 @@ import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { plainEvent } from "../dispatch/audit-events.ts";
 import { reportCredential } from "../dispatch/credentials.ts";
+import { askToSignInAgain, replyToSignInAgain } from "../dispatch/decide/expired-groups.ts";
 import type { Deps } from "../dispatch/deps.ts";
 import { recordFreezeEnd } from "../dispatch/emergencies/freezes.ts";
 import { reviewDue } from "../dispatch/emergencies/reviews.ts";
@@ -41,6 +42,7 @@ import { endWithoutGroups } from "../dispatch/request/lost-groups.ts";
 import { notifyDueApprovers } from "../dispatch/request/notify-approvers.ts";
 import { notifyOthers } from "../dispatch/request/notify-others.ts";
 import { adoptPosted, recordPostedCard, sweepCards } from "../dispatch/request/posted-cards.ts";
+import { recount } from "../dispatch/request/recount.ts";
 import { transition } from "../dispatch/request/transition.ts";
 import { stopSync } from "../dispatch/syncs/stop.ts";
 import { advanceTemporaryChange } from "../dispatch/temporary/job.ts";
@@ -98,7 +100,9 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
     castVote: (input, proof) =>
       guardedReply(deps, async () => {
         const voter = await personAt(deps, input.origin, null);
-        return isRefusal(voter) ? { kind: "refusal", refusal: voter } : vote(deps, voter, input, proof);
+        return isRefusal(voter)
+          ? { kind: "refusal", refusal: voter }
+          : replyToSignInAgain(deps, voter, await vote(deps, voter, input, proof));
       }),
     async handOverKubeconfig(grant, toUserId) {
       return guard(deps, async () => {
@@ -155,7 +159,9 @@ function makeSurface(handling: CommandDeps): Surface {
         const limited = await clickRate.take(origin.account.userId);
         if (limited !== null) return limited;
         const voter = await personAt(deps, origin, origin.channelId);
-        return isRefusal(voter) ? voter : openVote(deps, voter, choice, value, card);
+        if (isRefusal(voter)) return voter;
+        const form = await openVote(deps, voter, choice, value, card);
+        return isRefusal(form) ? askToSignInAgain(deps, voter, form) : form;
       }),
     vote: (input) =>
       guarded(async () => {
@@ -164,7 +170,9 @@ function makeSurface(handling: CommandDeps): Surface {
         const leak = credentialRefusal("reason", credentialKinds(input.reason ?? ""));
         if (leak !== null) return reportCredential(deps, input.origin, { command: input.choice, refusal: leak });
         const voter = await personAt(deps, input.origin, null);
-        return isRefusal(voter) ? { kind: "refusal", refusal: voter } : vote(deps, voter, input);
+        return isRefusal(voter)
+          ? { kind: "refusal", refusal: voter }
+          : replyToSignInAgain(deps, voter, await vote(deps, voter, input));
       }),
     press: (origin, action, value, card) =>
       guarded(async () => {
@@ -173,7 +181,7 @@ function makeSurface(handling: CommandDeps): Surface {
         const person = await personAt(deps, origin, origin.channelId);
         return isRefusal(person)
           ? { kind: "refusal", refusal: person }
-          : handleCardButton(handling, { person, origin, action, value, card });
+          : replyToSignInAgain(deps, person, await handleCardButton(handling, { person, origin, action, value, card }));
       }),
     home: (account) =>
       guard(deps, async () => {
@@ -228,6 +236,7 @@ function jobHandlers(handling: CommandDeps): Dispatch["jobs"] {
       await transition(deps, job.request, { kind: "look-over" });
       return undefined;
     },
+    recount: (job) => recount(deps, job),
     digest: async (job) => {
       await updateDigests(deps, job);
       return undefined;

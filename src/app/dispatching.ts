@@ -6,6 +6,7 @@ import { verbs } from "../commands/index.ts";
 import type { Policy } from "../core/policy/policy.ts";
 import { isHalt } from "../core/records/halt.ts";
 import type { Refusal } from "../core/refusal.ts";
+import { namingExpiredGroups } from "../dispatch/decide/expired-groups.ts";
 import { withDelegations } from "../dispatch/decide/with-delegations.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { firstOf } from "../dispatch/hooks.ts";
@@ -76,7 +77,7 @@ export async function openDispatch(
       policy: rules,
       verbs,
       features,
-      clusters: operations.tracedClusters(clusters),
+      clusters: namingExpiredGroups({ config }, operations.tracedClusters(clusters)),
       people: base.knownOf(people),
       onCall,
       identity: identity.identity,

@@ -14,6 +14,7 @@ import { handOverPurpose } from "../dispatch/sign-in/hand-over.ts";
 import { identityPort } from "../dispatch/sign-in/identity.ts";
 import { linkPurpose } from "../dispatch/sign-in/link.ts";
 import { stepUpOffer } from "../dispatch/sign-in/offer.ts";
+import { type RenewalsDeps, startRenewals } from "../dispatch/sign-in/renewals.ts";
 import { votePurpose } from "../dispatch/sign-in/vote.ts";
 import { makeLinkCache } from "../identity/link-cache.ts";
 import { linkedPeople } from "../identity/people.ts";
@@ -68,8 +69,13 @@ export async function openIdentity(
     directChannel: workspace.directChannel,
     nudge: () => notifier.ring({ audit: 0 }),
   };
-  const options = { groupMaxAgeMs: ages.groupMaxAgeMs, direct: (person: Person) => directGroups(workspace, person) };
+  const options = { ...ages, direct: (person: Person) => directGroups(workspace, person) };
+  const renewWith = (signIn: RenewalsDeps["signIn"]): void => {
+    const renewals = startRenewals({ ...deps, signIn, accepted: () => base.inForce().identity });
+    base.closing.add(() => renewals.stop());
+  };
   if (settings === null) {
+    renewWith(null);
     const identity = identityPort(deps, { ...options, signIns: null });
     return { people, identity, accountOf, routes: [], readLinks, offerStepUp: null };
   }
@@ -80,12 +86,13 @@ export async function openIdentity(
     vote: votePurpose(signIns),
     "hand-over": handOverPurpose(signIns),
   });
-  const { title } = settings.provider;
+  const provider = providers.company;
+  renewWith({ config: settings, provider });
   return {
     people,
     accountOf,
     readLinks,
-    identity: identityPort(deps, { ...options, signIns: { flow, title } }),
+    identity: identityPort(deps, { ...options, signIns: { flow, provider } }),
     offerStepUp: stepUpOffer(signIns, flow),
     routes: signInRoutes({ flow, baseUrl: settings.baseUrl, command: config.command, faultId: faultIds(log) }),
   };

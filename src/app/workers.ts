@@ -1,5 +1,6 @@
 // Starts the background workers: the outbox sender and the job runner.
 import type { Jobs } from "../core/ports/jobs.ts";
+import { dueWithoutOutdatedAsks } from "../dispatch/request/outdated-asks.ts";
 import type { Pace } from "../integrations/slack/outbox/pace.ts";
 import { startOutbox } from "../integrations/slack/outbox/run.ts";
 import type { OutboxStore } from "../integrations/slack/outbox/sender.ts";
@@ -30,6 +31,7 @@ export function startWorkers(
   const marks: OutboxStore = {
     ...store.outbox,
     ...dispatch.outbox,
+    due: dueWithoutOutdatedAsks(store, clock),
     // A process that is alone with the store need not record its claims.
     ...(database === null ? { claim: async () => "claimed" } : {}),
     markSent: async (ids, sent, how) => {

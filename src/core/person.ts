@@ -24,15 +24,19 @@ export function subjectIn(text: string): Subject | null {
   return issuer.startsWith("https://") && subject !== "" ? { issuer, subject } : null;
 }
 
-/** The data from a person's last sign-in at the company's IdP. Nothing else is stored, and no token. */
+/** The data from a person's last sign-in at the company's IdP. It never holds a token. */
 export interface Link extends Subject {
   /** Only the claims that the configuration maps to names in clusters and other systems. */
   readonly claims: Readonly<Record<string, string>>;
   /** Groups as the IdP names them. */
   readonly groups: readonly string[];
   readonly linkedAt: number;
-  /** The last sign-in: how old claims and groups are. */
+  /** The last sign-in. */
   readonly seenAt: number;
+  /** When claims and groups were last read with a refresh token. Absent: they are those of the sign-in. */
+  readonly renewedAt?: number;
+  /** `on`: a refresh token is stored. `refused`: the provider did not renew the groups, so they have expired. */
+  readonly renewal?: "on" | "refused";
   /** The last sign-in that met the configured demands of a step-up; null when there was none. */
   readonly steppedUpAt: number | null;
 }
@@ -66,6 +70,8 @@ export interface Person {
    * person as a member.
    */
   readonly unknownGroups?: readonly GroupName[];
+  /** While the sign-in is outdated: those of `weakGroups` that a new one may confirm. */
+  readonly unconfirmedGroups?: readonly GroupName[];
   /** The schedules for which the person is on call. Absent if that was not looked up. */
   readonly onCall?: readonly string[];
   /** Schedules for which that is unknown, because their providers do not answer. */

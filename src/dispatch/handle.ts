@@ -10,6 +10,7 @@ import type { CommandContext } from "../core/verbs/context.ts";
 import { commandContextOf } from "./command-context.ts";
 import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
+import { replyToSignInAgain } from "./decide/expired-groups.ts";
 import { signInFirst } from "./decide/sign-in-first.ts";
 import { handleChange } from "./handle-change.ts";
 import { deniedCommand, readAs } from "./handle-read.ts";
@@ -71,11 +72,13 @@ async function replyToParsed(handling: CommandDeps, input: CommandInput, parsed:
 }
 
 /** Replies as a known person. Also used for accounts and agents, which have no Slack user. */
-export async function replyAs(
-  handling: CommandDeps,
-  input: CommandInput,
-  { parsed, person }: Pick<ResolvedCommand, "parsed" | "person">,
-): Promise<Reply> {
+export async function replyAs(handling: CommandDeps, input: CommandInput, asked: Asked): Promise<Reply> {
+  return replyToSignInAgain(handling.deps, asked.person, await replyToPerson(handling, input, asked));
+}
+
+type Asked = Pick<ResolvedCommand, "parsed" | "person">;
+
+async function replyToPerson(handling: CommandDeps, input: CommandInput, { parsed, person }: Asked): Promise<Reply> {
   const { deps } = handling;
   const { origin } = input;
   const where = { userId: origin.account.userId, person, input };

@@ -16,6 +16,8 @@ export interface LinkCache {
   outdated(account: SlackAccount): AccountLink | null;
   /** Accounts whose provider names one of these groups. */
   inGroups(idpGroups: readonly string[]): readonly SlackAccount[];
+  /** The links that have a refresh token, of any provider. */
+  renewing(): readonly AccountLink[];
   /** Every id of accounts and subjects that were ever linked to this account, over any number of links; its own among them. */
   idsOf(account: SlackAccount): readonly HumanId[];
   /** Stores a committed link, unless a later revision of it is already known. */
@@ -53,6 +55,7 @@ export function makeLinkCache(links: readonly AccountLink[], issuer: string | nu
       [...active.accounts.values()]
         .filter(({ link }) => names.some((name) => link.groups.includes(name)))
         .map(({ account }) => account),
+    renewing: () => [...byId.values()].filter(({ endedAt, link }) => endedAt === null && link.renewal === "on"),
     idsOf: (account) => {
       const found = new Set([humanOf(account, null)]);
       // The loop also visits the entries that it adds.

@@ -71,6 +71,7 @@ function refreshed(before: AccountLink, now: Link): AccountLink {
   return { ...before, link: { ...now, linkedAt, steppedUpAt }, revision: before.revision + 1 };
 }
 
-function linkOf({ issuer, subject, claims, groups }: Authentication, now: number): Link {
-  return { issuer, subject, claims, groups, linkedAt: now, seenAt: now, steppedUpAt: null };
+function linkOf({ issuer, subject, claims, groups, refreshToken }: Authentication, now: number): Link {
+  const link = { issuer, subject, claims, groups, linkedAt: now, seenAt: now, steppedUpAt: null };
+  return refreshToken === undefined ? link : { ...link, renewal: "on" };
 }

@@ -5,6 +5,7 @@ import type { Assurance, Link } from "../core/person.ts";
 import { groupsAbove } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
 import type { GroupMembershipStatus } from "../core/ports/identity.ts";
+import { signInAgainHint } from "../core/sign-in-again.ts";
 import { formatMinutesToDays } from "../core/time/duration.ts";
 
 export interface MembershipFacts {
@@ -15,6 +16,8 @@ export interface MembershipFacts {
   readonly link: Link | null;
   readonly now: number;
   readonly groupMaxAgeMs: number;
+  /** Absent while renewal is switched off. */
+  readonly renewGroupsForMs?: number | undefined;
 }
 
 /**
@@ -47,8 +50,15 @@ export function unknownGroups(facts: MembershipFacts): readonly GroupName[] {
   const { groups, link } = facts;
   if (link !== null && !isStale(facts)) return [];
   const known = new Set(membership(facts).flatMap(({ group, is }) => (is === "lapsed" ? [] : [group])));
-  const fromProvider = groups.filter(({ idpGroups = [] }) => idpGroups.length > 0).map(({ name }) => name);
-  return groupsAbove(groups, fromProvider).filter((name) => !known.has(name));
+  return groupsOfProvider(groups).filter((name) => !known.has(name));
+}
+
+/** The groups that a sign-in can put somebody in. */
+export function groupsOfProvider(groups: readonly GroupConfig[]): readonly GroupName[] {
+  return groupsAbove(
+    groups,
+    groups.filter(({ idpGroups = [] }) => idpGroups.length > 0).map(({ name }) => name),
+  );
 }
 
 /** Like `membership`, with the sources of each group as text. `provider` is the provider's title. */
@@ -77,19 +87,37 @@ function idpGroupsOf({ idpGroups }: GroupConfig, link: Link | null): readonly st
   return link === null ? [] : (idpGroups ?? []).filter((one) => link.groups.includes(one));
 }
 
-/** A sign-in dated in the future, after a clock was set back, is stale too, because its age is unknown. */
-export function isStale({
-  link,
-  now,
-  groupMaxAgeMs,
-}: Pick<MembershipFacts, "link" | "now" | "groupMaxAgeMs">): boolean {
-  return link !== null && (now - link.seenAt >= groupMaxAgeMs || link.seenAt > now);
+type AgeFacts = Pick<MembershipFacts, "link" | "now" | "groupMaxAgeMs" | "renewGroupsForMs">;
+
+/** When the groups were read. A renewal counts only while renewal is switched on. */
+function readAt({ seenAt, renewedAt = seenAt }: Link, { renewGroupsForMs }: AgeFacts): number {
+  return renewGroupsForMs === undefined ? seenAt : renewedAt;
+}
+
+function isSessionOver({ seenAt }: Link, { now, renewGroupsForMs = Number.POSITIVE_INFINITY }: AgeFacts): boolean {
+  return now - seenAt >= renewGroupsForMs;
+}
+
+/** Groups dated in the future, after a clock was set back, are stale too, because their age is unknown. */
+export function isStale(facts: AgeFacts): boolean {
+  const { link, now, groupMaxAgeMs } = facts;
+  if (link === null) return false;
+  const at = readAt(link, facts);
+  return now - at >= groupMaxAgeMs || at > now || link.renewal === "refused" || isSessionOver(link, facts);
 }
 
 /** Returns a sentence with the command to type if the sign-in is outdated. Otherwise null. */
 export function formatExpiredGroups(facts: MembershipFacts, provider: string): string | null {
   if (facts.link === null || !isStale(facts)) return null;
-  return `Your groups from ${provider} have expired: they are ${formatMinutesToDays(facts.now - facts.link.seenAt)} old, and the limit is ${formatMinutesToDays(facts.groupMaxAgeMs)}. To renew them, type \`/ops login\``;
+  return `Your groups from ${provider} have expired: ${formatWhyExpired(facts.link, facts)}. ${signInAgainHint}`;
+}
+
+function formatWhyExpired(link: Link, facts: AgeFacts): string {
+  const { now, groupMaxAgeMs, renewGroupsForMs = 0 } = facts;
+  if (link.renewal === "refused") return "it did not renew them";
+  if (isSessionOver(link, facts))
+    return `they are renewed for ${formatMinutesToDays(renewGroupsForMs)} after a sign-in`;
+  return `they are ${formatMinutesToDays(now - readAt(link, facts))} old, and the limit is ${formatMinutesToDays(groupMaxAgeMs)}`;
 }
 
 export function assuranceOf(link: Link | null, now: number, stepUpFreshForMs: number): Assurance {

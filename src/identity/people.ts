@@ -8,7 +8,14 @@ import type { Clock } from "../core/ports/clock.ts";
 import type { Member, People } from "../core/ports/people.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import type { LinkCache } from "./link-cache.ts";
-import { assuranceOf, isStale, type MembershipStrength, membership, unknownGroups } from "./membership.ts";
+import {
+  assuranceOf,
+  groupsOfProvider,
+  isStale,
+  type MembershipStrength,
+  membership,
+  unknownGroups,
+} from "./membership.ts";
 
 /** A directory that can also answer at once from its cache. */
 export interface CachingPeople extends People {
@@ -23,6 +30,7 @@ export interface Overlay {
   readonly groups: () => readonly GroupConfig[];
   readonly clock: Clock;
   readonly groupMaxAgeMs: number;
+  readonly renewGroupsForMs?: number;
   readonly stepUpFreshForMs: number;
 }
 
@@ -38,7 +46,7 @@ function withLink(
     readonly groups: readonly GroupConfig[];
   },
 ): Person {
-  const { book, groupMaxAgeMs, stepUpFreshForMs } = overlay;
+  const { book, groupMaxAgeMs, renewGroupsForMs, stepUpFreshForMs } = overlay;
   const link = book.ofAccount(person.account)?.link ?? null;
   const facts = {
     groups: now.groups,
@@ -47,6 +55,7 @@ function withLink(
     link,
     now: now.ms,
     groupMaxAgeMs,
+    renewGroupsForMs,
   };
   const mine = membership(facts);
   const among = (...strengths: readonly MembershipStrength[]) =>
@@ -54,6 +63,7 @@ function withLink(
   const human = humanOf(person.account, link);
   const others = book.idsOf(person.account).filter((id) => id !== human);
   const [weak, lapsed, unknown] = [among("weak"), among("lapsed"), unknownGroups(facts)];
+  const unconfirmed = isStale(facts) ? groupsOfProvider(now.groups).filter((group) => weak.includes(group)) : [];
   return {
     ...person,
     human,
@@ -63,6 +73,7 @@ function withLink(
     ...(weak.length === 0 ? {} : { weakGroups: weak }),
     ...(lapsed.length === 0 ? {} : { lapsedGroups: lapsed }),
     ...(unknown.length === 0 ? {} : { unknownGroups: unknown }),
+    ...(unconfirmed.length === 0 ? {} : { unconfirmedGroups: unconfirmed }),
     ...(link === null ? {} : { link }),
     ...(isStale(facts) ? { isLapsed: true } : {}),
     ...(others.length === 0 ? {} : { alsoKnownAs: others }),

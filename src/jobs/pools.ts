@@ -18,6 +18,7 @@ const poolOfKind: Readonly<Record<JobKind, JobPool>> = {
   "follow-up": "people",
   duplicates: "people",
   "look-over": "people",
+  recount: "people",
   expire: "people",
   remind: "people",
   digest: "people",

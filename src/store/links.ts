@@ -4,6 +4,7 @@ import type { AccountLink } from "../core/records/sign-in.ts";
 import type { Transaction } from "./backend.ts";
 import { countChange } from "./changes.ts";
 import type { Database } from "./dialect.ts";
+import { eraseRefreshToken } from "./refresh-tokens.ts";
 import type { LinkRow } from "./tables.ts";
 
 export function linkReads(database: Database): LinkReads {
@@ -13,6 +14,11 @@ export function linkReads(database: Database): LinkReads {
       return rows.map(({ body }) => JSON.parse(body) as AccountLink);
     },
   };
+}
+
+export async function readLink(database: Database, id: string): Promise<AccountLink | null> {
+  const row = await database.selectFrom("links").select("body").where("id", "=", id).executeTakeFirst();
+  return row === undefined ? null : (JSON.parse(row.body) as AccountLink);
 }
 
 /** False when the account or the subject has another link that has not ended. */
@@ -48,7 +54,10 @@ export async function replaceLink(
     .where("subject", "=", next.link.subject)
     .executeTakeFirst();
   countChange(transaction, "links");
-  return changed.numUpdatedRows === 1n;
+  if (changed.numUpdatedRows !== 1n) return false;
+  // Here, so that no way of ending a link can leave its token behind.
+  if (next.endedAt !== null || next.link.renewal !== "on") eraseRefreshToken(transaction, next.id);
+  return true;
 }
 
 function rowOf(link: AccountLink): LinkRow {

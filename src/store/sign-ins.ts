@@ -29,19 +29,12 @@ export function insertSignIn(
 ): void {
   const db = transaction.database;
   const { id, linkHash, browserHash, expiresAt, revision } = signIn;
+  eraseExpiredSecrets(transaction, now);
   transaction.later(
     statementOf(
       db
         .deleteFrom("sign_ins")
         .where("expires_at", "<=", now - keptAfterEndMs)
-        .compile(),
-    ),
-    statementOf(
-      db
-        .updateTable("sign_ins")
-        .set({ secret: null })
-        .where("expires_at", "<=", now)
-        .where("secret", "is not", null)
         .compile(),
     ),
     statementOf(
@@ -58,6 +51,11 @@ export function insertSignIn(
         .compile(),
     ),
   );
+}
+
+export function eraseExpiredSecrets(transaction: Transaction, now: number): void {
+  const erasing = transaction.database.updateTable("sign_ins").set({ secret: null });
+  transaction.later(statementOf(erasing.where("expires_at", "<=", now).where("secret", "is not", null).compile()));
 }
 
 /** True, or false when the stored revision is another one. */

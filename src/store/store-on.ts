@@ -19,17 +19,18 @@ import { incidentReads, incidentsIn } from "./incidents.ts";
 import { claimJobs, endJobs, jobReads, postponeJob, putJob, releaseJobs, renewJobs } from "./jobs.ts";
 import { freeLease, takeLease } from "./leases.ts";
 import { leftoverReads, pruneLeftovers } from "./leftovers.ts";
-import { insertLink, linkReads, replaceLink } from "./links.ts";
+import { insertLink, linkReads, readLink, replaceLink } from "./links.ts";
 import { freeLocks, takeLocks } from "./locks.ts";
 import { forgetCards, outboxOn, putMessages } from "./outbox.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
+import { refreshTokensIn } from "./refresh-tokens.ts";
 import { insertRequest, replaceRequest, requestReads } from "./requests.ts";
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
 import { runReads, runsIn, scheduleReads, schedulesIn } from "./runs.ts";
 import { markSeen } from "./seen.ts";
 import { readSetting, writeSetting } from "./settings.ts";
-import { insertSignIn, replaceSignIn, signInReads } from "./sign-ins.ts";
+import { eraseExpiredSecrets, insertSignIn, replaceSignIn, signInReads } from "./sign-ins.ts";
 import { temporaryChangeReads, temporaryChangesIn } from "./temporary-changes.ts";
 
 interface Wrote {
@@ -211,10 +212,13 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
     },
     links: {
       all: () => linkReads(transaction.database).all(),
+      get: (id) => readLink(transaction.database, id),
       insert: (link) => insertLink(transaction, link),
       replace: (next, expectedRevision) => replaceLink(transaction, next, expectedRevision),
     },
+    refreshTokens: refreshTokensIn(transaction, sealer),
     signIns: {
+      eraseExpired: async () => eraseExpiredSecrets(transaction, clock.now()),
       byLink: (hash) => signInReads(transaction.database, sealer.key).byLink(hash),
       byBrowser: (hash) => signInReads(transaction.database, sealer.key).byBrowser(hash),
       insert: async (signIn) => insertSignIn(transaction, { signIn, now: clock.now(), sealer }),

@@ -27,6 +27,8 @@ export interface Tables {
     /** AES-256-GCM, in hexadecimal. */
     sealed: string;
   };
+  /** `sealed` is AES-256-GCM, in hexadecimal. */
+  readonly refresh_tokens: { link: string; sealed: string; claimed_until: number };
   readonly locks: { key: string; owner: string };
   readonly settings: { name: string; value: string };
   readonly reviews: ReviewRow;

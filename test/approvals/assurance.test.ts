@@ -76,7 +76,7 @@ describe("what Slack alone says does not suffice for the top tiers", () => {
     for (const requirement of [low, linked, topTier])
       assert.equal(
         said(cast(requirement, old, { stepUp: proof })),
-        "You can't approve r-4k7m2qx yet: your membership in platform expired. You signed in 14 h ago. Sign in, then open the card again: `/ops login`",
+        "You can't approve r-4k7m2qx yet: your membership in platform expired. You signed in 14 h ago. To sign in again, type `/ops login`. Then open the card again.",
       );
     const denied = ok(step(pending(low), ballot(pending(low), ann, "deny"), knownAs(ann, old))).request;
     assert.equal(denied.state, "denied", "to stop something they suffice");

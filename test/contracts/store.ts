@@ -872,6 +872,33 @@ export function storeContract(name: string, open: OpenForTest): void {
     );
   });
 
+  rule(
+    "a refresh token opens only for its link, and is erased when the link ends or is no longer renewed",
+    async (store) => {
+      const renewing = (one: AccountLink): AccountLink => ({ ...one, link: { ...one.link, renewal: "on" } });
+      const [ana, bob] = [renewing(sampleLink("1", "U1", "ana")), renewing(sampleLink("2", "U2", "bob"))];
+      const held = { token: "refresh-me", claimedUntil: 1_800_000_000_000 };
+      const tokenOf = (link: AccountLink) => store.transact((tx) => tx.refreshTokens.get(link));
+      await store.transact(async (tx) => {
+        for (const link of [ana, bob]) {
+          await tx.links.insert(link);
+          await tx.refreshTokens.put(link, { token: "earlier", claimedUntil: 0 });
+          await tx.refreshTokens.put(link, held);
+        }
+      });
+      assert.deepEqual(await store.transact((tx) => tx.links.get("1")), ana);
+      assert.deepEqual(await tokenOf(ana), held);
+      for (const other of [{ subject: "bob" }, { issuer: "https://other.example" }, { seenAt: ana.link.seenAt + 1 }])
+        assert.equal(await tokenOf({ ...ana, link: { ...ana.link, ...other } }), null);
+      assert.equal(await tokenOf({ ...ana, account: bob.account }), null);
+      await store.transact((tx) => tx.links.replace({ ...ana, endedAt: 5, revision: 8 }, 7));
+      assert.deepEqual(await tokenOf(ana), held, "a change that lost the race erases nothing");
+      await store.transact((tx) => tx.links.replace({ ...ana, endedAt: 5, revision: 2 }, 1));
+      await store.transact((tx) => tx.links.replace({ ...sampleLink("2", "U2", "bob"), revision: 2 }, 1));
+      assert.deepEqual([await tokenOf(ana), await tokenOf(bob)], [null, null]);
+    },
+  );
+
   rule("of many links of one subject at once, one is made", async (store) => {
     const links = Array.from({ length: 20 }, (_one, index) => sampleLink(`${index}`, `U${index}`, "ana"));
     const made = await Promise.all(links.map((link) => insertLink(store, link)));

@@ -83,7 +83,7 @@ test("a sentence says how old the provider's groups are and what to type, once t
   assert.equal(formatExpiredGroups(facts({ link, now: start + 12 * hour - 1 }), "Example IdP"), null);
   assert.equal(
     formatExpiredGroups(facts({ link, now: start + 3 * 24 * hour }), "Example IdP"),
-    "Your groups from Example IdP have expired: they are 3 days old, and the limit is 12 hours. To renew them, type `/ops login`",
+    "Your groups from Example IdP have expired: they are 3 days old, and the limit is 12 hours. To sign in again, type `/ops login`",
   );
 });
 

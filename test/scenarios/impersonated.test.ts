@@ -127,7 +127,7 @@ test("groups that are too old are sent to no cluster: reads say that they go wit
   const seen = await sendCommand(testEnv, ana, "get pods -n data");
   assert.match(seen, /Your groups have expired, so this answer is without them/);
   const refused = await sendCommand(testEnv, ana, "get pods -n shop");
-  assert.match(refused, /oidc:ana@acme\.example[\s\S]*Your groups have expired[\s\S]*\/ops login/);
+  assert.match(refused, /^Your groups have expired[\s\S]*sign in again[\s\S]*\/ops login/);
   const changed = await sendCommand(testEnv, ana, "restart shop/search");
   assert.match(changed, /The groups of .* from the identity provider have expired[\s\S]*\/ops login/);
   const sent = () =>

@@ -21,6 +21,8 @@ export interface CertifiedOptions {
   /** Off: groups and profile are at the userinfo endpoint only, as OpenID Connect Core 1.0, section 5.4, has it. */
   readonly claimsInIdToken: boolean;
   readonly person: CertifiedPerson;
+  /** Issues refresh tokens that work once, and revokes them. */
+  readonly refreshes?: true;
   /** With it the provider also serves agents, over plain http: neither the bot's settings nor the command line take a `ca`. */
   readonly api?: CertifiedApi;
 }
@@ -93,11 +95,12 @@ export async function startCertifiedProvider(options: CertifiedOptions): Promise
   };
 }
 
-function configurationOf({ person, algorithm, clientSecret, redirectUris, claimsInIdToken }: CertifiedOptions) {
+function configurationOf(options: CertifiedOptions) {
+  const { person, algorithm, clientSecret, redirectUris, claimsInIdToken, refreshes = false } = options;
   const client = {
     client_id: "countersign",
     redirect_uris: [...redirectUris],
-    grant_types: ["authorization_code"],
+    grant_types: ["authorization_code", ...(refreshes ? ["refresh_token"] : [])],
     response_types: ["code"],
     id_token_signed_response_alg: algorithm,
     ...(clientSecret === null
@@ -107,11 +110,20 @@ function configurationOf({ person, algorithm, clientSecret, redirectUris, claims
   return {
     // What it would use by itself, after a warning for each start; so are the times.
     adapter: createMemoryAdapter(0),
-    ttl: { Interaction: 600, Session: 3_600, Grant: 3_600, AuthorizationCode: 60, AccessToken: 300, IdToken: 300 },
+    ttl: {
+      Interaction: 600,
+      Session: 3_600,
+      Grant: 3_600,
+      AuthorizationCode: 60,
+      AccessToken: 300,
+      IdToken: 300,
+      RefreshToken: 3_600,
+    },
+    ...(refreshes && { rotateRefreshToken: true }),
     clients: [client],
     jwks: { keys: [{ ...privateJwk(algorithm), kid: "one", alg: algorithm, use: "sig" }] },
     cookies: { keys: ["only-for-tests"] },
-    features: { devInteractions: { enabled: false }, userinfo: { enabled: true } },
+    features: { devInteractions: { enabled: false }, userinfo: { enabled: true }, revocation: { enabled: refreshes, allowedPolicy: () => true } },
     enabledJWA: { idTokenSigningAlgValues: ["RS256", "PS256", "ES256", "EdDSA"] },
     acrValues: [strong.acr, weak.acr],
     conformIdTokenClaims: !claimsInIdToken,
@@ -121,7 +133,7 @@ function configurationOf({ person, algorithm, clientSecret, redirectUris, claims
       email: ["email"],
       groups: ["groups"],
     },
-    scopes: ["openid", "profile", "email", "groups"],
+    scopes: ["openid", "profile", "email", "groups", ...(refreshes ? ["offline_access"] : [])],
     pkce: { required: () => true },
     interactions: { url: (_: unknown, interaction: { readonly uid: string }) => `/interaction/${interaction.uid}` },
     findAccount: (_: unknown, accountId: string) => ({

@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import type {
   Authentication,
   IdentityProvider,
+  Renewal,
   SignInDemands,
   SignInSecrets,
 } from "../../src/core/ports/identity-provider.ts";
@@ -18,6 +19,15 @@ export interface ScriptedProvider extends IdentityProvider {
   readonly demands: SignInDemands[];
   /** How often it was asked to exchange a code. */
   exchanges: number;
+  /** By subject: the groups that a renewal finds, where they are others than at the sign-in. */
+  readonly groupsNow: Map<string, readonly string[]>;
+  /** The refresh tokens that are good, with their subjects. Each works once. */
+  readonly refreshTokens: Map<string, string>;
+  /** Every refresh token that it was sent for a renewal. */
+  readonly renewals: string[];
+  readonly revoked: string[];
+  /** Awaited after a renewal is done here, and before its answer arrives. */
+  beforeAnswer: () => Promise<void>;
   /** What the provider's own pages do with a browser: sends it back with a code. */
   authorize(url: URL): URL;
 }
@@ -43,6 +53,12 @@ export function scriptedProvider(issuer: string, title: string): ScriptedProvide
     slack: null,
     ...as,
   });
+  const newRefreshToken = (subject: string): string => {
+    const token = `refresh-${randomBytes(12).toString("hex")}`;
+    provider.secrets.push(token);
+    provider.refreshTokens.set(token, subject);
+    return token;
+  };
   const provider: ScriptedProvider = {
     issuer,
     title,
@@ -51,6 +67,11 @@ export function scriptedProvider(issuer: string, title: string): ScriptedProvide
     secrets: [],
     demands: [],
     exchanges: 0,
+    groupsNow: new Map(),
+    refreshTokens: new Map(),
+    renewals: [],
+    revoked: [],
+    beforeAnswer: async () => undefined,
     async begin(secrets, redirectUri, demands) {
       if (provider.fault !== null) return provider.fault;
       provider.secrets.push(...Object.values(secrets));
@@ -63,12 +84,34 @@ export function scriptedProvider(issuer: string, title: string): ScriptedProvide
       }).toString();
       return url;
     },
-    async finish(cameBackTo, secrets, redirectUri) {
+    async finish(cameBackTo, secrets, redirectUri, demands) {
       provider.exchanges += 1;
       if (provider.fault !== null) return provider.fault;
       if (`${cameBackTo.origin}${cameBackTo.pathname}` !== redirectUri) return wrong("another redirect URI");
       const checked = check(codes.get(cameBackTo.searchParams.get("code") ?? ""), cameBackTo, secrets);
-      return isRefusal(checked) ? checked : authentication(checked.as);
+      if (isRefusal(checked)) return checked;
+      const proven = authentication(checked.as);
+      return demands.offline === true ? { ...proven, refreshToken: newRefreshToken(proven.subject) } : proven;
+    },
+    async renew(refreshToken, { subject, claims, groups }) {
+      provider.renewals.push(refreshToken);
+      if (provider.fault !== null) return { kind: "failed", says: provider.fault.message, refreshToken };
+      const answer: Renewal = provider.refreshTokens.delete(refreshToken)
+        ? {
+            kind: "renewed",
+            claims,
+            groups: provider.groupsNow.get(subject) ?? groups,
+            refreshToken: newRefreshToken(subject),
+          }
+        : { kind: "refused", says: `${title} no longer accepts the sign-in (invalid_grant).`, refreshToken };
+      await provider.beforeAnswer();
+      return answer;
+    },
+    async revoke(refreshToken) {
+      if (provider.fault !== null) return false;
+      provider.revoked.push(refreshToken);
+      provider.refreshTokens.delete(refreshToken);
+      return true;
     },
     authorize(url) {
       const back = new URL(url.searchParams.get("redirect_uri") ?? "");

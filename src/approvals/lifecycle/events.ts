@@ -41,6 +41,8 @@ export type LifecycleEvent =
   | { readonly kind: "withdraw"; readonly by: Person }
   /** The incident that relaxed it may have changed. */
   | { readonly kind: "decided-again"; readonly decision: Decision }
+  /** The expired groups of a voter may be fresh again. */
+  | { readonly kind: "recount" }
   /** Time has passed: the request, its start deadline or its lease may have expired. */
   | { readonly kind: "tick" }
   /** The groups whose approval it waits for are gone from the policy. */
@@ -137,8 +139,12 @@ export interface Eligibility {
   readonly weakGroups: readonly GroupName[];
   /** Expired groups, from a sign-in that is too old. They are not in `groups`, and count only for denying. */
   readonly lapsedGroups?: readonly GroupName[];
+  /** Those of `weakGroups` that a new sign-in may confirm. */
+  readonly unconfirmedGroups?: readonly GroupName[];
+  /** The bot is still trying to renew the expired groups. */
+  readonly isRenewing?: true;
   readonly assurance: Assurance;
-  /** When the identity provider last confirmed the person; null if it never did. */
+  /** When the person last signed in; null if they never did. */
   readonly heardAt: number | null;
   /** All ids of the same human, including the current one. Absent if there is only one (`Person.alsoKnownAs`). */
   readonly alsoKnownAs?: readonly HumanId[];
@@ -147,13 +153,15 @@ export interface Eligibility {
 }
 
 export function eligibilityOf(person: Person): Eligibility {
-  const { groups, weakGroups = [], lapsedGroups, assurance, link, alsoKnownAs, lent } = person;
+  const { groups, weakGroups = [], lapsedGroups, unconfirmedGroups, assurance, link, alsoKnownAs, lent } = person;
   return {
     // A configured service account can read, but never vote.
     active: person.runsAs === undefined,
     groups,
     weakGroups,
     ...(lapsedGroups === undefined ? {} : { lapsedGroups }),
+    ...(unconfirmedGroups === undefined ? {} : { unconfirmedGroups }),
+    ...(person.isLapsed === true && link?.renewal === "on" ? { isRenewing: true } : {}),
     assurance,
     heardAt: link?.seenAt ?? null,
     ...(alsoKnownAs === undefined ? {} : { alsoKnownAs: [person.human, ...alsoKnownAs] }),

@@ -11,6 +11,7 @@ import {
   voidBreakGlassUse,
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { invalidVoteReason, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
 import { audit } from "./audit-events.ts";
 import type { Effect, Holder, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
@@ -30,7 +31,10 @@ export function claim(request: Request, event: Of<"claim">, context: LifecycleCo
   const powers = powersAfter(request, event.decision);
   if (isDenied(held, context.eligibilities)) return tallyVotes(held, [], context);
   if (!quorumOf(held, context.eligibilities).met && !isOpenedByBreakGlass(held, event))
-    return backToPending(held, { missing: stillNeeded(held, context.eligibilities), event, powers }, context);
+    return (
+      checkNoRenewalDue(held, context) ??
+      backToPending(held, { missing: stillNeeded(held, context.eligibilities), event, powers }, context)
+    );
   const { now } = context;
   const execution: Execution = {
     runner: event.runner,
@@ -81,8 +85,24 @@ function checkClaimable(
     );
   const { decision } = event;
   if (decision.kind !== "deny") return null;
+  // It waits for fresh groups instead of failing.
+  if (decision.needsFreshGroups === true) return refuse("groups-too-old", decision.reason, signInAgainHint);
   const hint = decision.code === "frozen" ? "It starts when the freeze ends." : `See why: \`/ops why ${request.id}\``;
   return refuse(decision.code, decision.reason, hint);
+}
+
+/** An approval is not voided while its voter's groups are being renewed. The request waits, until its time to start is over. */
+function checkNoRenewalDue(request: Request, { eligibilities }: LifecycleContext): Refusal | null {
+  const waiting = activeVotes(request).find(
+    (vote) =>
+      eligibilities.get(vote.human)?.isRenewing === true && invalidVoteReason(request, vote, eligibilities) !== null,
+  );
+  if (waiting === undefined) return null;
+  return refuse(
+    "groups-too-old",
+    `The groups of ${waiting.voter.name}, who approved it, have expired and are not renewed yet.`,
+    signInAgainHint,
+  );
 }
 
 /** Only break-glass makes up for missing approvals, and only while its user still has that right. */

@@ -24,7 +24,7 @@ import { formatRequestEnd, requestDetailsHint } from "./messages.ts";
 import { notifyLevel } from "./notify-approvers.ts";
 import { calledOff, cancel, groupsLost, posted, replanned, reposted, supersede, tick } from "./progress.ts";
 import { checkReadable } from "./unreadable.ts";
-import { vote, withdraw } from "./votes.ts";
+import { recount, vote, withdraw } from "./votes.ts";
 
 /**
  * Pure: the same request, event and context give the same step. A refusal changes nothing; events that arrive twice are
@@ -68,6 +68,8 @@ function stepOpen(request: Request, event: LifecycleEvent, context: LifecycleCon
       return withdraw(request, event, context);
     case "decided-again":
       return decidedAgain(request, event.decision, context);
+    case "recount":
+      return recount(request, context);
     case "tick":
       return tick(request, context);
     case "groups-lost":

@@ -89,6 +89,13 @@ export function withdraw(request: Request, { by }: Of<"withdraw">, context: Life
   return tallyVotes({ ...request, votes }, [taken], context);
 }
 
+/** Approves a waiting request whose votes are enough now. */
+export function recount(request: Request, context: LifecycleContext): Stepped | Refusal {
+  if (request.state !== "pending" || !quorumOf(request, context.eligibilities).met)
+    return refuse("already-so", `${request.id} is ${request.state}: ${request.says}.`, requestDetailsHint(request));
+  return checkVotable(request, context.now) ?? tallyVotes(request, [], context);
+}
+
 /** Counts the votes and moves the request to denied, approved or pending. */
 export function tallyVotes(request: Request, before: readonly Effect[], context: LifecycleContext): Stepped {
   const { now, eligibilities } = context;

@@ -117,7 +117,7 @@ export function noBreakGlassForPolicy(): Refusal {
 /** Returns null if the person may use break-glass at all. `lapsedGroups`: groups whose membership has expired. */
 export function checkBreakGlassUser(
   rule: BreakGlass,
-  by: Pick<Person, "assurance" | "groups" | "weakGroups" | "lapsedGroups">,
+  by: Pick<Person, "assurance" | "groups" | "weakGroups" | "lapsedGroups" | "unconfirmedGroups">,
 ): Refusal | null {
   const known = Math.max(0, assurances.indexOf(by.assurance));
   if (known < assurances.indexOf(rule.assurance))
@@ -129,7 +129,9 @@ export function checkBreakGlassUser(
   const weak = isTop ? (by.weakGroups ?? []) : [];
   if (rule.groups.some((group) => by.groups.includes(group) && !weak.includes(group))) return null;
   const groups = rule.groups.join(" or ");
-  const lapsed = rule.groups.filter((group) => by.lapsedGroups?.includes(group) === true);
+  const lapsed = rule.groups.filter(
+    (group) => by.lapsedGroups?.includes(group) || by.unconfirmedGroups?.includes(group),
+  );
   if (lapsed.length === 0)
     return forbidden(`You can't use break-glass: only ${groups} can.`, `Ask somebody from ${groups}.`);
   return refuse(

@@ -16,6 +16,8 @@ export interface Matched {
   readonly surely: ReadonlySet<number>;
   /** The places where it would certainly match if the requester had signed in. */
   readonly ifLinked: ReadonlySet<number>;
+  /** The places where no condition certainly fails. */
+  readonly possibly: ReadonlySet<number>;
   readonly because: readonly Because[];
 }
 
@@ -46,6 +48,7 @@ export function matchQuestion(
     places: where((holds) => holdsAs(stance, holds)),
     surely: where((holds) => holds === "yes"),
     ifLinked: where((holds) => holds === "unlinked"),
+    possibly: where((holds) => holds !== "no"),
     because: [
       ...general.map(nodeOf),
       ...perPlace(

@@ -28,6 +28,11 @@ export function noRule(tried: readonly MatchedRule[], question: Question, place:
   const { name, match } = waiting.rule;
   const { who, beneficiary = who } = question;
   const weak = [...onlyInSlack(match, who), ...onlyInSlack(match.beneficiary ?? { groups: [] }, beneficiary)];
+  const expired = onlyInSlack(match, who).filter((group) => who.unconfirmedGroups?.includes(group) === true);
+  if (expired.length > 0) {
+    const reason = `${what} is for people in ${expired.join(" or ")}. The groups of your last sign-in expired, and a Slack user group does not count here.`;
+    return { kind: "deny", code: "groups-too-old", rule: name, reason };
+  }
   if (weak.length > 0) {
     const reason = `You may not use ${what}: rule ${name} requires sign-in, so the Slack user group of ${weak.join(" or ")} does not count. An admin can add “members” or “idpGroups” to the group.`;
     return { kind: "deny", code: "no-rule", rule: "", reason };
@@ -45,7 +50,7 @@ export function noRule(tried: readonly MatchedRule[], question: Question, place:
 }
 
 /** The rule's groups that a person is in by Slack's user groups alone, where no sign-in would change that. */
-function onlyInSlack(match: PersonMatch, who: PolicyRequester): readonly string[] {
+function onlyInSlack(match: PersonMatch, who: PolicyRequester): PersonMatch["groups"] {
   const mine = match.groups.filter((group) => who.groups.includes(group));
   const isWeak = requiresSignIn(match) && mine.every((group) => who.weakGroups?.includes(group) === true);
   return isWeak && requiresSignIn(who) ? mine : [];
@@ -60,7 +65,8 @@ function notAllowed({ groups, agent }: PolicyRequester): string {
 /** Text to add to a denial that may not apply to these people; "" if it is known to apply. */
 export function formatUncertainDenial({ match }: Rule, { who, beneficiary }: Question): string {
   const ofRequester = unknownOf(match, who, you);
-  if (ofRequester !== "") return `${ofRequester} If it is not about you, type \`/ops login\`.`;
+  if (ofRequester !== "")
+    return `${ofRequester} If it is not about you, ${who.subject ? "sign in again:" : "type"} \`/ops login\`.`;
   if (beneficiary === undefined) return "";
   const ofOther = unknownOf(match.beneficiary ?? match, beneficiary, other);
   return ofOther === "" ? "" : `${ofOther} If it is not about them, ask them to type \`/ops login\`.`;

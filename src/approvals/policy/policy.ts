@@ -6,6 +6,7 @@ import { isInWindow } from "../../core/records/freezes.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 import { isInForce } from "../freezes/freeze.ts";
 import { withBreakGlass } from "./break-glass-decision.ts";
+import { dependsOnExpiredGroups } from "./expired-groups.ts";
 import { decideForAgent } from "./for-agents.ts";
 import { concerns, impliedBy, withIntent } from "./implied.ts";
 import { withPowers } from "./incident-powers.ts";
@@ -118,6 +119,12 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
     ...tried.map((each) => ruleNode(each, inForce, measured.get(each.rule))),
   ];
   const shared = { because, policy: policy.digest };
+  const sharedBy = (...deciding: readonly Pick<Rule, "match">[]) =>
+    deciding.some(({ match }) => dependsOnExpiredGroups(match, question.who))
+      ? { ...shared, needsFreshGroups: true as const }
+      : shared;
+  const replacersOf = ({ name }: Rule): readonly Rule[] =>
+    replacing.flatMap(({ rule, matched }) => (rule.replaces === name && matched.possibly.size > 0 ? [rule] : []));
   // A gate opens by itself, so permanent denials are reported first.
   for (const { rule } of tried.toSorted((a, b) => Number(isGate(a.rule)) - Number(isGate(b.rule)))) {
     if (rule.effect.kind === "deny" && inForce.some((rules) => rules.has(rule))) {
@@ -130,15 +137,33 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
           ...shared,
         };
       const reason = `${rule.effect.reason}${formatUncertainDenial(rule, question)}`;
-      return { kind: "deny", code: "denied-by-policy", rule: rule.name, reason, ...shared };
+      return {
+        kind: "deny",
+        code: "denied-by-policy",
+        rule: rule.name,
+        reason,
+        ...sharedBy(rule, ...replacersOf(rule)),
+      };
     }
   }
   const uncovered = origin === undefined ? uncoveredPlace(tried, inForce) : -1;
-  if (uncovered >= 0) return { ...noRule(tried, question, uncovered), ...shared };
+  if (uncovered >= 0) {
+    const allowing = tried.filter(
+      ({ rule, matched }) => rule.effect.kind !== "deny" && matched.possibly.has(uncovered),
+    );
+    return { ...noRule(tried, question, uncovered), ...sharedBy(...allowing.map(({ rule }) => rule)) };
+  }
   for (const [rule, { exceeded }] of measured)
-    if (exceeded !== null) return { kind: "deny", code: "over-limit", rule: rule.name, reason: exceeded, ...shared };
+    if (exceeded !== null)
+      return {
+        kind: "deny",
+        code: "over-limit",
+        rule: rule.name,
+        reason: exceeded,
+        ...sharedBy(rule, ...replacersOf(rule)),
+      };
   if (freeze !== undefined)
-    return { kind: "deny", code: "frozen", rule: freeze.name, reason: freeze.reason, ...shared };
+    return { kind: "deny", code: "frozen", rule: freeze.name, reason: freeze.reason, ...sharedBy(freeze) };
   const deciding = tried.filter(({ rule }) => inForce.some((rules) => rules.has(rule))).map(({ rule }) => rule);
   const requirement = requirementOf(deciding);
   if (requirement === null && origin === undefined && alwaysNeedApproval.has(question.verb))

@@ -60,7 +60,7 @@ function checkIsApproval(request: RequestWithRequirement, vote: Vote, standing: 
   const rights = rightsOn(request, vote.human, standing);
   if (!meetsAssurance(requirement, standing.assurance)) return "is no longer signed in";
   if (!canFill(requirement.need, approvingGroups(rights)))
-    return standing.lapsedGroups === undefined
+    return (standing.lapsedGroups ?? standing.unconfirmedGroups) === undefined
       ? "is in a group that can approve it only by Slack's user groups"
       : "must sign in again, since their group membership expired";
   if (!isOpenAt(requirement.hours ?? [], vote.at)) return "voted outside the hours that the policy now sets";

@@ -80,7 +80,7 @@ export function waitingFor(request: Request, candidates: readonly Candidate[]): 
   const byName = (refs: ReadonlyMap<HumanId, PersonRef>) =>
     [...refs.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
   const eligible = byName(once);
-  const lapsed = byName(onePerHuman(unsure.filter((one) => one.lapsedGroups !== undefined)));
+  const lapsed = byName(onePerHuman(unsure.filter((one) => (one.lapsedGroups ?? one.unconfirmedGroups) !== undefined)));
   const needed = formatRemainingNeed(way, voters);
   const { isAnybody, unsure: later } = counts;
   const says = `${needed} (${whoCan(counts)})`;

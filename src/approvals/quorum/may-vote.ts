@@ -3,6 +3,7 @@ import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request, Vote } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { plural } from "../../core/text/plural.ts";
 import { formatDurationInOneUnit } from "../../core/time/duration.ts";
 import type { Eligibility, LifecycleContext } from "../lifecycle/events.ts";
@@ -78,12 +79,13 @@ function checkAssurance(
   if (canFill(requirement.need, approvingGroups(rights))) return null;
   const among = (groups: readonly GroupName[] = []) =>
     groups.filter((group) => canFill(requirement.need, [group])).join(" and ");
-  const [weak, lapsed] = [among(standing.weakGroups), among(standing.lapsedGroups)];
+  const weak = among(standing.weakGroups);
+  const lapsed = among([...(standing.lapsedGroups ?? []), ...(standing.unconfirmedGroups ?? [])]);
   if (lapsed !== "")
     return refuse(
       "groups-too-old",
       `${notYet}: your membership in ${lapsed} expired. You signed in ${formatDurationInOneUnit(now - (standing.heardAt ?? 0))} ago.`,
-      hint,
+      `${signInAgainHint}. Then open the card again.`,
     );
   if (weak === "")
     return refuse(
@@ -94,7 +96,7 @@ function checkAssurance(
   return refuse(
     "not-linked",
     `${notYet}: only Slack's user groups say that you are in ${weak}, and this needs your company account.`,
-    hint,
+    "If the identity provider has you in that group now, sign in again: `/ops login`. Otherwise ask another approver.",
   );
 }
 

@@ -65,6 +65,18 @@ export const identityEvents = {
     success: byPersonAlone({ code: "identity.refreshed", channel: null, details: sample }),
     failure: "identity.refused",
   },
+  "identity.renewed": {
+    details: { ...subject, groups: linked.groups, says },
+    required: ["userId", "issuer", "subject", "groups"],
+    success: byBot({ code: "identity.renewed", details: { ...ada, groups: sample.groups } }),
+    failure: "identity.unrenewed",
+  },
+  "identity.unrenewed": {
+    details: { ...subject, says },
+    required: ["userId", "issuer", "subject", "says"],
+    success: byBot({ code: "identity.unrenewed", details: { ...ada, says: "Renewal was switched off." } }),
+    failure: "identity.refused",
+  },
   "identity.unlinked": {
     details: { ...subject, why: textOrNull("The reason that was given."), says },
     required: ["userId", "issuer", "subject"],

@@ -91,6 +91,15 @@ export const peopleSentences = {
     did: (record, names) => say`${account(record, names)} signed in again`,
     not: "a person could not sign in again",
   },
+  "identity.renewed": {
+    did: (record, names) => say`the groups or claims of ${account(record, names)} changed at the identity provider`,
+    not: "a person's groups were not renewed",
+  },
+  "identity.unrenewed": {
+    did: (record, names) =>
+      say`the groups of ${account(record, names)} are no longer renewed: ${recordedMessage(record.details)}`,
+    not: "a refresh token was not erased",
+  },
   "identity.unlinked": {
     did: (record, names) =>
       say`${account(record, names)} is no longer signed in as ${textAt(record.details, "subject")}${quoted(record.details.why)}`,

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { openOidcProviders } from "../../app/oidc.ts";
 import type { IdentityConfig } from "../../core/config/config.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { openLog } from "../log.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
@@ -10,7 +10,7 @@ import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./f
 export const checkIdentity: Check = async ({ config, secrets }) => {
   const { identity } = config;
   if (identity === null) return [];
-  return [address(identity), await provider(identity, secrets), slackClient(identity, secrets)];
+  return [address(identity), ...(await provider(identity, secrets)), slackClient(identity, secrets)];
 };
 
 /** Loading the configuration has checked that it is https, or loopback where that is allowed. */
@@ -24,28 +24,55 @@ function address({ baseUrl }: IdentityConfig): Finding {
   );
 }
 
-async function provider(identity: IdentityConfig, secrets: CheckContext["secrets"]): Promise<Finding> {
+async function provider(identity: IdentityConfig, secrets: CheckContext["secrets"]): Promise<readonly Finding[]> {
   const { clientSecretEnv, issuer } = identity.provider;
   const what = "identity provider";
   const secret = givenIn(secrets, clientSecretEnv);
   if (secret === null)
-    return fail(
-      what,
-      `${clientSecretEnv} is not set.`,
-      `Set it to the secret of client ${identity.provider.clientId} at ${issuer}.`,
-    );
+    return [
+      fail(
+        what,
+        `${clientSecretEnv} is not set.`,
+        `Set it to the secret of client ${identity.provider.clientId} at ${issuer}.`,
+      ),
+    ];
   const redirect = `${identity.baseUrl}/login/provider/callback`;
-  const said = await discovered(identity, secret, redirect);
-  if (said === null) return ok(what, `The discovery document of ${issuer} is valid. Redirect URI: ${redirect}`);
-  return fail(
-    what,
-    said,
-    `Open ${issuer.replace(/\/$/, "")}/.well-known/openid-configuration from this machine: its “issuer” must equal identity.provider.issuer exactly.`,
-  );
+  const begun = await begin(identity, secret, redirect);
+  if (!isRefusal(begun))
+    return [
+      ok(what, `The discovery document of ${issuer} is valid. Redirect URI: ${redirect}`),
+      ...renewal(identity, begun),
+    ];
+  return [
+    fail(
+      what,
+      begun.message,
+      `Open ${issuer.replace(/\/$/, "")}/.well-known/openid-configuration from this machine: its “issuer” must equal identity.provider.issuer exactly.`,
+    ),
+  ];
 }
 
-/** null when a sign-in could begin; asks for the discovery document and nothing else. */
-async function discovered(identity: IdentityConfig, secret: string, redirect: string): Promise<string | null> {
+function renewal({ renewGroupsForMs, provider: { title, clientId } }: IdentityConfig, signIn: URL): readonly Finding[] {
+  if (renewGroupsForMs === undefined) return [];
+  const what = "renewal of groups";
+  if (signIn.searchParams.get("scope")?.split(" ").includes("offline_access") === true)
+    return [
+      ok(
+        what,
+        `Sign-ins ask for offline_access. ${title} must allow client ${clientId} that scope and refresh tokens.`,
+      ),
+    ];
+  return [
+    warn(
+      what,
+      `${title} does not list the scope offline_access, so it may send no refresh token, and people then sign in again.`,
+      "If it knows the scope, add it to identity.provider.scopes. Otherwise sign in, and see whether whoami shows a renewal.",
+    ),
+  ];
+}
+
+/** The address at which a sign-in would begin. It asks for the discovery document and nothing else. */
+async function begin(identity: IdentityConfig, secret: string, redirect: string): Promise<URL | Refusal> {
   const { company } = await openOidcProviders({
     config: identity,
     secrets: { providerClientSecret: secret, slackClientSecret: "is-not-asked" },
@@ -54,8 +81,7 @@ async function discovered(identity: IdentityConfig, secret: string, redirect: st
     log: openLog("silent"),
   });
   const word = (): string => randomBytes(32).toString("base64url");
-  const begun = await company.begin({ state: word(), nonce: word(), codeVerifier: word() }, redirect, {});
-  return isRefusal(begun) ? begun.message : null;
+  return company.begin({ state: word(), nonce: word(), codeVerifier: word() }, redirect, { offline: true });
 }
 
 function slackClient({ slack, baseUrl }: IdentityConfig, secrets: CheckContext["secrets"]): Finding {

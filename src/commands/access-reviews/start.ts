@@ -11,6 +11,7 @@ import {
   maxAccessReviewItems,
 } from "../../core/records/access-review.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
@@ -65,6 +66,8 @@ export const startAccessReview = defineChange({
       ...(namespace && { namespace }),
     };
     const { found, gaps } = await gatherAccess({ ports, person }, terms);
+    if (found.length === 0 && gaps.length > 0 && person.isLapsed === true)
+      return refuse("groups-too-old", `The bot found no access to review. ${gaps[0]}`, signInAgainHint);
     if (found.length === 0)
       return badArgument(
         `The bot found no access to review in ${formatAccessReviewScope(terms)}. ${gaps[0] ?? ""}`.trim(),

@@ -29,7 +29,7 @@ export const login = defineOwn({
           ` at ${provider} since `,
           time(person.link.linkedAt),
           ". Your groups were read at ",
-          time(person.link.seenAt),
+          time(person.link.renewedAt ?? person.link.seenAt),
           ".",
         ],
       });

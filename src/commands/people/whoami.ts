@@ -37,6 +37,9 @@ export const whoami = defineRead({
           { label: "Name", value: [person.name] },
           { label: "Slack account", value: [code(`${person.account.teamId}/${person.account.userId}`)] },
           { label: "Sign-in", value: signIn(person, facts.provider) },
+          ...(facts.renewedUntil === undefined
+            ? []
+            : [{ label: "Groups are renewed until", value: [time(facts.renewedUntil)] }]),
           { label: "Identified by", value: [`${knownBy[person.assurance]} (${person.assurance})`] },
           {
             label: "Groups",
@@ -67,6 +70,7 @@ function signIn({ link }: Person, provider: string | null): Text {
       time(link.linkedAt),
       ", seen ",
       time(link.seenAt),
+      ...(link.renewedAt === undefined ? [] : [", groups renewed ", time(link.renewedAt)]),
     ];
   return provider === null ? ["not configured"] : ["not signed in. To sign in: ", code("/ops login")];
 }

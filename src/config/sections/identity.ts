@@ -7,6 +7,8 @@ import { unless } from "../checks.ts";
 const address = s.kind<string>({ type: "string", pattern: "^https?://[^ ?#]+$", maxLength: 500 });
 const claim = s.kind<string>({ type: "string", minLength: 1, maxLength: 200 });
 
+const defaultGroupAge = "12h";
+
 const provider = s.object(
   "The company's OpenID Provider. Register `baseUrl` with `/login/provider/callback` as redirect URI.",
   ["title", "issuer", "clientId"],
@@ -60,19 +62,37 @@ export const identity = s.object(
     ),
     provider,
     slack,
-    groupsExpireAfter: s.duration("Groups from a sign-in older than this no longer count; people sign in again.", {
+    groupsExpireAfter: s.duration("Groups that were read longer ago than this no longer count; people sign in again.", {
       was: "groupMaxAge",
-      default: "12h",
+      default: defaultGroupAge,
     }),
+    renewGroupsFor: s.duration(
+      "Renew people's groups in the background for this long after a sign-in, with a refresh token that is stored encrypted. Default: no token is stored.",
+      { examples: ["30d"] },
+    ),
     stepUpFreshFor: s.duration("How long a sign-in that met a step-up counts as fresh.", { default: "15m" }),
     allowHttpLoopback: s.flag("Allow http for `baseUrl` and `issuer` on this machine. Only for the demo.", {
       default: false,
     }),
   },
   {
-    check: (written) => [...urlProblems(written, "baseUrl"), ...urlProblems(written, "provider", "issuer")],
+    check: (written) => [
+      ...urlProblems(written, "baseUrl"),
+      ...urlProblems(written, "provider", "issuer"),
+      ...renewalProblems(written),
+    ],
   },
 );
+
+const msOf = (written: string): number => s.readSetting(s.duration("A duration."), written);
+
+function renewalProblems(written: Json): readonly s.Problem[] {
+  const renewFor = textAt(written, "renewGroupsFor");
+  const expireAfter = textAt(written, "groupsExpireAfter") || defaultGroupAge;
+  if (renewFor === "" || msOf(renewFor) > msOf(expireAfter)) return [];
+  const says = `Groups last ${expireAfter} without renewal (groupsExpireAfter). Write a longer time, such as 30d, or leave this out.`;
+  return [{ path: ["renewGroupsFor"], says, came: renewFor }];
+}
 
 function urlProblems(written: Json, ...path: readonly string[]): readonly s.Problem[] {
   const url = textAt(written, ...path);

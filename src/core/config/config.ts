@@ -156,8 +156,10 @@ export interface IdentityConfig {
   };
   /** Sign in with Slack: the same Slack app's client. */
   readonly slack: { readonly clientId: string; readonly clientSecretEnv: string };
-  /** Groups of a sign-in older than this are weak. */
+  /** Groups that were read longer ago than this have expired. */
   readonly groupMaxAgeMs: number;
+  /** For this long after a sign-in, groups are renewed with a refresh token. Absent: no token is asked for or stored. */
+  readonly renewGroupsForMs?: number;
   /** How long a sign-in that met a step-up counts as fresh. */
   readonly stepUpFreshForMs: number;
   /** `baseUrl` may be http on the loopback: for the demo only. */

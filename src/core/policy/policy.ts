@@ -141,6 +141,8 @@ export type Decision =
         | "breakglass-forbidden";
       readonly rule: string;
       readonly reason: string;
+      /** The requester's groups have expired, and with fresh ones the decision may be another. */
+      readonly needsFreshGroups?: true;
       readonly because: readonly Because[];
       readonly policy: Digest;
     }

@@ -75,6 +75,7 @@ export function policyRequesterOf(person: Person): PolicyRequester {
     groups,
     ...(unknownGroups === undefined ? {} : { unknownGroups }),
     ...(weakGroups === undefined ? {} : { weakGroups }),
+    ...(person.unconfirmedGroups === undefined ? {} : { unconfirmedGroups: person.unconfirmedGroups }),
     assurance,
     subject: subject === null ? null : `${subject.issuer}#${subject.subject}`,
     ...(onCall === undefined ? {} : { onCall }),

@@ -16,6 +16,8 @@ export interface PolicyRequester {
   readonly unknownGroups?: readonly GroupName[];
   /** Those of `groups` that are known too weakly for the top tiers. */
   readonly weakGroups?: readonly GroupName[];
+  /** Those of `weakGroups` that a new sign-in may confirm, while the last one is outdated. */
+  readonly unconfirmedGroups?: readonly GroupName[];
   /** The client id of the agent that asks for them; absent where they ask themselves. */
   readonly agent?: string;
 }

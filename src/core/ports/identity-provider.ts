@@ -1,4 +1,4 @@
-// The port for signing in at an OpenID Provider (the company's IdP, or Slack): one call to begin, one to finish.
+// The port for signing in at an OpenID Provider (the company's IdP, or Slack), and for renewing groups there.
 import type { StepUp } from "../policy/policy.ts";
 import type { Refusal } from "../refusal.ts";
 
@@ -20,6 +20,8 @@ export interface SignInDemands {
   readonly stepUp?: StepUp;
   /** Spares the person typing their name again; never trusted. */
   readonly loginHint?: string;
+  /** Asks for a refresh token. Without this, one that the provider sends never leaves the adapter. */
+  readonly offline?: true;
 }
 
 /** The claims of a validated ID token. The token itself never leaves the adapter. */
@@ -39,7 +41,24 @@ export interface Authentication {
   readonly name: string;
   /** Slack's own claims, when the provider is Slack: `https://slack.com/team_id`, `https://slack.com/user_id`. */
   readonly slack: { readonly teamId: string; readonly userId: string } | null;
+  /** A secret. Only where `offline` was demanded and the provider sent one. */
+  readonly refreshToken?: string;
 }
+
+/** What the last sign-in or renewal said about a person. */
+export type LastKnown = Pick<Authentication, "subject" | "claims" | "groups">;
+
+/** `says` holds no token and none of the provider's text. */
+export type Renewal = (
+  | ({ readonly kind: "renewed" } & Pick<Authentication, "claims" | "groups">)
+  /** Another try may work: the provider is down, or the bot's own settings are wrong. */
+  | { readonly kind: "failed"; readonly says: string }
+  /** Only a new sign-in helps: the token is invalid, or the answer is about somebody else or incomplete. */
+  | { readonly kind: "refused"; readonly says: string }
+) & {
+  /** The one to use next. The provider may have replaced it, whatever the outcome. */
+  readonly refreshToken: string;
+};
 
 export interface IdentityProvider {
   /** The configured issuer, from which tokens must come. */
@@ -63,4 +82,8 @@ export interface IdentityProvider {
     redirectUri: string,
     demands: SignInDemands,
   ): Promise<Authentication | Refusal>;
+  /** Reads the current claims and groups. It says nothing about when or how the person signed in. */
+  renew(refreshToken: string, known: LastKnown): Promise<Renewal>;
+  /** RFC 7009. False if the provider has no such endpoint or did not take the token. Never rejects. */
+  revoke(refreshToken: string): Promise<boolean>;
 }

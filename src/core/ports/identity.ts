@@ -39,6 +39,8 @@ export interface IdentityStatus {
   readonly groups: readonly GroupMembershipStatus[];
   /** A sentence with the command to type if the sign-in is outdated. Otherwise null. */
   readonly tooOld: string | null;
+  /** Until when the groups are renewed without a sign-in. Absent if they are not. */
+  readonly renewedUntil?: number;
 }
 
 export interface GroupMembershipStatus {

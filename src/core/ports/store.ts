@@ -134,12 +134,19 @@ export interface Tx {
   readonly temporaryChanges: TemporaryChangeReads & TemporaryChangeWrites;
   readonly schedules: Pick<ScheduleReads, "get"> & { put(schedule: Schedule): Promise<void> };
   readonly links: LinkReads & {
+    get(id: string): Promise<AccountLink | null>;
     /** False, and nothing changed, when the account or the subject has a link that has not ended. */
     insert(link: AccountLink): Promise<boolean>;
-    /** Compare-and-set on `revision`, as for requests. Account and subject of a link never change, and an ended one stays so. */
+    /**
+     * Compare-and-set on `revision`, as for requests. Account and subject of a link never change, and an ended one stays so.
+     * Erases the refresh token of a link that has ended or is no longer renewed.
+     */
     replace(next: AccountLink, expectedRevision: number): Promise<boolean>;
   };
+  readonly refreshTokens: RefreshTokens;
   readonly signIns: SignInReads & {
+    /** Erases what expired sign-ins held between two pages. */
+    eraseExpired(): Promise<void>;
     /** Also removes the sign-ins that ended at least an hour ago. */
     insert(signIn: SignIn): Promise<void>;
     /** Compare-and-set on `revision`, as for requests. */
@@ -208,6 +215,19 @@ export type SettingName =
 export interface LinkReads {
   /** Every link there is or was, oldest first. */
   all(): Promise<readonly AccountLink[]>;
+}
+
+export interface RefreshTokens {
+  /** null if the link has none, or if it was encrypted with another key or for another link. */
+  get(link: AccountLink): Promise<HeldRefreshToken | null>;
+  /** Replaces the link's token. It is encrypted under a key outside the database. */
+  put(link: AccountLink, held: HeldRefreshToken): Promise<void>;
+}
+
+export interface HeldRefreshToken {
+  readonly token: string;
+  /** Until then no other process may send it to the provider. */
+  readonly claimedUntil: number;
 }
 
 export interface SignInReads {

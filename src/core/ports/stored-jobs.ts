@@ -9,6 +9,7 @@ export const allJobKinds = [
   "follow-up",
   "duplicates",
   "look-over",
+  "recount",
   "digest",
   "grant-warn",
   "grant-end",

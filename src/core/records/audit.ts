@@ -86,6 +86,8 @@ export const auditCodes = {
   "identity.linked": "A Slack account was linked to a subject of the identity provider.",
   "identity.relinked": "A subject moved from a Slack account that is no longer active to another one.",
   "identity.refreshed": "A linked person signed in again: claims and groups are as of now.",
+  "identity.renewed": "A renewal with a refresh token found that a person's groups or claims had changed.",
+  "identity.unrenewed": "A person's groups are no longer renewed, and their refresh token is erased.",
   "identity.unlinked": "A link ended.",
   "identity.proven": "A sign-in that is for one deed was used up for it: an approval, or the hand-over of credentials.",
   "identity.refused": "A step of a sign-in, or a link, was refused.",

@@ -207,6 +207,12 @@ export function isApprovedWithRun(request: Request): request is Request & { read
   return request.under !== undefined && request.requirement === null;
 }
 
+/** Also true while the job that records it is overdue, as it is after downtime. */
+export function hasExpired({ state, expiresAt, startBy }: Request, now: number): boolean {
+  if (state === "planned" || state === "pending") return now >= expiresAt;
+  return state === "expired" || (state === "approved" && now >= Math.max(expiresAt, startBy ?? expiresAt));
+}
+
 export function isOver(request: Request): boolean {
   return endStates.has(request.state);
 }

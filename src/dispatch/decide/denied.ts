@@ -1,6 +1,7 @@
 // Builds the refusal for a command that the policy denies, with a hint on what to type next.
 import type { Decision } from "../../core/policy/policy.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { mayBeWhyHint, signInAgainHint } from "../../core/sign-in-again.ts";
 
 export interface DenialContext {
   /** The verb to pass to `can-i`. */
@@ -20,6 +21,14 @@ export interface DenialContext {
 export type Denial = Extract<Decision, { kind: "deny" }>;
 
 export function denied(decision: Denial, of: DenialContext): Refusal {
+  const refusal = refusalOf(decision, of);
+  const isSaid = decision.code === "groups-too-old" || decision.reason.includes("`/ops login`");
+  return decision.needsFreshGroups === true && !isSaid
+    ? { ...refusal, hint: `${mayBeWhyHint} ${refusal.hint}` }
+    : refusal;
+}
+
+function refusalOf(decision: Denial, of: DenialContext): Refusal {
   const message = of.about === undefined ? decision.reason : `${of.about}: ${decision.reason}`;
   if (decision.code === "frozen")
     return refuse(
@@ -27,7 +36,9 @@ export function denied(decision: Denial, of: DenialContext): Refusal {
       `${of.about ?? of.verb} is blocked by a freeze: ${decision.reason}`,
       `It is called ${decision.rule}. Details: \`/ops freezes\``,
     );
-  if (decision.code === "not-linked" || decision.code === "groups-too-old")
+  if (decision.code === "groups-too-old")
+    return refuse(decision.code, message, `${signInAgainHint}. Rule: ${decision.rule}.`);
+  if (decision.code === "not-linked")
     return refuse(decision.code, message, `Type \`/ops login\`, then try again. Rule: ${decision.rule}.`);
   if (decision.code === "no-rule" && of.isUnlinked === true)
     return refuse("not-linked", message, "You are not signed in. Type `/ops login`, then try again.");

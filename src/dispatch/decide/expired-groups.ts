@@ -1,25 +1,124 @@
-// Warns a person whose groups have expired that an answer may be incomplete without them.
+// Tells a person whose groups have expired to sign in again, wherever that may change an answer.
 
-import type { Message } from "../../core/messages/message.ts";
+import type { Config } from "../../core/config/config.ts";
+import type { Message, Part } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
+import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
+import { mayBeWhyHint, signInAgainHint } from "../../core/sign-in-again.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../deps.ts";
 
-const says = "Your groups have expired, so this answer is without them. To refresh them: `/ops login`";
+type Configured = Pick<Deps, "config">;
 
-/** Adds the warning to the answer of a verb that reads clusters. */
+const note = `Your groups have expired, so this answer is without them. ${signInAgainHint}`;
+const notePart: Part = { kind: "text", icon: "warn", text: sentence(note) };
+
+/** Adds the warning to the answer of a verb that reads clusters, or lists what the person can approve. */
 export function withExpiredGroupsNote<A extends Message | Refusal>(
-  deps: Pick<Deps, "config">,
+  deps: Configured,
   answer: A,
-  { person, action }: { readonly person: Person; readonly action: Pick<AnyAction, "needs"> },
+  { person, action }: { readonly person: Person; readonly action: Pick<AnyAction, "name" | "needs"> },
 ): Message | Refusal {
-  if (person.isLapsed !== true || !action.needs.includes("clusters") || !hasGroups(deps)) return answer;
-  if (isRefusal(answer)) return { ...answer, hint: `${answer.hint} ${says}` };
-  return { ...answer, parts: [...answer.parts, { kind: "text", icon: "warn", text: sentence(says) }] };
+  const ofClusters = action.needs.includes("clusters") && lacksClusterGroups(deps, person);
+  if (isRefusal(answer)) return ofClusters ? withMayBeWhy(answer) : answer;
+  const isAffected = ofClusters || (action.name === "approvals" && lacksPolicyGroups(person));
+  return isAffected ? { ...answer, parts: [...answer.parts, notePart] } : answer;
 }
 
-function hasGroups({ config }: Pick<Deps, "config">): boolean {
-  return config.clusters.some(({ impersonation }) => (impersonation?.groups ?? null) !== null);
+/** For App Home, which lists nothing that the person could approve only by an expired group. */
+export function expiredGroupsParts(person: Person): readonly Part[] {
+  const words = `Your groups have expired, so this page is without them. ${signInAgainHint}`;
+  return lacksPolicyGroups(person) ? [{ kind: "text", icon: "warn", text: sentence(words) }] : [];
+}
+
+/** Refusals that a group of the policy can lift. The policy's own denials say by themselves whether one could. */
+const byPolicyGroups: ReadonlySet<RefusalCode> = new Set([
+  "not-eligible",
+  "not-yours",
+  "not-linked",
+  "cannot-lend",
+  "private-incident",
+]);
+/** A cluster hides what a person may not list. */
+const byClusterGroups: ReadonlySet<RefusalCode> = new Set(["cluster-forbids", "no-such-target", "no-such-namespace"]);
+
+export function askToSignInAgain(deps: Configured, person: Person, refusal: Refusal): Refusal {
+  if (refusal.code === "cluster-forbids" && refusal.hint === signInAgainHint)
+    return { ...refusal, code: "groups-too-old" };
+  const mayHelp =
+    (byPolicyGroups.has(refusal.code) && lacksPolicyGroups(person)) ||
+    (byClusterGroups.has(refusal.code) && lacksClusterGroups(deps, person));
+  return mayHelp ? withMayBeWhy(refusal) : refusal;
+}
+
+export function replyToSignInAgain(deps: Configured, person: Person, reply: Reply): Reply {
+  return reply.kind === "refusal" ? { ...reply, refusal: askToSignInAgain(deps, person, reply.refusal) } : reply;
+}
+
+function withMayBeWhy(refusal: Refusal): Refusal {
+  if (refusal.byOthers === true || refusal.hint.includes(signInAgainHint)) return refusal;
+  return { ...refusal, hint: `${mayBeWhyHint} ${refusal.hint}` };
+}
+
+function lacksPolicyGroups({ isLapsed, unknownGroups, unconfirmedGroups }: Person): boolean {
+  return isLapsed === true && (unknownGroups ?? unconfirmedGroups) !== undefined;
+}
+
+function lacksClusterGroups({ config }: Configured, { isLapsed, runsAs }: Person): boolean {
+  return isLapsed === true && runsAs === undefined && config.clusters.some(sendsGroups);
+}
+
+function sendsGroups({ impersonation }: Config["clusters"][number]): boolean {
+  return (impersonation?.groups ?? null) !== null;
+}
+
+/**
+ * A cluster that is asked without the person's groups says that they have no permission, and verbs quote that in their
+ * answers. This replaces the words. The code stays, since verbs go on without what is forbidden.
+ */
+export function namingExpiredGroups(deps: Configured, clusters: Clusters): Clusters {
+  return {
+    ...clusters,
+    as(caller) {
+      const theirs = clusters.as(caller);
+      return caller.kind === "person" && lacksClusterGroups(deps, caller.person) ? rewordedAll(deps, theirs) : theirs;
+    },
+  };
+}
+
+function rewordedAll(deps: Configured, clusters: Clusters): Clusters {
+  return {
+    ...namingExpiredGroups(deps, clusters),
+    get(name) {
+      const cluster = clusters.get(name);
+      const isAffected = deps.config.clusters.some((one) => one.name === name && sendsGroups(one));
+      if (cluster === null || !isAffected) return cluster;
+      const helm: Cluster["helm"] = async (manifests) => reworded(name, await cluster.helm(manifests));
+      return { ...reworded(name, cluster), shared: reworded(name, cluster.shared), helm };
+    },
+  };
+}
+
+/** Covers every method, so that a new one can't be forgotten. */
+function reworded<Port extends object>(cluster: string, port: Port): Port {
+  const reword = (answer: unknown): unknown => {
+    if (!isRefusal(answer) || answer.byOthers === true) return answer;
+    if (answer.code === "groups-too-old") return { ...answer, hint: signInAgainHint };
+    if (answer.code !== "cluster-forbids") return answer;
+    const message = `Your groups have expired, and cluster ${cluster} refuses this without them.`;
+    return { ...answer, message, hint: signInAgainHint };
+  };
+  const wrapped = Object.entries(port).map(([name, method]: [string, unknown]) => {
+    if (typeof method !== "function") return [name, method];
+    const call = (...args: readonly unknown[]): unknown => {
+      const answer: unknown = method.apply(port, args);
+      return answer instanceof Promise ? answer.then(reword) : answer;
+    };
+    return [name, call];
+  });
+  return Object.fromEntries(wrapped) as Port;
 }

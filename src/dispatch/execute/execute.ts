@@ -7,6 +7,7 @@ import { fullName } from "../../core/kube/kube.ts";
 import { changedObjects, changesOnlySettings, markedAsInDrill, withTypedAs } from "../../core/records/plan.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { appendAudit } from "../append-audit.ts";
 import { requestEvent } from "../audit-events.ts";
 import { decideAgain } from "../decide/decide-again.ts";
@@ -186,6 +187,7 @@ export const isTransient = ({ code }: Refusal): boolean => transientCodes.has(co
 /** A transient problem is retried until the approval expires. Any other ends the request, with nothing written. */
 async function giveUp(deps: Deps, request: Request, refusal: Refusal): Promise<JobOutcome> {
   await freeUnlessClaimed(deps, request.id);
+  if (refusal.code === "groups-too-old") return later(deps, request, `${refusal.message} ${signInAgainHint}`);
   if (isTransient(refusal)) return later(deps, request, refusal.message);
   if (refusal.code === "expired") {
     await transition(deps, request.id, { kind: "tick" });

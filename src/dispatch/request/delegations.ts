@@ -7,6 +7,7 @@ import type { DelegationRequest, Delegations } from "../../core/ports/delegation
 import type { Tx } from "../../core/ports/store.ts";
 import { type Delegation, isInForce } from "../../core/records/delegation.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
@@ -84,7 +85,7 @@ function checkDelegation(
   const { lapsedGroups = [] } = from;
   const own =
     lapsedGroups.length > 0
-      ? `Your membership in ${lapsedGroups.join(", ")} expired. Sign in, then try again: \`/ops login\``
+      ? `Your membership in ${lapsedGroups.join(", ")} expired. ${signInAgainHint}`
       : from.groups.length === 0
         ? "See what the bot knows of you: `/ops whoami`"
         : `You can delegate for ${from.groups.join(", ")}.`;

@@ -3,7 +3,7 @@
 import { waitingFor } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job, SentDigest, Tx } from "../../core/ports/store.ts";
-import type { Request } from "../../core/records/request.ts";
+import { hasExpired, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { candidatesOf } from "../decide/eligibility.ts";
@@ -41,7 +41,7 @@ async function whatWaits(deps: Deps): Promise<ReadonlyMap<string, readonly Reque
   const pending = await deps.store.requests.list({ states: ["pending"], limit: maxRequests });
   const waits = new Map<string, Request[]>();
   for (const request of pending) {
-    if (request.requirement === null || request.asked === undefined) continue;
+    if (request.requirement === null || request.asked === undefined || hasExpired(request, deps.clock.now())) continue;
     // Its approvers have the card itself in their direct messages.
     if ((await privateIncidentOf(deps.store, request)) !== null) continue;
     const candidates = await candidatesOf(deps.people, request, request.requirement);

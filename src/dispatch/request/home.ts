@@ -10,6 +10,7 @@ import { policyRequesterOf } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { missingApprovalsOf } from "../decide/eligibility.ts";
+import { expiredGroupsParts } from "../decide/expired-groups.ts";
 import type { Deps } from "../deps.ts";
 import { idOnly } from "../privacy/messages.ts";
 import { directKey } from "../privacy/of-request.ts";
@@ -48,6 +49,7 @@ export async function renderHome(deps: Deps, person: Person): Promise<Message> {
   const mayRead = (verb: string): boolean => hiddenReason(deps, person, verb) === null;
   const ofFeatures = await Promise.all(deps.features.map((feature) => feature.home?.(deps, mayRead) ?? []));
   const parts: Part[] = [
+    ...expiredGroupsParts(person),
     ...ofFeatures.flat(),
     ...section(
       "Waiting for me",

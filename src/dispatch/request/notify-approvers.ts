@@ -8,7 +8,7 @@ import { isOwn } from "../../approvals/quorum/own-request.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job } from "../../core/ports/store.ts";
-import { activeVotes, type Request } from "../../core/records/request.ts";
+import { activeVotes, hasExpired, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { isDeactivated } from "../deactivated.ts";
 import { candidatesOf } from "../decide/eligibility.ts";
@@ -26,6 +26,7 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
   const due = parseEscalationJob(job.id);
   const request = await deps.store.requests.get(job.request);
   if (due === null || request === null || request.requirement === null) return undefined;
+  if (hasExpired(request, deps.clock.now())) return undefined;
   const isPrivate = (await privateIncidentOf(deps.store, request)) !== null;
   // It can be vetoed until it starts.
   if (isPrivate && request.state === "approved" && !(await sendDirectCards(deps, request, [])))

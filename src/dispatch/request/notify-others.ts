@@ -2,7 +2,7 @@
 import { noticeOf, requesterText, stateOf } from "../../changes/render/request.ts";
 import { code, type Message, message, time } from "../../core/messages/message.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
-import { isOver, type Request } from "../../core/records/request.ts";
+import { hasExpired, isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
@@ -25,7 +25,7 @@ export async function notifyOthers(
   job: Job,
 ): Promise<undefined | { readonly againAt: number }> {
   const request = await deps.store.requests.get(job.request);
-  if (request === null) return undefined;
+  if (request === null || hasExpired(request, deps.clock.now())) return undefined;
   const { to, isWhole } = await recipientsOf(deps, request);
   await deps.store.transact(async (tx) => {
     for (const channelId of to) await notifyOne(tx, request, channelId);

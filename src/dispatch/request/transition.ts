@@ -29,7 +29,7 @@ export interface TransitionOptions {
 
 /** Events that count votes look up the voters. Other events must not wait for the directory, or fail with it. */
 const counting: ReadonlySet<LifecycleEvent["kind"]> = new Set([
-  ...(["posted", "vote", "withdraw", "claim", "look", "break-glass", "decided-again"] as const),
+  ...(["posted", "vote", "withdraw", "claim", "look", "break-glass", "decided-again", "recount"] as const),
 ]);
 
 /** Votes that arrive during the lookup cause another round. More rounds would mean more votes than people. */

@@ -3,6 +3,7 @@
 import { message } from "../../core/messages/message.ts";
 import type { Person, SlackAccount } from "../../core/person.ts";
 import type { EndedLink, Identity } from "../../core/ports/identity.ts";
+import type { IdentityProvider } from "../../core/ports/identity-provider.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { ended } from "../../identity/linking.ts";
@@ -16,17 +17,19 @@ import { notifyDirectly } from "./notify.ts";
 
 export interface IdentityOptions {
   /** null where no sign-in is configured. */
-  readonly signIns: { readonly flow: SignInFlow; readonly title: string } | null;
+  readonly signIns: { readonly flow: SignInFlow; readonly provider: IdentityProvider } | null;
   readonly groupMaxAgeMs: number;
+  readonly renewGroupsForMs?: number | undefined;
   /** Returns the person's groups from the directory alone, without those of their link. */
   readonly direct: (person: Person) => Person["groups"];
 }
 
 export function identityPort(deps: LinkDeps, options: IdentityOptions): Identity {
-  const { signIns, groupMaxAgeMs } = options;
-  const title = signIns?.title ?? "the company's sign-in";
+  const { signIns, groupMaxAgeMs, renewGroupsForMs } = options;
+  const provider = signIns?.provider ?? null;
+  const title = provider?.title ?? "the company's sign-in";
   return {
-    provider: signIns?.title ?? null,
+    provider: provider?.title ?? null,
     async begin(person) {
       if (signIns === null) return off();
       const { url, expiresAt } = await signIns.flow.begin({
@@ -46,11 +49,17 @@ export function identityPort(deps: LinkDeps, options: IdentityOptions): Identity
         link: person.link ?? null,
         now: deps.clock.now(),
         groupMaxAgeMs,
+        renewGroupsForMs,
       };
-      return { groups: describeMembership(facts, title), tooOld: formatExpiredGroups(facts, title) };
+      const isRenewed = facts.link?.renewal === "on" && renewGroupsForMs !== undefined;
+      return {
+        groups: describeMembership(facts, title),
+        tooOld: formatExpiredGroups(facts, title),
+        ...(isRenewed && facts.link !== null ? { renewedUntil: facts.link.seenAt + renewGroupsForMs } : {}),
+      };
     },
-    logOut: (person) => end(deps, { account: person.account, by: person, reason: null }),
-    unlink: (userId, by, reason) => end(deps, { account: { ...by.account, userId }, by, reason }),
+    logOut: (person) => end(deps, provider, { account: person.account, by: person, reason: null }),
+    unlink: (userId, by, reason) => end(deps, provider, { account: { ...by.account, userId }, by, reason }),
   };
 }
 
@@ -61,26 +70,38 @@ interface End {
 }
 
 /** Works for accounts that are deactivated too: theirs is the link that nobody else can end. */
-async function end(deps: LinkDeps, { account, by, reason }: End): Promise<EndedLink | Refusal> {
+async function end(
+  deps: LinkDeps,
+  provider: IdentityProvider | null,
+  { account, by, reason }: End,
+): Promise<EndedLink | Refusal> {
   const { book, clock, store, channels } = deps;
   const isOwn = by.account.userId === account.userId;
   const link = book.ofAccount(account) ?? book.outdated(account);
   if (link === null) return notLinked(isOwn ? null : account.userId);
-  const next = ended(link, clock.now());
   const { issuer, subject, linkedAt } = link.link;
   const direct = isOwn ? null : await deps.directChannel(account.userId).catch(() => null);
   const details = { userId: account.userId, issuer, subject, why: reason };
-  const isStored = await store.transact(async (tx) => {
-    if (!(await tx.links.replace(next, link.revision))) return false;
+  const stored = await store.transact(async (tx) => {
+    // Another replica may have renewed it a moment ago.
+    const current = (await tx.links.get(link.id)) ?? link;
+    const held = await tx.refreshTokens.get(current);
+    const next = ended(current, clock.now());
+    if (!(await tx.links.replace(next, current.revision))) return null;
     await appendAudit(tx, plainEvent("identity.unlinked", { actor: by, details }), channels.audit);
     const words = `An admin signed you out: your Slack account is no longer linked with ${subject}. To sign in again: \`/ops login\``;
     const put = message(words, [{ kind: "text", icon: "lock", text: sentence(words) }]);
     if (direct !== null) await notifyDirectly(tx, { key: `unlinked:${next.id}`, channelId: direct, message: put });
-    return true;
+    return { next, held };
   });
-  if (!isStored) return notLinked(isOwn ? null : account.userId);
-  book.keep(next);
+  if (stored === null) return notLinked(isOwn ? null : account.userId);
+  book.keep(stored.next);
   deps.nudge();
+  // The token is erased already, so the answer does not wait for the provider.
+  if (stored.held !== null && provider?.issuer === issuer)
+    void provider.revoke(stored.held.token).then((isRevoked) => {
+      if (!isRevoked) deps.log.warn("a refresh token was erased, but not revoked", { userId: account.userId });
+    });
   return { issuer, subject, linkedAt };
 }
 

@@ -8,10 +8,12 @@ import type { Authentication } from "../../core/ports/identity-provider.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AccountLink, SignIn } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { formatMinutesToDays } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { decideLink, type Linking } from "../../identity/linking.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
+import { scheduleRecounts } from "../request/recount.ts";
 import type { SignInDeps } from "./deps.ts";
 import { directChannelOf, notifyDirectly } from "./notify.ts";
 import type { Purpose } from "./purposes.ts";
@@ -23,6 +25,7 @@ const codes = { link: "identity.linked", refresh: "identity.refreshed", relink: 
 
 export function linkPurpose(deps: SignInDeps): Purpose<{ readonly kind: "link" }> {
   const { title } = deps.providers.company;
+  const { renewGroupsForMs } = deps.config;
   return {
     landing: async (signIn) => ({
       title: "Sign in",
@@ -31,7 +34,7 @@ export function linkPurpose(deps: SignInDeps): Purpose<{ readonly kind: "link" }
         `Sign in with Slack, then with ${title}. You see both names before anything is linked.`,
       ],
     }),
-    demands: () => ({}),
+    demands: () => (renewGroupsForMs === undefined ? {} : { offline: true }),
     async consent(signIn, _purpose, proven) {
       const decided = await decide(deps, signIn, proven);
       if (isRefusal(decided)) return decided;
@@ -42,12 +45,19 @@ export function linkPurpose(deps: SignInDeps): Purpose<{ readonly kind: "link" }
           `Slack: @${signIn.name} (${userId}) in workspace ${deps.workspace}`,
           `${title}: ${proven.name} (${proven.subject})`,
           "Only continue if both are you.",
+          ...(renewGroupsForMs === undefined || proven.refreshToken === undefined
+            ? []
+            : [
+                `The bot renews your groups at ${title} for ${formatMinutesToDays(renewGroupsForMs)}, or until you sign out.`,
+              ]),
           ...decided.ends.map(({ account }) => `This replaces the old link with Slack account ${account.userId}.`),
         ],
         button: "Yes, link them",
       };
     },
     async finish({ signIn, next, proven }) {
+      // Another replica may have renewed the link a moment ago.
+      if (renewGroupsForMs !== undefined) for (const link of await deps.store.links.all()) deps.book.keep(link);
       const decided = await decide(deps, signIn, proven);
       const person = await deps.people.person(signIn.account.userId);
       if (isRefusal(decided)) return decided;
@@ -61,6 +71,8 @@ export function linkPurpose(deps: SignInDeps): Purpose<{ readonly kind: "link" }
       }
       for (const link of [...decided.ends, decided.made]) deps.book.keep(link);
       deps.nudge();
+      if (renewGroupsForMs !== undefined && proven.refreshToken === undefined)
+        deps.log.warn("the identity provider sent no refresh token: allow the bot's client the scope offline_access");
       return {
         title: decided.kind === "refresh" ? "You are signed in again" : "You are signed in",
         lines: [
@@ -110,6 +122,10 @@ async function store(deps: SignInDeps, tx: Tx, of: Stored): Promise<void> {
   for (const link of ends) if (!(await tx.links.replace(link, link.revision - 1))) throw new Overtaken();
   const isWritten = kind === "refresh" ? tx.links.replace(made, made.revision - 1) : tx.links.insert(made);
   if (!(await isWritten)) throw new Overtaken();
+  // The token before it is not revoked: some providers would revoke the new one with it.
+  if (proven.refreshToken !== undefined)
+    await tx.refreshTokens.put(made, { token: proven.refreshToken, claimedUntil: 0 });
+  if (kind === "refresh" && person.isLapsed === true) await scheduleRecounts(tx, deps.clock.now());
   const details: JsonObject = {
     userId: made.account.userId,
     issuer: made.link.issuer,

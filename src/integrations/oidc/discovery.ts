@@ -63,6 +63,7 @@ function endpointsOf(metadata: ServerMetadata): Endpoints {
     namesIssuer: metadata.authorization_response_iss_parameter_supported === true,
     clientAuthentication: Array.isArray(methods) ? methods.map(text) : null,
     ...(metadata.introspection_endpoint === undefined ? {} : { introspection: text(metadata.introspection_endpoint) }),
+    ...(metadata.revocation_endpoint === undefined ? {} : { revocation: text(metadata.revocation_endpoint) }),
     offers: {
       pkce: texts(metadata.code_challenge_methods_supported).includes("S256"),
       registration:

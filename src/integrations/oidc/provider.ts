@@ -15,6 +15,7 @@ import { openDiscovery } from "./discovery.ts";
 import { extractClaims, idTokenProblem, nameOf } from "./id-token.ts";
 import { openKeys } from "./keys.ts";
 import { discoveryRefusal, exchangeRefusal, refused } from "./refusals.ts";
+import { renew } from "./renew.ts";
 import { checkSecrets, configurationOf, parametersOf, redirectAddress, systemSeconds } from "./request.ts";
 import type { ProviderSettings } from "./settings.ts";
 import { checkStepUp } from "./step-up.ts";
@@ -41,7 +42,8 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
     async begin(secrets, redirectUri, demands) {
       const configuration = await reach();
       if (isRefusal(configuration)) return configuration;
-      return sdk.buildAuthorizationUrl(configuration, await parametersOf(settings, { secrets, redirectUri, demands }));
+      const attempt = { secrets, redirectUri, demands, offered: configuration.serverMetadata().scopes_supported };
+      return sdk.buildAuthorizationUrl(configuration, await parametersOf(settings, attempt));
     },
     async finish(cameBackTo, secrets, redirectUri, demands) {
       checkSecrets(secrets);
@@ -60,6 +62,22 @@ export function openProvider(settings: ProviderSettings, clock: Clock): Identity
         keys.keep(configuration);
       }
     },
+    async renew(refreshToken, known) {
+      const configuration = await reach();
+      if (isRefusal(configuration)) return { kind: "failed", says: configuration.message, refreshToken };
+      keys.lend(configuration);
+      const renewal = await renew(configuration, { settings, fetch, now: () => clock.now(), refreshToken, known });
+      keys.keep(configuration);
+      return renewal;
+    },
+    async revoke(refreshToken) {
+      const configuration = await reach();
+      if (isRefusal(configuration)) return false;
+      return sdk.tokenRevocation(configuration, refreshToken, { token_type_hint: "refresh_token" }).then(
+        () => true,
+        () => false,
+      );
+    },
   };
 }
 
@@ -67,6 +85,7 @@ interface Exchanged {
   readonly idToken: JsonObject;
   readonly accessToken: string;
   readonly tokenType: string;
+  readonly refreshToken: string | undefined;
   /** The ID token's claims, merged over those of the userinfo endpoint if that is called. */
   readonly claims: JsonObject;
 }
@@ -86,10 +105,10 @@ async function exchange(configuration: sdk.Configuration, given: Exchange): Prom
     ...(settings.usesPkce ? { pkceCodeVerifier: secrets.codeVerifier } : {}),
   });
   const idToken = (tokens.claims() ?? {}) as JsonObject;
-  const { access_token: accessToken, token_type: tokenType } = tokens;
-  if (!settings.asksUserinfo) return { idToken, accessToken, tokenType, claims: idToken };
+  const { access_token: accessToken, token_type: tokenType, refresh_token: refreshToken } = tokens;
+  if (!settings.asksUserinfo) return { idToken, accessToken, tokenType, refreshToken, claims: idToken };
   const more = await sdk.fetchUserInfo(configuration, accessToken, String(idToken.sub));
-  return { idToken, accessToken, tokenType, claims: { ...(more as JsonObject), ...idToken } };
+  return { idToken, accessToken, tokenType, refreshToken, claims: { ...(more as JsonObject), ...idToken } };
 }
 
 interface Against {
@@ -103,7 +122,7 @@ function authenticationFrom(
   against: Against,
 ): Authentication | Refusal {
   const { title, clientId, algorithm, skewMs } = settings;
-  const { idToken, accessToken, claims } = exchanged;
+  const { idToken, accessToken, refreshToken, claims } = exchanged;
   if (exchanged.tokenType !== "bearer") return refused(title, "sent an access token of another type than Bearer");
   const { now, demands } = against;
   const wrong = idTokenProblem({ claims: idToken, clientId, algorithm, accessToken, now, skewMs });
@@ -125,6 +144,7 @@ function authenticationFrom(
     groups: kept.groups,
     name: nameOf(claims),
     slack: settings.isSlack ? slack : null,
+    ...(demands.offline === true && refreshToken !== undefined ? { refreshToken } : {}),
   };
 }
 

@@ -23,6 +23,8 @@ export function configurationOf(settings: ProviderSettings, endpoints: Endpoints
     jwks_uri: endpoints.keys,
     ...(endpoints.userinfo === null ? {} : { userinfo_endpoint: endpoints.userinfo }),
     ...(endpoints.introspection === undefined ? {} : { introspection_endpoint: endpoints.introspection }),
+    ...(endpoints.revocation === undefined ? {} : { revocation_endpoint: endpoints.revocation }),
+    scopes_supported: [...(endpoints.offers?.scopes ?? [])],
     authorization_response_iss_parameter_supported: endpoints.namesIssuer,
   };
   const client = {
@@ -50,6 +52,8 @@ export interface SignInAttempt {
   readonly secrets: SignInSecrets;
   readonly redirectUri: string;
   readonly demands: SignInDemands;
+  /** The scopes that the provider's discovery document lists, if any. */
+  readonly offered?: readonly string[] | undefined;
 }
 
 export async function parametersOf(settings: ProviderSettings, visit: SignInAttempt): Promise<Record<string, string>> {
@@ -65,11 +69,27 @@ export async function parametersOf(settings: ProviderSettings, visit: SignInAtte
     response_type: "code",
     redirect_uri: redirectAddress(visit.redirectUri).href,
     scope: settings.scopes.join(" "),
+    ...(demands.offline === true ? offlineParameters(settings, visit.offered ?? []) : {}),
     state: secrets.state,
     nonce: secrets.nonce,
     ...(settings.usesPkce ? await challenge() : {}),
     ...(stepUp === undefined ? {} : strengthParameters(stepUp)),
     ...(loginHint === undefined ? {} : { login_hint: loginHint }),
+  };
+}
+
+const offlineScope = "offline_access";
+const entraId = /^https:\/\/(login\.microsoftonline\.(com|us)|sts\.windows\.net)\//;
+
+/**
+ * OpenID Connect Core 1.0, section 11. A provider that does not list the scope may refuse a sign-in that asks for it.
+ * Entra ID needs no `prompt=consent`, and with it turns away people who may not consent themselves.
+ */
+function offlineParameters({ scopes, issuer }: ProviderSettings, offered: readonly string[]): Record<string, string> {
+  if (offered.length > 0 && ![...offered, ...scopes].includes(offlineScope)) return {};
+  return {
+    scope: [...new Set([...scopes, offlineScope])].join(" "),
+    ...(entraId.test(issuer) ? {} : { prompt: "consent" }),
   };
 }
 

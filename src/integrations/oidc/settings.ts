@@ -17,6 +17,8 @@ export interface Endpoints {
   readonly clientAuthentication: readonly string[] | null;
   /** RFC 7662; absent where the provider has none. */
   readonly introspection?: string;
+  /** RFC 7009; absent where the provider has none. */
+  readonly revocation?: string;
   /** The advertised features that agents' OAuth clients can use. */
   readonly offers?: {
     readonly pkce: boolean;

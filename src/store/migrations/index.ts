@@ -19,6 +19,7 @@ import { runs } from "./0015-runs.ts";
 import { incidents } from "./0016-incidents.ts";
 import { checks } from "./0017-checks.ts";
 import { alertChecks } from "./0018-alert-checks.ts";
+import { refreshTokens } from "./0019-refresh-tokens.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -39,4 +40,5 @@ export const migrations: readonly Migration[] = [
   incidents,
   checks,
   alertChecks,
+  refreshTokens,
 ];

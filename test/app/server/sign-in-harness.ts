@@ -82,7 +82,11 @@ export function member(userId: string, name = userId, groups: readonly string[] 
   return { human, account, name, groups: groups.map(asGroupName), ...known };
 }
 
-export async function startSignInHarness(t: TestContext, groups: readonly GroupConfig[] = []): Promise<SignInHarness> {
+export async function startSignInHarness(
+  t: TestContext,
+  groups: readonly GroupConfig[] = [],
+  renewal: Pick<IdentityConfig, "renewGroupsForMs"> = {},
+): Promise<SignInHarness> {
   const clock = manualClock();
   const directory = temporaryDirectory(t);
   const store = await temporaryStore(t, { clock, directory });
@@ -92,7 +96,7 @@ export async function startSignInHarness(t: TestContext, groups: readonly GroupC
     [ana, member(ana, "ana")],
     [bob, member(bob, "bob")],
   ]);
-  const settings = { groupMaxAgeMs: 12 * 3_600_000, stepUpFreshForMs: 900_000 };
+  const settings = { groupMaxAgeMs: 12 * 3_600_000, stepUpFreshForMs: 900_000, ...renewal };
   const config = { baseUrl, ...settings } as IdentityConfig;
   const person = (userId: string) =>
     directoryOf.get(userId) ?? refuse("not-a-member", `${userId} is unknown.`, "Ask somebody who is a member.");
@@ -154,8 +158,8 @@ export async function startSignInHarness(t: TestContext, groups: readonly GroupC
     const flow = signInFlow(deps, { link: purpose, vote: voteWay, "hand-over": handOverPurpose(deps) });
     offerStepUp = stepUpOffer(deps, flow);
     const identity = identityPort(deps, {
-      signIns: { flow, title: company.title },
-      groupMaxAgeMs: settings.groupMaxAgeMs,
+      signIns: { flow, provider: company },
+      ...settings,
       direct: ({ account }) => {
         const known = person(account.userId);
         return isRefusal(known) ? [] : known.groups;

@@ -327,7 +327,7 @@ test("whoever was deactivated while signing in is linked to nothing", async (t) 
   await nothing(bench, await browser.submit(consent), /ana is deactivated/);
 });
 
-test("Guarantee (sign-in): The database and the audit log contain no sign-in token or authorization code", async (t) => {
+test("Guarantee (sign-in): The database and the audit log contain no ID token, access token or authorization code, and no refresh token unless renewGroupsFor is set", async (t) => {
   const { bench, browser, url } = await begun(t);
   bench.company.signsIn = {
     subject: "ana",
@@ -351,6 +351,7 @@ test("Guarantee (sign-in): The database and the audit log contain no sign-in tok
     for (const secret of secrets) assert.ok(!bytes.includes(secret), `a file of the store holds ${secret}`);
   assert.ok(!halfway.some((bytes) => bytes.includes("ana@example.com")), "what was proven is not yet agreed to");
   assert.ok(atRest().some((bytes) => bytes.includes("ana@example.com")));
+  assert.deepEqual(bench.company.demands, [{}], "no refresh token is asked for");
 });
 
 test("every page forbids scripts, frames, keeping and telling; the cookie is the browser's and this host's alone", async (t) => {

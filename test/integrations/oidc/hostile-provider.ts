@@ -149,6 +149,8 @@ export async function startHostileProvider({ alg = "RS256", now }: HostileOption
   const exchange = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const form = new URLSearchParams(await text(request));
     last = { form, authorization: request.headers.authorization };
+    if (form.get("grant_type") === "refresh_token")
+      return sendTokens(response, { query: new URLSearchParams({ client_id: "countersign" }), used: true });
     const visit = visits.get(form.get("code") ?? "");
     const challenge = createHash("sha256")
       .update(form.get("code_verifier") ?? "")
@@ -160,11 +162,16 @@ export async function startHostileProvider({ alg = "RS256", now }: HostileOption
       visit.query.get("code_challenge") === challenge;
     if (!isRight) return json(response, 400, { error: "invalid_grant" });
     visit.used = true;
+    sendTokens(response, visit);
+  };
+
+  const sendTokens = (response: ServerResponse, visit: Visit): void => {
     const accessToken = randomBytes(16).toString("hex");
     const body = {
       access_token: accessToken,
       token_type: "Bearer",
       expires_in: 300,
+      refresh_token: "the-next-refresh-token",
       id_token: idToken(visit, accessToken),
     };
     json(response, 200, lie.token?.(body) ?? body);

@@ -1,0 +1,6 @@
+// What a person whose groups have expired is told to do, in the same words everywhere.
+
+export const signInAgainHint = "To sign in again, type `/ops login`";
+
+/** Goes before the hint of a refusal that may have another cause. */
+export const mayBeWhyHint = `Your groups have expired, which may be why. ${signInAgainHint}.`;

@@ -1,0 +1,103 @@
+// Renews groups in the background, so that no command waits for the provider, and erases tokens that are of no more use.
+import type { IdentityConfig } from "../../core/config/config.ts";
+import type { IdentityProvider } from "../../core/ports/identity-provider.ts";
+import type { AccountLink } from "../../core/records/sign-in.ts";
+import { hourMs } from "../../core/time/duration.ts";
+import { isDue, type RenewalSettings, reasonToStop } from "../../identity/renewal.ts";
+import { renewLink, stopRenewing, type TokenDeps } from "./renew.ts";
+
+export interface RenewalsDeps extends TokenDeps {
+  /** The settings and the provider that this run of the bot began with; null without sign-in. */
+  readonly signIn: { readonly config: IdentityConfig; readonly provider: IdentityProvider } | null;
+  /** The settings that are accepted now. The bot restarts when they differ. */
+  readonly accepted: () => IdentityConfig | null;
+}
+
+export interface Renewals {
+  /** Waits for the answers that are on their way, so that no new token is lost. */
+  stop(): Promise<void>;
+}
+
+const everyMs = 10_000;
+const atOnce = 8;
+
+/** Every replica runs it. While nothing is due, it reads only the links in memory. */
+export function startRenewals(deps: RenewalsDeps): Renewals {
+  const { clock, log } = deps;
+  const stopping = new AbortController();
+  const settings = settingsOf(deps.signIn?.config ?? null);
+  const logged = (error: unknown): void =>
+    log.warn("could not renew groups", { error: error instanceof Error ? error : undefined });
+  let sweptAt = Number.NEGATIVE_INFINITY;
+  const round = async (): Promise<void> => {
+    await giveUpTokens(deps, settings);
+    await renewDue(deps, settings, stopping.signal);
+    if (settings === null || clock.now() - sweptAt < hourMs) return;
+    // A sign-in that somebody left at its last page holds a refresh token too.
+    await deps.store.transact((tx) => tx.signIns.eraseExpired());
+    sweptAt = clock.now();
+  };
+  const run = async (): Promise<void> => {
+    while (!stopping.signal.aborted) {
+      await round().catch(logged);
+      if (settings === null && deps.book.renewing().length === 0) return;
+      await clock.wait(Math.min(everyMs, (settings?.groupMaxAgeMs ?? hourMs) / 8), stopping.signal);
+    }
+  };
+  const running = run();
+  return {
+    async stop() {
+      stopping.abort();
+      await running;
+      // Only this run can still revoke at a provider that the new settings no longer name.
+      const next = deps.accepted();
+      if (next?.provider.issuer !== deps.signIn?.provider.issuer)
+        await giveUpTokens(deps, settingsOf(next)).catch(logged);
+    },
+  };
+}
+
+function settingsOf(config: IdentityConfig | null): RenewalSettings | null {
+  if (config?.renewGroupsForMs === undefined) return null;
+  const { provider, groupMaxAgeMs, renewGroupsForMs } = config;
+  return { issuer: provider.issuer, groupMaxAgeMs, renewGroupsForMs };
+}
+
+async function renewDue(deps: RenewalsDeps, settings: RenewalSettings | null, stopping: AbortSignal): Promise<void> {
+  const { signIn, book, clock } = deps;
+  if (signIn === null || settings === null) return;
+  const renewing = { ...deps, provider: signIn.provider, settings, stopping };
+  const isWanted = ({ link }: AccountLink): boolean =>
+    reasonToStop(link, settings, clock.now()) === null && isDue(link, settings, clock.now());
+  for (const some of batchesOf(book.renewing().filter(isWanted))) {
+    if (stopping.aborted) return;
+    const settled = await Promise.allSettled(some.map(({ id }) => renewLink(renewing, id)));
+    const outcomes = settled.map((one) => {
+      if (one.status === "rejected") throw one.reason;
+      return one.value;
+    });
+    // A provider that is down is not asked for everybody.
+    if (outcomes.includes("failed") && !outcomes.includes("renewed")) return;
+  }
+}
+
+/** All are erased first. Revoking ends when the provider takes none of a batch. */
+async function giveUpTokens(deps: RenewalsDeps, settings: RenewalSettings | null): Promise<void> {
+  const provider = deps.signIn?.provider;
+  const reasonOf = ({ link }: AccountLink): string | null => reasonToStop(link, settings, deps.clock.now());
+  const tokens: string[] = [];
+  for (const { id, link } of deps.book.renewing().filter((one) => reasonOf(one) !== null)) {
+    const token = await stopRenewing(deps, id, reasonOf);
+    // A token goes to no provider but the one that issued it.
+    if (token !== null && link.issuer === provider?.issuer) tokens.push(token);
+  }
+  for (const some of batchesOf(tokens)) {
+    if ((await Promise.all(some.map((token) => provider?.revoke(token)))).includes(true)) continue;
+    deps.log.warn("refresh tokens were erased, but the identity provider did not revoke them");
+    return;
+  }
+}
+
+function batchesOf<T>(all: readonly T[]): readonly (readonly T[])[] {
+  return Array.from({ length: Math.ceil(all.length / atOnce) }, (_, at) => all.slice(at * atOnce, (at + 1) * atOnce));
+}

@@ -1,0 +1,42 @@
+// Decides when a link's groups are renewed with its refresh token, and what the link is afterwards.
+import type { Link } from "../core/person.ts";
+import type { AccountLink } from "../core/records/sign-in.ts";
+
+export interface RenewalSettings {
+  readonly issuer: string;
+  readonly groupMaxAgeMs: number;
+  readonly renewGroupsForMs: number;
+}
+
+/** Why the bot itself gives a refresh token up, or null. `settings` is null while renewal is switched off. */
+export function reasonToStop(link: Link, settings: RenewalSettings | null, now: number): string | null {
+  if (settings === null) return "Renewal was switched off.";
+  if (link.issuer !== settings.issuer) return "The identity provider was changed.";
+  return now - link.seenAt >= settings.renewGroupsForMs ? "The sign-in is older than identity.renewGroupsFor." : null;
+}
+
+/** At half of the groups' lifetime, so that the provider can be down for the other half. */
+export function isDue({ seenAt, renewedAt = seenAt }: Link, { groupMaxAgeMs }: RenewalSettings, now: number): boolean {
+  return now - renewedAt >= groupMaxAgeMs / 2 || (renewedAt > now && seenAt <= now);
+}
+
+/** The time of the sign-in and of its last step-up stay: nobody proved anything. */
+export function renewed(
+  before: AccountLink,
+  { claims, groups }: Pick<Link, "claims" | "groups">,
+  now: number,
+): AccountLink {
+  return { ...before, link: { ...before.link, claims, groups, renewedAt: now }, revision: before.revision + 1 };
+}
+
+/** `refused` makes the groups expire at once. After `stopped` they expire at their time. */
+export function withoutRenewal(before: AccountLink, how: "refused" | "stopped"): AccountLink {
+  const { renewal: _, ...link } = before.link;
+  return { ...before, link: how === "refused" ? { ...link, renewal: how } : link, revision: before.revision + 1 };
+}
+
+export function hasChanged(before: Link, after: Link): boolean {
+  const facts = ({ groups, claims }: Link): string =>
+    JSON.stringify([groups.toSorted(), Object.entries(claims).toSorted()]);
+  return facts(before) !== facts(after);
+}
