@@ -345,6 +345,7 @@ test("the right to act in system:masters alone fails too", async (t) => {
 test("sign-in: what lacks for it is named, and a provider that names itself is right", async (t) => {
   const { doctor, directory } = await house(t);
   let named = "";
+  let scopes = ["openid", "offline_access"];
   const server = createServer((_, answer) => {
     const at = (path: string) => `${named}/${path}`;
     const found = {
@@ -352,6 +353,7 @@ test("sign-in: what lacks for it is named, and a provider that names itself is r
       authorization_endpoint: at("auth"),
       token_endpoint: at("token"),
       jwks_uri: at("keys"),
+      scopes_supported: scopes,
     };
     answer.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(found));
   });
@@ -360,7 +362,7 @@ test("sign-in: what lacks for it is named, and a provider that names itself is r
   const address = server.address();
   const issuer = `http://127.0.0.1:${typeof address === "object" && address !== null ? address.port : 0}`;
   const places = { dataDirectory: join(directory, "data"), checkpoints: join(directory, "outside") };
-  const write = (slackClient: string) =>
+  const write = (slackClient: string, more = "") =>
     writeFileSync(
       join(directory, "countersign.yaml"),
       `${configText({ ...places, clusters: mapped(join(directory, "kubeconfig")) })}identity:
@@ -368,7 +370,7 @@ test("sign-in: what lacks for it is named, and a provider that names itself is r
   allowHttpLoopback: true
   provider: { title: Acme sign-in, issuer: "${issuer}", clientId: countersign }
   slack: { clientId: "${slackClient}" }
-`,
+${more}`,
     );
   const set = { OIDC_CLIENT_SECRET: "of-the-provider", SLACK_CLIENT_SECRET: "of-slack" };
   write("12345.67890");
@@ -380,7 +382,11 @@ test("sign-in: what lacks for it is named, and a provider that names itself is r
   );
   assert.match(right.out, /^ok {4}identity provider: The discovery document of http:\/\/127\.0\.0\.1:\d+ is valid/m);
   assert.match(right.out, /^ok {4}Sign in with Slack: Client 12345\.67890 is set/m);
-  assert.doesNotMatch(right.out, /of-the-provider|of-slack/);
+  assert.doesNotMatch(right.out, /of-the-provider|of-slack|renewal/);
+  write("12345.67890", "  renewGroupsFor: 30d\n");
+  assert.match((await doctor(set)).out, /^ok {4}renewal of groups: Sign-ins ask for offline_access/m);
+  scopes = ["openid"];
+  assert.match((await doctor(set)).out, /^warn {2}renewal of groups: Acme sign-in does not list the scope/m);
   const unset = await doctor();
   assert.equal(unset.code, 1);
   assert.match(unset.out, /^FAIL {2}identity provider: OIDC_CLIENT_SECRET is not set\.$/m);

@@ -106,7 +106,7 @@ test("login links, whoami shows it, its groups count until they are too old, and
   assert.match(who, /engineers: by the configuration/);
   assert.match(
     who,
-    /platform: by Slack's user group @platform; unverified, does not count where a rule requires sign-in/,
+    /platform: by Slack's user group @platform; unverified, does not count where a rule requires your sign-in/,
   );
   await said(ana, "halt --dry-run", /Halt all changes/);
 

@@ -4,6 +4,7 @@ import type { Requirement } from "../../core/policy/policy.ts";
 import { riskKinds } from "../../core/policy/risk.ts";
 import { matchProblems } from "./match.ts";
 import { needProblems } from "./need.ts";
+import { slackOnlyProblems } from "./people.ts";
 import { reasonProblems } from "./reason.ts";
 
 const path = ["breakglass"] as const;
@@ -28,6 +29,7 @@ export function breakGlassProblems(facts: PolicyFacts): readonly PolicyProblem[]
     ...rule.groups
       .filter((name) => !known.includes(name))
       .map((name) => ({ path: [...path, "groups"], says: `There is no group “${name}”`, came: name, known })),
+    ...slackOnlyProblems(rule, [...path, "groups"], groups),
     ...matchProblems(rule.match, [...path, "when"], facts),
     ...rule.exceptRisks
       .filter((name) => !Object.hasOwn(riskKinds, name))

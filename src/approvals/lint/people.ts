@@ -3,7 +3,8 @@
 import type { PolicyProblem } from "../../core/config/config.ts";
 import type { GroupName } from "../../core/ids.ts";
 import { assurances } from "../../core/person.ts";
-import type { Match } from "../../core/policy/match.ts";
+import { groupsBelow } from "../../core/policy/groups.ts";
+import type { Match, PersonMatch } from "../../core/policy/match.ts";
 import type { GroupConfig, Requirement, Rule } from "../../core/policy/policy.ts";
 import { requiresSignIn } from "../policy/match-who.ts";
 import { requiresLinkedAccount } from "../quorum/assurance.ts";
@@ -44,33 +45,40 @@ export function slackGroupProblems(
   path: Path,
   groups: readonly GroupConfig[],
 ): readonly PolicyProblem[] {
-  if (effect.kind === "deny" || !requiresSignIn(match)) return [];
-  const inSlack = (names: readonly GroupName[]) =>
-    groups.filter(({ name, slackUserGroup }) => slackUserGroup !== null && names.includes(name));
-  const isOnlySlack = ({ members, idpGroups = [], groups: inner = [] }: GroupConfig) =>
-    members.length + idpGroups.length + inner.length === 0;
-  const unusable = inSlack(match.groups).filter(isOnlySlack);
+  if (effect.kind === "deny") return [];
+  const isUnsaid = effect.kind === "approvals" && effect.requirement.assurance === undefined;
   const approving =
-    effect.kind === "approvals" && !requiresLinkedAccount(effect.requirement)
-      ? inSlack(groupsOf(effect.requirement.need))
+    isUnsaid && requiresSignIn(match) && !requiresLinkedAccount(effect.requirement)
+      ? groupsOf(effect.requirement.need).filter((name) => within(groups, name).some(hasSlackGroup))
       : [];
-  const names = (some: readonly GroupConfig[]) => some.map(({ name }) => name).join(", ");
-  const warning = (key: string, says: string) => [{ path: [...path, key], says, isWarning: true } as const];
+  const says = `Whoever Slack's admins add to the user group of ${approving.join(", ")} can approve this. Write “assurance: linked” here to prevent that, or “assurance: directory” to accept it`;
   return [
-    ...(unusable.length === 0
-      ? []
-      : warning(
-          "when",
-          `This rule requires sign-in, so it allows nothing to ${names(unusable)}, which has only a Slack user group. Give the group “members” or “idpGroups”, or write “assurance: directory” here`,
-        )),
-    ...(approving.length === 0 || (effect.kind === "approvals" && effect.requirement.assurance !== undefined)
-      ? []
-      : warning(
-          "approvals",
-          `Whoever Slack's admins add to the user group of ${names(approving)} can approve this. Write “assurance: linked” here to prevent that, or “assurance: directory” to accept it`,
-        )),
+    ...slackOnlyProblems(match, [...path, "when"], groups),
+    ...slackOnlyProblems(match.beneficiary ?? { groups: [] }, [...path, "when", "beneficiary"], groups),
+    ...(approving.length === 0 ? [] : [{ path: [...path, "approvals"], says, isWarning: true } as const]),
   ];
 }
+
+/** Warns of groups that can never meet a demand for sign-in, since all their members come from Slack's user groups. */
+export function slackOnlyProblems(
+  wanted: Pick<PersonMatch, "groups" | "assurance">,
+  path: Path,
+  groups: readonly GroupConfig[],
+): readonly PolicyProblem[] {
+  const isOnlySlack = (all: readonly GroupConfig[]): boolean =>
+    all.some(hasSlackGroup) && all.every(({ members, idpGroups = [] }) => members.length + idpGroups.length === 0);
+  const unusable = requiresSignIn(wanted) ? wanted.groups.filter((name) => isOnlySlack(within(groups, name))) : [];
+  const says = `This rule requires sign-in, so it allows nothing to ${unusable.join(", ")}, which has only a Slack user group. Give the group “members” or “idpGroups”, or write “assurance: directory” here`;
+  return unusable.length === 0 ? [] : [{ path, says, isWarning: true }];
+}
+
+/** The group and all that it includes. */
+function within(groups: readonly GroupConfig[], name: GroupName): readonly GroupConfig[] {
+  const names = groupsBelow(groups, name);
+  return groups.filter((group) => names.includes(group.name));
+}
+
+const hasSlackGroup = ({ slackUserGroup }: GroupConfig): boolean => slackUserGroup !== null;
 
 export function notifyGroupProblems(
   requirement: Requirement,

@@ -77,7 +77,7 @@ function signIn({ link }: Person, provider: string | null): Text {
 
 const groupStatusSuffixes = {
   sure: "",
-  weak: "; unverified, does not count where a rule requires sign-in",
+  weak: "; unverified, does not count where a rule requires your sign-in",
   lapsed: "; expired, does not count until you sign in again",
 } as const satisfies Record<GroupMembershipStatus["is"], string>;
 

@@ -21,7 +21,9 @@ const one = s.object(
       s.kind<string>(memberSchema)("A member id."),
       { default: [] },
     ),
-    slackUserGroup: s.text("A Slack user group. Its members count, but not for rules that require sign-in."),
+    slackUserGroup: s.text(
+      "A Slack user group. It allows nothing where `when.assurance` requires sign-in, and approves nothing where `approvals.assurance` or `stepUp` does.",
+    ),
     idpGroups: s.names("Groups of the identity provider. Their members belong to the group while they are signed in."),
     groups: groupNames("Other groups of this file. All their members belong to this group."),
     onCall: name("The on-call schedule: of this group, who is on call is asked first."),

@@ -5,6 +5,7 @@ import { freePorts } from "../../cluster/ports.ts";
 import { until } from "../../cluster/until.ts";
 import { sendCommand } from "../../support/chat.ts";
 import { signInAtKeycloak, startKeycloak } from "../../support/keycloak.ts";
+import { withMapping } from "../../support/linked.ts";
 import { openPlainBrowser } from "../../support/plain-browser.ts";
 import { errorsOf } from "../../support/scenario-steps.ts";
 import { ana, ben, chloe, identitySecrets, startTestEnv } from "../../support/test-env.ts";
@@ -39,7 +40,8 @@ const signIn = {
 const testEnv = await startTestEnv(
   { after },
   {
-    config: (text) => `${text.replace("port: 0", `port: ${port}`).replace("groups:\n", groups)}${identity}`,
+    config: (text) =>
+      `${withMapping(text).replace("port: 0", `port: ${port}`).replace("groups:\n", groups)}${identity}`,
     slack: { signIn },
   },
 );
