@@ -61,7 +61,7 @@ describe("what Slack alone says does not suffice for the top tiers", () => {
     const weakGroups = [asGroupName("platform")];
     assert.equal(
       said(cast(linked, { weakGroups })),
-      "You can't approve r-4k7m2qx yet: only Slack's user groups say that you are in platform, and this needs your company account. Sign in, then open the card again: `/ops login`",
+      "You can't approve r-4k7m2qx yet: only Slack's user groups say that you are in platform, and this needs your company account. If the identity provider has you in that group now, sign in again: `/ops login`. Otherwise ask another approver.",
     );
     assert.equal(
       codeOf(cast(makeRequirement(votes(1, "platform")), { weakGroups })),

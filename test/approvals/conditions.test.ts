@@ -186,7 +186,7 @@ describe("conditions", () => {
     assert.match(said(lets, { ...old, subject: null }), /^not-linked: .* You are not signed in, so I can't tell/);
     assert.match(
       said([makeRule("all", {}, allow), makeRule("not-dbas", dba, deny)], old),
-      /^denied-by-policy: no The groups of your last sign-in .* type `\/ops login`\.$/,
+      /^denied-by-policy: no The groups of your last sign-in .* sign in again: `\/ops login`\.$/,
     );
   });
 

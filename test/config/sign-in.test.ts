@@ -39,7 +39,7 @@ test("a rule that a Slack user group can't use loads, with a warning", () => {
   for (const when of ["groups: both", "groups: sre, assurance: directory", "beneficiary: { groups: sre }"])
     assert.doesNotMatch(allowing(when), /Slack user group/, when);
   const breakGlass =
-    "breakglass: { groups: sre, assurance: linked, when: { verbs: rollback }, notifyChannels: '#a', review: { group: leads } }";
+    "breakglass: { groups: sre, assurance: linked, when: { verbs: rollback }, notifyChannels: '#a', review: { group: leads, count: 1 } }";
   assert.match(warningsOf({ more: breakGlass }), unusable);
 });
 

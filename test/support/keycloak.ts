@@ -139,8 +139,14 @@ function representation({ users = {}, clients, settings }: Realm): object {
     passwordPolicy: "hashAlgorithm(pbkdf2-sha256) and hashIterations(1)",
     groups: [...new Set(Object.values(users).flat())].map((name) => ({ name })),
     users: Object.entries(users).map(([username, groups]) => ({
-      ...{ username, groups, enabled: true, firstName: username, lastName: "Example" },
-      ...{ email: `${username}@example.com`, emailVerified: true, realmRoles: [`default-roles-${realmName}`] },
+      username,
+      groups,
+      enabled: true,
+      firstName: username,
+      lastName: "Example",
+      email: `${username}@example.com`,
+      emailVerified: true,
+      realmRoles: [`default-roles-${realmName}`],
       credentials: [{ type: "password", value: passwordOf(username) }],
     })),
     clients: clients.map(clientRepresentation),
@@ -158,7 +164,10 @@ function clientRepresentation(client: RealmClient): object {
   });
   const groups = { "claim.name": "groups", "full.path": "false", "id.token.claim": "true" };
   return {
-    ...{ clientId, secret, redirectUris: redirectUris ?? [], standardFlowEnabled: redirectUris !== undefined },
+    clientId,
+    secret,
+    redirectUris: redirectUris ?? [],
+    standardFlowEnabled: redirectUris !== undefined,
     serviceAccountsEnabled: client.clientCredentials === true,
     attributes: accessTokenSeconds === undefined ? {} : { "access.token.lifespan": String(accessTokenSeconds) },
     protocolMappers: [

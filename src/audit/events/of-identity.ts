@@ -75,7 +75,11 @@ export const identityEvents = {
     details: { ...subject, says },
     required: ["userId", "issuer", "subject", "says"],
     success: byBot({ code: "identity.unrenewed", details: { ...ada, says: "Renewal was switched off." } }),
-    failure: "identity.refused",
+    failure: byBot({
+      code: "identity.unrenewed",
+      outcome: "refused",
+      details: { ...ada, says: "Example Corp sign-in no longer accepts the sign-in (invalid_grant)." },
+    }),
   },
   "identity.unlinked": {
     details: { ...subject, why: textOrNull("The reason that was given."), says },

@@ -98,7 +98,8 @@ export const peopleSentences = {
   "identity.unrenewed": {
     did: (record, names) =>
       say`the groups of ${account(record, names)} are no longer renewed: ${recordedMessage(record.details)}`,
-    not: "a refresh token was not erased",
+    not: (record, names) =>
+      say`the groups of ${account(record, names)} expired, since they were not renewed: ${recordedMessage(record.details)}`,
   },
   "identity.unlinked": {
     did: (record, names) =>

@@ -125,7 +125,8 @@ async function end(
   const next = withoutRenewal(link, how);
   await replace(tx, next);
   const details = { ...subjectOf(link), says };
-  await appendAudit(tx, plainEvent("identity.unrenewed", { actor: null, details }), channels.audit);
+  const outcome = how === "refused" ? "refused" : "ok";
+  await appendAudit(tx, plainEvent("identity.unrenewed", { actor: null, outcome, details }), channels.audit);
   return next;
 }
 

@@ -46,7 +46,13 @@ async function signedIn(t: TestContext) {
     return isRefusal(found) ? assert.fail(found.message) : found;
   };
   return {
-    ...{ bench, company, deps, logged, first, person, signIn },
+    bench,
+    company,
+    deps,
+    logged,
+    first,
+    person,
+    signIn,
     pass: (ms: number) => clock.set(clock.now() + ms),
     renew: (more: Partial<typeof renewing> = {}) => renewLink({ ...renewing, ...more }, first.id),
     held: () => store.transact(async (tx) => tx.refreshTokens.get((await tx.links.get(first.id)) ?? first)),
