@@ -123,7 +123,11 @@ function configurationOf(options: CertifiedOptions) {
     clients: [client],
     jwks: { keys: [{ ...privateJwk(algorithm), kid: "one", alg: algorithm, use: "sig" }] },
     cookies: { keys: ["only-for-tests"] },
-    features: { devInteractions: { enabled: false }, userinfo: { enabled: true }, revocation: { enabled: refreshes, allowedPolicy: () => true } },
+    features: {
+      devInteractions: { enabled: false },
+      userinfo: { enabled: true },
+      revocation: { enabled: refreshes, allowedPolicy: () => true },
+    },
     enabledJWA: { idTokenSigningAlgValues: ["RS256", "PS256", "ES256", "EdDSA"] },
     acrValues: [strong.acr, weak.acr],
     conformIdTokenClaims: !claimsInIdToken,
