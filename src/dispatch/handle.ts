@@ -11,6 +11,7 @@ import { commandContextOf } from "./command-context.ts";
 import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
 import { withAwaitedApproval } from "./decide/awaits-approval.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
+import { replyToSignInAgain } from "./decide/expired-groups.ts";
 import { withSetupHint } from "./decide/missing-setup.ts";
 import { signInFirst } from "./decide/sign-in-first.ts";
 import { handleChange } from "./handle-change.ts";
@@ -80,11 +81,13 @@ async function replyToParsed(handling: CommandDeps, input: CommandInput, parsed:
 }
 
 /** Replies as a known person. Also used for accounts and agents, which have no Slack user. */
-export async function replyAs(
-  handling: CommandDeps,
-  input: CommandInput,
-  { parsed, person }: Pick<ResolvedCommand, "parsed" | "person">,
-): Promise<Reply> {
+export async function replyAs(handling: CommandDeps, input: CommandInput, asked: Asked): Promise<Reply> {
+  return replyToSignInAgain(handling.deps, asked.person, await replyToPerson(handling, input, asked));
+}
+
+type Asked = Pick<ResolvedCommand, "parsed" | "person">;
+
+async function replyToPerson(handling: CommandDeps, input: CommandInput, { parsed, person }: Asked): Promise<Reply> {
   const { deps } = handling;
   const { origin } = input;
   const where = { userId: origin.account.userId, person, input };

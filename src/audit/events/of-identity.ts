@@ -65,6 +65,22 @@ export const identityEvents = {
     success: byPersonAlone({ code: "identity.refreshed", channel: null, details: sample }),
     failure: "identity.refused",
   },
+  "identity.renewed": {
+    details: { ...subject, groups: linked.groups, says },
+    required: ["userId", "issuer", "subject", "groups"],
+    success: byBot({ code: "identity.renewed", details: { ...ada, groups: sample.groups } }),
+    failure: "identity.unrenewed",
+  },
+  "identity.unrenewed": {
+    details: { ...subject, says },
+    required: ["userId", "issuer", "subject", "says"],
+    success: byBot({ code: "identity.unrenewed", details: { ...ada, says: "Renewal was switched off." } }),
+    failure: byBot({
+      code: "identity.unrenewed",
+      outcome: "refused",
+      details: { ...ada, says: "Example Corp sign-in no longer accepts the sign-in (invalid_grant)." },
+    }),
+  },
   "identity.unlinked": {
     details: { ...subject, why: textOrNull("The reason that was given."), says },
     required: ["userId", "issuer", "subject"],

@@ -37,6 +37,9 @@ export const whoami = defineRead({
           { label: "Name", value: [person.name] },
           { label: "Slack account", value: [code(`${person.account.teamId}/${person.account.userId}`)] },
           { label: "Sign-in", value: signIn(person, facts.provider) },
+          ...(facts.renewedUntil === undefined
+            ? []
+            : [{ label: "Groups are renewed until", value: [time(facts.renewedUntil)] }]),
           { label: "Identified by", value: [`${knownBy[person.assurance]} (${person.assurance})`] },
           {
             label: "Groups",
@@ -67,13 +70,14 @@ function signIn({ link }: Person, provider: string | null): Text {
       time(link.linkedAt),
       ", seen ",
       time(link.seenAt),
+      ...(link.renewedAt === undefined ? [] : [", groups renewed ", time(link.renewedAt)]),
     ];
   return provider === null ? ["not configured"] : ["not signed in. To sign in: ", code("/ops login")];
 }
 
 const groupStatusSuffixes = {
   sure: "",
-  weak: "; unverified, does not count where a rule requires sign-in",
+  weak: "; unverified, does not count where a rule requires your sign-in",
   lapsed: "; expired, does not count until you sign in again",
 } as const satisfies Record<GroupMembershipStatus["is"], string>;
 
