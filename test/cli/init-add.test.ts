@@ -154,6 +154,8 @@ test("sign-in names each group at the provider, so that people keep their rights
   const { add, read, yaml, casesSay } = await installed(t);
   const said = await add([...signIn, "--idp-engineers", "Dev Team", "--idp-approvers", "sre"], clientSecrets);
   assert.match(said, /https:\/\/ops\.example\/login\/provider\/callback/);
+  assert.match(said, /0 warnings, 0 failed/);
+  assert.match(read("countersign.yaml"), /name: production, .*from: approvers, assurance: linked/);
   assert.match(said, /--group 'oidc:Dev Team' --group oidc:sre/);
   const { groups, clusters, identity } = yaml("countersign.yaml");
   assert.equal(identity.slack.clientId, "12345.67890");

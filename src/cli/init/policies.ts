@@ -1,5 +1,5 @@
 // Writes the three starting policies, the rules of each tool, and the cases that show what they decide.
-import { at, type JsonObject, numberAt } from "../../core/json/json.ts";
+import { at, type JsonObject, listAt, numberAt } from "../../core/json/json.ts";
 import type { Draft } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 import type { Tool } from "./tools.ts";
@@ -99,7 +99,15 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
     });
     addNames(draft, "systems", "system", systems);
   }
+  if (at(config.json, "identity") !== undefined) requireSignedInApprovers(draft);
   addCases(draft, cluster, approvals);
+}
+
+/** Otherwise whoever can edit the Slack user group could still approve. */
+export function requireSignedInApprovers({ config }: Draft): void {
+  for (const [index, rule] of listAt(config.json, ...rules).entries())
+    if (at(rule, "approvals", "from") === "approvers" && at(rule, "approvals", "assurance") === undefined)
+      config.set([...rules, index, "approvals", "assurance"], "linked");
 }
 
 /** Extends a list in a rule's `when`. A rule without that list matches everything already. */

@@ -5,6 +5,7 @@ import { checkEnvValue } from "../env-file.ts";
 import { given } from "../settings.ts";
 import { checkHttpsUrl, checkHttpUrl, checkLine, shellWord } from "./answers.ts";
 import { addSecret, type Draft } from "./draft.ts";
+import { requireSignedInApprovers } from "./policies.ts";
 import type { Questions } from "./questions.ts";
 
 export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.ProcessEnv): Promise<void> {
@@ -39,6 +40,7 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
   config.unfold(["identity"]);
 
   const idpGroups = await addIdpGroups(questions, draft);
+  requireSignedInApprovers(draft);
   const prefix = await questions.text({
     flag: "user-prefix",
     message: "What do the clusters put before people's names and groups?",
