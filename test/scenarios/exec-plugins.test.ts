@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { parse } from "yaml";
 import { DEMO_BOT } from "../../demo/cluster/seed/demo.ts";
-import { oneApproval, requestAndComplete, sendCommand } from "../support/chat.ts";
+import { oneApproval, requestAndComplete, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { v1, withExec, writePlugin } from "../support/exec-plugin.ts";
 import { ana, startTestEnv, writesOf } from "../support/test-env.ts";
 
@@ -25,7 +25,8 @@ test("Guarantee (policy): An exec plugin that is added to the configuration does
   writeFileSync(added, withPlugin(old, plugin.command));
   writeFileSync(testEnv.configFile, withExec(readFileSync(testEnv.configFile, "utf8").replace(old, added), plugin));
   await bot.reload();
-  await testEnv.slack.waitForMessage(({ text }) => /policy|configuration/i.test(text) && /chang|differs/.test(text));
+  const card = await requestChange(testEnv, ana, "policy apply because the token ends");
+  assert.match(await waitForCardText(testEnv, card, /waits/), /sign-in/);
   await testEnv.stopBot();
   await testEnv.startBot();
   assert.match(await sendCommand(testEnv, ana, "get deployments -n shop"), /checkout/);
@@ -39,7 +40,7 @@ test("a change is made once with the plugin's second token, and no token is show
   const file = join(testEnv.directory, "kubeconfig");
   writeFileSync(file, withPlugin(file, plugin.command));
   await testEnv.startBot();
-  const card = await requestAndComplete(testEnv, ana, "restart shop/checkout because it hangs");
+  const card = await requestAndComplete(testEnv, ana, "scale shop/payments 5");
   await testEnv.stopBot();
   assert.deepEqual([writesOf(testEnv.cluster).length, plugin.runs().length, testEnv.faults], [1, 2, []]);
   assert.doesNotMatch(JSON.stringify([card, await testEnv.records()]), /token-of-/);

@@ -62,7 +62,7 @@ export async function connect(
   const fixed = withoutPlugin(config, cluster, url.protocol === "http:");
   const endpoint = endpointOf(cluster, publicServer);
   const route = url.protocol === "http:" ? direct : { proxyUrl: cluster.proxyUrl ?? "", tls: await tlsOf(fixed) };
-  const dispatchers = new Dispatchers({ server: url, ...route });
+  const dispatchers = new Dispatchers({ server: url, ...route }, clock);
   return {
     origin: url.origin,
     prefix: url.pathname.replace(/\/+$/, ""),

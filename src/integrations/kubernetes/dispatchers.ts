@@ -1,6 +1,7 @@
 // Keeps the pool of connections to one API server, direct or through a proxy, and replaces it when the client certificate changes.
 import type { ConnectionOptions } from "node:tls";
 import { type Dispatcher, Socks5ProxyAgent } from "undici";
+import type { Clock } from "../../core/ports/clock.ts";
 import { openDispatcher, parseProxy } from "../https/proxy.ts";
 import type { Credential } from "./credentials/exec-credential.ts";
 
@@ -13,36 +14,43 @@ export interface Route {
   readonly tls: Tls;
 }
 
+/** Longer than any call but a watch, which then starts again. */
+const keepReplacedMs = 15 * 60_000;
+
 export class Dispatchers {
   readonly #route: Route;
-  /** With those that are replaced but still have calls. */
-  readonly #open = new Set<Dispatcher>();
+  readonly #clock: Clock;
+  /** With the time of the replacement. They are not closed then: after `close`, undici's `destroy` would not end a watch. */
+  readonly #replaced = new Map<Dispatcher, number>();
   #current: Dispatcher;
   #cert: string | undefined;
   #isClosed = false;
 
   /** Throws if the `proxy-url` is not usable. */
-  constructor(route: Route) {
+  constructor(route: Route, clock: Clock) {
     this.#route = route;
+    this.#clock = clock;
     this.#current = dispatcherOf(route);
-    this.#open.add(this.#current);
   }
 
   /** kubectl breaks the old connections. Here their calls may end, so that a write does not lose its answer. */
   for(client: Credential["client"]): Dispatcher {
     if (client?.cert === this.#cert || this.#isClosed) return this.#current;
-    const old = this.#current;
-    const forget = (): boolean => this.#open.delete(old);
-    old.close().then(forget, forget);
+    const now = this.#clock.now();
+    for (const [old, since] of this.#replaced) {
+      if (now - since < keepReplacedMs) continue;
+      this.#replaced.delete(old);
+      void old.destroy();
+    }
+    this.#replaced.set(this.#current, now);
     this.#cert = client?.cert;
     this.#current = dispatcherOf({ ...this.#route, tls: { ...this.#route.tls, ...client } });
-    this.#open.add(this.#current);
     return this.#current;
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([...this.#open].map((one) => one.destroy()));
+    await Promise.all([this.#current, ...this.#replaced.keys()].map((one) => one.destroy()));
   }
 }
 

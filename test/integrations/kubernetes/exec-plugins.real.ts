@@ -52,7 +52,7 @@ function bed(t: TestContext, named: JsonObject = {}, more: JsonObject = {}) {
       const answer = await http.send(review);
       return answer.kind === "answer" ? textAt(answer.body, "status", "userInfo", "username") : "";
     };
-    return { http, whoAmI };
+    return { connection, http, whoAmI };
   };
   const kubectlsUser = async () => (await kubectl("auth", "whoami", "-o=jsonpath={.status.userInfo.username}")).stdout;
   return { plugin, access, clock, kubectl, kubectlsUser, bot };
@@ -164,7 +164,7 @@ test("a client certificate is used as by kubectl, and replaced when it expires w
   );
   const expiring = { ...first, expirationTimestamp: new Date(clock.now() + 600_000).toISOString() };
   plugin.answer([expiring, expiring, second]);
-  const { http, whoAmI } = await bot();
+  const { connection, http, whoAmI } = await bot();
   assert.deepEqual([await kubectlsUser(), await whoAmI()], ["first", "first"]);
   const query = { watch: "true", fieldSelector: "metadata.name=late" };
   const watch = await http.open({
@@ -177,7 +177,12 @@ test("a client certificate is used as by kubectl, and replaced when it expires w
   clock.advance(600_000);
   assert.equal(await whoAmI(), "second");
   await output(cluster.kubectl("admin", "-n", namespace, "create", "configmap", "late"));
-  assert.match(String((await watch.chunks[Symbol.asyncIterator]().next()).value), /"ADDED"/);
+  const chunks = watch.chunks[Symbol.asyncIterator]();
+  assert.match(String((await chunks.next()).value), /"ADDED"/);
+  await connection.close();
+  await assert.rejects(async () => {
+    while ((await chunks.next()).done !== true);
+  });
 });
 
 test("doctor names the plugin and the user that the cluster sees, or what to do", async (t) => {
