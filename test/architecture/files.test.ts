@@ -3,10 +3,17 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { files, isIn, sources } from "./graph.ts";
 
-test("only app, cli and the choice of a proxy read the environment", () => {
+/** These follow the variables of kubectl and of the clouds' libraries, which read the process's environment too. */
+const followOthers = [
+  "src/integrations/https/proxy.ts",
+  "src/integrations/cloud",
+  ...["credentials", "kubeconfig.ts", "dispatchers.ts"].map((name) => `src/integrations/kubernetes/${name}`),
+];
+
+test("only app, cli, and the choice of a proxy or of credentials read the environment", () => {
   const readers = sources.filter(({ text }) => text.includes("process.env")).map(({ file }) => file);
   assert.deepEqual(
-    readers.filter((file) => !isIn(file, ["src/app", "src/cli", "src/cli.ts", "src/integrations/https/proxy.ts"])),
+    readers.filter((file) => !isIn(file, ["src/app", "src/cli", "src/cli.ts", ...followOthers])),
     [],
   );
 });

@@ -73,6 +73,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   "@kubernetes/": ["src/integrations/kubernetes", "bench", "test"],
   undici: [
     "src/integrations/https",
+    "src/integrations/cloud",
     "src/integrations/kubernetes",
     "src/integrations/slack",
     "src/integrations/oidc",

@@ -11,6 +11,7 @@ import { programsFor } from "../cluster/build.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
+import { kubeconfigText } from "../cluster/users.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
 import {
   approve,
@@ -94,7 +95,8 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
   );
   await there("create", "rolebinding", "read", "--role=read", "--group=oidc:readers");
   const plugin = writePlugin(t);
-  plugin.answer([{ token: (await there("create", "token", "bot")).trim() }]);
+  const token = (await there("create", "token", "bot")).trim();
+  plugin.answer([{ token }]);
   const kubeconfig = plugin.kubeconfig(cluster.server, {}, { "certificate-authority-data": btoa(cluster.caPem) });
   const place = await startBotEnv(t, {
     directory,

@@ -3,14 +3,14 @@ import { Agent, request } from "undici";
 import { type CallResult, call } from "../https/get.ts";
 import { CredentialError } from "./renewing.ts";
 
-export interface CloudCall {
+interface CloudCall {
   readonly method: string;
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }
 
-export interface CloudAnswer {
+interface CloudAnswer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly text: string;
@@ -115,7 +115,10 @@ function errorCodeIn(text: string): string {
 
 function localReason(error: unknown): string | null {
   const code = systemCodeOf(error);
-  if (code === null) return null;
+  if (code === null)
+    return error instanceof SyntaxError || error instanceof TypeError
+      ? `its library failed with a ${error.name}`
+      : null;
   return /^(ENOENT|EACCES|EISDIR)$/.test(code) ? `a file can't be read (${code})` : `it failed with ${code}`;
 }
 

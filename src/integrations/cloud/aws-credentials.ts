@@ -25,7 +25,7 @@ export interface AwsCredentials {
 }
 
 type Profiles = Readonly<Record<string, Readonly<Record<string, string | undefined>> | undefined>>;
-type Library = typeof import("@aws-sdk/credential-providers");
+type Library = typeof import("./libraries/aws.ts");
 type ClientConfig = ReturnType<typeof clientConfigOf>;
 
 interface AwsSource extends Source {
@@ -60,7 +60,7 @@ async function ownCredentials({ region, profile, env = process.env }: AwsIdentit
     throw new CredentialError("only one of AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY is set. Set both, or neither");
   }
   const source = sourceOf(await readProfiles(env), profile, env);
-  const library = await import("@aws-sdk/credential-providers");
+  const library = await import("./libraries/aws.ts");
   return await attempt(source, (calls) => source.obtain(library, clientConfigOf(region, calls)));
 }
 
@@ -136,7 +136,7 @@ function profileSource(profiles: Profiles, name: string, env: NodeJS.ProcessEnv)
 async function assumeRole(identity: AwsIdentity, masterCredentials: AwsCredentials): Promise<AwsCredentials> {
   const { region, roleArn, sessionName = "countersign", externalId } = identity;
   if (roleArn === undefined) return masterCredentials;
-  const { fromTemporaryCredentials } = await import("@aws-sdk/credential-providers");
+  const { fromTemporaryCredentials } = await import("./libraries/aws.ts");
   const params = { RoleArn: roleArn, RoleSessionName: sessionName, ExternalId: externalId };
   const advice = "Check that its trust policy names the bot's own role, and that this role may call sts:AssumeRole";
   return await attempt({ what: `AWS for the role ${roleArn}`, advice }, (calls) =>
@@ -145,7 +145,7 @@ async function assumeRole(identity: AwsIdentity, masterCredentials: AwsCredentia
 }
 
 async function readProfiles(env: NodeJS.ProcessEnv): Promise<Profiles> {
-  const { parseKnownFiles } = await import("@smithy/core/config");
+  const { parseKnownFiles } = await import("./libraries/aws.ts");
   return await parseKnownFiles({ ...filesOf(env), ignoreCache: true });
 }
 

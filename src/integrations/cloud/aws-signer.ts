@@ -3,8 +3,6 @@ import type { SignatureV4 } from "@smithy/signature-v4";
 import type { Clock } from "../../core/ports/clock.ts";
 import { type AwsCredentials, type AwsIdentity, awsCredentials } from "./aws-credentials.ts";
 
-export type { AwsIdentity };
-
 export interface AwsRequest {
   readonly method: string;
   readonly url: URL;
@@ -30,8 +28,7 @@ export function awsSigner(identity: AwsIdentity & { readonly service: string }, 
 }
 
 export async function signatureV4(region: string, service: string, credentials: AwsCredentials): Promise<SignatureV4> {
-  const { SignatureV4 } = await import("@smithy/signature-v4");
-  const { Sha256 } = await import("@smithy/core/checksum");
+  const { Sha256, SignatureV4 } = await import("./libraries/aws-signing.ts");
   // S3 alone signs the path as it is sent; the other services escape it once more.
   return new SignatureV4({ region, service, credentials, sha256: Sha256, uriEscapePath: service !== "s3" });
 }

@@ -21,7 +21,7 @@ export function googleTokens(identity: GoogleIdentity, clock: Pick<Clock, "now">
 }
 
 async function obtain({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Promise<Expiring<string>> {
-  const { GoogleAuth, gaxios, gcpMetadata } = await import("google-auth-library");
+  const { GoogleAuth, gaxios, gcpMetadata } = await import("./libraries/google.ts");
   // With it, a credentials file may name a program, which would get all of the bot's secrets in its environment.
   if (process.env.GOOGLE_EXTERNAL_ACCOUNT_ALLOW_EXECUTABLES === "1")
     throw new CredentialError(
@@ -39,7 +39,7 @@ async function obtain({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Pr
   });
 }
 
-type Gaxios = typeof import("google-auth-library")["gaxios"];
+type Gaxios = typeof import("./libraries/google.ts")["gaxios"];
 
 let ownRequest: Gaxios["Gaxios"]["prototype"]["request"] | undefined;
 

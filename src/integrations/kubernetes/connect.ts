@@ -32,7 +32,7 @@ export interface Connection {
   close(): Promise<void>;
 }
 
-export interface Authorized {
+interface Authorized {
   /** Tokens from files are read again when they are a minute old. */
   readonly headers: Readonly<Record<string, string>>;
   /** Has the client certificate. It is shared by all calls: client-node would open a TLS connection for each. */

@@ -8,7 +8,7 @@ import { type Kubeconfig, loadKubeconfig } from "./kubeconfig.ts";
 /** `command` is absolute, or null if it is not installed. Arguments and the values of `env` may be secrets. */
 export type ContextPlugin = Pick<NamedPlugin, "command" | "args" | "env">;
 
-export type ContextSignIn =
+type ContextSignIn =
   | { readonly kind: "static" }
   /** It needs no key. `plugin` is for an `exec` key where only the program has a login, as after `az login`. */
   | { readonly kind: "cloud"; readonly cloud: Cloud; readonly plugin: ContextPlugin }
