@@ -216,9 +216,9 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
       const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
       writeFileSync(
         kubeconfig,
-        kubeconfigText(cluster, [{ context: "staging", user: "bot", token: cluster.tokenOf("admin") }], "bot"),
+        kubeconfigText(cluster, [{ context: "bot", user: "bot", token: cluster.tokenOf("admin") }], "bot"),
       );
-      const testEnv = await startBotEnv(t, { directory, kubeconfig, context: "staging", config: oneApproval });
+      const testEnv = await startBotEnv(t, { directory, kubeconfig, context: "bot", config: oneApproval });
       let aheadMs = 0;
       const bot = new CrashingBot(testEnv, () => Date.now() + aheadMs);
       t.after(() => bot.end());
