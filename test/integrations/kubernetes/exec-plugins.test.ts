@@ -55,7 +55,7 @@ async function clusterBed(t: TestContext) {
     query: {},
     contentType: "application/merge-patch+json",
     body: {},
-    guard: "merge",
+    guard: "body-metadata",
   };
   return {
     plugin,
