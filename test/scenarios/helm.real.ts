@@ -11,6 +11,7 @@ import { programsFor } from "../cluster/build.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
+import { kubeconfigText } from "../cluster/users.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
 import {
   approve,
@@ -94,7 +95,8 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
   );
   await there("create", "rolebinding", "read", "--role=read", "--group=oidc:readers");
   const plugin = writePlugin(t);
-  plugin.answer([{ token: (await there("create", "token", "bot")).trim() }]);
+  const token = (await there("create", "token", "bot")).trim();
+  plugin.answer([{ token }]);
   const kubeconfig = plugin.kubeconfig(cluster.server, {}, { "certificate-authority-data": btoa(cluster.caPem) });
   const place = await startBotEnv(t, {
     directory,
@@ -214,9 +216,9 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
       const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
       writeFileSync(
         kubeconfig,
-        kubeconfigText(cluster, [{ context: "staging", user: "bot", token: cluster.tokenOf("admin") }], "bot"),
+        kubeconfigText(cluster, [{ context: "bot", user: "bot", token: cluster.tokenOf("admin") }], "bot"),
       );
-      const testEnv = await startBotEnv(t, { directory, kubeconfig, context: "staging", config: oneApproval });
+      const testEnv = await startBotEnv(t, { directory, kubeconfig, context: "bot", config: oneApproval });
       let aheadMs = 0;
       const bot = new CrashingBot(testEnv, () => Date.now() + aheadMs);
       t.after(() => bot.end());

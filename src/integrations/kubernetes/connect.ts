@@ -32,7 +32,7 @@ export interface Connection {
   close(): Promise<void>;
 }
 
-export interface Authorized {
+interface Authorized {
   /** Tokens from files are read again when they are a minute old. */
   readonly headers: Readonly<Record<string, string>>;
   /** Has the client certificate. It is shared by all calls: client-node would open a TLS connection for each. */
@@ -62,7 +62,7 @@ export async function connect(
   const fixed = withoutPlugin(config, cluster, url.protocol === "http:");
   const endpoint = endpointOf(cluster, publicServer);
   const route = url.protocol === "http:" ? direct : { proxyUrl: cluster.proxyUrl ?? "", tls: await tlsOf(fixed) };
-  const dispatchers = new Dispatchers({ server: url, ...route });
+  const dispatchers = new Dispatchers({ server: url, ...route }, clock);
   return {
     origin: url.origin,
     prefix: url.pathname.replace(/\/+$/, ""),
