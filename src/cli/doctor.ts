@@ -112,7 +112,7 @@ function checkConfigFile(file: string, report: Report): Config | null {
     ]);
     report(
       (config.warnings ?? []).map((says) =>
-        warn("policy", says, "The policy works, but check that this is what you mean."),
+        warn("policy", says, "The bot starts, but check that this is what you mean."),
       ),
     );
     return config;

@@ -1,5 +1,5 @@
 // Converts the validated configuration file into the typed `Config` that the bot runs with.
-import type { Config } from "../core/config/config.ts";
+import type { ClusterConfig, Config } from "../core/config/config.ts";
 import { readSetting, type Section } from "../core/config/settings.ts";
 import { type Digest, digestOf } from "../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
@@ -44,7 +44,7 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
     audit,
     http,
     limits,
-    clusters,
+    clusters: identity === undefined ? clusters.map(withoutSignIn) : clusters,
     access,
     policy: { ...policy, digest: digestOfAll(policy.digest, withOldNames(configSchemaWith(more), policySource)) },
     agents: read.agents ?? null,
@@ -64,6 +64,13 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
     operations: operationsConfig(read.operations),
     identity: identity === undefined ? null : identityConfig(identity, named),
   };
+}
+
+function withoutSignIn(cluster: ClusterConfig): ClusterConfig {
+  const { impersonation } = cluster;
+  return impersonation?.unlinked === null
+    ? { ...cluster, impersonation: { ...impersonation, lacksSignIn: true } }
+    : cluster;
 }
 
 /**

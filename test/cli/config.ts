@@ -13,7 +13,10 @@ export interface ConfigParts {
 }
 
 const everything = `  - name: everything
-    allow: true`;
+    allow: true
+  - name: policy-changes
+    when: { verbs: policy apply }
+    approvals: { count: 1 }`;
 
 export function configText(parts: ConfigParts): string {
   const { dataDirectory, checkpoints, clusters, groups, rules, channels, more } = parts;

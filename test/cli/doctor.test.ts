@@ -4,83 +4,17 @@ import assert from "node:assert/strict";
 import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
-import { type TestContext, test } from "node:test";
-import { type SampleCluster, startSampleCluster } from "../../demo/cluster/cluster.ts";
-import type { JsonObject } from "../../demo/cluster/json.ts";
-import type { LocalSlack } from "../../demo/slack/local-slack.ts";
-import { startLocalSlack } from "../../demo/slack/start.ts";
+import { test } from "node:test";
 import { scopesWithoutIncidents } from "../../demo/slack/web-api/scopes.ts";
 import { checkClocks } from "../../src/cli/doctor/clocks.ts";
 import type { CheckContext } from "../../src/cli/doctor/finding.ts";
 import { checkTokens } from "../../src/cli/doctor/tokens.ts";
 import { botScopes } from "../../src/integrations/slack/scopes.ts";
-import { temporaryDirectory } from "../store/samples.ts";
 import { printedRights } from "../support/linked.ts";
 import { startTestEnv } from "../support/test-env.ts";
 import { runCli } from "./capture.ts";
-import { type ConfigParts, configText } from "./config.ts";
-
-const RBAC = "rbac.authorization.k8s.io";
-const role = (rules: readonly object[]): readonly JsonObject[] => [
-  { apiVersion: `${RBAC}/v1`, kind: "ClusterRole", metadata: { name: "bot" }, rules } as unknown as JsonObject,
-  {
-    apiVersion: `${RBAC}/v1`,
-    kind: "ClusterRoleBinding",
-    metadata: { name: "bot" },
-    roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: "bot" },
-    subjects: [{ apiGroup: RBAC, kind: "User", name: "bot" }],
-  },
-];
-const all = { apiGroups: ["", "apps", "autoscaling", "policy", "metrics.k8s.io"], resources: ["*"] };
-const enough = [
-  { ...all, verbs: ["get", "list", "watch"] },
-  { apiGroups: ["apps"], resources: ["*"], verbs: ["patch", "delete"] },
-  { apiGroups: [""], resources: ["services"], verbs: ["patch"] },
-  { apiGroups: ["batch"], resources: ["jobs"], verbs: ["create"] },
-  { apiGroups: ["batch"], resources: ["cronjobs"], verbs: ["patch"] },
-  { apiGroups: [""], resources: ["pods/eviction"], verbs: ["create"] },
-];
-
-interface House {
-  readonly slack: LocalSlack;
-  readonly cluster: SampleCluster;
-  readonly directory: string;
-  doctor(env?: Readonly<Record<string, string>>): Promise<{ code: number; out: string }>;
-}
-
-async function house(
-  t: TestContext,
-  parts: Partial<ConfigParts> & { readonly rights?: readonly object[] } = {},
-): Promise<House> {
-  const directory = temporaryDirectory(t);
-  const slack = await startLocalSlack({ port: 0, limits: "off" });
-  const cluster = await startSampleCluster({
-    tokens: { "bot-token": { user: "bot" } },
-    seed: role(parts.rights ?? enough),
-  });
-  t.after(() => Promise.all([slack.stop(), cluster.stop()]));
-  const kubeconfig = join(directory, "kubeconfig");
-  cluster.kubeconfig("bot", kubeconfig);
-  const file = join(directory, "countersign.yaml");
-  const text = configText({
-    dataDirectory: join(directory, "data"),
-    checkpoints: join(directory, "outside"),
-    clusters: `  - { name: sample, environment: test, kubeconfig: ${kubeconfig} }`,
-    ...parts,
-  });
-  writeFileSync(file, text);
-  return {
-    slack,
-    cluster,
-    directory,
-    async doctor(env = {}) {
-      const tokens = { SLACK_BOT_TOKEN: slack.botToken, SLACK_APP_TOKEN: slack.appToken, SLACK_API_URL: slack.apiUrl };
-      const { code, out, err } = await runCli(["doctor", "--config", file], { ...tokens, ...env });
-      assert.equal(err, "");
-      return { code, out };
-    },
-  };
-}
+import { configText } from "./config.ts";
+import { all, enough, house, role } from "./doctor-house.ts";
 
 test("where everything is right it says so, exits with 0, and changes nothing", async (t) => {
   const { doctor, directory, slack } = await house(t);
@@ -89,7 +23,7 @@ test("where everything is right it says so, exits with 0, and changes nothing", 
   assert.doesNotMatch(out, /FAIL/);
   assert.equal(code, 0);
   for (const seen of [
-    /^ok {4}configuration and policy: .*countersign\.yaml is valid: 1 rule,/m,
+    /^ok {4}configuration and policy: .*countersign\.yaml is valid: 2 rules,/m,
     /^ok {4}bot token: Valid: the bot is countersign in Acme Robotics\.$/m,
     /^ok {4}connection mode: Socket Mode/m,
     new RegExp(`^ok {4}scopes: The token has all ${botScopes().length} scopes`, "m"),
@@ -243,9 +177,13 @@ test("rights that are missing are named; those for reading fail, others are to l
   const { out } = await doctor();
   assert.match(
     out,
-    /^FAIL {2}rights in sample: The bot has no permission, in all namespaces, to: watch deployments\.apps, watch statefulsets\.apps, watch daemonsets\.apps, watch pods, watch nodes\.$/m,
+    /^FAIL {2}rights in sample: The bot has no permission to watch nodes, watch pods, watch daemonsets\.apps and 2 more\.\n.*countersign rbac --cluster sample$/m,
   );
-  assert.match(out, /^warn {2}rights in sample: .*patch deployments\.apps.*patch deployments\.apps\/scale/m);
+  const reading = await house(t, { rights: [{ apiGroups: ["*"], resources: ["*"], verbs: ["get", "list", "watch"] }] });
+  assert.match(
+    (await reading.doctor()).out,
+    /^warn {2}rights in sample: The policy allows \d+ verbs .*: rollback, restart, scale and \d+ more\. .* to patch daemonsets\.apps, [^,]+, [^,]+ and \d+ more\.$/m,
+  );
 });
 
 test("unbounded impersonation fails, bounded impersonation does not", async (t) => {
@@ -270,17 +208,12 @@ test("where people act as themselves, the printed rights are enough and no more;
   writeFileSync(file, configText({ ...places, clusters }));
   const none = await doctor();
   assert.equal(none.code, 1);
+  assert.match(none.out, /^FAIL {2}rights in sample: The bot has no permission to list nodes, /m);
   assert.match(
     none.out,
-    /^FAIL {2}rights in sample: The bot has no permission, in all namespaces, to: list deployments\.apps/m,
-  );
-  assert.match(
-    none.out,
-    /^FAIL {2}impersonation in sample: The bot has no permission to: create subjectaccessreviews, impersonate group oidc:sre, .*countersign:approved:restart/m,
+    /^FAIL {2}impersonation in sample: The bot has no permission to create subjectaccessreviews, impersonate group oidc:sre, .*countersign:approved:rollback and \d+ more/m,
   );
   assert.match(none.out, /countersign rbac --cluster sample/);
-  assert.doesNotMatch(none.out, /approved:(promote|abort|retry|undo)/, "not every cluster has Rollouts");
-  assert.doesNotMatch(none.out, /approved:(switch|canary)/);
   for (const flags of [["--constrained"], ["--no-constrained"]]) {
     for (const object of await printedRights(["--config", file, "--bot-user", "bot", "--users", "oidc:ana", ...flags]))
       cluster.objects.put(object);

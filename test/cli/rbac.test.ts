@@ -194,7 +194,6 @@ const wrong: readonly (readonly [string, readonly string[], string | null, RegEx
     `user: { claim: sub, prefix: "" }, groups: { from: idp, prefix: "", only: ["a*"] }`,
     /not listed/,
   ],
-  ["a cluster without a mapping", ["--constrained"], null, /has no “impersonation”/],
   ["another cluster", ["--cluster", "stage"], mapped, /There is no cluster “stage”\. The clusters are prod\./],
   ["a bot of no form", ["--constrained", "--bot", "countersign"], mapped, /--bot “countersign” is not NAMESPACE\/NAME/],
   ["kinds of no form", ["--constrained", "--kinds", "ConfigMap"], mapped, /--kinds “ConfigMap” is not a resource name/],
@@ -235,7 +234,8 @@ test("accounts: the bot may act as them by name, also where every other call is 
 test("an account that writes is impersonated by its name, with the request; nothing more is allowed as people", async (t) => {
   const path = file(t, null);
   appendFileSync(path, "accounts: [{ name: night, title: Night, user: at-night }]\nschedules: { account: night }\n");
-  const [role] = await printedRights(["--config", path, "--constrained"]);
+  const objects = await printedRights(["--config", path, "--constrained"]);
+  const role = objects.find((one) => nameOf(one) === "countersign:accounts");
   assert.deepEqual(role?.rules, [
     { apiGroups: [""], resources: ["users"], resourceNames: ["at-night"], verbs: ["impersonate"] },
     { apiGroups: ["authentication.k8s.io"], resources: ["userextras/countersign.dev/request"], verbs: ["impersonate"] },

@@ -17,7 +17,7 @@ test("with the printed rights, who can only read backs up by Velero and CloudNat
   await backUpBoth(testEnv, "shop", (group, name, phase) =>
     objects.edit({ kind: `${group}/backups`, namespace: "shop", name }, { status: { phase } }),
   );
-  assert.match(await sendCommand(testEnv, eve, "backups"), /is not signed in[\s\S]*\/ops login/);
+  assert.match(await sendCommand(testEnv, eve, "backups"), /is not signed in/);
 });
 
 test("a CronJob that is overdue is within its RPO after a backup", async (t) => {

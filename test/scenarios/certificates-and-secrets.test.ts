@@ -40,7 +40,7 @@ test("certificates and Secrets, for people who can only read", async (t) => {
     assert.match(await sendCommand(testEnv, ana, "status portal"), /partner-tls/);
     for (const _ of ["asked", "remembered"]) {
       const answer = await sendCommand(testEnv, finn, "status portal");
-      assert.match(answer, /login/);
+      assert.match(answer, /is not signed in/);
       assert.doesNotMatch(answer, /partner|ertificate/);
     }
     assert.deepEqual(

@@ -37,8 +37,8 @@ function resourceOf({ path }: RequestEntry): string | null {
   return `${group} ${resource}${subresource === undefined ? "" : `/${subresource}`}`;
 }
 
-/** These read without the right, and say what they could not see. */
-const withoutSecrets = ["diagnose", "checks"];
+/** These say that they may not read Secrets, unless the admin lists them. */
+const withoutSecrets = ["get", "diagnose", "checks"];
 /** These take a file, or have rights of their own in each scope, which test/cli/rbac.test.ts holds. */
 const untried = ["apply", "diff", "grant", "extend"];
 
@@ -52,7 +52,13 @@ test("Guarantee (kubernetes): The rights printed for a bot without impersonation
   for (const { name, needs, examples } of verbs.values()) {
     if (!needs.includes("clusters") || untried.includes(name)) continue;
     const policy = { ...config.policy, rules: [{ ...rule, match: { ...rule.match, verbs: [name], verbKinds: [] } }] };
-    const listed = name === "delete" ? [{ group: "", resource: "configmaps" }] : [];
+    const listed =
+      name === "delete"
+        ? [
+            { group: "", resource: "configmaps" },
+            { group: "batch", resource: "jobs" },
+          ]
+        : [];
     const own = verbRightsIn({ ...config, policy }, cluster, { listed, allVerbs: true }).find(
       (one) => one.name === name,
     );

@@ -32,7 +32,7 @@ test("Guarantee (runbooks): Neither a dry run nor a schedule reaches a target th
     await sendCommand(testEnv, ana, 'schedule "scale data/deployment/etl 4" daily at 01:00'),
     /waiting for/,
   );
-  assert.match(await sendCommand(testEnv, dev, "run size app=search --dry-run"), /login/);
+  assert.match(await sendCommand(testEnv, dev, "run size app=search --dry-run"), /is not signed in/);
 
   const id = await startApprovedRun(testEnv, "run size app=search");
   await waitForRunText(testEnv, id, /Confirm/);

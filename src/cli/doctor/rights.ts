@@ -112,7 +112,7 @@ async function ownRights(config: Config, settings: ClusterConfig, cluster: Inspe
             `The policy allows ${counted(short.length, "verb")} that the cluster would refuse in whole or in part: ${briefly(short.map(({ name }) => name))}. The bot has no permission to ${briefly(named(short.flatMap(({ missing }) => missing)))}.`,
             applyRbac(cluster.name),
           )
-        : ok(what, `RBAC OK: the bot has the permissions for all that the policy allows${where}.`),
+        : ok(what, `RBAC OK: the bot has the permissions that countersign rbac prints for this policy${where}.`),
     ...(everybody.length === 0
       ? []
       : [

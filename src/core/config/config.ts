@@ -195,6 +195,8 @@ export interface ImpersonationConfig {
   readonly extra: Readonly<Record<string, string>>;
   /** The identity for people who have not signed in. null: they are refused. */
   readonly unlinked: { readonly user: string; readonly groups: readonly string[] } | null;
+  /** The configuration has no `identity`, so nobody can sign in. */
+  readonly lacksSignIn?: true;
 }
 
 /** `user` and `groups` are its names in every cluster. */

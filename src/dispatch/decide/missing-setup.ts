@@ -2,16 +2,13 @@
 
 import type { Config } from "../../core/config/config.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { noSignInHint } from "../../core/text/no-sign-in.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 
 export function withSetupHint(config: Config, { kind }: Pick<AnyAction, "kind">, refusal: Refusal): Refusal {
   const { code, message, hint, byOthers } = refusal;
   if (code === "not-linked" && config.identity === null && hint.includes("/ops login"))
-    return refuse(
-      code,
-      message,
-      "This bot has no sign-in. Its admin must run countersign doctor, which says what to change.",
-    );
+    return refuse(code, message, noSignInHint);
   if (
     code !== "cluster-forbids" ||
     byOthers === true ||

@@ -8,6 +8,7 @@ import type { Link, Person } from "../../core/person.ts";
 import type { Caller } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { matchesAnyWildcard } from "../../core/text/glob.ts";
+import { noSignInHint } from "../../core/text/no-sign-in.ts";
 
 /** A person's identity in a cluster. */
 export interface Impersonation {
@@ -56,12 +57,16 @@ function accountIdentity(cluster: string, { user, groups }: ClusterNames, { role
   return role === null || person.runsAs?.isStep === true ? own : accountReadOnlyRefusal(person.name);
 }
 
-function unlinked(cluster: string, { unlinked: them }: ImpersonationConfig, person: Person): Impersonation | Refusal {
+function unlinked(
+  cluster: string,
+  { unlinked: them, lacksSignIn }: ImpersonationConfig,
+  person: Person,
+): Impersonation | Refusal {
   if (them !== null) return { user: them.user, uid: null, groups: them.groups, extra: {} };
   return refuse(
     "not-linked",
     `${person.name} is not signed in, so the bot can't act as them on ${cluster}.`,
-    "To sign in, type `/ops login`",
+    lacksSignIn === true ? noSignInHint : "To sign in, type `/ops login`",
   );
 }
 
