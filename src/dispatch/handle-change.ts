@@ -14,6 +14,7 @@ import { appendAudit } from "./append-audit.ts";
 import { plainEvent } from "./audit-events.ts";
 import { policyWithFreezes } from "./decide/decide-now.ts";
 import { missingApprovalsOf } from "./decide/eligibility.ts";
+import { withPolicyCause } from "./decide/missing-setup.ts";
 import { typedIn, withIncidents } from "./decide/with-incidents.ts";
 import { deniedCommand } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
@@ -52,7 +53,7 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
         kind: "form",
         form: { ...form, verb: invoked.action.name, text: form.text + (parsed.dryRun ? " --dry-run" : "") },
       };
-    const refused = await recordedRefusal(handling, parsed, where, plan);
+    const refused = await recordedRefusal(handling, parsed, where, withPolicyCause(deps, invoked, plan));
     const { conflicts = [] } = plan;
     const asks = input.origin.surface === "form" && plan.code === "field-conflict" && conflicts.length > 0;
     return asks ? { kind: "form", form: conflictForm(parsed, conflicts) } : refused;

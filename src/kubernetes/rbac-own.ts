@@ -29,7 +29,7 @@ export type OwnRbacInput = WriteInput &
   Pick<RbacInput, "bot" | "namespaces" | "watchesSecrets" | "watchesApps"> & { readonly reads: readonly ReadRule[] };
 
 /** The rights for reads and calls. The caches' rights come on top. */
-export function ownRules(input: WriteInput & Pick<OwnRbacInput, "reads">): ScopedRules {
+function ownRules(input: WriteInput & Pick<OwnRbacInput, "reads">): ScopedRules {
   const writes = [...approvedRoles(input).map(({ rules }) => rules), endRules(input)];
   const catalogue = catalogueRules(input);
   const reads = (isWide: boolean) => input.reads.filter(({ isClusterScoped }) => isClusterScoped === isWide);

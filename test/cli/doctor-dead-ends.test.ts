@@ -7,7 +7,7 @@ import { checkPolicyCanChange } from "../../src/approvals/simulate/who-could-act
 import { podParts, runDoctor } from "../../src/cli/doctor.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { sendCommand } from "../support/chat.ts";
-import { printedRights, withMapping } from "../support/linked.ts";
+import { printedRights, startLinkedTestEnv, withMapping } from "../support/linked.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, ben, chloe, startTestEnv } from "../support/test-env.ts";
 import { runCli } from "./capture.ts";
@@ -115,12 +115,14 @@ test("doctor accepts what rbac prints, and names a verb that the policy has gain
   }
 });
 
+/** Adds the cluster `other`. */
+const second = (text: string) =>
+  text.replace(
+    / {2}- name: production\n(?: {4}.*\n)+/,
+    (one) => one + one.replace("name: production", "name: other").replace("    default: true\n", ""),
+  );
+
 test("without sign-in, no answer sends people to it", async (t) => {
-  const second = (text: string) =>
-    text.replace(
-      / {2}- name: production\n(?: {4}.*\n)+/,
-      (one) => one + one.replace("name: production", "name: other").replace("    default: true\n", ""),
-    );
   const testEnv = await startTestEnv(t, { config: (text) => second(withMapping(text)) });
   await testEnv.startBot();
   for (const command of [
@@ -147,4 +149,18 @@ test("a rule that needs a sign-in does not send people to one that does not exis
   const answer = await sendCommand(testEnv, ana, "status");
   assert.match(answer, /This bot has no sign-in/);
   assert.doesNotMatch(answer, /ops login/);
+});
+
+test("a verb without rights, because the policy never allows it in that cluster, is refused in the policy's name", async (t) => {
+  const rules = `  rules:
+    - { name: reads, when: { actions: read }, allow: true }
+    - { name: elsewhere, when: { verbs: restart, clusters: other }, allow: true }
+`;
+  const testEnv = await startLinkedTestEnv(t, {
+    config: (text) => second(text).replace(/^ {2}rules:\n(?:(?: {4}.*)?\n)+/m, rules),
+  });
+  await testEnv.startBot();
+  const answer = await sendCommand(testEnv, ana, "restart shop/cart");
+  assert.match(answer, /The policy lets nobody run “restart” in cluster production/);
+  assert.match(await sendCommand(testEnv, ana, /\/ops (can-i [^`\n]*)/.exec(answer)?.[1] ?? ""), /No rule|no rule/);
 });

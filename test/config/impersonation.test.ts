@@ -32,7 +32,7 @@ test("the mapping is read as it is written", () => {
     },
   );
   const min = { user: { claim: "sub", prefix: "x:" }, groups: null, uidClaim: null, extra: {}, unlinked: null };
-  assert.deepEqual(load(`{ user: { claim: sub, prefix: "x:" } }`), min);
+  assert.deepEqual(load(`{ user: { claim: sub, prefix: "x:" } }`), { ...min, lacksSignIn: true });
 });
 
 const wrong: readonly (readonly [string, RegExp])[] = [

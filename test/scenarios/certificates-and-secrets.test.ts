@@ -18,7 +18,7 @@ import {
 import { ana, ben, finn, startTestEnv, writesOf } from "../support/test-env.ts";
 
 async function startPortal(t: TestContext, rules: readonly object[] = []) {
-  const testEnv = await startLinkedTestEnv(t, { config: (text) => portalConfig(text, rules), rbac: [] });
+  const testEnv = await startLinkedTestEnv(t, { config: (text) => portalConfig(text, rules), rbac: ["--all-verbs"] });
   const { objects } = testEnv.cluster;
   const rights = [...portalRights("oidc:readers", accountUser), viewBinding("oidc:operators", "portal")];
   for (const object of [...portalSeed(Date.now(), 10), ...rights]) objects.put(copyOf(object));
@@ -40,7 +40,7 @@ test("certificates and Secrets, for people who can only read", async (t) => {
     assert.match(await sendCommand(testEnv, ana, "status portal"), /partner-tls/);
     for (const _ of ["asked", "remembered"]) {
       const answer = await sendCommand(testEnv, finn, "status portal");
-      assert.match(answer, /is not signed in/);
+      assert.match(answer, /login/);
       assert.doesNotMatch(answer, /partner|ertificate/);
     }
     assert.deepEqual(

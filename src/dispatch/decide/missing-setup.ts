@@ -1,9 +1,13 @@
-// Corrects the hint of a refusal whose cause is the bot's set-up: no sign-in to go to, or RBAC that is behind the policy.
+// Corrects the hint of a refusal whose cause is the bot's set-up: no sign-in to go to, or RBAC that follows the policy.
 
+import { rulesLettingIn } from "../../approvals/policy/may-ever.ts";
 import type { Config } from "../../core/config/config.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { noSignInHint } from "../../core/text/no-sign-in.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
+import { clusterIn } from "../../core/verbs/params.ts";
+import type { Deps } from "../deps.ts";
+import type { Invoked } from "../parse/invoke.ts";
 
 export function withSetupHint(config: Config, { kind }: Pick<AnyAction, "kind">, refusal: Refusal): Refusal {
   const { code, message, hint, byOthers } = refusal;
@@ -15,10 +19,31 @@ export function withSetupHint(config: Config, { kind }: Pick<AnyAction, "kind">,
     !/ cannot [a-z]+ resource | may not | no permission to /.test(message)
   )
     return refusal;
+  if (hint.includes("countersign rbac")) return refusal;
   // With impersonation, people read with rights of their own, which `countersign rbac` does not print.
   if (kind !== "change" && config.clusters.some(({ impersonation }) => impersonation !== undefined)) return refusal;
   return {
     ...refusal,
     hint: `${hint} If the policy has grown, the bot's admin must apply the output of countersign rbac again.`,
   };
+}
+
+/**
+ * A plan is tried in the cluster before the policy decides, and the cluster has no rights for a verb that the policy
+ * never allows there. Asking for those rights would not help, so the refusal names the policy.
+ */
+export function withPolicyCause(
+  { clusters, policy }: Pick<Deps, "clusters" | "policy">,
+  { action, invocation, targets }: Invoked,
+  refusal: Refusal,
+): Refusal {
+  if (refusal.code !== "cluster-forbids" || action.access === undefined) return refusal;
+  const [target] = Object.values(targets);
+  const cluster = clusters.get((target === undefined ? invocation.args.cluster : clusterIn(target)) ?? "")?.info;
+  if (cluster === undefined || rulesLettingIn(policy(), action, cluster).length > 0) return refusal;
+  return refuse(
+    refusal.code,
+    `The policy lets nobody run “${action.name}” in cluster ${cluster.name}, and the bot lacks the rights for it there.`,
+    `Details: \`/ops can-i ${action.name.replaceAll(" ", "-")} ${cluster.name}:\``,
+  );
 }

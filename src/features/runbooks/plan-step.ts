@@ -11,6 +11,7 @@ import type { Command } from "../../core/records/planned-runbook.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
+import { withPolicyCause } from "../../dispatch/decide/missing-setup.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
 import { verbOf } from "../../dispatch/hooks.ts";
@@ -65,11 +66,13 @@ function hasPlace(target: string): boolean {
 
 export async function planStep(
   deps: Deps,
-  { invoked: { action, args }, ports }: StepInvoked,
+  { invoked, ports }: StepInvoked,
   { commandContext, digestKey }: Pick<PlanInput, "commandContext" | "digestKey">,
 ): Promise<Plan | Refusal> {
+  const { action, args } = invoked;
   const plan = await preparePlan(deps, ports, { action, args, commandContext, digestKey });
-  if (isRefusal(plan) || plan.followUp === null) return plan;
+  if (isRefusal(plan)) return withPolicyCause(deps, invoked, plan);
+  if (plan.followUp === null) return plan;
   return refuse("bad-argument", "Its manifest must be applied in two parts.", "Give each part a step of its own.");
 }
 
