@@ -61,7 +61,7 @@ export const doctor: CliRun = async (argv, env) => {
 
 /** The checks that give the right answer only where the bot runs, with its files, network and account. */
 export const podParts = ["clusters", "systems", "directories", "store"] as const;
-export type DoctorPart = (typeof podParts)[number];
+type DoctorPart = (typeof podParts)[number];
 
 export interface DoctorOptions {
   readonly file: string;

@@ -157,10 +157,11 @@ test("a verb without rights, because the policy never allows it in that cluster,
     - { name: elsewhere, when: { verbs: restart, clusters: other }, allow: true }
 `;
   const testEnv = await startLinkedTestEnv(t, {
+    rbac: ["--cluster", "production"],
     config: (text) => second(text).replace(/^ {2}rules:\n(?:(?: {4}.*)?\n)+/m, rules),
   });
   await testEnv.startBot();
-  const answer = await sendCommand(testEnv, ana, "restart shop/cart");
+  const answer = await sendCommand(testEnv, ana, "restart production:shop/cart");
   assert.match(answer, /The policy lets nobody run “restart” in cluster production/);
-  assert.match(await sendCommand(testEnv, ana, /\/ops (can-i [^`\n]*)/.exec(answer)?.[1] ?? ""), /No rule|no rule/);
+  assert.match(await sendCommand(testEnv, ana, /\/ops (can-i [^`\n]*)/.exec(answer)?.[1] ?? ""), /no policy rule allows it/);
 });

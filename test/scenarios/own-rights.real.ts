@@ -1,10 +1,13 @@
 // Tests on a real API server that the output of `countersign rbac` alone is enough for a bot without sign-in.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { after, before, type TestContext, test } from "node:test";
+import { promisify } from "node:util";
 import { runCli } from "../cli/capture.ts";
+import { programsFor } from "../cluster/build.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
@@ -109,4 +112,34 @@ test("with --namespaces it works there alone, and a verb that the policy gains l
   );
   await work(place, namespace);
   assert.match(await sendCommand(place, ana, `run ${namespace}/cronjob/nightly`), /policy has grown.*countersign rbac/);
+});
+
+test("a rule that names helm rollback is enough to roll a release back", async (t) => {
+  const namespace = "own-helm";
+  const program = (await programsFor({ environment: process.env, say: () => undefined }, ["helm"])).get("helm") ?? "";
+  process.env.PATH = `${dirname(program)}${delimiter}${process.env.PATH}`;
+  const place = await prepare(t, namespace, "verbs: [rollback, helm rollback]");
+  const chart = join(place.directory, "chart");
+  mkdirSync(join(chart, "templates"), { recursive: true });
+  writeFileSync(join(chart, "Chart.yaml"), "apiVersion: v2\nname: blog\nversion: 1.0.0\n");
+  const deployment = await admin(
+    "create",
+    "deployment",
+    "blog",
+    "--image=registry.test/app:TAG",
+    "--dry-run=client",
+    "-o=yaml",
+  );
+  writeFileSync(join(chart, "templates", "all.yaml"), deployment.replace("TAG", "{{ .Values.tag }}"));
+  const env = { HOME: place.directory, KUBECONFIG: cluster.kubeconfig("admin") };
+  for (const tag of ["v1", "v2"])
+    await promisify(execFile)(program, ["upgrade", "--install", "blog", chart, `--set=tag=${tag}`, "-n", namespace], {
+      env,
+    });
+  await applyPrinted(place, namespace, "--namespaces", namespace);
+  await doctorSays(place, /^ok {4}rights in production/m);
+  await place.startBot();
+  await requestAndComplete(place, ana, `helm rollback blog -n ${namespace}`);
+  assert.equal(await admin("-n", namespace, "get", "deploy/blog", "-o", "jsonpath={..image}"), "registry.test/app:v1");
+  assert.equal(await may(namespace, "list", "secrets", "-n", "default"), false);
 });
