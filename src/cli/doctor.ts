@@ -62,7 +62,7 @@ export const doctor: CliRun = async (argv, env) => {
 
 /** The checks that give the right answer only where the bot runs, with its files, network and account. */
 export const podParts = ["clusters", "systems", "directories", "store"] as const;
-export type DoctorPart = (typeof podParts)[number];
+type DoctorPart = (typeof podParts)[number];
 
 export interface DoctorOptions {
   readonly file: string;
@@ -114,7 +114,7 @@ function checkConfigFile(file: string, report: Report): Config | null {
     ]);
     report(
       (config.warnings ?? []).map((says) =>
-        warn("policy", says, "The policy works, but check that this is what you mean."),
+        warn("policy", says, "The bot starts, but check that this is what you mean."),
       ),
     );
     return config;

@@ -18,7 +18,7 @@ import {
 import { ana, ben, finn, startTestEnv, writesOf } from "../support/test-env.ts";
 
 async function startPortal(t: TestContext, rules: readonly object[] = []) {
-  const testEnv = await startLinkedTestEnv(t, { config: (text) => portalConfig(text, rules), rbac: [] });
+  const testEnv = await startLinkedTestEnv(t, { config: (text) => portalConfig(text, rules), rbac: ["--all-verbs"] });
   const { objects } = testEnv.cluster;
   const rights = [...portalRights("oidc:readers", accountUser), viewBinding("oidc:operators", "portal")];
   for (const object of [...portalSeed(Date.now(), 10), ...rights]) objects.put(copyOf(object));
