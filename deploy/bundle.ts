@@ -8,6 +8,9 @@ import { compiledSchema } from "./compiled-schema.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
 
+/** Of the modules that `lazyLibraries` makes up. */
+const namespace = "lazy-library";
+
 /** What is started by its name: from the repository's root, and where it comes to be, without its ending. */
 export interface Entry {
   readonly in: string;
@@ -43,14 +46,15 @@ export async function bundle(entries: readonly Entry[], outdir: string): Promise
     banner: {
       js: 'import { createRequire as requireFrom } from "node:module"; const require = requireFrom(import.meta.url);',
     },
-    plugins: [compiledSchema, whereItStood],
+    plugins: [compiledSchema, whereItStood, lazyLibraries],
     metafile: true,
     logLevel: "warning",
   });
   const beside = Object.values(assets);
   for (const asset of beside)
     cpSync(installedAt(asset), join(outdir, "src", "integrations", "pictures", builtName(asset)));
-  return [...Object.keys(metafile.inputs), ...beside.map((asset) => `node_modules/${asset}`)];
+  const inputs = Object.keys(metafile.inputs).filter((file) => !file.startsWith(`${namespace}:`));
+  return [...inputs, ...beside.map((asset) => `node_modules/${asset}`)];
 }
 
 /** The built `src/`, as any built file finds it: a module's text ends up in a chunk there, or in a thread's file further down. */
@@ -69,5 +73,26 @@ const whereItStood: Plugin = {
       const from = `new URL(${JSON.stringify(`./${place}`)}, ${builtSource}).href`;
       return { contents: text.replaceAll("import.meta.url", from), loader: "ts" };
     });
+  },
+};
+
+/**
+ * With splitting, esbuild's import() of a CommonJS library gives only `default`, and its named exports are undefined.
+ * A static import has them all. So import() loads a module that imports statically, and hands the result over by `then`.
+ */
+const lazyLibraries: Plugin = {
+  name: "lazy-libraries",
+  setup(building) {
+    building.onResolve({ filter: /^[^.]/ }, async ({ path, kind, importer, resolveDir, pluginData }) => {
+      if (kind !== "dynamic-import" || pluginData === namespace) return undefined;
+      const found = await building.resolve(path, { kind, importer, resolveDir, pluginData: namespace });
+      if (found.errors.length > 0 || found.external) return undefined;
+      // By the ending, `default` is the whole of `module.exports`, as in Node.
+      return { namespace, path: `${relative(repository, found.path)}.mjs`, pluginData: found.path };
+    });
+    building.onLoad({ filter: /$/, namespace }, ({ pluginData }) => ({
+      contents: `import * as library from ${JSON.stringify(pluginData)}; export const then = (give) => give(library);`,
+      resolveDir: repository,
+    }));
   },
 };
