@@ -1,4 +1,4 @@
-// Runs the chart installation from docs/start/install.md, with its exact files and commands, on a real API server.
+// Runs the chart installation from docs/operate/helm-chart.md, with its exact files and commands, on a real API server.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -13,16 +13,13 @@ import { output } from "../cluster/test-cluster.ts";
 
 const run = promisify(execFile);
 
-/** The blocks of one language below “Kubernetes”, in their order. */
+/** The page's blocks of one language, in their order. */
 function blocksOf(language: string): readonly string[] {
-  const kubernetes =
-    readFileSync("docs/start/install.md", "utf8")
-      .split(/^## /m)
-      .find((section) => section.startsWith("Kubernetes")) ?? "";
-  return [...kubernetes.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, "gms"))].map(([, text = ""]) => text);
+  const page = readFileSync("docs/operate/helm-chart.md", "utf8");
+  return [...page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, "gms"))].map(([, text = ""]) => text);
 }
 
-/** The example, with what the page says of a pod: the cluster that the bot runs in, and the keys of the first block. */
+/** The example, with what the page says of a pod: the cluster that the bot runs in, and the keys that the chart would add. */
 function configuration(pod: string): string {
   const config = parseDocument(readFileSync("countersign.example.yaml", "utf8"));
   const clusters = (config.toJS() as { clusters: { name: string }[] }).clusters;
@@ -41,10 +38,11 @@ test("the documented steps install the chart, as they stand", async (t) => {
   await admin("delete", "namespace", "countersign", "--ignore-not-found", "--timeout=60s");
   const directory = mkdtempSync(join(tmpdir(), "countersign-documented-"));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
-  const [pod = "", values = ""] = blocksOf("yaml");
+  const [values = "", pod = ""] = blocksOf("yaml");
   const [steps = ""] = blocksOf("sh");
   writeFileSync(join(directory, "countersign.yaml"), configuration(pod));
   writeFileSync(join(directory, "values.yaml"), values);
+  writeFileSync(join(directory, "countersign.env"), "SLACK_BOT_TOKEN=xoxb-1\nSLACK_APP_TOKEN=xapp-1\n");
   symlinkSync(resolve("deploy"), join(directory, "deploy"));
 
   const bin = join(directory, "bin");
@@ -65,7 +63,9 @@ test("the documented steps install the chart, as they stand", async (t) => {
   };
   await run("/bin/sh", ["-e", "-c", steps], { cwd: directory, env });
   await admin("-n", "countersign", "rollout", "status", "deployment/countersign-reaper", "--timeout=120s");
-  await admin("-n", "countersign", "get", "deployment/countersign", "secret/countersign-slack");
+  const get = (object: string, path: string) => admin("-n", "countersign", "get", object, "-o", `jsonpath={${path}}`);
+  const keys = await get("deployment/countersign", "..secretKeyRef.key");
+  assert.deepEqual(keys.split(" ").toSorted(), Object.keys(JSON.parse(await get("secret/countersign", ".data"))));
   const may = ["auth", "can-i", "watch", "pods", "-A", "--as", "system:serviceaccount:countersign:countersign"];
   assert.equal((await admin(...may)).trim(), "yes");
 });

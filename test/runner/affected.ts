@@ -10,7 +10,7 @@ export const slowTiers: readonly string[] = [...Object.keys(tiers), "faults", "b
 const pagesReadBy: Readonly<Record<string, readonly string[]>> = {
   "README.md": ["browser"],
   "demo/README.md": ["browser"],
-  "docs/start/install.md": ["real"],
+  "docs/operate/helm-chart.md": ["real"],
   "docs/integrations/operator-kit.md": ["systems"],
   "docs/policy/policy-examples.md": ["real"],
   "docs/operate/alerts.md": ["faults"],
