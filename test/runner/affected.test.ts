@@ -12,7 +12,7 @@ const tiersRunFor = (changed: readonly string[] | null): readonly string[] =>
 
 test("pages, default tests, a tier's own tests and the benchmark affect only what reads them", () => {
   assert.deepEqual(tiersRunFor(["docs/new/page.md", "CHANGELOG.md", "test/core/new.test.ts"]), []);
-  assert.deepEqual(tiersRunFor(["docs/start/install.md"]), ["real"]);
+  assert.deepEqual(tiersRunFor(["docs/operate/helm-chart.md"]), ["real"]);
   assert.deepEqual(tiersRunFor(["test/store/new.postgres.ts", "bench/new.ts"]), ["postgres", "bench"]);
 });
 
