@@ -52,9 +52,10 @@ test("an operator that imports the kit compiles against its types, and runs", ()
       query: async () => ({ kind: "observed", runtime: "running", metadata: {} }),
       remove: async () => ({ kind: "accepted" }),
     };
-    // @ts-expect-error: it would compile if the types were lost.
-    const wrong: Parameters<typeof serveOperator>[0]["nats"] = { url: 4222 };
-    console.log(JSON.stringify(manifestOf({ name: "exports", operators: [operator] })), wrong);`;
+    type Url = Parameters<typeof serveOperator>[0]["nats"]["url"];
+    // This does not compile if the types were lost, since a number would then do.
+    const takesNumber: 4222 extends Url ? true : false = false;
+    console.log(JSON.stringify(manifestOf({ name: "exports", operators: [operator] })), takesNumber);`;
   writeFileSync(join(folder, "operator.mts"), operator);
   const compiler = join(repository, "node_modules", "typescript", "bin", "tsc");
   const flags = ["--ignoreConfig", "--strict", "--module", "nodenext", "--skipLibCheck", "false"];
