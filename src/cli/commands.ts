@@ -101,7 +101,7 @@ export const cliCommands: readonly CliCommand[] = [
     usage:
       "countersign audit verify [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR] [--config FILE]\ncountersign audit export --out FILE [--archive DIR] [--config FILE]\ncountersign audit export --to s3://BUCKET/PREFIX|syslog+tls://HOST:PORT|syslog+tcp://HOST:PORT|otlp+https://HOST/v1/logs --state FILE\n                         [--ca FILE] [--log FILE] [--config FILE]\ncountersign audit prove REQUEST --out DIR [--log FILE] [--checkpoints DIR] [--key VKEY|FILE] [--archive DIR] [--config FILE]\ncountersign audit check-proof PROOF RECORD [--key VKEY|FILE]\ncountersign audit bundle --from DAY --until DAY --out FILE [--control NAME] [--signing-key FILE] [--archive DIR] [--config FILE]\ncountersign audit check-bundle FILE [--key VKEY|FILE]\ncountersign audit prune --dry-run [--config FILE]",
     summary: "verify, export and prove the audit log",
-    help: "Reads the log from the running bot, or else from its store. With --log, --checkpoints and --key it needs neither a bot nor\na configuration: see docs/security/audit-log.md. export --to sends what is new since the last time, which --state remembers, in order and at least\nonce; S3 takes AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY (AWS_SESSION_TOKEN, AWS_ENDPOINT_URL_S3), OTLP takes\nOTEL_EXPORTER_OTLP_HEADERS. --archive adds\nthe pruned content again. prune --dry-run shows what the running bot would prune next. The bot prunes by itself, as set in\nretention; to delete content sooner, shorten retention.",
+    help: "Reads the log from the running bot, or else from its store. With --log, --checkpoints and --key it needs neither a bot nor\na configuration: see docs/security/audit-log.md. export --to sends what is new since the last time, which --state remembers, in order and at least\nonce; S3 takes AWS_REGION and AWS_ENDPOINT_URL_S3, and finds credentials as the AWS CLI does. OTLP takes\nOTEL_EXPORTER_OTLP_HEADERS. --archive adds\nthe pruned content again. prune --dry-run shows what the running bot would prune next. The bot prunes by itself, as set in\nretention; to delete content sooner, shorten retention.",
     readsEnvFile: true,
     load: async () => (await import("./audit.ts")).audit,
   },
@@ -117,7 +117,7 @@ export const cliCommands: readonly CliCommand[] = [
   {
     name: "reaper",
     usage:
-      "countersign reaper [--kubeconfig FILE [--context NAME]] [--namespace countersign-grants] [--every 10s] [--longest 30d] [--once] [--port 8081] [--host ADDRESS]",
+      "countersign reaper [--kubeconfig FILE [--context NAME]] [--exec-command=PATH [--exec-arg=ARG]… [--exec-env=NAME[=VALUE]]…]\n  [--namespace countersign-grants] [--every 10s] [--longest 30d] [--once] [--port 8081] [--host ADDRESS]",
     summary: "end expired grants in a cluster, without the bot",
     help: "Runs beside the bot, as a separate process with its own service account (deploy/reaper.yaml). Removes every expired binding\nthat has a grant's label, and the expired service accounts and Secrets in --namespace (access.namespace of the configuration). Without --kubeconfig it uses the service account\nof its pod. Nothing lives longer than --longest. --once looks once and exits with 1 if something could not be removed.",
     load: async () => (await import("./reaper.ts")).reaper,
