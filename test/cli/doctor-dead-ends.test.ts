@@ -39,7 +39,7 @@ test("the checks that need the bot's own machine can be left out, and one line s
   assert.doesNotMatch(out, /cluster far|data directory|audit log/);
 });
 
-test("Guarantee (operations): Doctor fails, and policy check warns, where a cluster or the rules need a sign-in that does not exist", async (t) => {
+test("Guarantee (policy): Doctor fails, and policy check warns, where a cluster or the rules need a sign-in that does not exist", async (t) => {
   const cluster = (more: string) =>
     `  - { name: far, environment: test, kubeconfig: /k, impersonation: { user: { claim: email, prefix: "" }${more} } }`;
   const locked = await examine(t, { clusters: cluster("") });
@@ -54,7 +54,7 @@ test("Guarantee (operations): Doctor fails, and policy check warns, where a clus
   assert.match(votes.out, /^FAIL {2}rule changes: Nobody can approve: approvers must be signed in/m);
 });
 
-test("Guarantee (operations): Doctor fails where the groups are too small for a rule's approvals", async (t) => {
+test("Guarantee (policy): Doctor fails where the groups are too small for a rule's approvals", async (t) => {
   const two = { rules: changes("groups: leads", "count: 2, from: leads") };
   const small = await examine(t, two, [ana, ben]);
   assert.match(small.out, /^FAIL {2}rule changes: No request could be approved: too few people are left for .*leads/m);
@@ -67,7 +67,7 @@ test("Guarantee (operations): Doctor fails where the groups are too small for a 
   assert.match(empty.out, /^FAIL {2}rules: Nobody can change anything: the rules for that \(changes\)/m);
 });
 
-test("Guarantee (operations): A policy that nobody could change is found before it is needed", (t) => {
+test("Guarantee (policy): A policy that nobody could change is found before it is needed", (t) => {
   const identity = `identity:
   baseUrl: https://ops.example.com
   provider: { title: Acme, issuer: "https://id.example.com", clientId: bot, groupsClaim: groups }
@@ -163,5 +163,8 @@ test("a verb without rights, because the policy never allows it in that cluster,
   await testEnv.startBot();
   const answer = await sendCommand(testEnv, ana, "restart production:shop/cart");
   assert.match(answer, /The policy lets nobody run “restart” in cluster production/);
-  assert.match(await sendCommand(testEnv, ana, /\/ops (can-i [^`\n]*)/.exec(answer)?.[1] ?? ""), /no policy rule allows it/);
+  assert.match(
+    await sendCommand(testEnv, ana, /\/ops (can-i [^`\n]*)/.exec(answer)?.[1] ?? ""),
+    /no policy rule allows it/,
+  );
 });

@@ -7,7 +7,7 @@ import type { Api } from "../../src/integrations/slack/clients.ts";
 import { validate } from "../../src/integrations/slack/workspace-checks.ts";
 import { house } from "./doctor-house.ts";
 
-test("Guarantee (operations): Doctor posts nothing to Slack, and deletes the file that it uploads", async (t) => {
+test("Guarantee (slack): Doctor posts nothing to Slack, and deletes the file that it uploads", async (t) => {
   const { doctor, slack } = await house(t);
   const { out } = await doctor();
   assert.match(out, /^ok {4}cards and forms: Slack accepts 5 samples/m);

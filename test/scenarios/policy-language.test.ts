@@ -53,7 +53,7 @@ test("limits, conditions and a missing sign-in refuse with the reason; a ticket 
   );
   assert.match(
     await sendCommand(testEnv, ana, "restart shop/payments"),
-    /only for people who are signed in.*\/ops login/s,
+    /only for people who are signed in.*This bot has no sign-in/s,
   );
   assert.match(await sendCommand(testEnv, ana, "whoami"), /You are/);
   const card = await requestChange(testEnv, ana, "scale shop/payments 5 because OPS-7 the sale");
