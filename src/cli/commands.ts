@@ -75,9 +75,9 @@ export const cliCommands: readonly CliCommand[] = [
   {
     name: "rbac",
     usage:
-      "countersign rbac [--cluster NAME] [--namespaces NAME,… [--cluster-scoped]] [--kinds RESOURCE,…] [--groups NAME,…]\n                 [--users NAME,…] [--bot NAMESPACE/NAME | --bot-user NAME] [--standing] [--watch-secrets] [--watch-apps]\n                 [--constrained | --no-constrained] [--config FILE]\ncountersign rbac --enforce NAMESPACE… [--warn] [--exempt NAME,…] [--kinds RESOURCE,…]\n                 [--webhook URL [--webhook-ca FILE]] [--cluster NAME] [--config FILE]",
+      "countersign rbac [--cluster NAME] [--namespaces NAME,… [--cluster-scoped]] [--kinds RESOURCE,…] [--groups NAME,…]\n                 [--users NAME,…] [--bot NAMESPACE/NAME | --bot-user NAME] [--standing] [--watch-secrets] [--watch-apps]\n                 [--constrained | --no-constrained] [--all-verbs] [--config FILE]\ncountersign rbac --enforce NAMESPACE… [--warn] [--exempt NAME,…] [--kinds RESOURCE,…]\n                 [--webhook URL [--webhook-ca FILE]] [--cluster NAME] [--config FILE]",
     summary: "print the RBAC manifests that a cluster needs, for kubectl apply",
-    help: "Prints YAML: the bot's own rights, as narrow as the server's version allows, and for each verb a role that is bound to its\napproved group alone. --namespaces binds those roles there instead of everywhere, and --cluster-scoped\nbinds what verbs need on nodes, which are in no namespace, too; --standing\nleaves them out, for people who hold write rights themselves; --kinds lists what apply and delete may work\non, such as configmaps,deployments.apps; --groups and --users name people's groups and users as the cluster knows them. --watch-secrets\nlets the bot list and watch Secrets, for their changes and Helm releases: its token could then read their data. The\nbot is the service account countersign/countersign unless --bot or --bot-user says otherwise. Changes nothing: docs/operate/kubernetes-rbac.md.\n--enforce prints admission rules instead, by which the cluster refuses changes that did not come through the bot: docs/security/enforcement.md.",
+    help: "Prints YAML with the rights of the verbs that the policy can allow; --all-verbs prints all. Without impersonation that is\nthe bot's own role, and needs no connection. With it, the bot's rights are as narrow as the server's version allows, and each\nverb has a role that is bound to its approved group alone. --namespaces binds those roles there instead of everywhere, and --cluster-scoped\nbinds what verbs need on nodes, which are in no namespace, too; --standing\nleaves them out, for people who hold write rights themselves; --kinds lists what apply and delete may work\non, such as configmaps,deployments.apps; --groups and --users name people's groups and users as the cluster knows them. --watch-secrets\nlets the bot list and watch Secrets, for their changes and Helm releases: its token could then read their data. The\nbot is the service account countersign/countersign unless --bot or --bot-user says otherwise. Changes nothing: docs/operate/kubernetes-rbac.md.\n--enforce prints admission rules instead, by which the cluster refuses changes that did not come through the bot: docs/security/enforcement.md.",
     load: async () => (await import("./rbac.ts")).rbac,
   },
   {
@@ -154,7 +154,7 @@ export const cliCommands: readonly CliCommand[] = [
     name: "doctor",
     usage: "countersign doctor [--config FILE]",
     summary: "check tokens, scopes, clusters, rights, policy, clock and store",
-    help: "Shows what is wrong and how to fix it. Changes nothing. Exits with 1 when a check failed.",
+    help: "Shows what is wrong and how to fix it. It uploads one unshared test file to Slack and deletes it, and changes nothing else.\nExits with 1 when a check failed.",
     readsEnvFile: true,
     load: async () => (await import("./doctor.ts")).doctor,
   },

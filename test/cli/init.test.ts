@@ -37,7 +37,7 @@ test("Guarantee (secrets): init writes tokens only into a file that its owner al
   assert.match((await cli(["doctor"])).out, /ok {4}bot token/, "doctor finds the file by itself");
 });
 
-test("Guarantee (clusters): init changes nothing in a cluster", async (t) => {
+test("Guarantee (kubernetes): init changes nothing in a cluster", async (t) => {
   const { init, cluster } = await startInitEnv(t);
   assert.equal((await init([...inCluster, ...approvers])).code, 0);
   assert.ok(cluster.requests().length > 0);

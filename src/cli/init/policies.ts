@@ -74,6 +74,12 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
       "verbs",
       tools.flatMap(({ verbs }) => verbs),
     );
+    if (tools.some(({ verbs }) => verbs.includes("apply")))
+      config.addNamed(
+        rules,
+        { name: "no-manifests", when: { verbs: "apply", if: 'typed == "apply"' }, deny: "Manifests come from Git." },
+        "apply is allowed only as a part of sync and suspend",
+      );
     if (tools.some((tool) => tool.name === "alertmanager"))
       config.addNamed(rules, {
         name: `${environment}-silences`,

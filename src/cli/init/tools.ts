@@ -13,7 +13,8 @@ export interface Tool {
   readonly urls?: readonly string[];
 }
 
-const gitOpsVerbs = ["sync", "suspend", "unsuspend"];
+/** The policy also decides each of the three as `apply`. */
+const gitOpsVerbs = ["sync", "suspend", "unsuspend", "apply"];
 
 const outsideSystems = [
   { name: "prometheus", title: "Prometheus", hint: "metrics and plots; only reads", ports: [9090] },
