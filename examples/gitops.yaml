@@ -4,7 +4,7 @@
 dataDirectory: /var/lib/countersign
 
 clusters:
-  - { name: staging, environment: staging, kubeconfig: /etc/countersign/kubeconfig, context: staging, default: true }
+  - { name: staging, environment: staging, kubeconfig: /etc/countersign/files/kubeconfig/staging, default: true }
   - { name: production, environment: production, inCluster: true }
 
 channels:
@@ -48,6 +48,9 @@ policy:
     - name: reads
       when: { actions: [read, own], groups: engineers }
       allow: true
+    - name: helm # naming its verbs gives the bot rights on Secrets; the rules below still ask for their approvals
+      when: { verbs: "helm *", environments: [staging, production], groups: engineers }
+      allow: true
     - name: monitoring
       when: { system: [prometheus, alertmanager], actions: read, groups: engineers }
       allow: true
@@ -87,4 +90,4 @@ policy:
       approvals: { count: 1, from: platform }
 
 audit:
-  checkpoints: /mnt/countersign-checkpoints
+  checkpoints: /var/lib/countersign-checkpoints

@@ -78,9 +78,9 @@ breakglass: # production is down and nobody answers: docs/use/emergencies.md
   review: { group: security, count: 2, within: 24h }
 
 audit:
-  checkpoints: /mnt/countersign-checkpoints # better on another machine
+  checkpoints: /var/lib/countersign-checkpoints # better on another storage class
 
 retention:
   requests: 400d
   records: 2555d # seven years
-  archive: /mnt/countersign-archive
+  archive: /var/lib/countersign-archive

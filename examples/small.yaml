@@ -27,4 +27,4 @@ policy:
       when: { verbs: [unhalt, unfreeze, policy apply], groups: [engineers, admins] }
       approvals: { count: 1, from: admins }
 audit:
-  checkpoints: /mnt/countersign-checkpoints
+  checkpoints: /var/lib/countersign-checkpoints

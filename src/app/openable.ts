@@ -7,6 +7,7 @@ import type { Log } from "../core/ports/log.ts";
 import { checkedCallers } from "../features/approval-service/callers.ts";
 import { webhookToken } from "../features/incidents/webhook-token.ts";
 import { connect } from "../integrations/kubernetes/connect.ts";
+import { PluginNotApproved } from "../integrations/kubernetes/credentials/approved-plugin.ts";
 import type { Secrets } from "./base.ts";
 import { identitySecrets } from "./identity.ts";
 import { openConfigured } from "./live.ts";
@@ -32,6 +33,8 @@ export async function checkOpenable(
     for (const cluster of config.clusters) await (await connect(cluster.access, clock)).close();
     return null;
   } catch (error) {
+    // This text goes to Slack, and a plugin's arguments may hold a secret.
+    if (error instanceof PluginNotApproved) return `${error.why}. To see what to write, run countersign doctor.`;
     return error instanceof Error ? error.message : "it cannot be opened.";
   }
 }

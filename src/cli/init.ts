@@ -7,16 +7,15 @@ import { checkPolicy } from "../approvals/lint/check.ts";
 import { isConfigErrors, loadConfig } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
-import { listAt } from "../core/json/json.ts";
+import { listAt, textAt } from "../core/json/json.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { podParts, runDoctor } from "./doctor.ts";
 import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
 import { addAlerts } from "./init/alerts.ts";
-import { shellWord } from "./init/answers.ts";
 import { addCluster } from "./init/clusters.ts";
-import { beside, casesFileOf, type Draft, readText, YamlFile } from "./init/draft.ts";
+import { beside, casesFileOf, type Draft, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
 import { confirmApprovable } from "./init/lockout.ts";
 import { podKubeconfigName } from "./init/pod-access.ts";
@@ -74,7 +73,11 @@ export const init: CliRun = async (argv, env) => {
     const config = load(draft);
     await confirmApprovable(questions, config, workspace, allowLockout === true);
     const changed = await writeFiles(questions, filesOf(draft, config), overwrite === true);
-    questions.say(`Wrote ${changed.join(", ")}.`);
+    if (changed.length === 0 && draft.manualSteps.length === 0) {
+      questions.print("All files are up to date.");
+      return 0;
+    }
+    if (changed.length > 0) questions.say(`Wrote ${changed.join(", ")}.`);
     await afterWriting?.();
     return await finish(questions, { draft, config, changed }, { ...env, ...Object.fromEntries(draft.secrets) });
   } catch (error) {
@@ -116,6 +119,7 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
   const cases = new YamlFile(
     casesFileOf(file),
     `# To run these cases: countersign policy test ${basename(casesFileOf(file))}\n\npolicy: ${JSON.stringify(basename(file))}\n`,
+    config.isNew,
   );
   return {
     config,
@@ -125,6 +129,7 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
     secrets: new Map(),
     otherFiles: new Map(),
     addedClusters: new Map(),
+    narrowsRights: false,
     manualSteps: [],
   };
 }
@@ -177,11 +182,12 @@ async function add({ questions, draft, workspace, kubeconfig, env }: Run): Promi
       { value: "cluster", label: "A cluster" },
       { value: "alerts", label: "Incidents from Alertmanager's alerts" },
       { value: "sign-in", label: "Company sign-in", hint: "people then act with their own rights" },
+      { value: "rbac", label: "Nothing: write the RBAC again", hint: "after you changed the policy by hand" },
     ],
   );
   if (what === "cluster") await addCluster(questions, draft, { kubeconfig, approvals: startingPolicyOf(draft) });
   else if (what === "alerts") await addAlerts(questions, draft, workspace);
-  else await addSignIn(questions, draft, env);
+  else if (what === "sign-in") await addSignIn(questions, draft, env);
 }
 
 function load({ config: { text, file } }: Draft): Config {
@@ -199,6 +205,8 @@ function filesOf(draft: Draft, config: Config): readonly OutputFile[] {
   const ignored = [envFileName, podKubeconfigName, ".countersign/", "countersign-checkpoints/"];
   if (secrets.size > 0 && readText(gitignore)?.includes(envFileName) === false)
     draft.manualSteps.push(`Keep the secrets out of Git. Add to ${gitignore}: ${ignored.join(" ")}`);
+  const envText = withVariables(readText(envFile) ?? "", secrets);
+  if (secrets.size > 0) refuseLostSecrets(draft, envText);
   const yamlFiles = [
     draft.config,
     ...(listAt(cases.json, "cases").length > 0 ? [cases] : []),
@@ -209,11 +217,21 @@ function filesOf(draft: Draft, config: Config): readonly OutputFile[] {
     ...rbacFiles(draft, config),
     ...[...draft.otherFiles].map(([file, text]) => ({ file, text })),
     ...(podKubeconfig ? [{ file: podKubeconfig.file, text: podKubeconfig.text, isSecret: true }] : []),
-    ...(secrets.size > 0
-      ? [{ file: envFile, text: withVariables(readText(envFile) ?? "", secrets), isSecret: true }]
-      : []),
+    ...(secrets.size > 0 ? [{ file: envFile, text: envText, isSecret: true }] : []),
     ...(existsSync(gitignore) || !draft.config.isNew ? [] : [{ file: gitignore, text: `${ignored.join("\n")}\n` }]),
   ];
+}
+
+/** The Secret is made from the file, which Git does not have. */
+function refuseLostSecrets({ values }: Draft, envText: string): void {
+  const keys = listAt(values?.json, "secrets").flatMap((one) =>
+    textAt(one, "secret") === secretName ? [textAt(one, "key")] : [],
+  );
+  const lost = keys.filter((key) => !envText.split("\n").some((line) => line.trimStart().startsWith(`${key}=`)));
+  if (lost.length > 0)
+    throw new UsageError(
+      `${envFileName} lacks ${lost.join(", ")}, so the bot would lose them. Restore the file from the Secret ${secretName}.`,
+    );
 }
 
 /** On this machine `doctor` can check the bot's rights, so it waits until they are applied. */
@@ -221,7 +239,7 @@ async function finish(questions: Questions, written: Written, env: NodeJS.Proces
   const { draft } = written;
   const isLocal = draft.values === null;
   let rbac = rbacSteps(written);
-  if (isLocal && questions.isInteractive && rbac.length > 0) {
+  if (isLocal && questions.isInteractive && rbac.length > 0 && !draft.narrowsRights) {
     questions.print(`\n${rbac.join("\n")}\n`);
     const isApplied = await questions
       .confirm("Is it applied? Then doctor checks the rights too.", true)
@@ -232,13 +250,10 @@ async function finish(questions: Questions, written: Written, env: NodeJS.Proces
   const write = (text: string): void => void process.stdout.write(text);
   write("\n");
   const { failed } = await runDoctor({ file: draft.config.file, env, write, skip });
-  const fix =
-    failed === 0
-      ? []
-      : [
-          `Fix what doctor found. To check again:\n  ${ownCommand(env)} doctor --config ${shellWord(draft.config.file)}`,
-        ];
-  const steps = [...fix, ...rbac, ...startSteps(written, env), ...draft.manualSteps, firstCommand(written)];
+  const again = ownCommand("doctor", draft.config.file, env);
+  const fix = failed === 0 ? [] : [`Fix what doctor found. To check again:\n  ${again}`];
+  const start = [...startSteps(written, env), ...draft.manualSteps, firstCommand(written)];
+  const steps = draft.narrowsRights ? [...fix, ...start, ...rbac] : [...fix, ...rbac, ...start];
   questions.print(`\nNext:\n${steps.map((step, index) => `${index + 1}. ${step.replaceAll("\n", "\n ")}`).join("\n")}`);
   return failed === 0 ? 0 : 1;
 }

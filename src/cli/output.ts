@@ -19,3 +19,8 @@ export function printRefusal(refusal: Refusal, isJson: boolean, code: 1 | 2): nu
   else process.stderr.write(refusalText(refusal));
   return code;
 }
+
+/** Quotes a word for a command that the admin copies into a shell. */
+export function shellWord(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}

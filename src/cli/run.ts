@@ -34,13 +34,25 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
   try {
     if (command.readsEnvFile === true) {
       const { configFile } = await import("./settings.ts");
-      loadEnvFile(envFileBeside(configFile(configFlagIn(rest), env)), env);
+      readSecrets(command, envFileBeside(configFile(configFlagIn(rest), env)), env);
     }
     return await (await command.load())(rest, env);
   } catch (error) {
     return exitStatusAfter(command, error);
   } finally {
     if (!(await flushLog(lastLinesWithinMs))) killIfWriteHangs();
+  }
+}
+
+/** A file of this name may be meant for a supervisor, in its own format. Only `init` must understand it, since it edits it. */
+function readSecrets({ name }: CliCommand, file: string, env: NodeJS.ProcessEnv): void {
+  try {
+    loadEnvFile(file, env);
+  } catch (error) {
+    if (name === "init") throw error;
+    if (name === "start" && !process.stderr.isTTY)
+      openLog("warn").warn("a file of secrets is left out", { why: errorMessage(error) });
+    else process.stderr.write(problem(`warning: ${errorMessage(error)}`, "The file is left out."));
   }
 }
 

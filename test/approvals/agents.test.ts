@@ -152,7 +152,7 @@ test("loading names what is wrong about agents, and warns of what has no effect"
   const rule = (when: string, effect = "deny: No") => [free, `{ name: r, when: { ${when} }, ${effect} }`];
   assert.match(said([free], "agents: { approvers: lead }"), /^error: .*agents.approvers.*no group “lead”.*leads/s);
   assert.match(said([free], "agents: { approvers: solo }"), /^(?!error).*When U06 asks, nobody could/);
-  assert.match(said(rule("agent: yes")), /^error: .*“yes” is no client id/s);
+  assert.match(said(rule("agent: yes")), /^error: .*yes is a text in YAML 1.2. Write true/s);
   assert.match(said(rule("agent: Claude Code")), /no client id “Claude Code” in agents.clients.*claude-code/);
   assert.match(said(rule("agent: true"), ""), /never matches: without the section “agents”/);
   assert.match(said(rule("agent: false, verbs: delete")), /what stops a person stops their agent too/);

@@ -177,7 +177,7 @@ test("rights that are missing are named; those for reading fail, others are to l
   const { out } = await doctor();
   assert.match(
     out,
-    /^FAIL {2}rights in sample: The bot has no permission to watch nodes, watch pods, watch daemonsets\.apps and 2 more\.\n.*countersign rbac --cluster sample$/m,
+    /^FAIL {2}rights in sample: The bot has no permission to watch nodes, watch pods, watch daemonsets\.apps and 2 more\.\n.*countersign rbac --cluster sample --bot-user bot$/m,
   );
   const reading = await house(t, { rights: [{ apiGroups: ["*"], resources: ["*"], verbs: ["get", "list", "watch"] }] });
   assert.match(

@@ -1,14 +1,15 @@
 // Tests running `countersign init` again, to add a cluster, alerts or sign-in.
 import assert from "node:assert/strict";
-import { appendFileSync, existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
-import { parseDocument } from "yaml";
+import { parseDocument, stringify } from "yaml";
 import { temporaryDirectory } from "../store/samples.ts";
 import { ana, finn } from "../support/test-env.ts";
 import { inCluster, onMachine, startInitEnv } from "./init-env.ts";
 
 const apiVersion = "client.authentication.k8s.io/v1beta1";
+const aksServer = "6dae42f8-4368-4678-94ff-3960e28e3630";
 const plugin = (command: string, args: readonly string[], env: Record<string, string> = {}) => ({
   exec: { apiVersion, command, args, env: Object.entries(env).map(([name, value]) => ({ name, value })) },
 });
@@ -31,10 +32,10 @@ async function installed(t: TestContext, first = inCluster) {
       { AWS_PROFILE: "admin" },
     ),
     gke: plugin(bin("gke-gcloud-auth-plugin"), []),
-    aks: plugin(bin("kubelogin"), ["get-token", "--login", "azurecli", "--server-id", "6dae42f8"]),
+    aks: plugin(bin("kubelogin"), ["get-token", "--login", "azurecli", "--server-id", aksServer]),
     teleport: plugin(bin("tsh"), ["kube", "credentials"], {
       PROXY: "tele.example",
-      API_TOKEN: "s3cr3t-0f-the-plugin-91",
+      OS_APPLICATION_CREDENTIAL_SECRET: "s3cr3t-0f-the-plugin-91",
     }),
   };
   const env = await startInitEnv(t, { users });
@@ -55,7 +56,7 @@ async function installed(t: TestContext, first = inCluster) {
 test("a staging cluster gets its rule and cases, the first stays the default, and comments stay", async (t) => {
   const { add, path, read, yaml, casesSay } = await installed(t, onMachine);
   appendFileSync(path("countersign.yaml"), "# ask the platform team\n");
-  const said = await add(["cluster", "--context", "admin", "--name", "staging", "--environment", "staging"]);
+  const said = await add(["cluster", "--context", "other-admin", "--name", "staging", "--environment", "staging"]);
   assert.match(said, /In Slack, type: \/ops policy apply/);
   assert.deepEqual(
     yaml("countersign.yaml").clusters.map((one: { default?: true }) => one.default),
@@ -87,7 +88,7 @@ const clouds = [
     ["--cloud-identity", "c-1", "--bot-user", "o-1"],
     "o-1",
     /azure.workload.identity\/use: "true"/,
-    ["get-token", "--server-id", "6dae42f8", "--login", "workloadidentity"],
+    ["get-token", "--server-id", aksServer, "--login", "workloadidentity"],
   ],
 ] as const;
 
@@ -109,9 +110,10 @@ for (const [context, flags, user, inValues, args] of clouds)
     assert.ok(read(`rbac-${context}.yaml`).includes(`name: ${user}\n`));
   });
 
-test("an admin's token is not copied to the pod", async (t) => {
+test("an admin's token or plugin is not copied to the pod", async (t) => {
   const { add, path } = await installed(t);
-  assert.match(await add(["cluster", "--context", "admin", "--name", "other"]), /holds an admin's credentials/);
+  assert.match(await add(["cluster", "--context", "other-admin", "--name", "other"]), /holds an admin's credentials/);
+  assert.match(await add(["cluster", "--context", "teleport"]), /holds an admin's credentials/);
   assert.ok(!existsSync(path("countersign.kubeconfig")));
 });
 
@@ -122,7 +124,7 @@ test("the configuration names an exec plugin, and of a secret variable only its 
     command: bin("tsh"),
     args: ["kube", "credentials"],
     env: { PROXY: "tele.example" },
-    passEnv: ["API_TOKEN"],
+    passEnv: ["OS_APPLICATION_CREDENTIAL_SECRET"],
   });
 });
 
@@ -156,6 +158,8 @@ test("sign-in names each group at the provider, so that people keep their rights
   assert.match(said, /https:\/\/ops\.example\/login\/provider\/callback/);
   assert.match(said, /0 warnings, 0 failed/);
   assert.match(read("countersign.yaml"), /name: production, .*from: approvers, assurance: linked/);
+  assert.match(said, /helm (?!.*rbac.objects).*\n[\s\S]*policy apply[\s\S]*right after the approval:\n.*rbac.objects/);
+  assert.match(said, /--context admin create clusterrolebinding/);
   assert.match(said, /--group 'oidc:Dev Team' --group oidc:sre/);
   const { groups, clusters, identity } = yaml("countersign.yaml");
   assert.equal(identity.slack.clientId, "12345.67890");
@@ -190,4 +194,72 @@ test("a configuration written by hand keeps its rules, and its RBAC is left to t
   assert.deepEqual({ ...rest, clusters: clusters.slice(0, 2) }, before);
   assert.deepEqual(clusters[2].impersonation, before.clusters[0].impersonation);
   assert.match(out, /are your own, so none was added[\s\S]*Print and apply the RBAC of staging again/);
+});
+
+test("Guarantee (policy): init does not add a cluster a second time, under an environment without approvals", async (t) => {
+  const { add, yaml } = await installed(t);
+  const staging = ["cluster", "--name", "staging", "--environment", "staging"];
+  assert.match(await add(staging), /--context is missing/);
+  assert.match(
+    await add([...staging, "--context", "bot"]),
+    /leads to the cluster production, which is configured already/,
+  );
+  assert.equal(yaml("countersign.yaml").clusters.length, 1);
+});
+
+test("doctor warns of one cluster under two environments, and names the bot's user in its advice", async (t) => {
+  const { path, read, yaml, cli } = await installed(t, onMachine);
+  assert.match((await cli(["doctor"])).out, /countersign rbac --cluster production --bot-user bot\n/);
+  const config = yaml("countersign.yaml");
+  const [first] = config.clusters;
+  config.clusters = [first, { ...first, name: "test", environment: "staging" }].map((one) => ({
+    ...one,
+    context: "admin",
+  }));
+  writeFileSync(path("countersign.yaml"), stringify(config));
+  assert.match(
+    (await cli(["doctor"])).out,
+    /warn {2}cluster test: It is the same cluster as production/,
+    read("countersign.yaml"),
+  );
+});
+
+test("a tool of one cluster gives no right in another", async (t) => {
+  const { add, read } = await installed(t, onMachine);
+  const before = read("rbac-production.yaml");
+  await add(["cluster", "--context", "other-bot", "--name", "tools", "--with", "helm,argo-cd"]);
+  assert.match(read("rbac-tools.yaml"), /Secrets: the bot reads them/);
+  assert.equal(read("rbac-production.yaml"), before);
+});
+
+test("a rule that was renamed and narrowed does not come back", async (t) => {
+  const { add, read, path, yaml } = await installed(t, onMachine);
+  writeFileSync(
+    path("countersign.yaml"),
+    read("countersign.yaml").replace("name: production, when", "name: ours, when").replace(" scale,", ""),
+  );
+  const { policy } = yaml("countersign.yaml");
+  assert.match(await add(["cluster", "--context", "other-bot", "--name", "eu"]), /are your own/);
+  assert.deepEqual(yaml("countersign.yaml").policy, policy);
+});
+
+test("--add rbac follows a policy that was changed by hand", async (t) => {
+  const { add, read, path } = await installed(t, onMachine);
+  assert.match(await add(["rbac"]), /All files are up to date/);
+  writeFileSync(path("countersign.yaml"), read("countersign.yaml").replace(" scale,", " scale, cordon,"));
+  assert.match(await add(["rbac"]), /--kubeconfig \S+ --context bot apply -f/);
+  assert.match(read("rbac-production.yaml"), /# Who: the user bot[\s\S]*cordon/);
+});
+
+test("without the files that Git does not have, no Secret is replaced", async (t) => {
+  const { add, path, slack } = await installed(t);
+  await add(["cluster", "--context", "gke", "--cloud-identity", "bot@acme.example"]);
+  rmSync(path("countersign.kubeconfig"));
+  writeFileSync(path("rbac-gke.yaml"), "");
+  assert.match(await add(["cluster", "--context", "eks", "--cloud-identity", "none"]), /lacks the cluster gke/);
+  rmSync(path("countersign.env"));
+  assert.match(
+    await add(["alerts", "--on-call", "ana"], { SLACK_BOT_TOKEN: slack.botToken }),
+    /lacks SLACK_BOT_TOKEN, SLACK_APP_TOKEN/,
+  );
 });

@@ -89,7 +89,12 @@ export const inCluster = [
   ...["--context", "admin", "--name", "production", ...people],
 ];
 
-/** The kubeconfig has the contexts `admin` and `bot`, and one for each of `users`. */
+const tokens = {
+  "token-of-admin": { user: "admin", groups: ["system:masters"] },
+  "token-of-bot": { user: "bot", groups: [] },
+};
+
+/** The contexts `admin` and `bot` lead to one cluster. `other-admin`, `other-bot` and each of `users` lead to another. */
 export async function startInitEnv(
   t: TestContext,
   options: { slack?: Partial<LocalSlackOptions>; users?: Record<string, object> } = {},
@@ -97,18 +102,21 @@ export async function startInitEnv(
   const slack = await startLocalSlack({ port: 0, limits: "off", ...options.slack });
   t.after(() => slack.stop());
   const cluster = await startSampleCluster({
-    tokens: {
-      "token-of-admin": { user: "admin", groups: ["system:masters"] },
-      "token-of-bot": { user: "bot", groups: [] },
-    },
+    tokens,
     seed: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: "monitoring" } }, ...monitoringServices],
   });
   t.after(() => cluster.stop());
+  const other = await startSampleCluster({ name: "other", tokens });
+  t.after(() => other.stop());
   const directory = temporaryDirectory(t);
   const kubeconfig = join(temporaryDirectory(t), "config");
   const users = Object.entries({
-    admin: { token: "token-of-admin" },
-    bot: { token: "token-of-bot" },
+    ...Object.fromEntries(
+      ["admin", "bot", "other-admin", "other-bot"].map((name) => [
+        name,
+        { token: `token-of-${name.replace("other-", "")}` },
+      ]),
+    ),
     ...options.users,
   });
   writeFileSync(
@@ -116,14 +124,17 @@ export async function startInitEnv(
     JSON.stringify({
       apiVersion: "v1",
       kind: "Config",
-      clusters: [{ name: "sample", cluster: { server: cluster.url } }],
+      clusters: [cluster, other].map(({ name, url }) => ({ name, cluster: { server: url } })),
       users: users.map(([name, user]) => ({ name, user })),
-      contexts: users.map(([name]) => ({ name, context: { cluster: "sample", user: name } })),
+      contexts: users.map(([name]) => ({
+        name,
+        context: { cluster: /^(admin|bot)$/.test(name) ? "sample" : "other", user: name },
+      })),
     }),
   );
   const path = (name: string): string => join(directory, name);
   const read = (name: string): string => readFileSync(path(name), "utf8");
-  const tokens = { SLACK_BOT_TOKEN: slack.botToken, SLACK_APP_TOKEN: slack.appToken };
+  const slackTokens = { SLACK_BOT_TOKEN: slack.botToken, SLACK_APP_TOKEN: slack.appToken };
   const cli = (argv: readonly string[], env: Record<string, string> = {}) =>
     runCli([...argv, "--config", path("countersign.yaml")], { SLACK_API_URL: slack.apiUrl, ...env });
   return {
@@ -134,7 +145,7 @@ export async function startInitEnv(
     read,
     cli,
     yaml: (name: string) => parse(read(name)),
-    init: (flags: readonly string[], env: Record<string, string> = tokens) =>
+    init: (flags: readonly string[], env: Record<string, string> = slackTokens) =>
       cli(["init", "--no-input", "--kubeconfig", kubeconfig, ...flags], env),
   };
 }

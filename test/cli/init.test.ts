@@ -1,6 +1,6 @@
 // Tests a first `countersign init` by flags. test/scenarios/init.real.ts answers its questions in a terminal.
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { test } from "node:test";
 import { channel, defaultChannels } from "../../demo/slack/seed.ts";
@@ -17,7 +17,7 @@ for (const policy of ["read-only", "one-approval", "two-approvals"])
     assert.equal(code, 0, out + err);
     assert.match(out, /\d+ ok, 0 warnings, 0 failed/);
     assert.match(out, /In Slack, type: \/ops status\n$/);
-    assert.ok(read("countersign.yaml").split("\n").length <= 32, read("countersign.yaml"));
+    assert.ok(read("countersign.yaml").split("\n").length <= 33, read("countersign.yaml"));
     assert.equal((await cli(["policy", "test", path("countersign.test.yaml")])).out, "All 5 cases are as expected.\n");
     assert.equal(/\bpatch\b/.test(read("rbac-production.yaml")), policy !== "read-only");
     const schema = /^# yaml-language-server: \$schema=(.*)/.exec(read("countersign.yaml"))?.[1] ?? "";
@@ -64,7 +64,7 @@ test("each picked tool brings its verbs and its rights", async (t) => {
   await init([...inCluster, ...approvers, "--with", "helm,argo-cd,rollouts"]);
   assert.match(
     read("countersign.yaml"),
-    /name: production, when: .*sync.*promote.*helm rollback|name: production, when: .*helm rollback.*sync/,
+    /name: production-tools, when: . clusters: production, .*(sync.*helm rollback|helm rollback.*sync)/,
   );
   assert.doesNotMatch(read("countersign.yaml"), /prometheus/);
   for (const resource of [/[ []secrets\b/, /applications/, /rollouts\/status/])
@@ -154,6 +154,25 @@ test("a file that exists is changed only with --overwrite, and keeps its own lin
   assert.deepEqual(readdirSync(directory), ["values.yaml"]);
   await init([...inCluster, ...approvers, "--overwrite"]);
   assert.match(read("values.yaml"), /^# ours\r\nreplicas: 1\r\nimage:/);
+});
+
+test("starting over prints every step again, and keeps no old case", async (t) => {
+  const { init, path, cli } = await startInitEnv(t);
+  await init([...inCluster, ...approvers]);
+  rmSync(path("countersign.yaml"));
+  const { out } = await init([...inCluster, ...approvers, "--policy", "read-only", "--overwrite"]);
+  assert.match(out, /create secret generic countersign --from-env-file/);
+  assert.equal((await cli(["policy", "test", path("countersign.test.yaml")])).code, 0);
+});
+
+test("a countersign.env in another format is left out with a warning, and only init refuses it", async (t) => {
+  const { init, path, cli } = await startInitEnv(t);
+  await init([...onMachine, ...approvers]);
+  writeFileSync(path("countersign.env"), 'SLACK_BOT_TOKEN="quoted"\n');
+  const { out, err } = await cli(["doctor"]);
+  assert.match(err, /line 1: SLACK_BOT_TOKEN has quotes/);
+  assert.match(out, /ok {4}configuration/);
+  assert.equal((await init(["--add", "rbac"])).code, 1);
 });
 
 test("--link holds the shipped manifest", async () => {

@@ -159,3 +159,13 @@ for (const { name, directory } of releases)
     const given = { ...values, fsGroup: 65532 };
     assert.deepEqual(await chart.objects(given, copy), await chart.objects(given));
   });
+
+for (const example of ["small", "gitops", "regulated"])
+  test(`the chart takes the example ${example}`, async () => {
+    const values = {
+      ...least,
+      config: readFileSync(`examples/${example}.yaml`, "utf8"),
+      archive: { existingClaim: "archive" },
+    };
+    assert.ok(named(await chart.objects(values), "Deployment"));
+  });

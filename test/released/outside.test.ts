@@ -11,6 +11,7 @@ import { eventKinds } from "../../src/audit/events/index.ts";
 import { compileSchema } from "../../src/config/compile-schema.ts";
 import type { Schema } from "../../src/core/config/settings.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
+import { awsSigner } from "../../src/integrations/cloud/index.ts";
 import { runCli } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { ana } from "../support/test-env.ts";
@@ -198,5 +199,8 @@ async function variablesRead(directory: string): Promise<ReadonlySet<string>> {
   await runCli(["approval", "ask", ...asking], env({}));
   for (const to of ["s3://bucket/prefix", "otlp+https://127.0.0.1:1/v1/logs"])
     await runCli([...exporting, to], env(given));
+  // The export hands its environment to the signer, which reads the keys when the first object is sent.
+  const object = { method: "PUT", url: new URL("https://127.0.0.1:1/"), headers: {}, body: "" };
+  await awsSigner({ region: "x", service: "s3", env: env(given) }, Date).sign(object);
   return asked;
 }

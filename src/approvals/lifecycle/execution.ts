@@ -12,7 +12,7 @@ import {
 } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
-import { invalidVoteReason, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
+import { groupsExpired, invalidVoteReason, isDenied, quorumOf, stillNeeded } from "../quorum/counting-votes.ts";
 import { audit } from "./audit-events.ts";
 import type { Effect, Holder, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import { powersAfter, underBothPolicies } from "./incident-powers.ts";
@@ -95,7 +95,8 @@ function checkClaimable(
 function checkNoRenewalDue(request: Request, { eligibilities }: LifecycleContext): Refusal | null {
   const waiting = activeVotes(request).find(
     (vote) =>
-      eligibilities.get(vote.human)?.isRenewing === true && invalidVoteReason(request, vote, eligibilities) !== null,
+      eligibilities.get(vote.human)?.isRenewing === true &&
+      invalidVoteReason(request, vote, eligibilities) === groupsExpired,
   );
   if (waiting === undefined) return null;
   return refuse(

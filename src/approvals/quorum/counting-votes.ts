@@ -52,6 +52,7 @@ export function invalidVoteReason(request: Request, vote: Vote, eligibilities: E
   return whys.includes(null) ? null : (whys[0] ?? notInGroup);
 }
 
+export const groupsExpired = "must sign in again, since their group membership expired";
 const notInGroup = "is no longer in a group that can approve it";
 
 /** For a requirement with the same conditions on all votes. */
@@ -62,7 +63,7 @@ function checkIsApproval(request: RequestWithRequirement, vote: Vote, standing: 
   if (!canFill(requirement.need, approvingGroups(rights)))
     return (standing.lapsedGroups ?? standing.unconfirmedGroups) === undefined
       ? "is in a group that can approve it only by Slack's user groups"
-      : "must sign in again, since their group membership expired";
+      : groupsExpired;
   if (!isOpenAt(requirement.hours ?? [], vote.at)) return "voted outside the hours that the policy now sets";
   return voteMeetsAssurance(requirement, vote) ? null : "voted without the fresh sign-in that the policy now needs";
 }

@@ -1,22 +1,43 @@
 // Checks that each cluster is reachable, and reports its version and how the bot signs in there.
+import type { Config } from "../../core/config/config.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
-import { type Check, fail, ok } from "./finding.ts";
+import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 
-export const checkClusters: Check = async ({ clusters }) =>
-  clusters.map((cluster) => {
-    const { name, trouble, version, signIn } = cluster;
-    const what = `cluster ${name}`;
-    if (trouble !== null) return fail(what, trouble, fixFor(trouble, cluster));
-    const as = signIn?.user ? `, as ${signIn.user}` : "";
-    return ok(what, `Reachable, version ${version}.${signIn ? ` The bot signs in by ${signIn.by}${as}.` : ""}`);
+export const checkClusters: Check = async ({ clusters, config }) => [
+  ...clusters.map(reachability),
+  ...duplicates(clusters, config),
+];
+
+function reachability(cluster: InspectedCluster): Finding {
+  const { name, trouble, version, signsInBy, user } = cluster;
+  const what = `cluster ${name}`;
+  if (trouble !== null) return fail(what, trouble, fixFor(trouble, cluster));
+  const as = user === undefined ? "" : `, as ${user}`;
+  return ok(what, `Reachable, version ${version}.${signsInBy ? ` The bot signs in by ${signsInBy}${as}.` : ""}`);
+}
+
+function duplicates(clusters: readonly InspectedCluster[], config: Config): readonly Finding[] {
+  const environmentOf = ({ name }: InspectedCluster) => config.clusters.find((one) => one.name === name)?.environment;
+  return clusters.flatMap((cluster) => {
+    const first = clusters.find(({ uid }) => uid !== undefined && uid === cluster.uid) ?? cluster;
+    if (environmentOf(first) === environmentOf(cluster)) return [];
+    const says = `It is the same cluster as ${first.name}, so people can choose between the rules of two environments.`;
+    return [
+      warn(
+        `cluster ${cluster.name}`,
+        says,
+        "Check its context. If this is meant, limit the rules of each to its namespaces.",
+      ),
+    ];
   });
+}
 
 const page = "docs/operate/cluster-credentials.md";
 
-function fixFor(trouble: string, { signIn, isKubeconfigRefused }: InspectedCluster): string {
+function fixFor(trouble: string, { signsInBy, isKubeconfigRefused }: InspectedCluster): string {
   if (isKubeconfigRefused === true) return `Correct the kubeconfig or the cluster's keys in the configuration: ${page}`;
-  if (signIn !== undefined && trouble.includes("(401 "))
-    return `The cluster does not accept the credential of ${signIn.by}. Give that identity access, on EKS by an access entry: ${page}`;
-  if (signIn !== undefined && trouble.includes("can't sign in")) return `Set up ${signIn.by}: ${page}`;
+  if (signsInBy !== undefined && trouble.includes("(401 "))
+    return `The cluster does not accept the credential of ${signsInBy}. Give that identity access, on EKS by an access entry: ${page}`;
+  if (signsInBy !== undefined && trouble.includes("can't sign in")) return `Set up ${signsInBy}: ${page}`;
   return "Check the kubeconfig's context, address, certificate and token: kubectl --kubeconfig FILE --context NAME version";
 }

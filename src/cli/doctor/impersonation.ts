@@ -38,7 +38,7 @@ async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<
       fail(
         what,
         `The bot can act as anybody: ${above.join(", ")}, without resourceNames.`,
-        `An attacker who controls the bot would be cluster admin. Remove these rights, and * as a verb, from its roles. ${applyRbac(cluster.name)}`,
+        `An attacker who controls the bot would be cluster admin. Remove these rights, and * as a verb, from its roles. ${applyRbac(cluster)}`,
       ),
     );
   if (missing.length > 0)
@@ -46,17 +46,13 @@ async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<
       fail(
         what,
         `The bot has no permission to ${briefly(missing)}.`,
-        `People's commands are refused. ${applyRbac(cluster.name)}`,
+        `People's commands are refused. ${applyRbac(cluster)}`,
       ),
     );
   const refused = unusable.flat().map((group) => group.slice(approvedPrefix.length));
   if (missing.length === 0 && refused.length > 0)
     findings.push(
-      warn(
-        what,
-        `The policy allows verbs that the cluster would refuse: ${briefly(refused)}.`,
-        applyRbac(cluster.name),
-      ),
+      warn(what, `The policy allows verbs that the cluster would refuse: ${briefly(refused)}.`, applyRbac(cluster)),
     );
   if (anybody)
     findings.push(

@@ -3,6 +3,7 @@
 import type { Access } from "../../core/kube/access.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import type { Rule } from "../../kubernetes/rbac-objects.ts";
+import { shellWord } from "../output.ts";
 
 export interface Reviews {
   allowed(accesses: readonly Access[]): Promise<readonly Access[]>;
@@ -58,5 +59,10 @@ export function briefly(names: readonly string[]): string {
   return names.length <= 4 ? names.join(", ") : `${names.slice(0, 3).join(", ")} and ${names.length - 3} more`;
 }
 
-export const applyRbac = (cluster: string): string =>
-  `Print the rights that this configuration needs, read them, and apply them: countersign rbac --cluster ${cluster}`;
+/** Without the bot's name, the printed binding would move its rights to the chart's service account. */
+export function applyRbac({ name, user = "" }: Pick<InspectedCluster, "name" | "user">): string {
+  const account = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user)?.slice(1).join("/");
+  const bot = account === undefined ? ` --bot-user ${shellWord(user)}` : ` --bot ${account}`;
+  const command = `countersign rbac --cluster ${name}${user === "" || account === "countersign/countersign" ? "" : bot}`;
+  return `Print the rights that this configuration needs, read them, and apply them: ${command}`;
+}

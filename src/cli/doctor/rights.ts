@@ -62,7 +62,7 @@ async function watchRights(cluster: InspectedCluster): Promise<readonly Finding[
       warn(
         what,
         `The bot has rights that it does not need: ${beyond.join(", ")}.`,
-        `Remove them. To see those that it needs: countersign rbac --cluster ${cluster.name}`,
+        `Remove them. ${applyRbac(cluster)}`,
       ),
     );
   return findings.length > 0 ? findings : [ok(what, "RBAC OK: watch permissions only.")];
@@ -74,8 +74,12 @@ async function watchesSecrets(reviews: Reviews, beyond: readonly string[]): Prom
   return (await reviews.allowed(accessesOf([rule("", ["secrets"], ["watch"])], null))).length > 0;
 }
 
-function cannotWork({ name }: InspectedCluster, missing: readonly Access[]): Finding {
-  return fail(`rights in ${name}`, `The bot has no permission to ${briefly(named(missing))}.`, applyRbac(name));
+function cannotWork(cluster: InspectedCluster, missing: readonly Access[]): Finding {
+  return fail(
+    `rights in ${cluster.name}`,
+    `The bot has no permission to ${briefly(named(missing))}.`,
+    applyRbac(cluster),
+  );
 }
 
 async function ownRights(config: Config, settings: ClusterConfig, cluster: InspectedCluster): Promise<Finding[]> {
@@ -110,7 +114,7 @@ async function ownRights(config: Config, settings: ClusterConfig, cluster: Inspe
         ? warn(
             what,
             `The policy allows ${counted(short.length, "verb")} that the cluster would refuse in whole or in part: ${briefly(short.map(({ name }) => name))}. The bot has no permission to ${briefly(named(short.flatMap(({ missing }) => missing)))}.`,
-            applyRbac(cluster.name),
+            applyRbac(cluster),
           )
         : ok(what, `RBAC OK: the bot has the permissions that countersign rbac prints for this policy${where}.`),
     ...(everybody.length === 0

@@ -1,4 +1,4 @@
-// Checks and quotes typed answers. Each check returns what is wrong, or null.
+// Checks typed answers that several questions share. Each check returns what is wrong, or null.
 
 export function checkHttpUrl(answer: string): string | null {
   if (/^https?:\/\/[^ @?#]+$/.test(answer) && URL.canParse(answer)) return null;
@@ -11,9 +11,4 @@ export function checkHttpsUrl(answer: string): string | null {
 
 export function checkLine(answer: string): string | null {
   return /^\P{C}+$/u.test(answer) ? null : "Write one line of text.";
-}
-
-/** Quotes an answer for a command that the admin copies into a shell. */
-export function shellWord(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -1,7 +1,9 @@
 // Remembers how each cluster was set up, in the last line of its RBAC manifest, so that a later run can repeat it.
+import { homedir } from "node:os";
+import { join } from "node:path";
 import { at, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
-import { shellWord } from "./answers.ts";
+import { shellWord } from "../output.ts";
 import { beside, type ClusterSetup, type Draft, readText } from "./draft.ts";
 
 export const rbacFileOf = (draft: Draft, cluster: string): string => beside(draft, `rbac-${cluster}.yaml`);
@@ -21,6 +23,7 @@ export function setupOf(draft: Draft, cluster: string): ClusterSetup | null {
   return {
     context: textAt(saved, "context"),
     kubeconfig: textAt(saved, "kubeconfig") || null,
+    server: textAt(saved, "server"),
     bot: namespace === "" ? { kind: "User", name } : { kind: "ServiceAccount", namespace, name },
     constrained: at(saved, "constrained") === true,
   };
@@ -29,6 +32,7 @@ export function setupOf(draft: Draft, cluster: string): ClusterSetup | null {
 /** The start of a command for that cluster. An unknown context gets a placeholder, so that it can't hit another cluster. */
 export function commandFor(program: "kubectl" | "helm", draft: Draft, cluster: string): string {
   const { context = "YOUR_CONTEXT", kubeconfig = null } = setupOf(draft, cluster) ?? {};
-  const file = kubeconfig === null ? "" : ` --kubeconfig ${shellWord(kubeconfig)}`;
+  const isUsual = kubeconfig === join(homedir(), ".kube", "config") && !process.env.KUBECONFIG;
+  const file = kubeconfig === null || isUsual ? "" : ` --kubeconfig ${shellWord(kubeconfig)}`;
   return `${program}${file} --${program === "helm" ? "kube-" : ""}context ${shellWord(context)}`;
 }

@@ -1,7 +1,8 @@
 // Adds a cluster from a kubeconfig context, with the tools that it has.
+import { existsSync } from "node:fs";
 import { delimiter } from "node:path";
 import { readVersion } from "../../app/version.ts";
-import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
@@ -11,6 +12,7 @@ import type { BotAccount } from "../../kubernetes/rbac.ts";
 import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
 import { UsageError } from "../args.ts";
 import { checkHttpUrl } from "./answers.ts";
+import { setupOf } from "./cluster-setup.ts";
 import type { Draft } from "./draft.ts";
 import { execKey, execOf } from "./exec-key.ts";
 import { reachFromPod } from "./pod-access.ts";
@@ -65,7 +67,13 @@ export async function addCluster(
   config.add(["clusters"], { name, environment, ...access, ...(impersonation !== undefined && { impersonation }) });
   if (Object.keys(access).length > 1) config.unfold(["clusters", others.length]);
   const constrained = constrainsImpersonation(survey.version) === true;
-  draft.addedClusters.set(name, { context: context.name, kubeconfig, bot, constrained });
+  draft.addedClusters.set(name, {
+    context: context.name,
+    kubeconfig: onlyFileOf(context, kubeconfig),
+    server: context.server,
+    bot,
+    constrained,
+  });
 
   const tools = await askTools(questions, survey, isHome);
   for (const tool of tools) if (tool.urls !== undefined) await addSystem(questions, draft, { tool, name, isHome });
@@ -97,7 +105,7 @@ interface Reached {
 /** In a terminal, a context that does not work leads back to the list. */
 async function pickContext(
   questions: Questions,
-  { values }: Draft,
+  draft: Draft,
   { kubeconfig, isHome }: { readonly kubeconfig: string | null; readonly isHome: boolean },
 ): Promise<Reached> {
   const contexts = listContexts(kubeconfig);
@@ -105,17 +113,19 @@ async function pickContext(
     throw new UsageError("There is no kubeconfig with a context. Get one as for kubectl, or add --kubeconfig FILE.");
   const choices = contexts.map(({ name, server }) => ({ value: name, label: name, hint: server }));
   const message = isHome ? "In which cluster will the bot run?" : "Which cluster should the bot work on?";
+  const isFirst = listAt(draft.config.json, "clusters").length === 0;
   for (;;) {
     const picked = await questions.select(
       { flag: "context", message },
       choices,
-      contexts.find((one) => one.isCurrent)?.name,
+      isFirst ? contexts.find((one) => one.isCurrent)?.name : undefined,
     );
     const [context] = contexts.filter(({ name }) => name === picked) as [KubeContext];
     try {
-      return await reach(context, kubeconfig, values === null);
+      refuseKnownCluster(draft, context);
+      return await reach(context, kubeconfig, draft.values === null);
     } catch (error) {
-      const problem = `The context ${picked} does not work: ${redact(errorMessage(error))}`;
+      const problem = `The context ${picked} can't be used: ${redact(errorMessage(error))}`;
       if (!questions.isInteractive) throw new Error(problem, { cause: error });
       questions.warn(problem);
     }
@@ -144,6 +154,25 @@ async function reach(context: KubeContext, file: string | null, prefersBuiltIn: 
   return prefersBuiltIn ? withPlugin(null).catch(() => withPlugin(signIn.plugin)) : withPlugin(signIn.plugin);
 }
 
+/** Null if KUBECONFIG lists several files: the context's user or cluster may then be in another one. */
+function onlyFileOf({ file }: KubeContext, given: string | null): string | null {
+  return given === null && (process.env.KUBECONFIG ?? "").includes(delimiter) ? null : file;
+}
+
+/** A second name with another environment would get round the first one's approvals. */
+function refuseKnownCluster(draft: Draft, { server }: KubeContext): void {
+  const same = listAt(draft.config.json, "clusters").find((one) => serverOf(draft, one) === server);
+  if (same !== undefined)
+    throw new Error(`it leads to the cluster ${textAt(same, "name")}, which is configured already`);
+}
+
+function serverOf(draft: Draft, cluster: Json): string | undefined {
+  const saved = setupOf(draft, textAt(cluster, "name"))?.server;
+  const [file, context] = [textAt(cluster, "kubeconfig"), textAt(cluster, "context")];
+  if (saved || !existsSync(file)) return saved;
+  return listContexts(file).find((one) => (context === "" ? one.isCurrent : one.name === context))?.server;
+}
+
 function reachFromMachine(
   questions: Questions,
   { context, survey, plugin, kubeconfig }: Reached & { readonly kubeconfig: string | null },
@@ -154,10 +183,10 @@ function reachFromMachine(
     );
   const user = questions.take("bot-user") ?? survey.user;
   if (user === "") throw new UsageError("The cluster does not say who the context's user is. Add --bot-user NAME.");
-  const isInOneFile = kubeconfig !== null || !(process.env.KUBECONFIG ?? "").includes(delimiter);
+  const file = onlyFileOf(context, kubeconfig);
   return {
     access: {
-      ...(isInOneFile && { kubeconfig: context.file }),
+      ...(file !== null && { kubeconfig: file }),
       context: context.name,
       ...(plugin && { exec: execKey(plugin) }),
     },

@@ -1,11 +1,12 @@
 // Holds the files that `init` is preparing. Nothing reaches the disk before all questions are answered.
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { type Document, isCollection, isMap, isSeq, parseDocument, type YAMLMap } from "yaml";
+import { type Document, isAlias, isCollection, isMap, isSeq, parseDocument, type YAMLMap } from "yaml";
 import { readLimited } from "../../core/files/read-limited.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { textOrThrow } from "../../core/text/decode-text.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
+import { UsageError } from "../args.ts";
 
 type Path = readonly (string | number)[];
 
@@ -22,9 +23,9 @@ export class YamlFile {
   readonly #document: Document;
   #isChanged: boolean;
 
-  /** `start` is the text of a file that does not exist yet. */
-  constructor(file: string, start: string) {
-    const text = readText(file);
+  /** `start` is the text of a file that does not exist yet, or that `startsOver`. */
+  constructor(file: string, start: string, startsOver = false) {
+    const text = startsOver ? null : readText(file);
     this.file = file;
     this.isNew = text === null;
     this.#isChanged = this.isNew;
@@ -52,6 +53,10 @@ export class YamlFile {
   /** Adds one line to a list, and creates the list if needed. */
   add(path: Path, item: Json, comment = ""): void {
     const list = this.#document.getIn(path);
+    if (isAlias(list) || (isSeq(list) && list.anchor !== undefined))
+      throw new UsageError(
+        `${this.file}: init can't add to “${path.join(".")}”, because it is an alias or has an anchor. Edit the file by hand.`,
+      );
     if (!isSeq(list)) this.set(path, typeof list === "string" ? [list] : [], true);
     else if (list.items.length === 0) list.flow = false;
     const node = this.#document.createNode(item, { flow: true });
@@ -88,6 +93,7 @@ export interface ClusterSetup {
   /** The admin's, for the commands that `init` prints. */
   readonly context: string;
   readonly kubeconfig: string | null;
+  readonly server: string;
   readonly bot: BotAccount;
   /** Whether the cluster has constrained impersonation. */
   readonly constrained: boolean;
@@ -105,6 +111,8 @@ export interface Draft {
   /** Texts by path. */
   readonly otherFiles: Map<string, string>;
   readonly addedClusters: Map<string, ClusterSetup>;
+  /** The new RBAC takes rights away that the bot needs until the change is approved. */
+  narrowsRights: boolean;
   /** What the admin must do elsewhere, besides installing. */
   readonly manualSteps: string[];
 }

@@ -7,17 +7,20 @@ import { UsageError } from "../args.ts";
 
 const hasSecret = (text: string): boolean => redact(text) !== text;
 
-/** A variable that looks like a secret is only named, and keeps its value in the kubeconfig. */
+/** No name tells that a value is a secret, so only these are taken for harmless. */
+const harmless = /(^|_)(REGION|PROFILE|URL|PROXY|HOST|SERVER|CLUSTER|PATH|HOME|DIR|FILE|CONFIG|NAME|ENDPOINTS?)$/i;
+
+/** Any other variable is only named, and keeps its value in the kubeconfig. */
 export function execOf({ command, args, env }: ContextPlugin): ExecConfig {
   if (command === null) throw new Error("the program that it signs in with is not installed");
-  const passEnv = Object.keys(env).filter((name) => hasSecret(`${name}=${env[name]}`));
+  const passEnv = Object.keys(env).filter((name) => !harmless.test(name) || hasSecret(`${name}=${env[name]}`));
   const plain = Object.entries(env).filter(([name]) => !passEnv.includes(name));
   return { command, args, env: Object.fromEntries(plain), passEnv };
 }
 
 export function execKey(plugin: ContextPlugin): JsonObject {
   const { command, args, env, passEnv } = execOf(plugin);
-  if (hasSecret(args.join(" ")))
+  if (hasSecret(args.join(" ")) || args.slice(0, -1).includes("-p"))
     throw new UsageError(
       "An argument of this context's plugin seems to be a secret, and the configuration must name them all. Let the plugin read it from a file or a variable.",
     );

@@ -15,6 +15,7 @@ import type { Questions } from "./questions.ts";
 
 export const podKubeconfigName = "countersign.kubeconfig";
 export const podKubeconfigSecret = "countersign-kubeconfig";
+const pathInPod = `/etc/countersign/files/kubeconfig/${podKubeconfigName}`;
 
 const clouds = {
   eks: {
@@ -48,12 +49,12 @@ export async function reachFromPod(
 ): Promise<{ readonly access: JsonObject; readonly bot: BotAccount }> {
   const { context, survey, name } = further;
   const { signIn } = context;
-  // The admin's own token or certificate must not end up in the pod.
-  if (signIn.kind === "static" && survey.isAdmin)
+  // The admin's own token, certificate or plugin variables must not end up in the pod.
+  if (signIn.kind !== "cloud" && survey.isAdmin)
     throw new UsageError(
       `The context ${context.name} holds an admin's credentials, which would be copied to the bot. Pick a context with a user of the bot's own: docs/operate/cluster-credentials.md.`,
     );
-  if (signIn.kind === "static") questions.warn(`The credentials of ${survey.user} are copied to ${podKubeconfigName}.`);
+  if (signIn.kind !== "cloud") questions.warn(`The credentials of ${survey.user} are copied to ${podKubeconfigName}.`);
   if (signIn.kind === "exec")
     draft.manualSteps.push(`The pod needs the program ${signIn.command}. Add it to the image, or mount it there.`);
   const user =
@@ -64,9 +65,8 @@ export async function reachFromPod(
   copyContext(draft, further);
   allowPortOf(context.server, draft);
   draft.values?.addNamed(["files"], { name: "kubeconfig", secret: podKubeconfigSecret });
-  const kubeconfig = `/etc/countersign/files/kubeconfig/${podKubeconfigName}`;
   return {
-    access: { kubeconfig, context: name, ...(signIn.kind === "exec" && { exec: execKey(signIn) }) },
+    access: { kubeconfig: pathInPod, context: name, ...(signIn.kind === "exec" && { exec: execKey(signIn) }) },
     bot: { kind: "User", name: user },
   };
 }
@@ -117,6 +117,12 @@ function copyContext(draft: Draft, { context, name, kubeconfig }: Further): void
   const file = beside(draft, podKubeconfigName);
   const copy = draft.podKubeconfig ?? new YamlFile(file, exactYaml({ apiVersion: "v1", kind: "Config" }));
   draft.podKubeconfig = copy;
+  const inPod = listAt(draft.config.json, "clusters").filter((one) => at(one, "kubeconfig") === pathInPod);
+  const lost = inPod.find((one) => copy.find(["contexts"], textAt(one, "context")) === null);
+  if (lost !== undefined)
+    throw new UsageError(
+      `${file} lacks the cluster ${textAt(lost, "name")}, so the bot would lose it. Restore the file from the Secret ${podKubeconfigSecret}.`,
+    );
   if (copy.find(["contexts"], name) !== null)
     throw new UsageError(`${file} has a context ${name} already. Remove it, or choose another name.`);
   copy.add(["clusters"], { name, cluster });

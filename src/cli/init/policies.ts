@@ -1,5 +1,5 @@
 // Writes the three starting policies, the rules of each tool, and the cases that show what they decide.
-import { at, type JsonObject, listAt, numberAt } from "../../core/json/json.ts";
+import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { Draft } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 import type { Tool } from "./tools.ts";
@@ -44,11 +44,14 @@ export function addBaseRules({ config, cases }: Draft, approvals: Approvals): vo
   });
 }
 
-/** The starting policy of an existing configuration; undefined if `init` did not write its rules. */
+/** The starting policy of an existing configuration; undefined if its rules are no longer those of `init`. */
 export function startingPolicyOf({ config }: Draft): Approvals | undefined {
   const found = config.find(rules, "policy-changes");
   if (found === null || everybody.some((group) => config.find(["groups"], group) === null)) return undefined;
   if (config.find(rules, "stop") === null) return null;
+  // A rule that was renamed or removed must not come back.
+  const isLost = (cluster: Json): boolean => config.find(rules, textAt(cluster, "environment")) === null;
+  if (listAt(config.json, "clusters").some(isLost)) return undefined;
   const count = numberAt(config.json, 0, ...(config.find(rules, "production") ?? found), "approvals", "count");
   return count === 1 || count === 2 ? count : undefined;
 }
@@ -59,52 +62,41 @@ interface NewCluster {
   readonly tools: readonly Tool[];
 }
 
-/** Rules name their verbs, so that the bot's rights in the cluster can follow from them. */
+/** Call it after the cluster was added. No rule that exists is widened. */
 export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Approvals): void {
   const { config } = draft;
   const { name, environment, tools } = cluster;
+  const has = (wanted: Tool["name"]): boolean => tools.some((tool) => tool.name === wanted);
   const effect =
     environment === "staging" ? { allow: true } : { approvals: { count: approvals ?? 1, from: "approvers" } };
+  const [everywhere, here] = [
+    { environments: environment, groups: everybody },
+    { clusters: name, groups: everybody },
+  ];
+  // Rules name their verbs, and a tool's rules name its cluster: the bot's rights in each cluster follow from that.
+  const verbs = [...new Set(tools.flatMap((tool) => tool.verbs))];
   if (approvals !== null) {
-    const when = { environments: environment, groups: everybody };
-    config.addNamed(rules, { name: environment, when: { ...when, verbs: basicVerbs }, ...effect });
-    addNames(
-      draft,
-      environment,
-      "verbs",
-      tools.flatMap(({ verbs }) => verbs),
-    );
-    if (tools.some(({ verbs }) => verbs.includes("apply")))
-      config.addNamed(
-        rules,
-        { name: "no-manifests", when: { verbs: "apply", if: 'typed == "apply"' }, deny: "Manifests come from Git." },
-        "apply is allowed only as a part of sync and suspend",
-      );
-    if (tools.some((tool) => tool.name === "alertmanager"))
-      config.addNamed(rules, {
-        name: `${environment}-silences`,
-        when: { system: "alertmanager", actions: "change", ...when },
-        ...effect,
-      });
+    config.addNamed(rules, { name: environment, when: { ...everywhere, verbs: basicVerbs }, ...effect });
+    if (verbs.length > 0) config.addNamed(rules, { name: `${name}-tools`, when: { ...here, verbs }, ...effect });
+    if (verbs.includes("apply")) {
+      const when = { clusters: name, verbs: "apply", if: 'typed == "apply"' };
+      const why = "apply is allowed only as a part of sync and suspend";
+      config.addNamed(rules, { name: `${name}-manifests`, when, deny: "Manifests come from Git." }, why);
+    }
+    const silences = { system: "alertmanager", actions: "change", ...everywhere };
+    if (has("alertmanager")) config.addNamed(rules, { name: `${environment}-silences`, when: silences, ...effect });
   }
-  // The bot gets its right on Secrets only for verbs that a rule names.
-  if (tools.some((tool) => tool.name === "helm")) {
+  if (has("helm")) config.addNamed(rules, { name: `${name}-helm`, when: { ...here, verbs: helmReads }, allow: true });
+  const named = listAt(config.json, ...rules).flatMap((rule) =>
+    at(rule, "when", "actions") === "read" ? (at(rule, "when", "system") ?? []) : [],
+  );
+  const system = tools.filter((tool) => tool.urls !== undefined && !named.includes(tool.name)).map((tool) => tool.name);
+  if (system.length > 0)
     config.addNamed(rules, {
-      name: "helm",
-      when: { verbs: helmReads, clusters: [name], groups: everybody },
+      name: `${name}-systems`,
+      when: { system, actions: "read", groups: everybody },
       allow: true,
     });
-    addNames(draft, "helm", "clusters", [name]);
-  }
-  const systems = tools.filter(({ urls }) => urls !== undefined).map((tool) => tool.name);
-  if (systems.length > 0) {
-    config.addNamed(rules, {
-      name: "systems",
-      when: { system: systems, actions: "read", groups: everybody },
-      allow: true,
-    });
-    addNames(draft, "systems", "system", systems);
-  }
   if (at(config.json, "identity") !== undefined) requireSignedInApprovers(draft);
   addCases(draft, cluster, approvals);
 }
@@ -114,12 +106,6 @@ export function requireSignedInApprovers({ config }: Draft): void {
   for (const [index, rule] of listAt(config.json, ...rules).entries())
     if (at(rule, "approvals", "from") === "approvers" && at(rule, "approvals", "assurance") === undefined)
       config.set([...rules, index, "approvals", "assurance"], "linked");
-}
-
-/** Extends a list in a rule's `when`. A rule without that list matches everything already. */
-function addNames({ config }: Draft, rule: string, key: string, names: readonly string[]): void {
-  const path = [...(config.find(rules, rule) ?? []), "when", key];
-  if (at(config.json, ...path) !== undefined) for (const name of names) config.addOnce(path, name);
 }
 
 function addCases({ cases }: Draft, { name, environment }: NewCluster, approvals: Approvals): void {

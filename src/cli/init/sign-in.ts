@@ -1,9 +1,11 @@
 // Adds company sign-in: the provider, the groups that it knows, and impersonation in each cluster.
-import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { UsageError } from "../args.ts";
 import { checkEnvValue } from "../env-file.ts";
+import { shellWord } from "../output.ts";
 import { given } from "../settings.ts";
-import { checkHttpsUrl, checkHttpUrl, checkLine, shellWord } from "./answers.ts";
+import { checkHttpsUrl, checkHttpUrl, checkLine } from "./answers.ts";
+import { commandFor } from "./cluster-setup.ts";
 import { addSecret, type Draft } from "./draft.ts";
 import { requireSignedInApprovers } from "./policies.ts";
 import type { Questions } from "./questions.ts";
@@ -59,9 +61,12 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
   if (values === null) draft.manualSteps.push(`Let a proxy with TLS pass ${baseUrl}/login on to the bot's port 8080.`);
   else addIngress(draft, new URL(baseUrl).hostname);
   const groups = idpGroups.map((group) => ` --group ${shellWord(prefix + group)}`).join("") || " --user NAME";
+  const bind = (cluster: Json): string =>
+    `\n  ${commandFor("kubectl", draft, textAt(cluster, "name"))} create clusterrolebinding countersign-people --clusterrole view${groups}`;
   draft.manualSteps.push(
-    `People now read with their own rights. In each cluster where they have none:\n  kubectl create clusterrolebinding countersign-people --clusterrole view${groups}`,
+    `People will read with their own rights. Where they have none:${listAt(config.json, "clusters").map(bind).join("")}`,
   );
+  draft.narrowsRights = true;
 }
 
 /** With sign-in, Slack's user groups allow nothing, so each group needs its name at the provider. */

@@ -5,6 +5,7 @@ import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject } from "../../core/json/json.ts";
 import { approvedPrefix } from "../../core/kube/role.ts";
 import { isOwnVariable } from "../../core/secrets/own-variables.ts";
+import { followsSecretFlag } from "../../core/secrets/secret-names.ts";
 import { keysIn, namesAt, prefixProblemPaths, uniqueNames, unless, unlessText } from "../checks.ts";
 import { clusterName, name } from "../kinds.ts";
 
@@ -67,6 +68,14 @@ const isPassable = unlessText(
 );
 const anyText = s.kind<string>({ type: "string", maxLength: 4096 });
 
+/** Cards and the audit log hide `--flag=VALUE`, but can't tell that an item of a list is a secret. */
+function shownSecrets(written: Json): readonly s.Problem[] {
+  const args = [written].flat().map(String);
+  const says =
+    "Approvers would see this secret. Use a variable in passEnv, or write --flag=VALUE here and in the kubeconfig.";
+  return args.flatMap((arg, index) => (followsSecretFlag(arg, args[index - 1] ?? "") ? [{ path: [index], says }] : []));
+}
+
 const exec = s.object(
   "The kubeconfig's exec plugin, which the bot may then run. The kubeconfig must name the same. EKS, GKE and AKS need none.",
   ["command"],
@@ -75,7 +84,7 @@ const exec = s.object(
       examples: ["/usr/local/bin/tsh"],
       check: unlessText(isAbsolute, "is not an absolute path."),
     }),
-    args: s.list("Its arguments.", anyText("An argument."), { default: [] }),
+    args: s.list("Its arguments.", anyText("An argument."), { default: [], check: shownSecrets }),
     env: s.map("The variables that the kubeconfig sets for it.", anyText("A value, which must not be a secret."), {
       default: {},
       check: (written) =>

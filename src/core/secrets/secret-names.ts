@@ -116,3 +116,8 @@ export function isPlainName(value: string): boolean {
   if (value.length > 300) return false;
   return value.split(/[-_.:/]/).every((part) => /^(?:[A-Z]?[a-z]{0,20}|[A-Z]{1,20}|\d{1,10}|[a-z\d]{1,3})$/.test(part));
 }
+
+/** Whether an argument is the value of a secret's flag, as in `--password VALUE`. */
+export function followsSecretFlag(arg: string, previous: string): boolean {
+  return !previous.includes("=") && isSecretFlag(previous) && !arg.startsWith("--");
+}

@@ -28,10 +28,11 @@ export function startRenewals(deps: RenewalsDeps): Renewals {
   const settings = settingsOf(deps.signIn?.config ?? null);
   const logged = (error: unknown): void =>
     log.warn("could not renew groups", { error: error instanceof Error ? error : undefined });
+  const failedAt = new Map<string, number>();
   let sweptAt = Number.NEGATIVE_INFINITY;
   const round = async (): Promise<void> => {
     await giveUpTokens(deps, settings);
-    await renewDue(deps, settings, stopping.signal);
+    await renewDue(deps, settings, { stopping: stopping.signal, failedAt });
     if (settings === null || clock.now() - sweptAt < hourMs) return;
     // A sign-in that somebody left at its last page holds a refresh token too.
     await deps.store.transact((tx) => tx.signIns.eraseExpired());
@@ -63,19 +64,33 @@ function settingsOf(config: IdentityConfig | null): RenewalSettings | null {
   return { issuer: provider.issuer, groupMaxAgeMs, renewGroupsForMs };
 }
 
-async function renewDue(deps: RenewalsDeps, settings: RenewalSettings | null, stopping: AbortSignal): Promise<void> {
+interface Round {
+  readonly stopping: AbortSignal;
+  /** By link. Those that failed go last, so that they can't keep the others from their turn. */
+  readonly failedAt: Map<string, number>;
+}
+
+async function renewDue(
+  deps: RenewalsDeps,
+  settings: RenewalSettings | null,
+  { stopping, failedAt }: Round,
+): Promise<void> {
   const { signIn, book, clock } = deps;
   if (signIn === null || settings === null) return;
   const renewing = { ...deps, provider: signIn.provider, settings, stopping };
   const isWanted = ({ link }: AccountLink): boolean =>
     reasonToStop(link, settings, clock.now()) === null && isDue(link, settings, clock.now());
-  for (const some of batchesOf(book.renewing().filter(isWanted))) {
+  const due = book.renewing().filter(isWanted);
+  const dueIds = new Set(due.map(({ id }) => id));
+  for (const id of failedAt.keys()) if (!dueIds.has(id)) failedAt.delete(id);
+  for (const some of batchesOf(due.toSorted((a, b) => (failedAt.get(a.id) ?? 0) - (failedAt.get(b.id) ?? 0)))) {
     if (stopping.aborted) return;
     const settled = await Promise.allSettled(some.map(({ id }) => renewLink(renewing, id)));
     const outcomes = settled.map((one) => {
       if (one.status === "rejected") throw one.reason;
       return one.value;
     });
+    for (const [index, { id }] of some.entries()) if (outcomes[index] === "failed") failedAt.set(id, clock.now());
     // A provider that is down is not asked for everybody.
     if (outcomes.includes("failed") && !outcomes.includes("renewed")) return;
   }

@@ -57,6 +57,20 @@ export class Api {
     return isRefusal(this.who) ? this.who : await this.#http.send(this.#named(this.who, ask));
   }
 
+  /** Like `send`, for a change. `check` is asked again if the call had to wait for its credential. */
+  async sendChecked<Why>(
+    ask: ApiRequest,
+    check: (() => Promise<Why | null>) | undefined,
+  ): Promise<Answer | NoAnswer | Refusal | { readonly kind: "not-sent"; readonly why: Why }> {
+    let why = null as Why | null;
+    const mayStillSend = async (): Promise<boolean> => {
+      why = (await check?.()) ?? null;
+      return why === null;
+    };
+    const answer = await this.send({ ...ask, mayStillSend });
+    return why === null ? answer : { kind: "not-sent", why };
+  }
+
   /** Like `send`, but streams the body. */
   async open(ask: ApiRequest): Promise<Stream | NoAnswer | Refusal> {
     return isRefusal(this.who) ? this.who : await this.#http.open(this.#named(this.who, ask));

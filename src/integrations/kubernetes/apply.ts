@@ -67,7 +67,7 @@ export async function takeOver(api: Api, call: Call, options: WriteOptions): Pro
   const managedFields = fresh === null ? null : managedFieldsAfterTakeover(fresh, textAt(call.body, "apiVersion"));
   if (fresh === null || managedFields === null) return { fresh };
   const { uid, resourceVersion } = mapAt(fresh, "metadata");
-  const answer = await api.send({
+  const ask = {
     method: "PATCH",
     path: call.path,
     query: { fieldManager: applyManager },
@@ -75,8 +75,10 @@ export async function takeOver(api: Api, call: Call, options: WriteOptions): Pro
     body: JSON.stringify({ metadata: { uid, resourceVersion, managedFields } }),
     requestId: options.requestId,
     deadlineMs: options.deadlineMs,
-  });
+  } as const;
+  const answer = await api.sendChecked(ask, options.checkBeforeSend);
   if (isRefusal(answer)) return { ended: { kind: "refused", refusal: answer } };
+  if (answer.kind === "not-sent") return { ended: answer };
   // Whether or not the patch arrived, the approved call was not sent. The next apply sees any takeover.
   if (answer.kind === "no-answer") return { ended: { kind: "refused", refusal: unreachable(api.cluster, answer) } };
   if (answer.status === 409 || answer.status === 404)

@@ -20,8 +20,12 @@ export interface InspectedCluster {
   readonly version: string;
   /** How far this machine's clock is ahead of the server's, in ms, to the second; null when it did not say. */
   readonly aheadMs: number | null;
-  /** Only for an exec plugin or a cloud: which one, and the bot's user name in the cluster ("" if it does not say). */
-  readonly signIn?: { readonly by: string; readonly user: string };
+  /** The exec plugin or the cloud that gives the credentials, if one does. */
+  readonly signsInBy?: string;
+  /** The bot's user name there, if the cluster says it. */
+  readonly user?: string;
+  /** That of the namespace kube-system, which tells clusters apart; absent if the bot may not read it. */
+  readonly uid?: string;
   /** By SelfSubjectAccessReview; null when the cluster does not say. */
   may(access: Access): Promise<boolean | null>;
   close(): Promise<void>;
@@ -55,9 +59,8 @@ export async function inspectCluster(
       trouble: isRefusal(body) ? body.message : null,
       version: isRefusal(body) ? "" : textAt(body, "gitVersion"),
       aheadMs: Number.isNaN(date) ? null : seenAt - date,
-      ...(connection.signsInBy !== null && {
-        signIn: { by: connection.signsInBy, user: isRefusal(body) ? "" : await ownName(api) },
-      }),
+      ...(connection.signsInBy !== null && { signsInBy: connection.signsInBy }),
+      ...(!isRefusal(body) && (await identify(api))),
       async may(access) {
         const allowed = await canI(api, null, access);
         return isRefusal(allowed) ? null : allowed.allowed;
@@ -69,7 +72,15 @@ export async function inspectCluster(
   }
 }
 
-async function ownName(api: Api): Promise<string> {
+async function identify(api: Api): Promise<Pick<InspectedCluster, "user" | "uid">> {
+  const path = "/api/v1/namespaces/kube-system";
+  const namespace = api.bodyOf(await api.send({ method: "GET", path, deadlineMs: api.timing.callMs }), path);
+  const [user, uid] = [await ownName(api), isRefusal(namespace) ? "" : textAt(namespace, "metadata", "uid")];
+  return { ...(user !== "" && { user }), ...(uid !== "" && { uid }) };
+}
+
+/** As `kubectl auth whoami`; "" if the cluster does not say. The server stores nothing. */
+export async function ownName(api: Api): Promise<string> {
   const path = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
   const body = JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" });
   const ask = { method: "POST", path, contentType: "application/json", body, deadlineMs: api.timing.callMs } as const;

@@ -22,6 +22,8 @@ export interface ApiRequest {
   readonly body?: string;
   readonly headers?: Headers;
   readonly requestId?: string;
+  /** Asked after a plugin or a cloud gave the credential, which can take seconds. False keeps the call from being sent. */
+  readonly mayStillSend?: () => Promise<boolean>;
   /** Covers the headers of a stream, or the whole of a response. */
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
@@ -68,6 +70,8 @@ const beforeSending =
   /^(ECONNREFUSED|ENOTFOUND|EAI_AGAIN|EHOSTUNREACH|ENETUNREACH|UND_ERR_CONNECT_TIMEOUT|CERT_|UNABLE_TO_|DEPTH_ZERO|SELF_SIGNED|ERR_TLS_|UND_ERR_SOCKS5)/;
 
 const brokenConnection = /^(ECONNRESET|EPIPE|UND_ERR_SOCKET)$/;
+
+class NotSent extends Error {}
 
 export class ClusterHttp {
   readonly #connection: Connection;
@@ -158,6 +162,7 @@ export class ClusterHttp {
       return await work(ask.signal === undefined ? late.signal : AbortSignal.any([late.signal, ask.signal]), sending);
     } catch (error) {
       if (error instanceof CredentialError) return noCredential(error.message);
+      if (error instanceof NotSent) return { kind: "no-answer", mayHaveLanded: false, says: "it was not sent" };
       if (error instanceof ProxyError) return { kind: "no-answer", mayHaveLanded: false, says: error.message };
       if (late.signal.aborted && sending.waitsFor !== null)
         return noCredential(`${sending.waitsFor} gave none within ${ask.deadlineMs} ms`);
@@ -185,6 +190,7 @@ export class ClusterHttp {
     const authorizing = this.#connection.authorize();
     const authorized = await (sending.waitsFor === null ? authorizing : untilAborted(authorizing, signal));
     sending.waitsFor = null;
+    if (this.#connection.signsInBy !== null && (await ask.mayStillSend?.()) === false) throw new NotSent();
     const query = new URLSearchParams(ask.query).toString();
     const request = ask.requestId === undefined ? "" : ` (request/${ask.requestId})`;
     const headers: Record<string, string | string[]> = {

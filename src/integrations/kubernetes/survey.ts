@@ -6,6 +6,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { canI } from "./access.ts";
 import { Api, defaultTiming } from "./api.ts";
 import { connect } from "./connect.ts";
+import { ownName } from "./inspect.ts";
 import { type ApiRequest, ClusterHttp } from "./request.ts";
 
 export interface Survey {
@@ -40,16 +41,16 @@ export async function surveyCluster(
     // Unlike /version, this needs valid credentials.
     const apis = await send("/apis");
     if (isRefusal(apis)) throw new Error(apis.message);
-    const [version, review, impersonates, argo, services] = await Promise.all([
+    const [version, user, impersonates, argo, services] = await Promise.all([
       optional("/version"),
-      optional("/apis/authentication.k8s.io/v1/selfsubjectreviews", whoAmI),
+      ownName(api),
       canI(api, null, { verb: "impersonate", group: "", resource: "groups", namespace: null }),
       optional("/apis/argoproj.io/v1alpha1"),
       allServices(optional),
     ]);
     return {
       version: textAt(version, "gitVersion"),
-      user: textAt(review, "status", "userInfo", "username"),
+      user,
       isAdmin: !isRefusal(impersonates) && impersonates.allowed,
       apiGroups: listAt(apis, "groups").map((group) => textAt(group, "name")),
       argoResources: listAt(argo, "resources").map((resource) => textAt(resource, "name")),
@@ -59,13 +60,6 @@ export async function surveyCluster(
     await connection.close();
   }
 }
-
-/** As `kubectl auth whoami`. The server stores nothing. */
-const whoAmI = {
-  method: "POST",
-  contentType: "application/json",
-  body: JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" }),
-} as const;
 
 async function allServices(
   get: (path: string, more: Partial<ApiRequest>) => Promise<Json>,

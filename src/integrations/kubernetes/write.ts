@@ -68,8 +68,9 @@ export async function write(
     requestId: options.requestId,
     deadlineMs: options.deadlineMs,
   };
-  const answer = await api.send(ask);
+  const answer = await api.sendChecked(ask, options.checkBeforeSend);
   if (isRefusal(answer)) return { kind: "refused", refusal: answer };
+  if (answer.kind === "not-sent") return answer;
   if (answer.kind === "no-answer") {
     if (!answer.mayHaveLanded) return { kind: "refused", refusal: unreachable(api.cluster, answer) };
     return { kind: "unknown", says: `Cluster ${api.cluster} did not answer the write (${answer.says}).` };

@@ -29,8 +29,9 @@ export async function renew(configuration: sdk.Configuration, asking: Asking): P
     return answer;
   };
   const outcome = await ask(configuration, asking).catch((error: unknown): Outcome => {
-    if (error instanceof sdk.ResponseBodyError && error.error === "invalid_grant")
-      return { kind: "refused", says: `${title} no longer accepts the sign-in (invalid_grant).` };
+    // Dex answers a dead token with invalid_request.
+    if (error instanceof sdk.ResponseBodyError && ["invalid_grant", "invalid_request"].includes(error.error))
+      return { kind: "refused", says: `${title} no longer accepts the sign-in (${error.error}).` };
     return { kind: "failed", says: formatFailure(title, error) };
   });
   return { ...outcome, refreshToken };

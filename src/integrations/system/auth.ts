@@ -26,6 +26,7 @@ type Authorize = (url: URL, calling: CallOptions) => Promise<Authorized>;
 
 /** A log system may show an earlier token that is still valid. */
 const keptSecrets = 32;
+const minSecretLength = 8;
 
 /** Calls nobody. Throws, naming the server and the culprit, if a variable is not set or a file is unfit. */
 export function openAuth(auth: AuthConfig, context: AuthContext): Authenticator {
@@ -73,6 +74,9 @@ function extraHeaders({ headers = {}, headersEnv = {} }: AuthConfig, { secretIn,
     const value = secretIn(variable);
     if (!/^[!-~]([ -~]*[!-~])?$/.test(value))
       throw new Error(`${variable}, of the ${called}, has characters that a header cannot hold.`);
+    // Hiding a value such as "1" in every answer would garble them.
+    if (value.length < minSecretLength)
+      throw new Error(`${variable}, of the ${called}, is too short for a secret. Write its value under auth.headers.`);
     return [name, value] as const;
   });
   return {

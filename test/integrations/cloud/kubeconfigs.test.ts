@@ -139,6 +139,25 @@ test("GKE signs in by a credentials file, without the metadata server", async (t
   );
 });
 
+test("Guarantee (secrets): A kubeconfig can't send the bot's Azure secret to another authority, or get a token for another service", async (t) => {
+  const { fake, token } = await bed(t);
+  useVariables(t, fake.azureWorkload);
+  const elsewhere = "https://127.0.0.1:1";
+  await assert.rejects(
+    token(`${aks("workloadidentity")} --authority-host ${elsewhere}`),
+    /authority host that is neither/,
+  );
+  await assert.rejects(
+    token(aks("workloadidentity"), { AZURE_AUTHORITY_HOST: elsewhere }),
+    /authority host that is neither/,
+  );
+  await assert.rejects(
+    token("kubelogin get-token --login workloadidentity --server-id other"),
+    /--server-id other than/,
+  );
+  assert.deepEqual(fake.calls, []);
+});
+
 test("AKS signs in by workload identity, also where the kubeconfig is a person's", async (t) => {
   const { fake, token } = await bed(t);
   const asAzWrites = `${aks("devicecode")} --environment AzurePublicCloud --client-id 80faf920 --tenant-id tenant`;

@@ -1,26 +1,32 @@
 // Tests that no cloud's library is loaded before a credential is needed.
 import assert from "node:assert/strict";
-import { registerHooks } from "node:module";
+import { execFile } from "node:child_process";
 import { test } from "node:test";
+import { promisify } from "node:util";
 import { startFakeClouds } from "../../support/fake-clouds.ts";
-import { useVariables } from "../../support/variables.ts";
 
-test("the bot loads no cloud's library at its start, and then only the one that it uses", async (t) => {
-  const loaded = new Set<string>();
-  const hooks = registerHooks({
+/** For a process of its own: other test files load the libraries into this one. */
+const script = `
+  const loaded = new Set();
+  process.getBuiltinModule("node:module").registerHooks({
     resolve(name, context, next) {
       for (const vendor of /^(?:@aws-sdk|@smithy|@azure|google-auth-library)/.exec(name) ?? []) loaded.add(vendor);
       return next(name, context);
     },
   });
-  t.after(() => hooks.deregister());
-  useVariables(t, (await startFakeClouds(t)).googleMetadata);
-  await import("../../../src/app/start-bot.ts");
-  const { azureTokens, eksTokens, googleTokens } = await import("../../../src/integrations/cloud/index.ts");
+  await import("./src/app/start-bot.ts");
+  const { azureTokens, eksTokens, googleTokens } = await import("./src/integrations/cloud/index.ts");
   azureTokens({ scope: "any" }, Date);
   eksTokens({ cluster: "any" }, Date);
   const google = googleTokens({ scopes: ["any"] }, Date);
-  assert.deepEqual([...loaded], []);
+  const atStart = [...loaded];
   await google.get();
-  assert.deepEqual([...loaded], ["google-auth-library"]);
+  console.log(JSON.stringify([atStart, [...loaded]]));
+`;
+
+test("the bot loads no cloud's library at its start, and then only the one that it uses", async (t) => {
+  const fake = await startFakeClouds(t);
+  const env = { ...process.env, ...fake.googleMetadata };
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script], { env });
+  assert.deepEqual(JSON.parse(stdout), [[], ["google-auth-library"]]);
 });

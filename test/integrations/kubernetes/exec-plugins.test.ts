@@ -146,6 +146,10 @@ test("the configuration takes an absolute path, and passes on none of the bot's 
     return isConfigErrors(loaded) ? [JSON.stringify(loaded)] : [];
   };
   assert.deepEqual(problems({ exec: { command: "/bin/a", args: [""], env: { a: "" }, passEnv: "B" } }), []);
+  assert.match(
+    problems({ exec: { command: "/a", args: ["--client-secret", "x"] } }).join(),
+    /Approvers would see this/,
+  );
   assert.match(problems({ exec: { command: "a" } }).join(), /not an absolute path/);
   assert.match(problems({ exec: { command: "/a", passEnv: ["SLACK_BOT_TOKEN"] } }).join(), /no plugin gets/);
   assert.match(problems({ exec: { command: "/a", env: { A: "" }, passEnv: ["A"] } }).join(), /not in both/);

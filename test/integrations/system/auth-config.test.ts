@@ -19,25 +19,25 @@ const pagerDuty = (keys: string) =>
   `onCall: { schedules: [{ name: web, pagerduty: { schedule: PI7DH85, people: {}, ${keys} } }] }`;
 
 const wrong: readonly (readonly [string, RegExp])[] = [
-  [server("tokenEnv: T,", basic), /c\.yaml:17: prometheus\[0\]\.auth\.basic: “tokenEnv” and “auth\.basic” both set/],
-  [server("", "tokenFile: /t, google: {}"), /:17: .*“auth\.tokenFile” and “auth\.google” both/],
-  [server("", `${basic}, headersEnv: { Authorization: A }`), /:17: .*“auth\.headersEnv\.Authorization” both/],
-  [server("", "headers: { Authorization: x }"), /:17: .*Its value is a secret/],
-  [server("", "headers: { Host: x }"), /:17: .*sets this header itself/],
-  [server("", 'headers: { "X Y": x }'), /:17: .*no header name/],
-  [server("", 'headers: { X-A: "a\\nb" }'), /:17: .*X-A/],
-  [server("", "headers: { X-A: a }, headersEnv: { x-a: A }"), /:17: .*written twice/],
-  [server("tenant: a,", "headers: { X-Scope-OrgID: b }", "alertmanager"), /:17: .*both name the tenant/],
-  [server("", oauth2('tokenUrl: "http://id.example"')), /:17: .*tokenUrl: Write https/],
-  [server("", oauth2('tokenUrl: "https://id.example", params: { scope: x }')), /:17: .*params\.scope/],
+  [server("tokenEnv: T,", basic), /c\.yaml:3: prometheus\[0\]\.auth\.basic: “tokenEnv” and “auth\.basic” both set/],
+  [server("", "tokenFile: /t, google: {}"), /:3: .*“auth\.tokenFile” and “auth\.google” both/],
+  [server("", `${basic}, headersEnv: { Authorization: A }`), /:3: .*“auth\.headersEnv\.Authorization” both/],
+  [server("", "headers: { Authorization: x }"), /:3: .*Its value is a secret/],
+  [server("", "headers: { Host: x }"), /:3: .*sets this header itself/],
+  [server("", 'headers: { "X Y": x }'), /:3: .*no header name/],
+  [server("", 'headers: { X-A: "a\\nb" }'), /:3: .*X-A/],
+  [server("", "headers: { X-A: a }, headersEnv: { x-a: A }"), /:3: .*written twice/],
+  [server("tenant: a,", "headers: { X-Scope-OrgID: b }", "alertmanager"), /:3: .*both name the tenant/],
+  [server("", oauth2('tokenUrl: "http://id.example"')), /:3: .*tokenUrl: Write https/],
+  [server("", oauth2('tokenUrl: "https://id.example", params: { scope: x }')), /:3: .*params\.scope/],
   [
     server("url: http://a, allowPrivateNetwork: true,", "clientCertificate: { certFile: c, keyFile: k }"),
-    /:17: .*needs TLS/,
+    /:3: .*needs TLS/,
   ],
-  [server("url: tls://a:4222,", basic, "operators"), /:17: .*auth/],
-  [scim("tokenEnv: T", `auth: { ${basic} }`), /:15: .*“scim\.tokenEnv” and “auth\.basic” both/],
-  [scim("", "auth: { headers: { X-A: a } }"), /:15: .*“tokenEnv” is missing/],
-  [pagerDuty(""), /:15: .*“tokenEnv” is missing/],
+  [server("url: tls://a:4222,", basic, "operators"), /:3: .*auth/],
+  [scim("tokenEnv: T", `auth: { ${basic} }`), /:1: .*“scim\.tokenEnv” and “auth\.basic” both/],
+  [scim("", "auth: { headers: { X-A: a } }"), /:1: .*“tokenEnv” is missing/],
+  [pagerDuty(""), /:1: .*“tokenEnv” is missing/],
 ];
 
 for (const [text, says] of wrong)

@@ -27,7 +27,7 @@ async function withOAuth(t: TestContext, more: object = {}) {
 test("Guarantee (secrets): Passwords, tokens and secret headers of auth are hidden in a server's answers and errors", async (t) => {
   const api = await serve(t);
   const tokenFile = writeTemporaryFile(t, "token", "from/a-file\n");
-  const env = { P: "open sesame", K: "k3y", A: "Custom cust0m" };
+  const env = { P: "open sesame", K: "k3y-0f-ours", A: "Custom cust0m" };
   const extra = { headers: { "X-Team": "shop" }, headersEnv: { "X-Key": "K" } };
   const encoded = btoa("bot:open sesame");
   for (const [auth, header, secrets] of [
@@ -43,11 +43,17 @@ test("Guarantee (secrets): Passwords, tokens and secret headers of auth are hidd
     assert.match(refused, /400 \(got \[redacted\]/);
     for (const secret of secrets) assert.ok(!`${echoed}${refused}`.includes(secret), secret);
   }
-  assert.deepEqual([api.sent("x-team")[0], api.sent("x-key")[0]], ["shop", "k3y"]);
+  assert.deepEqual([api.sent("x-team")[0], api.sent("x-key")[0]], ["shop", "k3y-0f-ours"]);
   const { client, idp } = await withOAuth(t);
   idp.failNext("POST", { status: 401, body: { error: "s3/cr+et", error_description: "s3/cr+et is wrong" } });
   assert.equal(await ask(client), "Prometheus cannot be asked: its token endpoint answered 401.");
   assert.match(await ask((await withOAuth(t)).client), /"Bearer \[redacted\]"/);
+});
+
+test("a header's variable that is too short to hide is refused", async (t) => {
+  const { server } = await serve(t);
+  const auth = { headersEnv: { "X-Scope-OrgID": "ORG" } };
+  assert.throws(() => clientOf({ ...server, auth }, { ORG: "1" }), /ORG, of the .* is too short for a secret/);
 });
 
 test("a token file is read for each call, its former token stays hidden, and without it nothing is sent", async (t) => {

@@ -32,10 +32,13 @@ export function configWith(more: string): Config {
   return config;
 }
 
-/** `more` begins in line 15. */
+/** Line numbers count from the first line of `more`. */
 export function errorsOf(more: string): string {
   const config = load(more);
-  return isConfigErrors(config) ? renderConfigErrors(config) : "";
+  const before =
+    configText({ dataDirectory: "/data", checkpoints: "/checkpoints", more: "MORE" }).split("MORE")[0] ?? "";
+  const text = isConfigErrors(config) ? renderConfigErrors(config) : "";
+  return text.replaceAll(/^c\.yaml:(\d+)/gm, (_, line) => `c.yaml:${line - before.split("\n").length + 1}`);
 }
 
 /** `server` is an entry of the section `prometheus`. */

@@ -2,7 +2,7 @@
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";
 import type { ExecConfig } from "../../../core/config/config.ts";
-import { isSecretFlag, isSecretName } from "../../../core/secrets/secret-names.ts";
+import { followsSecretFlag, isSecretFlag, isSecretName } from "../../../core/secrets/secret-names.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { isProgram, type NamedPlugin } from "./named-plugin.ts";
 import type { Program } from "./run-plugin.ts";
@@ -39,8 +39,12 @@ const placeholder = "AS IN THE KUBECONFIG";
 function withoutSecret(arg: string, previous: string): string {
   const [option = "", ...value] = arg.split("=");
   if (value.length > 0 && isSecretFlag(option)) return `${option}=${placeholder}`;
-  const followsSecretFlag = !previous.includes("=") && isSecretFlag(previous) && !arg.startsWith("--");
-  return followsSecretFlag || redact(arg) !== arg ? placeholder : arg;
+  const looksRandom = arg
+    .split(/[^A-Za-z0-9]/)
+    .some((word) => word.length >= 12 && /\d/.test(word) && /[a-z]/i.test(word));
+  return followsSecretFlag(arg, previous) || previous === "-p" || looksRandom || redact(arg) !== arg
+    ? placeholder
+    : arg;
 }
 
 /** How the kubeconfig's plugin differs from the approved one, or null. It names no value. */

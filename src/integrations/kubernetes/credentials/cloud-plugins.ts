@@ -92,6 +92,11 @@ const azureLogins = new Map([
   ["azd", null],
 ] as const) as ReadonlyMap<string, "workload-identity" | "service-principal" | "managed-identity" | null>;
 
+/** The same in every tenant and every Azure cloud. */
+const aksServerId = "6dae42f8-4368-4678-94ff-3960e28e3630";
+
+const withoutSlash = (url: string): string => url.replace(/\/$/, "");
+
 function aks(plugin: NamedPlugin): BuiltIn {
   const given = readOptions(plugin, {
     words: ["get-token"],
@@ -114,6 +119,11 @@ function aks(plugin: NamedPlugin): BuiltIn {
   const [named, authority] = [azureLogins.get(method), authorities.get(environment.toLowerCase())];
   if (named === undefined) throw new NotBuiltIn(`--login ${method}`);
   if (authority === undefined) throw new NotBuiltIn(`--environment ${environment}`);
+  // Nobody approves a kubeconfig, so it must not choose who gets the bot's secret, or what the token is good for.
+  if (given.server !== aksServerId) throw new NotBuiltIn("a --server-id other than that of AKS");
+  const known = [...authorities.values(), process.env.AZURE_AUTHORITY_HOST ?? authority].map(withoutSlash);
+  if ([given.authority, plugin.env.AZURE_AUTHORITY_HOST].some((one) => one && !known.includes(withoutSlash(one))))
+    throw new NotBuiltIn("an authority host that is neither Azure's nor the bot's own AZURE_AUTHORITY_HOST");
   const open = (clock: Pick<Clock, "now">): TokenSource => {
     // As in kubelogin, variables win over options.
     const set = { ...process.env, ...plugin.env };

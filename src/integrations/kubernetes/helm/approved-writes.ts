@@ -37,7 +37,7 @@ export function approvedWrites(approved: Approved): (write: HelmWrite) => Promis
       const why = mayWrite
         ? (checkObject(change, write, name) ?? (await approved.checkBeforeSend()))
         : formatStoreError;
-      return why === null ? forward(approved, write) : errorReply(why);
+      return why === null ? forward(approved, write, approved.checkBeforeSend) : errorReply(why);
     }
     const sent = asJson(write, name === own ? signed(object, approved) : object);
     // Also during a halt, Helm may record how it ended.
@@ -93,7 +93,7 @@ function asJson(write: HelmWrite, object: JsonObject): HelmWrite {
 
 /** After a lost answer, Helm would give up and leave the release pending. */
 async function store(approved: Approved, write: HelmWrite, name: string): Promise<HelmReply> {
-  const answer = await forward(approved, write);
+  const answer = await forward(approved, write, approved.checkBeforeSend);
   if (answer.status < 500) return answer;
   const found = await approved.api.get(`${secretsPath(approved.change.namespace)}/${name}`);
   const isOurs =
@@ -101,8 +101,16 @@ async function store(approved: Approved, write: HelmWrite, name: string): Promis
   return isOurs ? { status: 200, text: JSON.stringify(found) } : answer;
 }
 
-async function forward({ api, requestId }: Approved, write: HelmWrite): Promise<HelmReply> {
-  const answer = await api.send({ ...write, body: write.body.toString(), requestId, deadlineMs: api.timing.callMs });
+/** A 401 had no effect. Helm would give up on it, and leave the release half changed. */
+async function forward(
+  { api, requestId }: Approved,
+  write: HelmWrite,
+  check?: Approved["checkBeforeSend"],
+): Promise<HelmReply> {
+  const ask = { ...write, body: write.body.toString(), requestId, deadlineMs: api.timing.callMs };
+  const first = await api.sendChecked(ask, check);
+  const answer = first.kind === "answer" && first.isWorthRetrying === true ? await api.sendChecked(ask, check) : first;
   if (isRefusal(answer)) return errorReply(answer.message);
+  if (answer.kind === "not-sent") return errorReply(answer.why);
   return answer.kind === "answer" ? answer : errorReply(answer.says, 502);
 }
