@@ -190,7 +190,10 @@ async function readOffered({ reread, unopenable }: AcceptedPolicySettings): Prom
     const read = reread();
     if (isConfigErrors(read)) return refuse("policy-unreadable", firstErrors(read), hint);
     const why = await unopenable(read);
-    return why === null ? read : refuse("policy-unreadable", `The configuration file can't be applied: ${why}`, hint);
+    if (why === null) return read;
+    const fix =
+      "Correct that. The bot sees a new variable only after a restart. Until then the current policy stays in force.";
+    return refuse("policy-unreadable", `The configuration file can't be applied: ${why}`, fix);
   } catch (error) {
     const why = error instanceof Error ? error.message : "unknown error";
     return refuse("policy-unreadable", `Can't read the configuration file: ${why}.`, hint);

@@ -78,7 +78,7 @@ export interface DoctorCounts {
   readonly failed: number;
 }
 
-export async function runDoctor({ file, env, write, skip = [] }: DoctorOptions): Promise<DoctorCounts> {
+export async function runDoctor({ file, env, write, skip: skipped = [] }: DoctorOptions): Promise<DoctorCounts> {
   const told: Finding[] = [];
   const report = (findings: readonly Finding[]): void => {
     told.push(...findings);
@@ -89,6 +89,13 @@ export async function runDoctor({ file, env, write, skip = [] }: DoctorOptions):
   const auth = await trySlackToken("auth.test", env.SLACK_BOT_TOKEN, env);
   const socket = await trySlackToken("apps.connections.open", env.SLACK_APP_TOKEN, env);
   report(checkTokens({ auth, socket, hasSigningSecret: (env.SLACK_SIGNING_SECRET ?? "") !== "" }));
+  const isOutsidePod =
+    !skipped.includes("clusters") &&
+    !env.KUBERNETES_SERVICE_HOST &&
+    (config?.clusters.some(({ access }) => access.kind === "in-cluster") ?? false);
+  if (isOutsidePod)
+    report([fail("clusters", "The configuration has inCluster, and this is not a pod.", `Run it there: ${inPod}`)]);
+  const skip = isOutsidePod ? podParts : skipped;
   if (config !== null) await runChecks(config, { auth, env, skip, tell: report });
   if (skip.length > 0) write(`skip  ${skip.join(", ")}: To check these, run countersign doctor where the bot runs.\n`);
   const count = (level: Finding["level"]) => told.filter((finding) => finding.level === level).length;
@@ -96,6 +103,8 @@ export async function runDoctor({ file, env, write, skip = [] }: DoctorOptions):
   write(`\n${counts.ok} ok, ${counted(counts.warnings, "warning")}, ${counts.failed} failed\n`);
   return counts;
 }
+
+const inPod = "kubectl -n countersign exec deployment/countersign -- node /app/dist/src/cli.js doctor";
 
 type Report = (findings: readonly Finding[]) => void;
 
@@ -120,7 +129,7 @@ function checkConfigFile(file: string, report: Report): Config | null {
     return config;
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
-    const fix = "Copy countersign.example.yaml to countersign.yaml and edit it, or use --config FILE.";
+    const fix = "Use --config FILE, or create it with: countersign init";
     report([fail(what, isMissing ? `${file} not found.` : errorMessage(error), fix)]);
     return null;
   }

@@ -8,16 +8,17 @@ import { isConfigErrors, loadConfig } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
 import { listAt, textAt } from "../core/json/json.ts";
+import { redact } from "../core/secrets/secrets.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { podParts, runDoctor } from "./doctor.ts";
 import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
-import { addAlerts } from "./init/alerts.ts";
+import { addAlerts, tokenFileName } from "./init/alerts.ts";
 import { addCluster } from "./init/clusters.ts";
 import { beside, casesFileOf, type Draft, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
-import { confirmApprovable } from "./init/lockout.ts";
+import { askApprovers, confirmApprovable } from "./init/lockout.ts";
 import { podKubeconfigName } from "./init/pod-access.ts";
 import { addBaseRules, askPolicy, startingPolicyOf } from "./init/policies.ts";
 import { Cancelled, Questions } from "./init/questions.ts";
@@ -53,7 +54,7 @@ export const init: CliRun = async (argv, env) => {
     link,
     "no-input": noInput,
     overwrite,
-    "allow-lockout": allowLockout,
+    "allow-lockout": allowLockout = false,
     ...answers
   } = values;
   const questions = new Questions(
@@ -67,11 +68,11 @@ export const init: CliRun = async (argv, env) => {
   try {
     const draft = await openDraft(questions, configFile(file, env));
     const workspace = await openWorkspace(questions, draft, env);
-    const run = { questions, draft, workspace, kubeconfig, env };
+    const run = { questions, draft, workspace, kubeconfig, env, allowLockout };
     const afterWriting = await (draft.config.isNew ? setUp(run) : add(run));
     questions.refuseUnusedFlags();
     const config = load(draft);
-    await confirmApprovable(questions, config, workspace, allowLockout === true);
+    await confirmApprovable(questions, config, workspace, allowLockout);
     const changed = await writeFiles(questions, filesOf(draft, config), overwrite === true);
     if (changed.length === 0 && draft.manualSteps.length === 0) {
       questions.print("All files are up to date.");
@@ -81,7 +82,9 @@ export const init: CliRun = async (argv, env) => {
     await afterWriting?.();
     return await finish(questions, { draft, config, changed }, { ...env, ...Object.fromEntries(draft.secrets) });
   } catch (error) {
-    if (!(error instanceof Cancelled)) throw error;
+    // Whoever answers questions needs no list of flags.
+    if (error instanceof UsageError && questions.isInteractive) questions.warn(redact(error.message));
+    else if (!(error instanceof Cancelled)) throw error;
     questions.print("Stopped. No file was written.");
     return 1;
   }
@@ -129,7 +132,7 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
     secrets: new Map(),
     otherFiles: new Map(),
     addedClusters: new Map(),
-    narrowsRights: false,
+    addsSignIn: false,
     manualSteps: [],
   };
 }
@@ -140,29 +143,24 @@ interface Run {
   readonly workspace: Workspace;
   readonly kubeconfig: string | null;
   readonly env: NodeJS.ProcessEnv;
+  readonly allowLockout: boolean;
 }
 
 /** Returns what changes Slack, so that a cancelled run leaves nothing behind. */
-async function setUp({ questions, draft, workspace, kubeconfig }: Run): Promise<() => Promise<void>> {
+async function setUp({ questions, draft, workspace, kubeconfig, allowLockout }: Run): Promise<() => Promise<void>> {
   const { config } = draft;
   const channels = await askChannels(questions, workspace, draft);
-  const people = new Set<string>();
-  const groups = { engineers: "Who may look at the clusters and ask for changes?", approvers: "Who approves?" };
-  for (const [name, message] of Object.entries(groups)) {
-    const { ids, source, comment } = await askPeople(questions, workspace, { flag: name, message });
-    config.add(["groups"], { name, ...source }, comment);
-    if (name === "approvers" && source.slackUserGroup !== undefined)
-      questions.say(
-        "Whoever may edit this user group can become an approver. In Slack's settings, allow that only to admins.",
-      );
-    for (const id of ids) people.add(id);
-  }
+  const approvals = await askPolicy(questions);
+  const message = "Who may look at the clusters and ask for changes?";
+  const engineers = await askPeople(questions, workspace, { flag: "engineers", message });
+  const approvers = await askApprovers(questions, workspace, { count: approvals ?? 1, allowLockout });
+  config.add(["groups"], { name: "engineers", ...engineers.source }, engineers.comment);
+  config.add(["groups"], { name: "approvers", ...approvers.source }, approvers.comment);
   // In full, so that a start from another folder does not begin a second store.
   const inFull = (name: string): string => resolve(beside(draft, name));
   if (draft.values === null) config.set(["dataDirectory"], inFull(".countersign"));
   const checkpoints = draft.values === null ? inFull("countersign-checkpoints") : "/var/lib/countersign-checkpoints";
   config.set(["audit"], { checkpoints });
-  const approvals = await askPolicy(questions);
   addBaseRules(draft, approvals);
   do await addCluster(questions, draft, { kubeconfig, approvals });
   while (await questions.confirm("Add another cluster?", false));
@@ -172,7 +170,7 @@ async function setUp({ questions, draft, workspace, kubeconfig }: Run): Promise<
     (hasAlertmanager && (await questions.confirm("Should critical alerts open incidents?", true)))
   )
     await addAlerts(questions, draft, workspace);
-  return () => prepareChannels(questions, workspace, channels, [...people]);
+  return () => prepareChannels(questions, workspace, channels, [...new Set([...engineers.ids, ...approvers.ids])]);
 }
 
 async function add({ questions, draft, workspace, kubeconfig, env }: Run): Promise<undefined> {
@@ -202,7 +200,7 @@ function filesOf(draft: Draft, config: Config): readonly OutputFile[] {
   const { cases, values, podKubeconfig, secrets } = draft;
   const envFile = envFileBeside(draft.config.file);
   const gitignore = beside(draft, ".gitignore");
-  const ignored = [envFileName, podKubeconfigName, ".countersign/", "countersign-checkpoints/"];
+  const ignored = [envFileName, podKubeconfigName, tokenFileName, ".countersign/", "countersign-checkpoints/"];
   if (secrets.size > 0 && readText(gitignore)?.includes(envFileName) === false)
     draft.manualSteps.push(`Keep the secrets out of Git. Add to ${gitignore}: ${ignored.join(" ")}`);
   const envText = withVariables(readText(envFile) ?? "", secrets);
@@ -239,7 +237,7 @@ async function finish(questions: Questions, written: Written, env: NodeJS.Proces
   const { draft } = written;
   const isLocal = draft.values === null;
   let rbac = rbacSteps(written);
-  if (isLocal && questions.isInteractive && rbac.length > 0 && !draft.narrowsRights) {
+  if (isLocal && questions.isInteractive && rbac.length > 0 && !draft.addsSignIn) {
     questions.print(`\n${rbac.join("\n")}\n`);
     const isApplied = await questions
       .confirm("Is it applied? Then doctor checks the rights too.", true)
@@ -252,8 +250,11 @@ async function finish(questions: Questions, written: Written, env: NodeJS.Proces
   const { failed } = await runDoctor({ file: draft.config.file, env, write, skip });
   const again = ownCommand("doctor", draft.config.file, env);
   const fix = failed === 0 ? [] : [`Fix what doctor found. To check again:\n  ${again}`];
-  const start = [...startSteps(written, env), ...draft.manualSteps, firstCommand(written)];
-  const steps = draft.narrowsRights ? [...fix, ...start, ...rbac] : [...fix, ...rbac, ...start];
+  const [start, first] = [startSteps(written, env), firstCommand(written)];
+  const login = `From then on everybody must sign in once, in Slack: ${written.config.command} login`;
+  const steps = draft.addsSignIn
+    ? [...fix, ...draft.manualSteps, ...start, first, ...rbac, login]
+    : [...fix, ...rbac, ...start, ...draft.manualSteps, first];
   questions.print(`\nNext:\n${steps.map((step, index) => `${index + 1}. ${step.replaceAll("\n", "\n ")}`).join("\n")}`);
   return failed === 0 ? 0 : 1;
 }

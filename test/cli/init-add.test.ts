@@ -160,6 +160,7 @@ test("sign-in names each group at the provider, so that people keep their rights
   assert.match(read("countersign.yaml"), /name: production, .*from: approvers, assurance: linked/);
   assert.match(said, /helm (?!.*rbac.objects).*\n[\s\S]*policy apply[\s\S]*right after the approval:\n.*rbac.objects/);
   assert.match(said, /--context admin create clusterrolebinding/);
+  assert.match(said, /\/ops login\n$/);
   assert.match(said, /--group 'oidc:Dev Team' --group oidc:sre/);
   const { groups, clusters, identity } = yaml("countersign.yaml");
   assert.equal(identity.slack.clientId, "12345.67890");
@@ -247,7 +248,7 @@ test("--add rbac follows a policy that was changed by hand", async (t) => {
   const { add, read, path } = await installed(t, onMachine);
   assert.match(await add(["rbac"]), /All files are up to date/);
   writeFileSync(path("countersign.yaml"), read("countersign.yaml").replace(" scale,", " scale, cordon,"));
-  assert.match(await add(["rbac"]), /--kubeconfig \S+ --context bot apply -f/);
+  assert.match(await add(["rbac"]), /--kubeconfig \S+ --context admin apply -f/);
   assert.match(read("rbac-production.yaml"), /# Who: the user bot[\s\S]*cordon/);
 });
 
@@ -262,4 +263,12 @@ test("without the files that Git does not have, no Secret is replaced", async (t
     await add(["alerts", "--on-call", "ana"], { SLACK_BOT_TOKEN: slack.botToken }),
     /lacks SLACK_BOT_TOKEN, SLACK_APP_TOKEN/,
   );
+});
+
+test("on this machine the bot listens on the port that Alertmanager is given", async (t) => {
+  const { add, yaml, path } = await installed(t, onMachine);
+  await add(["alerts", "--on-call", "ana", "--url", "http://127.0.0.1:18780"]);
+  assert.equal(yaml("countersign.yaml").http.port, 18780);
+  const [{ http_config }] = yaml("alertmanager-receiver.yaml").receivers[0].webhook_configs;
+  assert.equal(http_config.authorization.credentials_file, path("countersign-alerts.token"));
 });

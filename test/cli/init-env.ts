@@ -106,7 +106,11 @@ export async function startInitEnv(
     seed: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: "monitoring" } }, ...monitoringServices],
   });
   t.after(() => cluster.stop());
-  const other = await startSampleCluster({ name: "other", tokens });
+  const given = Object.values(options.users ?? {}).flatMap((user) => ("token" in user ? [user.token] : []));
+  const other = await startSampleCluster({
+    name: "other",
+    tokens: { ...Object.fromEntries(given.map((token) => [token, { user: "bot", groups: [] }])), ...tokens },
+  });
   t.after(() => other.stop());
   const directory = temporaryDirectory(t);
   const kubeconfig = join(temporaryDirectory(t), "config");

@@ -76,7 +76,7 @@ test("on this machine the RBAC is for the context's user, and doctor leaves out 
   const { code, out } = await init([...onMachine, ...approvers]);
   assert.equal(code, 0, out);
   assert.match(out, /may not list Services/);
-  assert.match(out, /--context bot apply -f .*rbac-production\.yaml\n2\. Start the bot/);
+  assert.match(out, /--context admin apply -f .*rbac-production\.yaml\n2\. Start the bot/);
   assert.match(read("rbac-production.yaml"), /kind: User\n\s+name: bot\n/);
   assert.ok(!existsSync(path("values.yaml")));
 });
@@ -116,7 +116,7 @@ const refusals: readonly (readonly [string, readonly string[], RegExp, Record<st
   [
     "a policy that nobody could change",
     ["--engineers", "eve", "--approvers", "@security"],
-    /nobody can approve a change/,
+    /Pick at least 2 approvers/,
   ],
   ["a missing token", [], /api\.slack\.com\/apps\?new_app=1&manifest_json=[\s\S]*SLACK_BOT_TOKEN is not set/, {}],
   ["swapped tokens", [], /SLACK_BOT_TOKEN must begin with xoxb-/, { SLACK_BOT_TOKEN: "xapp-1-abc" }],
@@ -143,6 +143,8 @@ test("--allow-lockout writes such a policy, and doctor fails it", async (t) => {
   const { code, out } = await init([...inCluster, "--engineers", "eve", "--approvers", "@security", "--allow-lockout"]);
   assert.equal(code, 1);
   assert.match(out, /Warning: Once this policy is in force[\s\S]*FAIL {2}policy changes/);
+  const { err } = await init(["--add", "alerts", "--on-call", "eve", "--overwrite"]);
+  assert.match(err, /nobody can approve a change of it[\s\S]*No file was written/);
 });
 
 test("a file that exists is changed only with --overwrite, and keeps its own lines", async (t) => {
@@ -173,6 +175,23 @@ test("a countersign.env in another format is left out with a warning, and only i
   assert.match(err, /line 1: SLACK_BOT_TOKEN has quotes/);
   assert.match(out, /ok {4}configuration/);
   assert.equal((await init(["--add", "rbac"])).code, 1);
+});
+
+test("outside the pod, doctor says how to run it there, and calls none of the cluster's systems", async (t) => {
+  const { init, cli } = await startInitEnv(t);
+  await init([...inCluster, ...approvers]);
+  const { out } = await cli(["doctor"]);
+  assert.match(out, /FAIL {2}clusters: .*not a pod\.\n.*kubectl -n countersign exec[\s\S]* 1 failed/);
+  assert.doesNotMatch(out, /Prometheus/);
+});
+
+test("a token that ends is named with its end", async (t) => {
+  const token = `e30.${Buffer.from('{"exp":1800000000}').toString("base64url")}.x`;
+  const { init } = await startInitEnv(t, { users: { short: { token } } });
+  assert.match(
+    (await init([...onMachine, ...approvers, "--context", "short"])).out,
+    /token of this context ends at 2027-01-15T08:00/,
+  );
 });
 
 test("--link holds the shipped manifest", async () => {

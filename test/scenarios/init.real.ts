@@ -118,18 +118,22 @@ test("from an empty folder, by init in a terminal, to a rollback that two people
   await init.answer("App-level token", slack.appToken, enter);
   await init.answer("Where do people approve requests?", enter);
   await init.answer("Where does the bot post its audit log?", enter);
+  await init.answer("Which policy do you start with?", down, enter);
   await init.answer("Who may look at the clusters", down, enter);
+  await init.answer("Who approves?", enter);
+  await init.waitFor("Pick at least 3 approvers");
   await init.answer("Who approves?", down, down, down, enter);
   await init.answer("Ana Ortiz", down, tab, down, tab, "Finn", tab, enter);
-  await init.answer("Which policy do you start with?", down, enter);
   await init.answer("Which cluster should the bot work on?", down, enter);
   await init.answer("What do people call this cluster", "production", enter);
   await init.answer("Is it production?", enter);
   await init.answer("What should the bot work with?", enter);
+  await init.answer("Add another cluster?", "y");
+  await init.answer("None of these", enter);
   await init.answer("Add another cluster?", enter);
   await init.waitFor("Is it applied?");
   const apply = /^ *(kubectl .* apply -f \S+)$/m.exec(init.screen())?.[1] ?? "false";
-  await promisify(execFile)("/bin/sh", ["-c", apply.replace("--context bot", "--context admin")], shell);
+  await promisify(execFile)("/bin/sh", ["-c", apply], shell);
   await init.answer("", enter);
   assert.equal(await init.exitCode, 0, init.screen());
   assert.match(

@@ -1,5 +1,5 @@
 // Runs a shell command in a real pseudo-terminal, by util-linux's `script`, and types into it.
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { stripVTControlCharacters } from "node:util";
 import { pause } from "./pause.ts";
@@ -22,13 +22,18 @@ export function startTerminal(
   command: string,
   options: { cwd: string; env: NodeJS.ProcessEnv },
 ): Terminal {
-  const child = spawn("script", ["-qefc", `stty cols 200 rows 50; ${command}`, "/dev/null"], {
+  const child = spawn("script", ["-qefc", `stty cols 200 rows 50; echo "pid $$"; exec ${command}`, "/dev/null"], {
     cwd: options.cwd,
     env: { ...options.env, TERM: "xterm-256color", SHELL: "/bin/sh" },
   });
   const exitCode = once(child, "close").then(() => child.exitCode);
-  t.after(async () => void child.kill("SIGKILL"));
   let raw = "";
+  // The bot takes a closed terminal's SIGHUP for a reload, and would live on.
+  t.after(async () => {
+    const pid = /pid (\d+)/.exec(raw)?.[1];
+    if (child.exitCode === null && pid !== undefined) spawnSync("kill", ["-KILL", pid]);
+    child.kill("SIGKILL");
+  });
   let seenTo = 0;
   child.stdout.setEncoding("utf8").on("data", (text: string) => {
     raw += text;

@@ -1,8 +1,8 @@
 // Lets Alertmanager open incidents: the webhook's account and token, who is called, and Alertmanager's receiver.
 import { randomBytes } from "node:crypto";
+import { resolve } from "node:path";
 import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
-import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
 import { envFileBeside } from "../env-file.ts";
 import { shellWord } from "../output.ts";
@@ -15,6 +15,7 @@ import { askPeople, type Workspace } from "./slack.ts";
 /** The user under which the bot reads an alert's evidence. */
 export const alertsUser = "countersign-alerts";
 const tokenEnv = "ALERT_WEBHOOK_TOKEN";
+export const tokenFileName = "countersign-alerts.token";
 const tokenSecret = "countersign-alerts";
 
 export async function addAlerts(questions: Questions, draft: Draft, workspace: Workspace): Promise<void> {
@@ -37,21 +38,31 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
     config.addNamed(["policy", "rules"], { name: "alert-systems", when: { system, ...when }, allow: true });
   addSecret(draft, tokenEnv, randomBytes(32).toString("base64url"));
   values?.set(["http", "enabled"], true);
+  const { hostname, port } = new URL(url);
+  const isLocal = values === null && ["127.0.0.1", "localhost"].includes(hostname);
+  if (isLocal && !["", "8080"].includes(port)) config.set(["http", "port"], Number(port));
   const file = beside(draft, "alertmanager-receiver.yaml");
-  draft.otherFiles.set(file, receiverText(url));
-  draft.manualSteps.push(tokenStep(draft), `Add ${file} to Alertmanager's configuration.`);
-  if (values === null && !/^http:\/\/(127\.0\.0\.1|localhost)[:/]/.test(`${url}/`))
-    draft.manualSteps.push(`Pass ${url} on to the bot's port 8080, or set http.host in ${config.file}.`);
+  const tokenFile = isLocal ? resolve(beside(draft, tokenFileName)) : `/etc/alertmanager/secrets/${tokenSecret}/token`;
+  draft.otherFiles.set(file, receiverText(url, tokenFile));
+  const read = `sed -n 's/^${tokenEnv}=//p' ${shellWord(envFileBeside(config.file))}`;
+  draft.manualSteps.push(
+    isLocal
+      ? `Put the token into a file, and let Alertmanager's user read it:\n  (umask 077; ${read} >${shellWord(tokenFile)})`
+      : `Give Alertmanager the token, in its namespace:\n  ${read} | ${createSecret(draft)}`,
+    `Merge ${file} into Alertmanager's configuration, as its comments say.`,
+  );
+  if (values === null && !isLocal)
+    draft.manualSteps.push(
+      `The bot listens on 127.0.0.1:8080. Pass ${url} on to it, or set http.host and http.port in ${config.file}.`,
+    );
 }
 
 /** In the cluster and namespace of the first Alertmanager, where the configuration tells them. */
-function tokenStep(draft: Draft): string {
-  const { json, file } = draft.config;
+function createSecret(draft: Draft): string {
+  const { json } = draft.config;
   const cluster = textAt(json, "alertmanager", 0, "clusters", 0) || textAt(json, "clusters", 0, "name");
   const namespace = /\.([a-z0-9-]+)\.svc\b/.exec(textAt(json, "alertmanager", 0, "url"))?.[1] ?? "monitoring";
-  const read = `sed -n 's/^${tokenEnv}=//p' ${shellWord(envFileBeside(file))}`;
-  const create = `-n ${namespace} create secret generic ${tokenSecret} --from-file=token=/dev/stdin`;
-  return `Give Alertmanager the token, in its namespace:\n  ${read} | ${commandFor("kubectl", draft, cluster)} ${create}`;
+  return `${commandFor("kubectl", draft, cluster)} -n ${namespace} create secret generic ${tokenSecret} --from-file=token=/dev/stdin`;
 }
 
 /** Without a schedule an incident invites nobody. */
@@ -83,21 +94,24 @@ function checkTimeZone(timeZone: string): string | null {
   }
 }
 
-function receiverText(url: string): string {
-  const credentials = { credentials_file: `/etc/alertmanager/secrets/${tokenSecret}/token` };
-  const webhook = {
-    url: `${url.replace(/\/+$/, "")}/alertmanager`,
-    max_alerts: 20_000,
-    http_config: { authorization: credentials },
-  };
-  const parts: JsonObject = {
-    route: { routes: [{ receiver: "countersign", matchers: ['severity="critical"'], continue: true }] },
-    receivers: [{ name: "countersign", webhook_configs: [webhook] }],
-  };
-  return `# Add this route and this receiver to those that Alertmanager has. Each critical alert then opens an incident.
-# A matching route takes alerts from the default receiver: if your pager is that one, add a route for it after this one.
-# With kube-prometheus-stack they go under alertmanager.config, with alertmanager.alertmanagerSpec.secrets: [${tokenSecret}].
-${exactYaml(parts)}`;
+function receiverText(url: string, tokenFile: string): string {
+  return `# Merge this into Alertmanager's configuration. Each critical alert then opens an incident, and still goes where it goes today.
+# To check that: amtool config routes test --config.file FILE severity=critical
+# With kube-prometheus-stack: Helm replaces whole lists, so keep all your routes and receivers under alertmanager.config, also
+# the chart's "null" receiver and its route for Watchdog. Set alertmanager.alertmanagerSpec.secrets to [${tokenSecret}].
+route:
+  routes:
+    # First:
+    - { receiver: countersign, matchers: ['severity="critical"'], continue: true }
+    # Here your own routes. Last, or else your default receiver would no longer get critical alerts:
+    - { matchers: ['severity="critical"'] }
+receivers:
+  - name: countersign
+    webhook_configs:
+      - url: ${JSON.stringify(`${url.replace(/\/+$/, "")}/alertmanager`)}
+        max_alerts: 20000
+        http_config: { authorization: { credentials_file: ${JSON.stringify(tokenFile)} } }
+`;
 }
 
 /** The role `view` has no Secrets. */

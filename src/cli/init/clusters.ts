@@ -1,18 +1,16 @@
 // Adds a cluster from a kubeconfig context, with the tools that it has.
-import { existsSync } from "node:fs";
-import { delimiter } from "node:path";
 import { readVersion } from "../../app/version.ts";
-import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
-import { type ContextPlugin, type KubeContext, listContexts } from "../../integrations/kubernetes/contexts.ts";
+import type { ContextPlugin, KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import { type Survey, surveyCluster } from "../../integrations/kubernetes/survey.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
 import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
 import { UsageError } from "../args.ts";
 import { checkHttpUrl } from "./answers.ts";
-import { setupOf } from "./cluster-setup.ts";
+import { adminContextFor, contextsIn, knownAs, onlyFileOf, shortName, warnOfExpiry } from "./contexts.ts";
 import type { Draft } from "./draft.ts";
 import { execKey, execOf } from "./exec-key.ts";
 import { reachFromPod } from "./pod-access.ts";
@@ -35,7 +33,11 @@ export async function addCluster(
   const { config, values } = draft;
   const others = listAt(config.json, "clusters");
   const isHome = values !== null && others.length === 0;
-  const { context, survey, plugin } = await pickContext(questions, draft, { kubeconfig, isHome });
+  const picked = await pickContext(questions, draft, { kubeconfig, isHome });
+  if (picked === null) return;
+  const { context, survey, plugin } = picked;
+  const isBots = !isHome && (values === null || context.signIn.kind !== "cloud");
+  if (isBots) warnOfExpiry(questions, context, kubeconfig);
   const name = await questions.text({
     flag: "name",
     message: "What do people call this cluster in Slack?",
@@ -68,7 +70,7 @@ export async function addCluster(
   if (Object.keys(access).length > 1) config.unfold(["clusters", others.length]);
   const constrained = constrainsImpersonation(survey.version) === true;
   draft.addedClusters.set(name, {
-    context: context.name,
+    context: isBots && !survey.isAdmin ? adminContextFor(context, kubeconfig) : context.name,
     kubeconfig: onlyFileOf(context, kubeconfig),
     server: context.server,
     bot,
@@ -81,19 +83,9 @@ export async function addCluster(
   else questions.warn(`The rules of ${config.file} are your own, so none was added. Check what they allow in ${name}.`);
 }
 
-const chartAccount: BotAccount = { kind: "ServiceAccount", namespace: "countersign", name: "countersign" };
+const ownContextHint = "To give the bot a context of its own, see docs/operate/cluster-credentials.md.";
 
-/** `arn:aws:eks:eu-west-1:1:cluster/prod`, `ana@prod.eu-west-1.eksctl.io` and `gke_acme_europe-west1_prod` give `prod`. */
-function shortName(context: string): string {
-  const last = context.replace(/^.*[/@]|^gke_.*_/, "").replace(/\.[a-z0-9-]+\.eksctl\.io$/, "");
-  const name = last
-    .toLowerCase()
-    .replaceAll(/[^a-z0-9]+/g, "-")
-    .replace(/^[^a-z]+/, "")
-    .slice(0, 40)
-    .replace(/-$/, "");
-  return name || "production";
-}
+const chartAccount: BotAccount = { kind: "ServiceAccount", namespace: "countersign", name: "countersign" };
 
 interface Reached {
   readonly context: KubeContext;
@@ -102,28 +94,38 @@ interface Reached {
   readonly plugin: ContextPlugin | null;
 }
 
-/** In a terminal, a context that does not work leads back to the list. */
+/** In a terminal, a context that does not work leads back to the list. Null if the admin picks none. */
 async function pickContext(
   questions: Questions,
   draft: Draft,
   { kubeconfig, isHome }: { readonly kubeconfig: string | null; readonly isHome: boolean },
-): Promise<Reached> {
-  const contexts = listContexts(kubeconfig);
+): Promise<Reached | null> {
+  const contexts = contextsIn(kubeconfig);
   if (contexts.length === 0)
     throw new UsageError("There is no kubeconfig with a context. Get one as for kubectl, or add --kubeconfig FILE.");
-  const choices = contexts.map(({ name, server }) => ({ value: name, label: name, hint: server }));
   const message = isHome ? "In which cluster will the bot run?" : "Which cluster should the bot work on?";
   const isFirst = listAt(draft.config.json, "clusters").length === 0;
+  const unknown = contexts.filter((one) => !questions.isInteractive || knownAs(draft, one) === null);
+  const choices = [
+    ...unknown.map(({ name, server }) => ({ value: name, label: name, hint: server })),
+    ...(isFirst || !questions.isInteractive ? [] : [{ value: "", label: "None of these" }]),
+  ];
   for (;;) {
     const picked = await questions.select(
       { flag: "context", message },
       choices,
       isFirst ? contexts.find((one) => one.isCurrent)?.name : undefined,
     );
-    const [context] = contexts.filter(({ name }) => name === picked) as [KubeContext];
+    const context = contexts.find(({ name }) => name === picked);
+    if (context === undefined) return null;
     try {
-      refuseKnownCluster(draft, context);
-      return await reach(context, kubeconfig, draft.values === null);
+      const known = knownAs(draft, context);
+      // A second name with another environment would get round the first one's approvals.
+      if (known !== null) throw new Error(`it leads to the cluster ${known}, which is configured already`);
+      const reached = await reach(context, kubeconfig, draft.values === null);
+      if (draft.values !== null && !isHome && context.signIn.kind !== "cloud" && reached.survey.isAdmin)
+        throw new Error(`it holds an admin's credentials, which would be copied to the pod. ${ownContextHint}`);
+      return reached;
     } catch (error) {
       const problem = `The context ${picked} can't be used: ${redact(errorMessage(error))}`;
       if (!questions.isInteractive) throw new Error(problem, { cause: error });
@@ -154,32 +156,13 @@ async function reach(context: KubeContext, file: string | null, prefersBuiltIn: 
   return prefersBuiltIn ? withPlugin(null).catch(() => withPlugin(signIn.plugin)) : withPlugin(signIn.plugin);
 }
 
-/** Null if KUBECONFIG lists several files: the context's user or cluster may then be in another one. */
-function onlyFileOf({ file }: KubeContext, given: string | null): string | null {
-  return given === null && (process.env.KUBECONFIG ?? "").includes(delimiter) ? null : file;
-}
-
-/** A second name with another environment would get round the first one's approvals. */
-function refuseKnownCluster(draft: Draft, { server }: KubeContext): void {
-  const same = listAt(draft.config.json, "clusters").find((one) => serverOf(draft, one) === server);
-  if (same !== undefined)
-    throw new Error(`it leads to the cluster ${textAt(same, "name")}, which is configured already`);
-}
-
-function serverOf(draft: Draft, cluster: Json): string | undefined {
-  const saved = setupOf(draft, textAt(cluster, "name"))?.server;
-  const [file, context] = [textAt(cluster, "kubeconfig"), textAt(cluster, "context")];
-  if (saved || !existsSync(file)) return saved;
-  return listContexts(file).find((one) => (context === "" ? one.isCurrent : one.name === context))?.server;
-}
-
 function reachFromMachine(
   questions: Questions,
   { context, survey, plugin, kubeconfig }: Reached & { readonly kubeconfig: string | null },
 ): { readonly access: JsonObject; readonly bot: BotAccount } {
   if (survey.isAdmin)
     questions.warn(
-      `This context is an admin's (${survey.user}), and so would be the bot. That is enough to try it, but doctor fails it.\nFor real use, run the bot in the cluster, or pick a context with a user of its own.`,
+      `This context is an admin's (${survey.user}), and so would be the bot. That is enough to try it, but doctor fails it.\nFor real use, run the bot in the cluster. ${ownContextHint}`,
     );
   const user = questions.take("bot-user") ?? survey.user;
   if (user === "") throw new UsageError("The cluster does not say who the context's user is. Add --bot-user NAME.");

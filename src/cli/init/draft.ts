@@ -111,8 +111,8 @@ export interface Draft {
   /** Texts by path. */
   readonly otherFiles: Map<string, string>;
   readonly addedClusters: Map<string, ClusterSetup>;
-  /** The new RBAC takes rights away that the bot needs until the change is approved. */
-  narrowsRights: boolean;
+  /** The new RBAC then takes rights away that the bot needs until the change is approved. */
+  addsSignIn: boolean;
   /** What the admin must do elsewhere, besides installing. */
   readonly manualSteps: string[];
 }

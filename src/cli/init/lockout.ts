@@ -4,7 +4,31 @@ import type { Config } from "../../core/config/config.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { UsageError } from "../args.ts";
 import { Cancelled, type Questions } from "./questions.ts";
-import type { Workspace } from "./slack.ts";
+import { askPeople, type PickedPeople, type Workspace } from "./slack.ts";
+
+/** An approver may ask too, and their own approval never counts. So it takes one more than the policy asks for. */
+export async function askApprovers(
+  questions: Questions,
+  workspace: Workspace,
+  { count, allowLockout }: { readonly count: number; readonly allowLockout: boolean },
+): Promise<PickedPeople> {
+  const tooFew = `Pick at least ${count + 1} approvers: nobody approves their own request.`;
+  for (;;) {
+    const picked = await askPeople(questions, workspace, {
+      flag: "approvers",
+      message: `Who approves? At least ${count + 1} people.`,
+    });
+    if (picked.ids.length > count || allowLockout) {
+      if (picked.source.slackUserGroup !== undefined)
+        questions.say(
+          "Whoever may edit this user group can become an approver. In Slack's settings, allow that only to admins.",
+        );
+      return picked;
+    }
+    if (!questions.isInteractive) throw new UsageError(tooFew);
+    questions.warn(tooFew);
+  }
+}
 
 export async function confirmApprovable(
   questions: Questions,

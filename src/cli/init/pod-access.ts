@@ -49,11 +49,6 @@ export async function reachFromPod(
 ): Promise<{ readonly access: JsonObject; readonly bot: BotAccount }> {
   const { context, survey, name } = further;
   const { signIn } = context;
-  // The admin's own token, certificate or plugin variables must not end up in the pod.
-  if (signIn.kind !== "cloud" && survey.isAdmin)
-    throw new UsageError(
-      `The context ${context.name} holds an admin's credentials, which would be copied to the bot. Pick a context with a user of the bot's own: docs/operate/cluster-credentials.md.`,
-    );
   if (signIn.kind !== "cloud") questions.warn(`The credentials of ${survey.user} are copied to ${podKubeconfigName}.`);
   if (signIn.kind === "exec")
     draft.manualSteps.push(`The pod needs the program ${signIn.command}. Add it to the image, or mount it there.`);

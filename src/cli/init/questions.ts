@@ -63,7 +63,9 @@ export class Questions {
     }
     const typed = (value = ""): string => value.trim() || (initial ?? "");
     const validate = (value?: string): string | undefined => check(typed(value)) ?? undefined;
-    return typed(answered(await prompts.text({ message, placeholder: initial ?? "", validate })));
+    return typed(
+      answered(await prompts.text({ message, placeholder: initial ?? "", defaultValue: initial ?? "", validate })),
+    );
   }
 
   async select<T extends string>(

@@ -4,7 +4,7 @@ import { UsageError } from "../args.ts";
 import { checkEnvValue } from "../env-file.ts";
 import { shellWord } from "../output.ts";
 import { given } from "../settings.ts";
-import { checkHttpsUrl, checkHttpUrl, checkLine } from "./answers.ts";
+import { checkHttpsUrl, checkLine } from "./answers.ts";
 import { commandFor } from "./cluster-setup.ts";
 import { addSecret, type Draft } from "./draft.ts";
 import { requireSignedInApprovers } from "./policies.ts";
@@ -20,16 +20,12 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
     if (problem !== null) throw new UsageError(`${variable} ${problem}.`);
     addSecret(draft, variable, value);
   };
-  const url = await text(
-    "url",
-    "Under which address do browsers reach the bot?",
-    values === null ? checkHttpUrl : checkHttpsUrl,
-  );
+  const url = await text("url", "Under which address do browsers reach the bot?", checkHttpsUrl);
   const baseUrl = url.replace(/\/+$/, "");
   questions.say(
     `At your identity provider, register a confidential client whose ID token has the claims email and groups. Its redirect URI is\n${baseUrl}/login/provider/callback`,
   );
-  const issuer = await text("issuer", "The provider's issuer URL", checkHttpUrl);
+  const issuer = await text("issuer", "The provider's issuer URL", checkHttpsUrl);
   const clientId = await text("client-id", "The client's id");
   await secret("OIDC_CLIENT_SECRET", "The client's secret");
   questions.say(
@@ -66,7 +62,7 @@ export async function addSignIn(questions: Questions, draft: Draft, env: NodeJS.
   draft.manualSteps.push(
     `People will read with their own rights. Where they have none:${listAt(config.json, "clusters").map(bind).join("")}`,
   );
-  draft.narrowsRights = true;
+  draft.addsSignIn = true;
 }
 
 /** With sign-in, Slack's user groups allow nothing, so each group needs its name at the provider. */

@@ -30,11 +30,11 @@ export function rbacSteps(written: Written): readonly string[] {
     const file = rbacFileOf(draft, name);
     if (!isDue(written, file)) return [];
     if (name !== homeOf(config)) return [`${commandFor("kubectl", draft, name)} apply -f ${shellWord(file)}`];
-    return draft.narrowsRights ? [helmCommand(written, true)] : [];
+    return draft.addsSignIn ? [helmCommand(written, true)] : [];
   });
   const says = "Read the summary at the top of the RBAC, and apply it as the cluster's admin";
   if (commands.length === 0) return [];
-  return [step(draft.narrowsRights ? `${says}, right after the approval:` : `${says}:`, commands)];
+  return [step(draft.addsSignIn ? `${says}, right after the approval:` : `${says}:`, commands)];
 }
 
 export function startSteps(written: Written, env: NodeJS.ProcessEnv): readonly string[] {
@@ -74,7 +74,7 @@ function chartSteps(written: Written, repository: string): readonly string[] {
     ...secret(secretName, envFileName, "--from-env-file"),
     ...secret(podKubeconfigSecret, podKubeconfigName, "--from-file"),
   ];
-  const helm = helmCommand(written, !draft.narrowsRights);
+  const helm = helmCommand(written, !draft.addsSignIn);
   if (!draft.config.isNew) return [step("Update the bot:", [...secrets, helm])];
   const image = `${repository}:${readVersion()}`;
   const isCheckout = existsSync(packageFile("src"));
