@@ -204,7 +204,7 @@ async function addSystem(
 ): Promise<void> {
   const flag = `${tool.name}-url`;
   const [first, ...more] = isHome ? (tool.urls ?? []) : [];
-  if (more.length > 0) questions.say(`${tool.title} also answers at ${more.join(", ")}.`);
+  if (more.length > 0) questions.say(`${tool.title} also has the Services ${more.join(", ")}.`);
   const message = `Under which address does the bot reach ${tool.title}?`;
   const url = await questions.text({
     flag,

@@ -30,9 +30,9 @@ export function addBaseRules({ config, cases }: Draft, approvals: Approvals): vo
     approvals: { count: approvals ?? 1, from },
   });
   if (approvals !== null) {
-    config.add(rules, { name: "stop", when: { verbs: ["halt", "freeze"], groups: everybody }, allow: true });
+    config.add(rules, { name: "halt-and-freeze", when: { verbs: ["halt", "freeze"], groups: everybody }, allow: true });
     config.add(rules, {
-      name: "go-on",
+      name: "unhalt-and-unfreeze",
       when: { verbs: ["unhalt", "unfreeze"], groups: everybody },
       approvals: { count: 1, from },
     });
@@ -48,7 +48,7 @@ export function addBaseRules({ config, cases }: Draft, approvals: Approvals): vo
 export function startingPolicyOf({ config }: Draft): Approvals | undefined {
   const found = config.find(rules, "policy-changes");
   if (found === null || everybody.some((group) => config.find(["groups"], group) === null)) return undefined;
-  if (config.find(rules, "stop") === null) return null;
+  if (config.find(rules, "halt-and-freeze") === null) return null;
   // A rule that was renamed or removed must not come back.
   const isLost = (cluster: Json): boolean => config.find(rules, textAt(cluster, "environment")) === null;
   if (listAt(config.json, "clusters").some(isLost)) return undefined;
