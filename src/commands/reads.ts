@@ -121,10 +121,11 @@ const further: Readonly<Record<string, readonly Resource[]>> = {
   "spark size": [...usual, ...usage, log],
 };
 
-/** Kinds that are in no namespace, so that a RoleBinding gives no right on them. */
+/** Kinds that are in no namespace, so that a RoleBinding gives no right on them. The leases of nodes are in one of their own. */
 const clusterScoped: ReadonlySet<string> = new Set([
   "namespaces",
   "nodes",
+  "leases",
   "storageclasses",
   "ingressclasses",
   "mutatingwebhookconfigurations",

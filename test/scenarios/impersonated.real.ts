@@ -224,7 +224,7 @@ function inNamespace(command: string): string {
 function isChange(event: AuditEvent): boolean {
   return (
     /^(create|update|patch|delete)/.test(event.verb) &&
-    !/^(self)?subject(access|rules)reviews$/.test(event.objectRef?.resource ?? "")
+    !/^(self)?subject(access|rules)?reviews$/.test(event.objectRef?.resource ?? "")
   );
 }
 

@@ -89,7 +89,7 @@ test("Guarantee (kubernetes): Without sign-in, the printed RBAC alone lets the b
   const place = await prepare(t, namespace, "actions: change");
   await doctorSays(
     place,
-    /^FAIL {2}rights in production: .* and \d+ more\.\n.*countersign rbac --cluster production$/m,
+    /^FAIL {2}rights in production: .* and \d+ more\.\n.*countersign rbac --cluster production --bot own-everywhere\/bot$/m,
   );
   await applyPrinted(place, namespace);
   assert.doesNotMatch(await doctorSays(place, /^ok {4}rights in production/m), /^FAIL|^warn {2}(rights|imperson)/m);

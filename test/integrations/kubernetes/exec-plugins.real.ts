@@ -191,7 +191,7 @@ test("doctor names the plugin and the user that the cluster sees, or what to do"
     const config = { name: asClusterName("a"), environment: "a", isDefault: true, unstablePaths: [], access: given };
     const seen = await inspectCluster(config, { clock: systemClock, version: "test" });
     await seen.close();
-    const [one] = await checkClusters({ clusters: [seen] } as unknown as CheckContext);
+    const [one] = await checkClusters({ clusters: [seen], config: { clusters: [config] } } as unknown as CheckContext);
     return `${one?.level}: ${one?.saw} ${one?.fix}`;
   };
   plugin.answer([{ token: cluster.tokenOf("alice") }]);
