@@ -54,8 +54,8 @@ function channelInComment({ node, expected, key, before, after }: WrittenScalar)
   const [, gap = "", channel = null] = /^( *)(#[\p{L}\p{N}][\p{L}\p{N}_-]*)/u.exec(after) ?? [];
   if (channel === null || node.type !== "PLAIN" || /^#(TODO|FIXME|NOTE|XXX)$/i.test(channel)) return null;
   if (node.value === null) return node.source === "" && before !== "\n" ? channel : null;
-  const hasWords = String(node.value).includes(" ") && (expected === undefined || key === "name");
-  const isSentence = hasWords || (sentenceKeys.has(key) && expected?.pattern === undefined);
+  const hasSpaces = String(node.value).includes(" ") && (expected === undefined || key === "name");
+  const isSentence = hasSpaces || (sentenceKeys.has(key) && expected?.pattern === undefined);
   return isSentence && gap === " " ? channel : null;
 }
 
