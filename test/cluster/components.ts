@@ -14,6 +14,8 @@ export type Component = {
     | "victoria-logs"
     | "argo-rollouts"
     | "argo-cd"
+    | "flux"
+    | "kube-state-metrics"
     | "nats-server";
   readonly package: string;
   readonly requires: string;
@@ -25,21 +27,22 @@ export type Component = {
 };
 
 /** What a cluster is started of; the others are tools of some tests, which ask for them by name. */
-export type ClusterComponent = Exclude<
-  ComponentName,
-  "helm" | "victoria-logs" | "argo-rollouts" | "argo-cd" | "nats-server"
->;
-
-export type ComponentName =
+export type ClusterComponent =
   | "kube-apiserver"
   | "kube-controller-manager"
   | "kube-scheduler"
   | "kubectl"
   | "etcd"
   | "kwok"
-  | "metrics-server"
+  | "metrics-server";
+
+export type ComponentName =
+  | ClusterComponent
   | "argo-rollouts"
   | "argo-cd"
+  | "source-controller"
+  | "kustomize-controller"
+  | "kube-state-metrics"
   | "helm"
   | "nats-server"
   | "victoria-logs";
@@ -52,6 +55,15 @@ const kubernetesProgram = (
   package: `k8s.io/kubernetes/cmd/${name}`,
   requires: "k8s.io/kubernetes",
   stamp: stampKubernetes,
+});
+
+const fluxController = (name: "source-controller" | "kustomize-controller"): Component => ({
+  name,
+  module: "flux",
+  package: `github.com/fluxcd/${name}`,
+  requires: `github.com/fluxcd/${name}`,
+  stamp: () => [],
+  isOnDemand: true,
 });
 
 // In order of build: the first compiles most of what the next three share.
@@ -104,6 +116,15 @@ export const components: readonly Component[] = [
     // It shares no compiled package with the others, and the tests do not need it optimised.
     buildFlags: ["-gcflags=all=-N -l -dwarf=false"],
     isOnDemand: true,
+  },
+  fluxController("source-controller"),
+  fluxController("kustomize-controller"),
+  {
+    name: "kube-state-metrics",
+    module: "kube-state-metrics",
+    package: "k8s.io/kube-state-metrics/v2",
+    requires: "k8s.io/kube-state-metrics/v2",
+    stamp: () => [],
   },
   {
     name: "victoria-logs",
