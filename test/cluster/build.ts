@@ -25,10 +25,15 @@ export type BuildSettings = {
 };
 
 /** The others are no part of a cluster. */
-const everyProgram = components
-  .filter(({ isOnDemand }) => !isOnDemand)
-  .map(({ name }) => name)
-  .filter((name) => name !== "helm" && name !== "victoria-logs" && name !== "argo-rollouts" && name !== "nats-server");
+const everyProgram: readonly ClusterComponent[] = [
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-scheduler",
+  "kubectl",
+  "etcd",
+  "kwok",
+  "metrics-server",
+];
 
 /**
  * Every program of a cluster, ready to run: from KUBEBUILDER_ASSETS where that directory holds it, else from the cache,
