@@ -1,10 +1,10 @@
 // Reads who is on call in a time range from a PagerDuty schedule.
 // Source: developer.pagerduty.com/api-reference, “List all of the on-calls” (GET /oncalls), “Get a schedule” (GET
-// /schedules/{id}), “Pagination”, “Rate limits”.
+// /schedules/{id}), “Pagination”, “Rate limits”, “Schedules API: v2 → v3 Upgrade Guide”.
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { Shift, ShiftSource } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import type { JsonApi } from "../https/json.ts";
+import type { JsonAnswer, JsonApi } from "../https/json.ts";
 
 export interface PagerDutySettings {
   readonly name: string;
@@ -61,9 +61,30 @@ async function fromPolicies(settings: Asked, time: Time): Promise<readonly Shift
 async function fromSchedule(settings: Asked, time: Time): Promise<readonly Shift[] | Refusal> {
   // With `overflow` a shift has its own beginning and end, not those that were asked for.
   const path = `/schedules/${encodeURIComponent(settings.schedule)}`;
-  const body = await ask(settings, path, { ...during(time), overflow: "true" });
+  const query = { ...during(time), overflow: "true" };
+  const answer = await send(settings, path, query);
+  // A shift-based schedule keeps its id, and this path then answers 400.
+  const isShiftBased =
+    answer.kind === "answer" ? textAt(answer.body, "schedule", "type") === "schedule_v3" : answer.status === 400;
+  const body = isShiftBased
+    ? await ask(settings, `/v3${path}`, { ...query, "include[]": "final_schedule" })
+    : bodyOf(answer, settings);
   if (isRefusal(body)) return body;
-  return shiftsOf(at(body, "schedule", "final_schedule", "rendered_schedule_entries"), settings, time);
+  const final = at(body, "schedule", "final_schedule");
+  return shiftsOf(isShiftBased ? assignedEntries(final) : at(final, "rendered_schedule_entries"), settings, time);
+}
+
+/** A shift-based schedule lists its gaps too, and names people only by their id. */
+function assignedEntries(final: Json | undefined): Json {
+  const assignments = at(final, "computed_shift_assignments");
+  if (!Array.isArray(assignments)) return null;
+  return assignments
+    .filter((one: Json) => textAt(one, "member", "type") !== "empty_member")
+    .map((one: Json) => ({
+      user: { id: textAt(one, "member", "user_id") },
+      start: textAt(one, "start_time"),
+      end: textAt(one, "end_time"),
+    }));
 }
 
 function shiftsOf(entries: Json | undefined, settings: Asked, time: Time): readonly Shift[] | Refusal {
@@ -78,9 +99,15 @@ const during = ({ from, until }: Time) => ({
   time_zone: "UTC",
 });
 
-async function ask(settings: Asked, path: string, query: Readonly<Record<string, string>>): Promise<Json | Refusal> {
-  const signal = AbortSignal.timeout(timeoutMs);
-  const answer = await settings.api.send({ method: "GET", path, query, signal });
+type Query = Readonly<Record<string, string>>;
+
+const send = ({ api }: Asked, path: string, query: Query): Promise<JsonAnswer> =>
+  api.send({ method: "GET", path, query, signal: AbortSignal.timeout(timeoutMs) });
+
+const ask = async (settings: Asked, path: string, query: Query): Promise<Json | Refusal> =>
+  bodyOf(await send(settings, path, query), settings);
+
+function bodyOf(answer: JsonAnswer, settings: Asked): Json | Refusal {
   if (answer.kind !== "answer") return unknown(settings, answer.kind === "refused" ? answer.why : answer.says);
   if (answer.status === 404) return unknown(settings, `it has no schedule ${settings.schedule}`);
   return answer.body ?? unknown(settings, "its answer is not understood");

@@ -29,6 +29,13 @@ onCallContract("PagerDuty, of a schedule that no escalation policy uses", async 
   return pagerDuty(t, fake);
 });
 
+onCallContract("PagerDuty, of a shift-based schedule", async (t) => {
+  const fake = await serveFake(t, fakePagerDuty(pagerDutyEntries()));
+  fake.unescalated.add("PI7DH85");
+  fake.shiftBased.add("PI7DH85");
+  return pagerDuty(t, fake);
+});
+
 const berlin = `BEGIN:VTIMEZONE
 TZID:Europe/Berlin
 BEGIN:DAYLIGHT
