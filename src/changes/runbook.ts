@@ -1,5 +1,7 @@
 // Describes the start of a runbook or a schedule for cards, the policy and the digest.
 
+import { backAt } from "../core/cron/times.ts";
+import { clockText, weekdayOf } from "../core/cron/wall-clock.ts";
 import { shortDigest } from "../core/json/digest.ts";
 import { type Json, type JsonObject, mapAt } from "../core/json/json.ts";
 import type { Part, Text } from "../core/messages/message.ts";
@@ -9,6 +11,9 @@ import type { Place } from "../core/policy/policy.ts";
 import type { ApprovedStep, Repeat, RunbookChange, Step } from "../core/records/planned-runbook.ts";
 import { visible } from "../core/text/visible.ts";
 import { formatDuration } from "../core/time/duration.ts";
+import type { Timing } from "../core/time/timing.ts";
+import { weekdayNames } from "../core/time/weekdays.ts";
+import { shownAt } from "../core/time/zone.ts";
 import { redactManifest, redactSide } from "../kubernetes/redact-diff.ts";
 import type { ChangeView } from "./change-view.ts";
 
@@ -120,12 +125,27 @@ function runbookCardParts({ steps, values, account, runbook, repeat }: RunbookCh
   ];
 }
 
-export function repeatText(repeat: Pick<Repeat, "endsAt" | "missed" | "except">, times: readonly number[]): Text {
+export function repeatText(
+  repeat: Pick<Repeat, "timing" | "endsAt" | "missed" | "except">,
+  times: readonly number[],
+): Text {
   return [
     ...times.flatMap((ms, index) => [index === 0 ? "Next: " : " · ", time(ms)]),
     times.length === 0 ? "It ends " : ". It ends ",
     time(repeat.endsAt),
     `. After an outage it ${repeat.missed === "skip" ? "skips what it missed" : "catches up once"}.`,
     repeat.except === null ? "" : ` It skips the days of the calendar ${repeat.except}.`,
+    earlyBackText(repeat.timing, times),
   ];
+}
+
+/** People read “weekdays at 20:00 until 07:00” as lasting over the weekend. */
+function earlyBackText(timing: Timing, times: readonly number[]): string {
+  const dayOf = (ms: number): number => weekdayOf(shownAt(ms, timing.zone));
+  const startDays = new Set(times.map(dayOf));
+  const back = times.map((ms) => backAt(timing, ms)).find((ms) => ms !== null && !startDays.has(dayOf(ms)));
+  if (back == null || timing.backOnDays !== undefined || !/ \* \* [^*]+$/.test(timing.cron) || times.length < 5)
+    return "";
+  const clock = clockText(shownAt(back, timing.zone));
+  return ` It also goes back on ${weekdayNames[dayOf(back)]} at ${clock}. To choose the days, write for example “until weekdays at ${clock}”.`;
 }

@@ -1,21 +1,37 @@
 // Parses a schedule's start times from plain words or cron.
 // All input is in lower case, with single spaces.
 import { isRefusal, type Refusal } from "../refusal.ts";
-import { minuteMs } from "../time/duration.ts";
+import { dayMs, minuteMs } from "../time/duration.ts";
 import type { Timing } from "../time/timing.ts";
-import { weekdays } from "../time/weekdays.ts";
+import { weekdayNames, weekdays } from "../time/weekdays.ts";
 import { invalidTiming } from "./invalid-timing.ts";
 import { clockText, wallsOf } from "./wall-clock.ts";
 
 type Starts = Pick<Timing, "cron" | "words">;
 
-export function readStarts(text: string): Starts | Refusal {
+/** crontab(5) has these, and so has a CronJob. */
+const shorthands: ReadonlyMap<string, string> = new Map([
+  ["@hourly", "hourly"],
+  ["@daily", "daily at 00:00"],
+  ["@midnight", "daily at 00:00"],
+  ["@weekly", "sun at 00:00"],
+  ["@monthly", "monthly at 00:00"],
+  ["@yearly", "0 0 1 1 *"],
+  ["@annually", "0 0 1 1 *"],
+]);
+
+/** `now` is a wall time. */
+export function readStarts(typed: string, now: number): Starts | Refusal {
+  const bare = typed.replace(/^(?:cron )?@(?:every (?=\d))?/, (mark) => (mark.endsWith(" ") ? "every " : "@"));
+  const text = shorthands.get(bare) ?? bare;
+  const dated = readDated(text, now);
+  if (dated !== null) return dated;
   if (text === "") return invalidTiming("The schedule has no times.", "Add days and a time.");
   if (/^(cron( |$)|[\d*][^ :]* [\d*]|[\d*][^ :]*( \S+){4,}$)/.test(text)) return readCron(text.replace(/^cron ?/, ""));
   if (text === "hourly") return every(60, text);
   const [, count = "1", unit] = /^every (?:(\d+) ?)?(m|mins?|minutes?|h|hours?)$/.exec(text) ?? [];
   if (unit !== undefined) return every(Number(count) * (unit.startsWith("h") ? 60 : 1), text);
-  const [, days, time] = /^(?:every |on )?(.+?) at (.+)$/.exec(text) ?? [];
+  const [, days, time] = daysAndTime.exec(text) ?? [];
   if (days !== undefined && time !== undefined) return onDays(days, time);
   return invalidTiming(
     `“${text}” does not say on which days and at what time.`,
@@ -23,8 +39,64 @@ export function readStarts(text: string): Starts | Refusal {
   );
 }
 
+const daysAndTime = /^(?:weekly on |every week on |every |on )?(.+?) (?:at (?=.)|(?=\d))(.+)$/;
+
+/** What follows “until”: a time of day, on the next day that has it or on the next of some days. */
+export function readUntil(text: string): Pick<Timing, "backAtMinute" | "backOnDays" | "words"> | Refusal {
+  const [, typedDays, time = text] = (/^[a-z]/.test(text) && daysAndTime.exec(text)) || [];
+  const days = typedDays === undefined ? null : readDayList(typedDays);
+  if (isRefusal(days)) return days;
+  const backAtMinute = readClock(time, "until");
+  if (isRefusal(backAtMinute)) return backAtMinute;
+  const clock = clockText(backAtMinute * minuteMs);
+  if (days === null || days.field === "*") return { backAtMinute, words: clock };
+  return { backAtMinute, backOnDays: days.days, words: `${days.words} at ${clock}` };
+}
+
+/** A day of each month, or one date. Null for other texts. */
+function readDated(text: string, now: number): Starts | Refusal | null {
+  const monthly = /^(?:monthly|every month)(?: on(?: the| day)? (\S+?)(?: day)?)? (?:at )?(\S+(?: [ap]m)?)$/.exec(text);
+  const once = /^(?:once )?(?:on )?(today|tonight|tomorrow|\d{4}-\d\d-\d\d) (?:at )?(.+)$/.exec(text);
+  const [, day = "1", time] = monthly ?? once ?? [];
+  if (time === undefined) return null;
+  const minute = readClock(time, "at");
+  if (isRefusal(minute)) return minute;
+  return monthly === null ? onDate(day, minute, now) : onDayOfMonth(day, minute);
+}
+
+const cronAt = (minute: number, days: string): string => `${minute % 60} ${Math.floor(minute / 60)} ${days}`;
+
+function onDayOfMonth(text: string, minute: number): Starts | Refusal {
+  const day = text === "first" ? 1 : Number(/^(\d{1,2})(?:st|nd|rd|th|\.)?$/.exec(text)?.[1]);
+  if (!(day >= 1 && day <= 28))
+    return invalidTiming(
+      `“${text}” is not a day that every month has.`,
+      "Choose one from 1 to 28. A cron takes later days, and skips the months without them.",
+    );
+  return { cron: cronAt(minute, `${day} * *`), words: `monthly on day ${day} at ${clockText(minute * minuteMs)}` };
+}
+
+/** Cron has no year. No schedule lasts a year, so the date comes once. */
+function onDate(text: string, minute: number, now: number): Starts | Refusal {
+  const today = Math.floor(now / dayMs) * dayMs;
+  const named = new Map([
+    ["today", today],
+    ["tonight", minute < 12 * 60 && minute * minuteMs <= now - today ? today + dayMs : today],
+    ["tomorrow", today + dayMs],
+  ]);
+  const date = new Date((named.get(text) ?? Date.parse(text)) + minute * minuteMs);
+  const day = date.toJSON()?.slice(0, 10);
+  if (day === undefined || (!named.has(text) && day !== text))
+    return invalidTiming(`There is no day ${text}.`, "Write it like 2027-01-31.");
+  const words = `once on ${day} at ${clockText(date.getTime())}`;
+  if (date.getTime() <= now) return invalidTiming(`“${words}” has passed.`, "Choose a later time.");
+  if (date.getTime() > now + 364 * dayMs)
+    return invalidTiming(`“${words}” is too far ahead.`, "Choose an earlier day.");
+  return { cron: cronAt(minute, `${date.getUTCDate()} ${date.getUTCMonth() + 1} *`), words };
+}
+
 /** Minutes after midnight. An hour alone is refused: it could be of the morning or of the evening. */
-export function readClock(text: string, after: "at" | "until"): number | Refusal {
+function readClock(text: string, after: "at" | "until"): number | Refusal {
   if (text === "midnight" || text === "noon") return text === "noon" ? 12 * 60 : 0;
   const [, hours, minutes, half] = /^(\d{1,2})(?::([0-5]\d))? ?(am|pm)?$/.exec(text) ?? [];
   const hour = Number(hours);
@@ -47,7 +119,7 @@ function every(minutes: number, text: string): Starts | Refusal {
   );
 }
 
-const dayNames = ["mondays", "tuesdays", "wednesdays", "thursdays", "fridays", "saturdays", "sundays"];
+const dayNames = weekdayNames.map((name) => `${name.toLowerCase()}s`);
 
 /** Monday is 0. */
 const dayGroups = [
@@ -57,20 +129,25 @@ const dayGroups = [
 ];
 
 function onDays(text: string, time: string): Starts | Refusal {
+  const days = readDayList(text);
+  if (isRefusal(days)) return days;
+  const minute = readClock(time, "at");
+  if (isRefusal(minute)) return minute;
+  return { cron: cronAt(minute, `* * ${days.field}`), words: `${days.words} at ${clockText(minute * minuteMs)}` };
+}
+
+function readDayList(text: string): { words: string; field: string; days: readonly number[] } | Refusal {
   const read = text.split(/,? and | ?, ?/).map(readDays);
   const refusal = read.find(isRefusal);
   if (refusal !== undefined) return refusal;
-  const minute = readClock(time, "at");
-  if (isRefusal(minute)) return minute;
   const days = [...weekdays.keys()].filter((day) => read.flat().includes(day));
-  const { words, field } = dayGroups.find((group) => group.days.join() === days.join()) ?? {
-    words: days.map((day) => weekdays[day]).join(),
-    field: days.map((day) => (day + 1) % 7).join(),
-  };
-  return {
-    cron: `${minute % 60} ${Math.floor(minute / 60)} * * ${field}`,
-    words: `${words} at ${clockText(minute * minuteMs)}`,
-  };
+  return (
+    dayGroups.find((group) => group.days.join() === days.join()) ?? {
+      words: days.map((day) => weekdays[day]).join(),
+      field: days.map((day) => (day + 1) % 7).join(),
+      days,
+    }
+  );
 }
 
 function readDays(text: string): readonly number[] | Refusal {

@@ -6,7 +6,7 @@ import { dayMs, minuteMs } from "../time/duration.ts";
 import type { Timing } from "../time/timing.ts";
 import { isZone, shownAt } from "../time/zone.ts";
 import { invalidTiming } from "./invalid-timing.ts";
-import { readClock, readStarts } from "./read-starts.ts";
+import { readStarts, readUntil } from "./read-starts.ts";
 import { clockText, minuteAfter, wallsOf } from "./wall-clock.ts";
 
 const minIntervalMinutes = 5;
@@ -17,14 +17,14 @@ export function readTiming(text: string, here: { readonly zone: string; readonly
   if (text.length > maxTextLength)
     return invalidTiming(`The times have ${text.length} characters.`, `Use at most ${maxTextLength}.`);
   const parts = partsOf(text);
-  const starts = readStarts(parts.starts);
-  if (isRefusal(starts)) return starts;
   const zone = oneZone(parts.zones, here.zone);
   if (isRefusal(zone)) return zone;
-  const backAtMinute = parts.until === null ? null : readClock(parts.until, "until");
-  if (isRefusal(backAtMinute)) return backAtMinute;
-  const until = backAtMinute === null ? "" : ` until ${clockText(backAtMinute * minuteMs)}`;
-  const timing = { cron: starts.cron, zone, backAtMinute, words: `${starts.words} ${zone}${until}` };
+  const starts = readStarts(parts.starts, shownAt(here.now, zone));
+  if (isRefusal(starts)) return starts;
+  const back = parts.until === null ? null : readUntil(parts.until);
+  if (isRefusal(back)) return back;
+  const words = `${starts.words} ${zone}${back === null ? "" : ` until ${back.words}`}`;
+  const timing = { cron: starts.cron, zone, backAtMinute: null, ...back, words };
   return checkTiming(timing, here.now) ?? timing;
 }
 
@@ -32,11 +32,13 @@ export function readTiming(text: string, here: { readonly zone: string; readonly
 const beforeZone = [
   /.+(?= in )/,
   /(?:.+ at )?(?:\d[\d:]*(?: ?[ap]m)?|noon|midnight)/,
-  /hourly|every (?:\d+ ?)?(?:m|mins?|minutes?|h|hours?)/,
+  /[a-z].* (?:\d+:\d\d(?: ?[ap]m)?|\d+ ?[ap]m)/,
+  /(?:cron )?@[a-z]+/,
+  /hourly|@?every (?:\d+ ?)?(?:m|mins?|minutes?|h|hours?)/,
   /(?:cron )?[\d*]\S*(?: \S+){4}/,
   /.+(?= [a-z]+\/[a-z])/,
 ].map(({ source }) => source);
-const zoneWord = /(?!(?:am|pm|mon|tue|wed|thu|fri|sat|sun)\b)[a-z+-]\S*/;
+const zoneWord = /(?!(?:am|pm|at|mon|tue|wed|thu|fri|sat|sun)\b)[a-z+-]\S*/;
 const endsInZone = new RegExp(`^(${beforeZone.join("|")}) (?:in )?(${zoneWord.source})$`, "i");
 
 function partsOf(text: string): { starts: string; until: string | null; zones: readonly string[] } {
@@ -97,7 +99,7 @@ function canonicalZone(zone: string): string | Refusal {
 /** More starts than any one day has. */
 const startsChecked = 300;
 
-function checkTiming({ cron, zone, backAtMinute, words }: Timing, now: number): Refusal | null {
+function checkTiming({ cron, zone, backAtMinute, backOnDays, words }: Timing, now: number): Refusal | null {
   const next = wallsOf(cron);
   const first = next(shownAt(now, zone));
   if (first === null)
@@ -111,9 +113,9 @@ function checkTiming({ cron, zone, backAtMinute, words }: Timing, now: number): 
         `“${words}” would act at ${clockText(start)} and again at ${clockText(then)}.`,
         `Leave at least ${minIntervalMinutes} minutes between two starts.`,
       );
-    if (backAtMinute !== null && minuteAfter(start, backAtMinute) >= then)
+    if (backAtMinute !== null && minuteAfter(start, backAtMinute, backOnDays) >= then)
       return invalidTiming(
-        `From the start at ${clockText(start)}, “until ${clockText(backAtMinute * minuteMs)}” reaches the next start at ${clockText(then)}.`,
+        `From the start at ${clockText(start)}, “${words.slice(words.indexOf("until"))}” reaches the next start at ${clockText(then)}.`,
         "End it before the next start, or leave “until” out.",
       );
     start = then;

@@ -33,12 +33,12 @@ function byTomorrowsClocks(next: NextWall, zone: string, afterMs: number): numbe
  * When to undo what was due at `startedMs`, as `nextTime` gave it; null: it stays. It is `startedMs` itself where the clocks skip
  * all the time between the two.
  */
-export function backAt({ cron, zone, backAtMinute }: Timing, startedMs: number): number | null {
+export function backAt({ cron, zone, backAtMinute, backOnDays }: Timing, startedMs: number): number | null {
   if (backAtMinute === null) return null;
   const shown = shownAt(startedMs, zone);
   // A start at the end of a gap may stand for a time in it.
   const meant = Math.min(shown, wallsOf(cron)(shownAt(startedMs - 1, zone)) ?? shown);
-  return Math.max(startedMs, reachedAt(minuteAfter(meant, backAtMinute), zone));
+  return Math.max(startedMs, reachedAt(minuteAfter(meant, backAtMinute, backOnDays), zone));
 }
 
 /** By the calendar's own zone. */

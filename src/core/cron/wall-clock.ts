@@ -11,11 +11,15 @@ export function wallsOf(cron: string): NextWall {
   return (wall) => pattern.nextRun(new Date(wall))?.getTime() ?? null;
 }
 
-/** Returns the next wall time, strictly after `wall`, that is `minute` minutes past midnight. */
-export function minuteAfter(wall: number, minute: number): number {
-  const today = Math.floor(wall / dayMs) * dayMs + minute * minuteMs;
-  return today > wall ? today : today + dayMs;
+/** Returns the next wall time, strictly after `wall`, that is `minute` minutes past midnight on one of `days`. */
+export function minuteAfter(wall: number, minute: number, days: readonly number[] = []): number {
+  let next = Math.floor(wall / dayMs) * dayMs + minute * minuteMs;
+  while (next <= wall || (days.length > 0 && !days.includes(weekdayOf(next)))) next += dayMs;
+  return next;
 }
+
+/** Monday is 0. */
+export const weekdayOf = (wall: number): number => (new Date(wall).getUTCDay() + 6) % 7;
 
 /** `01:30`. */
 export const clockText = (wall: number): string => new Date(wall).toISOString().slice(11, 16);

@@ -7,6 +7,8 @@ export interface Timing {
   readonly zone: string;
   /** Minutes after local midnight at which what it did is undone; null: it stays. */
   readonly backAtMinute: number | null;
+  /** The days on which it is undone, with 0 for Monday. Without them: the next time that the clocks show that minute. */
+  readonly backOnDays?: readonly number[];
   /** The readable form, which parses back to the same: "weekdays at 01:30 Europe/Berlin until 06:00". */
   readonly words: string;
 }

@@ -2,7 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { repeatText } from "../../../src/changes/runbook.ts";
+import { nextFiveTimes } from "../../../src/commands/runbooks/schedules/repeat.ts";
 import { readTiming } from "../../../src/core/cron/read-timing.ts";
+import { backAt } from "../../../src/core/cron/times.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { weekdays } from "../../../src/core/time/weekdays.ts";
 import { runs } from "../../support/property-runs.ts";
@@ -23,9 +26,46 @@ for (const [text, cron, words] of [
   ["every 6 hours", "0 */6 * * *", "every 6h UTC"],
   ["cron 30 1 * * 1-5 Europe/Berlin until 06:00", "30 1 * * 1-5", "cron 30 1 * * 1-5 Europe/Berlin until 06:00"],
   ["0 0 * JAN MON-FRI", "0 0 * jan mon-fri", "cron 0 0 * jan mon-fri UTC"],
+  ["fri at 20:00 until mon 07:00", "0 20 * * 5", "fri at 20:00 UTC until mon at 07:00"],
+  ["Friday 8pm until Monday 7am Asia/Tokyo", "0 20 * * 5", "fri at 20:00 Asia/Tokyo until mon at 07:00"],
+  ["mon-fri 20:00 utc until mon-fri at 7:00", "0 20 * * 1-5", "weekdays at 20:00 UTC until weekdays at 07:00"],
+  ["daily at 20:00 until daily at noon", "0 20 * * *", "daily at 20:00 UTC until 12:00"],
+  ["weekly on tue at 4:00", "0 4 * * 2", "tue at 04:00 UTC"],
+  ["monthly at 03:00", "0 3 1 * *", "monthly on day 1 at 03:00 UTC"],
+  ["every month on the 15th at 3 pm Europe/Berlin", "0 15 15 * *", "monthly on day 15 at 15:00 Europe/Berlin"],
+  ["@daily", "0 0 * * *", "daily at 00:00 UTC"],
+  ["cron @weekly Europe/Berlin", "0 0 * * 0", "sun at 00:00 Europe/Berlin"],
+  ["@every 2h UTC", "0 */2 * * *", "every 2h UTC"],
+  ["tomorrow at 03:00", "0 3 6 1 *", "once on 2026-01-06 at 03:00 UTC"],
+  ["tomorrow 03:00 America/Chicago until 5am", "0 3 5 1 *", "once on 2026-01-05 at 03:00 America/Chicago until 05:00"],
+  ["tonight at 2am America/Chicago", "0 2 5 1 *", "once on 2026-01-05 at 02:00 America/Chicago"],
+  ["2026-02-01 at 09:30", "30 9 1 2 *", "once on 2026-02-01 at 09:30 UTC"],
   ["CRON_TZ=Asia/Tokyo 0 0 29 2 *", "0 0 29 2 *", "cron 0 0 29 2 * Asia/Tokyo"],
 ] as const)
-  test(`“${text}” is ${words}`, () => assert.partialDeepStrictEqual(readTiming(text, here), { cron, words }));
+  test(`“${text}” is ${words}`, () => {
+    assert.partialDeepStrictEqual(readTiming(text, here), { cron, words });
+    assert.deepEqual(readTiming(words, here), readTiming(text, here));
+  });
+
+test("“until” with days waits for the next of them", () => {
+  const timing = readTiming("weekdays at 20:00 until weekdays at 07:00", here);
+  assert.ok(!isRefusal(timing));
+  assert.equal(backAt(timing, Date.UTC(2026, 0, 8, 20)), Date.UTC(2026, 0, 9, 7));
+  assert.equal(backAt(timing, Date.UTC(2026, 0, 9, 20)), Date.UTC(2026, 0, 12, 7));
+});
+
+for (const [text, note] of [
+  ["weekdays at 20:00 until 07:00", /It also goes back on Saturday at 07:00.*“until weekdays at 07:00”/],
+  ["weekdays at 20:00 until weekdays at 07:00", /missed\.$/],
+  ["weekdays at 01:00 until 07:00", /missed\.$/],
+  ["daily at 20:00 until 07:00", /missed\.$/],
+] as const)
+  test(`the card of “${text}” says whether it goes back on a day without a start`, () => {
+    const timing = readTiming(text, here);
+    assert.ok(!isRefusal(timing));
+    const repeat = { timing, endsAt: Date.UTC(2026, 2), missed: "skip", except: null } as const;
+    assert.match(repeatText(repeat, nextFiveTimes(repeat, [], here.now)).join(""), note);
+  });
 
 for (const [text, says] of [
   ["", /has no times/],
@@ -45,6 +85,14 @@ for (const [text, says] of [
   ["daily at 3pm CST", /“CST” is an abbreviation/],
   ["CRON_TZ=UTC 0 1 * * * Asia/Tokyo", /several zones/],
   ["0 0 31 2 *", /never comes/],
+  ["monthly on the 31st at 3:00", /“31st” is not a day that every month has/],
+  ["monthly on the last day at 3:00", /“last” is not a day that every month has/],
+  ["2026-02-30 at 3:00", /no day 2026-02-30/],
+  ["2026-13-01 at 3:00", /no day 2026-13-01/],
+  ["today at 00:00", /has passed/],
+  ["2027-01-06 at 3:00", /too far ahead/],
+  ["daily at 20:00 until mon 07:00", /“until mon at 07:00” reaches the next start/],
+  ["fri at 20:00 until mno 07:00", /“mno” is not a day/],
   ["every 4m", /at least 5 minutes/],
   ["1,58 0,23 * * *", /at 23:58 and again at 00:01/],
   ["every 45m", /does not divide/],
