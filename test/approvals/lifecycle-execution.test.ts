@@ -135,6 +135,14 @@ test("one recover job per claim, however often the lease is made longer", () => 
   );
 });
 
+test("after a restart only a request that was being written says that it was interrupted", () => {
+  const recovery = { kind: "recovered", runner: "r2", leaseMs: minute } as const;
+  const saysOf = (request: Request) => ok(step(request, recovery, context({ now: start + minute }))).request.says;
+  assert.match(saysOf(executing()), /^interrupted/);
+  assert.equal(saysOf(verifying()), "");
+  assert.equal(saysOf({ ...verifying(), says: "2 of 3 pods are ready" }), "2 of 3 pods are ready");
+});
+
 test("a holder that stops hands over: its lease ends now, it intends nothing more, and only it can", () => {
   const handed = { kind: "handed-over", ...held } as const;
   for (const request of [executing(), verifying()]) {

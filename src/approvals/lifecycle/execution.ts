@@ -1,7 +1,7 @@
 // Lifecycle steps that execute a request: claim it once, record writes under a fence, and store the outcome.
 
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
-import { changesOnlySettings, runbookChangeIn } from "../../core/records/plan.ts";
+import { changesOnlySettings } from "../../core/records/plan.ts";
 import {
   activeBreakGlassUse,
   activeVotes,
@@ -257,8 +257,7 @@ export function writtenAll(request: Request, event: Of<"written-all">, _context:
       `Only ${written} of ${request.plan.changes.length} changes of ${request.id} are written.`,
       requestDetailsHint(request),
     );
-  const says = runbookChangeIn(request.plan) === undefined ? "written; reading the result back" : "";
-  const next: Request = { ...request, state: "verifying", says };
+  const next: Request = { ...request, state: "verifying", says: "" };
   return { request: next, effects: [{ kind: "free-locks" }, { kind: "card" }] };
 }
 
@@ -316,7 +315,8 @@ export function recovered(request: Request, event: Of<"recovered">, { now }: Lif
   const next: Request = {
     ...request,
     execution: { ...execution, runner: event.runner, fence: execution.fence + 1, leaseUntil: now + event.leaseMs },
-    says: "interrupted; checking what was done",
+    // Once all is written nothing is in doubt, and the next holder only goes on waiting.
+    says: request.state === "executing" ? "interrupted; checking what was done" : request.says,
   };
   const evidence = `the lease of ${execution.runner} expired`;
   const details = { state: next.state, evidence, runner: event.runner, fence: execution.fence + 1 };
