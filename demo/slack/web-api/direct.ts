@@ -10,7 +10,9 @@ export function directChannel(inside: SlackContext, userId: string): ChannelLook
   if (user === undefined) return { kind: "no", reply: no("user_not_found") };
   if (user.isBot) return { kind: "no", reply: no("cannot_dm_bot") };
   if (user.deleted) return { kind: "no", reply: no("user_disabled") };
-  const open = [...state.channels.values()].find((each) => each.kind === "im" && each.members.includes(userId));
+  const open = [...state.channels.values()].find(
+    (each) => each.kind === "im" && [userId, BOT_USER].every((one) => each.members.includes(one)),
+  );
   if (open !== undefined) return { kind: "found", channel: open };
   const channel = newChannel({
     id: state.newId("D"),

@@ -22,6 +22,7 @@ import { handle } from "./receive/handle.ts";
 import { respondTo } from "./respond.ts";
 import { makeSeen, type Seen } from "./seen.ts";
 import { socketReceiver } from "./socket-receiver.ts";
+import { TakenBlocks } from "./taken-blocks.ts";
 import { tokenRefused, watchToken } from "./token-watch.ts";
 import { untilAnswered, type WaitListener } from "./until-answered.ts";
 import { within } from "./within.ts";
@@ -244,6 +245,7 @@ function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<Sl
     clock,
     log,
     ownPosts,
+    takenBlocks: new TakenBlocks(),
     peopleFirst,
     command: settings.command.replace(/^\//, ""),
     files: {

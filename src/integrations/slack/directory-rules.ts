@@ -101,6 +101,13 @@ export function noSuchChannel(name: string): Refusal {
 }
 
 export function unknownChannel(channelId: string, code: string): Refusal {
+  if (code === "channel_not_found" && channelId.startsWith("D")) {
+    return refuse(
+      "identity-unknown",
+      "The bot can't see this direct message, and no app can be added to it.",
+      "Use a channel, or your direct messages with the bot.",
+    );
+  }
   if (code === "channel_not_found") {
     return refuse(
       "identity-unknown",

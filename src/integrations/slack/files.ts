@@ -34,7 +34,7 @@ export interface FileText {
  * The text and author of a file that somebody attached. Refuses with `unreadable-file` or `manifest-too-large`, naming the
  * file; a file whose author is not known is not read: its author could countersign it.
  */
-export async function readFile(file: FileRef, access: FileAccess): Promise<FileText | Refusal> {
+export async function readFile(file: FileRef, access: FileAccess, command: string): Promise<FileText | Refusal> {
   const { url, authorUserId } = await whereAndWho(file, access);
   const unreadable = (why: string): Refusal =>
     refuse(
@@ -46,7 +46,7 @@ export async function readFile(file: FileRef, access: FileAccess): Promise<FileT
     refuse(
       "manifest-too-large",
       `The file ${file.name} is larger than ${access.maxBytes} bytes.`,
-      "Split it into several files, and apply them one after another.",
+      `${/^apply\b/i.test(command) ? "Split it into several files, and apply them one after another." : "Make it shorter."} The bot's admin can raise limits.manifestBytes.`,
     );
   if (url === null) return unreadable("Slack returned no download address");
   if (authorUserId === "") return unreadable("Slack did not return its author");

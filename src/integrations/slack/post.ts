@@ -7,17 +7,16 @@ import type { SlackContext } from "./receive/context.ts";
 import type { Fitted } from "./render/fit.ts";
 import { retrySlackCall, type SlackRetryOptions } from "./retry.ts";
 
-/** Arguments of every post: no unfurling, no parsing of names or links. */
-export function sayArguments(fitted: Pick<Fitted, "text" | "blocks">): Readonly<Record<string, unknown>> {
-  return {
-    text: fitted.text,
-    blocks: fitted.blocks,
-    unfurl_links: false,
-    unfurl_media: false,
-    link_names: false,
-    parse: "none",
-    mrkdwn: false,
-  };
+type Content = Pick<Fitted, "text" | "blocks">;
+
+/** No parsing of names or links. `chat.postEphemeral` has no arguments for unfurling and formatting. */
+export function ephemeralArguments({ text, blocks }: Content): Readonly<Record<string, unknown>> {
+  return { text, blocks, link_names: false, parse: "none" };
+}
+
+/** Arguments of every other post. */
+export function sayArguments(content: Content): Readonly<Record<string, unknown>> {
+  return { ...ephemeralArguments(content), unfurl_links: false, unfurl_media: false, mrkdwn: false };
 }
 
 /** The retry options for a call that a person waits for. At shutdown it is tried once more. */

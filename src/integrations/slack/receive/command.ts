@@ -27,8 +27,8 @@ export async function handleCommand(
   const ready = talk.surface.ready(input);
   const early =
     ready === null ? null : ((await atOnce(ready)) ?? (await within(talk.clock, readyWithinMs, ready, () => null)));
-  const said = early === null ? null : ackBody(early);
-  if (said !== null) {
+  const said = early === null || trigger.isMoved === true ? null : ackBody(early);
+  if (said !== null && talk.takenBlocks.hasAll(said.rest.blocks)) {
     await ack(said.body);
     if (said.rest.attachments.length > 0) works.start("files", () => sendFiles(talk, said.rest, origin));
     return;

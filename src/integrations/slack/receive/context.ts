@@ -10,6 +10,7 @@ import type { OwnPosts } from "../own-posts.ts";
 import type { ReplyPriority } from "../priority.ts";
 import type { Responded } from "../respond.ts";
 import type { Seen } from "../seen.ts";
+import type { TakenBlocks } from "../taken-blocks.ts";
 import type { SlackWorkspace } from "../workspace.ts";
 
 export interface SlackContext {
@@ -24,6 +25,7 @@ export interface SlackContext {
   /** The slash command without its slash. */
   readonly command: string;
   readonly ownPosts: OwnPosts;
+  readonly takenBlocks: TakenBlocks;
   readonly peopleFirst: ReplyPriority;
   /** The direct message channel with a person. */
   directChannel(userId: string): Promise<string>;

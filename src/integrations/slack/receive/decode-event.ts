@@ -36,13 +36,16 @@ export function isOurs(body: Json, home: SlackWorkspace): boolean {
 /** These verbs take free text. A mention, a code block or a file in it is neither a command nor a manifest. */
 const prose = /^(?:note|follow-?up|incident(?!\s+report\s+save))\s/i;
 
+/** What people send: plain, with a file, with “Also send to channel”, and with `/me`. */
+const typedSubtypes = ["", "file_share", "thread_broadcast", "me_message"];
+
 /** Only what a member of this workspace typed just now: no bots, no edits, no joins, no other subtype. */
 function decodeMessage(event: Json, home: SlackWorkspace): Incoming {
   const subtype = textAt(event, "subtype");
   const userId = textAt(event, "user");
   const channelId = textAt(event, "channel");
   const ts = textAt(event, "ts");
-  if (subtype !== "" && subtype !== "file_share") return ignored(`message ${subtype}`);
+  if (!typedSubtypes.includes(subtype)) return ignored(`message ${subtype}`);
   if (at(event, "bot_id") !== undefined || at(event, "bot_profile") !== undefined || userId === home.botUserId)
     return ignored("message of a bot");
   if (at(event, "edited") !== undefined || at(event, "hidden") === true) return ignored("edited message");

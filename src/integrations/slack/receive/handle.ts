@@ -4,6 +4,7 @@ import type { Json } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { ackBody, answer } from "./answer.ts";
+import { isInDirectMessage, movedToBot } from "./between-people.ts";
 import { handleButton } from "./button.ts";
 import { handleCommand } from "./command.ts";
 import type { Ack, InboundService } from "./context.ts";
@@ -21,14 +22,15 @@ import { handleSubmission } from "./submission.ts";
 export async function handle(receiveContext: InboundService, body: Json, ack: Ack): Promise<void> {
   const { talk } = receiveContext;
   forwardTimelineEvent(receiveContext, body);
-  const incoming = decode(body, talk.home);
-  if (incoming.kind === "ignored") {
-    talk.log.debug("nothing to do for a payload", { because: incoming.because });
+  const decoded = decode(body, talk.home);
+  if (decoded.kind === "ignored") {
+    talk.log.debug("nothing to do for a payload", { because: decoded.because });
     return ack();
   }
-  if (incoming.kind === "foreign") return refuseForeign(receiveContext, incoming, ack);
+  if (decoded.kind === "foreign") return refuseForeign(receiveContext, decoded, ack);
   // A repetition is acknowledged, so that Slack stops repeating it, and does nothing.
-  if (!receiveContext.seen.first(keyOf(incoming), talk.clock.now())) return ack();
+  if (!receiveContext.seen.first(keyOf(decoded), talk.clock.now())) return ack();
+  const incoming = isInDirectMessage(decoded) ? await movedToBot(talk, decoded) : decoded;
   switch (incoming.kind) {
     case "command":
       return handleCommand(receiveContext, incoming, ack);

@@ -23,6 +23,8 @@ export interface Trigger {
   readonly triggerId: string;
   /** "" where Slack gives none. */
   readonly responseUrl: string;
+  /** It came from a direct message between people, where only the sender may be answered. */
+  readonly isMoved?: true;
 }
 
 export type Incoming =

@@ -17,7 +17,7 @@ export async function handleMessage(talk: SlackContext, incoming: Message): Prom
   const { origin, files, message } = incoming;
   const { deliveryKey, isEdited } = deliveryOf(origin.deliveryKey);
   const { text, fenced } = commandOf(incoming);
-  const document = await documentOf(talk, { text: fenced, files, authorUserId: origin.account.userId });
+  const document = await documentOf(talk, { text: fenced, files, authorUserId: origin.account.userId }, text);
   if (isRefusal(document)) return answer(talk, { kind: "refusal", refusal: document }, origin, noTrigger);
   const ask = () => talk.surface.command({ origin: { ...origin, deliveryKey }, text, document, message });
   const reply = await askWithTimeout(talk, { origin, trigger: noTrigger }, ask);
@@ -51,7 +51,7 @@ export async function handleApplyMessage(
   incoming: Extract<Incoming, { kind: "apply-message" }>,
 ): Promise<void> {
   const { origin, source, trigger } = incoming;
-  const found = await documentOf(talk, { ...source, text: source.text.trim() === "" ? null : source.text });
+  const found = await documentOf(talk, { ...source, text: source.text.trim() === "" ? null : source.text }, "apply");
   const document = found ?? nothingThere;
   if (isRefusal(document)) return answer(talk, { kind: "refusal", refusal: document }, origin, trigger);
   const input: CommandInput = { origin, text: "apply", document };
@@ -81,6 +81,7 @@ const nothingThere = refuse(
 async function documentOf(
   talk: SlackContext,
   source: { readonly text: string | null; readonly files: readonly FileRef[]; readonly authorUserId: string },
+  command: string,
 ): Promise<Document | null | Refusal> {
   const { text, files, authorUserId } = source;
   const [file, ...others] = files;
@@ -92,6 +93,6 @@ async function documentOf(
       "Put all documents into one file, separated by ---, or send one file per message.",
     );
   }
-  const read = await readFile(file, talk.files);
+  const read = await readFile(file, talk.files, command);
   return isRefusal(read) ? read : { text: read.text, authorUserIds: authorsOf(authorUserId, read) };
 }

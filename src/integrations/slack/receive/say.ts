@@ -2,7 +2,7 @@
 import { code, type Message, type Span, type Text } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { failureOf, failureText } from "../failure.ts";
-import { directChannelOf, directMessageRetryMs, postOnce, retryOptionsOf, sayArguments } from "../post.ts";
+import { directChannelOf, directMessageRetryMs, ephemeralArguments, postOnce, retryOptionsOf } from "../post.ts";
 import { checkBlocks } from "../render/check.ts";
 import { type Fitted, fit, messageBudget, privateBudget } from "../render/fit.ts";
 import { retrySlackCall } from "../retry.ts";
@@ -66,7 +66,7 @@ export async function sendTransientNotice(talk: SlackContext, message: Message, 
 
 function postEphemeral(talk: SlackContext, fitted: Fitted, origin: Origin): Promise<unknown> {
   const to = { channel: origin.channelId, user: origin.account.userId, ...threadOf(origin) };
-  return talk.clients.outbox.call("chat.postEphemeral", { ...to, ...sayArguments(fitted) });
+  return talk.clients.outbox.call("chat.postEphemeral", { ...to, ...ephemeralArguments(fitted) });
 }
 
 async function sayByUrl(talk: SlackContext, message: Message, { origin, trigger }: Question): Promise<Said> {
@@ -75,8 +75,9 @@ async function sayByUrl(talk: SlackContext, message: Message, { origin, trigger 
   const { text, blocks } = fitted;
   const body = { response_type: "ephemeral", replace_original: false, text, blocks, ...threadOf(origin) };
   const responded = await talk.respond(trigger.responseUrl, body);
-  if (responded === "taken") return fitted;
-  return responded === "unknown" ? "unknown" : "not";
+  if (responded !== "taken") return responded === "unknown" ? "unknown" : "not";
+  talk.takenBlocks.add(blocks);
+  return fitted;
 }
 
 /** Sends an ephemeral message. Its delivery can't be checked, so a repeat says that it may be a duplicate. */
@@ -114,6 +115,12 @@ async function sayDirectly(talk: SlackContext, message: Message, { account, deli
 }
 
 export async function sayToAll(talk: SlackContext, message: Message, question: Question): Promise<void> {
+  if (question.trigger.isMoved === true)
+    return sayToRequester(
+      talk,
+      withNote(message, ["Only you see this. No app can post in this conversation."]),
+      question,
+    );
   const { channelId, threadTs, deliveryKey } = question.origin;
   // In an incident's channel everybody should see the plot without opening a thread.
   const isInChannel =

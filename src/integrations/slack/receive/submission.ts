@@ -155,7 +155,7 @@ async function documentOf(
   userId: string,
 ): Promise<Document | null | Refusal> {
   if (input.kind === "text") return input.document === null ? null : { text: input.document, authorUserIds: [userId] };
-  const read = await readFile(input.file, talk.files);
+  const read = await readFile(input.file, talk.files, input.text);
   return isRefusal(read) ? read : { text: read.text, authorUserIds: authorsOf(userId, read) };
 }
 
