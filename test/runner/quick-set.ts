@@ -141,7 +141,7 @@ export const slowFiles: readonly string[] = [
   "test/integrations/operators/manifests.test.ts",
   "test/integrations/pictures/drawn.test.ts",
   "test/integrations/prometheus/named.test.ts",
-  "test/integrations/query-engine.test.ts",
+  "test/integrations/query-engine/query-engine.test.ts",
   "test/integrations/slack/answers.test.ts",
   "test/integrations/slack/authenticity.test.ts",
   "test/integrations/slack/directory.test.ts",

@@ -1,16 +1,14 @@
 // Fetches Keycloak from Maven Central and prepares it, once for a machine, so that each test only has to start it.
 import { execFile } from "node:child_process";
-import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { cacheRoot } from "../cluster/build.ts";
+import { installOnce, unpackFromMaven } from "./java.ts";
 
 const run = promisify(execFile);
 const version = "26.5.6";
 const sha256 = "fa3dd5df90b9ac006712c2f0991be4e8a6cb30ac538e0439ce2f45fc40f4c692";
-const remedy = "On Debian: apt-get install -y --no-install-recommends maven openjdk-17-jre-headless.";
 
 export const admin = { username: "admin", password: "only-for-tests" } as const;
 
@@ -36,43 +34,12 @@ export function javaArgs(installed: string, home: string): readonly string[] {
 }
 
 /** The folder of a Keycloak that is built, and whose `data/h2` has the tables and the admin already. */
-export async function installKeycloak(): Promise<string> {
-  const directory = join(cacheRoot(process.env), "keycloak");
-  const installed = join(directory, `${version}-${sha256.slice(0, 12)}`);
-  if (existsSync(installed)) return installed;
-  mkdirSync(directory, { recursive: true });
-  // Two test files may be here at once: each prepares a folder of its own, and the first to finish wins.
-  const scratch = mkdtempSync(join(directory, "preparing-"));
-  try {
-    const home = join(scratch, "home");
-    mkdirSync(home);
-    await run("tar", ["-xzf", await download(scratch), "-C", home, "--strip-components=1"]);
+export const installKeycloak = (): Promise<string> =>
+  installOnce(`keycloak/${version}-${sha256.slice(0, 12)}`, async (scratch) => {
+    const home = await unpackFromMaven(scratch, `org.keycloak:keycloak-quarkus-dist:${version}`, sha256);
     await prepare(home);
-    try {
-      renameSync(home, installed);
-    } catch (error) {
-      if (!existsSync(installed)) throw error;
-    }
-    return installed;
-  } finally {
-    rmSync(scratch, { recursive: true, force: true });
-  }
-}
-
-async function download(directory: string): Promise<string> {
-  const artifact = `-Dartifact=org.keycloak:keycloak-quarkus-dist:${version}:tar.gz`;
-  await run("mvn", ["-q", "-B", "dependency:copy", artifact, `-DoutputDirectory=${directory}`]).catch(
-    (cause: unknown) => {
-      throw new Error(`Keycloak ${version} can't be fetched. It takes Maven and Java 17 or newer. ${remedy}`, {
-        cause,
-      });
-    },
-  );
-  const file = join(directory, `keycloak-quarkus-dist-${version}.tar.gz`);
-  const found = createHash("sha256").update(readFileSync(file)).digest("hex");
-  if (found !== sha256) throw new Error(`Keycloak ${version} has the SHA-256 ${found}, not ${sha256}.`);
-  return file;
-}
+    return home;
+  });
 
 async function prepare(home: string): Promise<void> {
   writeFileSync(join(home, "hosts"), `127.0.0.1 localhost ${hostname()}\n`);

@@ -56,6 +56,8 @@ export interface JsonRequest {
   readonly isRead?: boolean;
   /** A deadline shared with other calls. */
   readonly signal?: AbortSignal;
+  /** For a list that has no pages and no way to ask for less. */
+  readonly maxBytes?: number;
 }
 
 export class JsonApi {
@@ -126,7 +128,7 @@ export class JsonApi {
     const called = await this.#call(url, {
       isRead,
       method: ask.method,
-      maxBytes,
+      maxBytes: ask.maxBytes ?? maxBytes,
       timeoutMs,
       privateAddresses,
       headers: ask.body === undefined ? headers : { "content-type": "application/json", ...headers },

@@ -4,7 +4,8 @@ import type { SendOutcome } from "../../core/ports/effects.ts";
 import type { Load, QueryEngine } from "../../core/ports/query-engine.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
-import type { JsonApi } from "../https/json.ts";
+import { tooLarge } from "../https/get.ts";
+import type { JsonAnswer, JsonApi } from "../https/json.ts";
 import { type Dialect, dialects, runningStates } from "./dialects.ts";
 import { type Query, queryOf } from "./query.ts";
 import type { Settings } from "./settings.ts";
@@ -25,15 +26,18 @@ export interface Coordinator extends QueryEngine {
 interface Connection {
   readonly api: JsonApi;
   readonly dialect: Dialect;
+  readonly user: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
 /** The timeout for all calls of one lookup: a resize must not wait long for an engine that hangs. */
 const withinMs = 6_000;
+/** A list has no pages, and holds the whole SQL of each query. */
+const maxBytes = 32_000_000;
 
 export function openCoordinator(api: JsonApi, { engine, user, workers, acceptableWaitMs }: Settings): Coordinator {
   const dialect = dialects[engine];
-  const line = { api, dialect, headers: { [dialect.userHeader]: user } };
+  const line = { api, dialect, user, headers: { [dialect.userHeader]: user } };
   return {
     product: dialect.product,
     workers,
@@ -49,12 +53,14 @@ export function openCoordinator(api: JsonApi, { engine, user, workers, acceptabl
  * Lists state by state, since the whole list also holds all that ended in the last 15 minutes. It goes in lifecycle
  * order, so a query that advances meanwhile is seen twice and never missed.
  */
-async function active({ api, dialect, headers }: Connection, signal: AbortSignal): Promise<readonly Query[] | Refusal> {
+async function active(line: Connection, signal: AbortSignal): Promise<readonly Query[] | Refusal> {
+  const { api, dialect, headers } = line;
   const found = new Map<string, Query>();
   for (const state of [...dialect.queuedStates, ...runningStates]) {
-    const list = await api.read("/v1/query", { query: { state }, headers, signal });
-    if (isRefusal(list)) return list;
-    if (list === null) return api.says(`its address is not that of a ${dialect.product} coordinator`);
+    const answer = await api.send({ method: "GET", path: "/v1/query", query: { state }, headers, signal, maxBytes });
+    if (answer.kind !== "answer") return refusalOf(line, answer);
+    if (answer.status === 404) return api.says(`its address is not that of a ${dialect.product} coordinator`);
+    const list = answer.body;
     if (!Array.isArray(list)) return notUnderstood(api);
     for (const info of (list as readonly Json[]).filter((one) => !isOver(one))) {
       const query = queryOf(info, dialect.queuedStates);
@@ -86,15 +92,28 @@ async function load(line: Connection, signal: AbortSignal): Promise<Load | Refus
 async function fateOf(line: Connection, id: string): Promise<QueryStatus | Refusal> {
   const { api, dialect, headers } = line;
   const queries = await active(line, AbortSignal.timeout(withinMs));
-  if (isRefusal(queries)) return queries;
-  const listed = queries.find((one) => one.id === id);
+  // An overloaded engine may not deliver its lists, and that is when a query must be killed.
+  const listed = isRefusal(queries) ? undefined : queries.find((one) => one.id === id);
   if (listed !== undefined) return { kind: "active", query: listed };
-  const answer = await api.send({ method: "GET", path: `/v1/query/${id}`, headers });
-  if (answer.kind === "refused") return answer.status === 410 ? { kind: "unknown" } : answer.refusal;
+  const answer = await api.send({ method: "GET", path: `/v1/query/${id}`, headers, maxBytes });
+  if (answer.kind === "refused") return answer.status === 410 ? { kind: "unknown" } : refusalOf(line, answer);
   if (answer.kind === "unknown" || textAt(answer.body, "queryId") !== id) return notUnderstood(api);
   if (isOver(answer.body)) return endOf(answer.body);
   const query = queryOf(answer.body, dialect.queuedStates);
   return query === null ? notUnderstood(api) : { kind: "active", query };
+}
+
+/** The engine answers 500 with a Java stack where the credential may not act as the user. */
+function refusalOf({ api, user }: Connection, answer: Exclude<JsonAnswer, { kind: "answer" }>): Refusal {
+  if (/Access Denied: (?:User .* cannot impersonate|Principal .* cannot become) user/.test(answer.text ?? ""))
+    return {
+      ...api.says(`its credential may not act as the user ${user}`),
+      hint: "Set `user` to the credential's user.",
+    };
+  if (answer.kind === "unknown") return notUnderstood(api);
+  if (answer.why.startsWith(tooLarge))
+    return { ...answer.refusal, hint: "Find the query in the engine's own web UI. `/ops kill query ID` still works." };
+  return answer.status === 500 ? api.unreachable("it answered 500") : answer.refusal;
 }
 
 function endOf(info: Json): QueryStatus {

@@ -1,4 +1,4 @@
-// A fake coordinator that answers as Trino 434 did, or as Presto's sources say.
+// A fake coordinator that answers as Trino does, or as Presto's sources say.
 
 import { minuteMs } from "../../core/time/duration.ts";
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
@@ -11,12 +11,15 @@ const states = "QUEUED WAITING_FOR_RESOURCES DISPATCHING PLANNING STARTING RUNNI
   " ",
 );
 
+/** The user of every credential. */
+const botUser = "countersign";
+
 export function fakeQueryEngine(engine: Engine = "trino"): FakeSystem<Settings> & { readonly queries: Sample[] } {
   const queries = sampleQueries(Date.now());
   const workers = { namespace: "data", resource: "statefulsets.apps", name: "query-cluster" } as const;
   return {
     queries,
-    settings: { engine, workers, user: "countersign", acceptableWaitMs: 60_000 },
+    settings: { engine, workers, user: botUser, acceptableWaitMs: 60_000 },
     answer: (call) => answer(call, queries, engine),
   };
 }
@@ -26,6 +29,11 @@ function answer({ method, path, query, headers, trouble }: FakeSystemCall, queri
   runOn(queries, activeWorkers, Date.now());
   if (engine === "trino" && headers["x-trino-user"] === undefined)
     return { status: 401, text: "Basic authentication or X-Trino-Original-User or X-Trino-User must be sent" };
+  const user = headers[`x-${engine}-user`];
+  if (user !== botUser) {
+    const denied = `Access Denied: User ${botUser} cannot impersonate user ${user}`;
+    return { status: 500, text: `io.trino.spi.security.AccessDeniedException: ${denied}\n\tat io.trino.server.Server` };
+  }
   if (path === "/v1/cluster" && engine === "presto") {
     const count = (state: string) => queries.filter((one) => stateOf(one) === state).length;
     const body = { runningQueries: count("RUNNING"), blockedQueries: 0, queuedQueries: count("QUEUED"), activeWorkers };

@@ -2,17 +2,18 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";
-import { check } from "../../src/core/config/settings.ts";
-import type { EffectChange } from "../../src/core/records/plan.ts";
-import { effects } from "../../src/integrations/query-engine/effects.ts";
-import { fakeQueryEngine } from "../../src/integrations/query-engine/fake.ts";
-import { queryOf } from "../../src/integrations/query-engine/query.ts";
-import { settings } from "../../src/integrations/query-engine/settings.ts";
-import { shapeOf } from "../../src/integrations/query-engine/sql.ts";
-import { system } from "../../src/integrations/query-engine/system.ts";
-import type { FakeSystemAnswer, FakeSystemCall } from "../../src/integrations/system/fake.ts";
-import { refused } from "../contracts/systems.ts";
-import { portOf, serveFake } from "../support/serve-fake.ts";
+import { check } from "../../../src/core/config/settings.ts";
+import type { EffectChange } from "../../../src/core/records/plan.ts";
+import { effects } from "../../../src/integrations/query-engine/effects.ts";
+import { fakeQueryEngine } from "../../../src/integrations/query-engine/fake.ts";
+import { queryOf } from "../../../src/integrations/query-engine/query.ts";
+import { settings } from "../../../src/integrations/query-engine/settings.ts";
+import { shapeOf } from "../../../src/integrations/query-engine/sql.ts";
+import { system } from "../../../src/integrations/query-engine/system.ts";
+import type { FakeSystemAnswer, FakeSystemCall } from "../../../src/integrations/system/fake.ts";
+import { queryEngineContract } from "../../contracts/query-engine.ts";
+import { refused } from "../../contracts/systems.ts";
+import { portOf, serveFake } from "../../support/serve-fake.ts";
 
 type Engine = ReturnType<typeof fakeQueryEngine>;
 type Instead = (call: FakeSystemCall, engine: Engine) => FakeSystemAnswer | undefined;
@@ -22,6 +23,26 @@ async function opened(t: TestContext, product: "trino" | "presto", instead: Inst
   const api = await serveFake(t, { answer: (call) => instead(call, engine) ?? engine.answer(call) });
   return { api, coordinator: portOf(t, system, api, { settings: engine.settings }) };
 }
+
+queryEngineContract("the fake Trino", async (t) => {
+  const engine = fakeQueryEngine();
+  const api = await serveFake(t, engine);
+  return {
+    open: (user) => portOf(t, system, api, { settings: { ...engine.settings, user } }),
+    submit: async (sql) => {
+      const id = `20260105_020000_${engine.queries.length}_k7m2q`;
+      engine.queries.push({ id, user: "analyst", sql, createdAt: Date.now(), startedAt: null, end: null });
+      return id;
+    },
+  };
+});
+
+test("a query is found although its list is above the limit, and the list's refusal says so", async (t) => {
+  const huge = { status: 200, text: " ".repeat(32_000_001) };
+  const { coordinator } = await opened(t, "trino", ({ path }) => (path === "/v1/query" ? huge : undefined));
+  assert.match(JSON.stringify(await coordinator.active()), /larger than 32000000 bytes.*kill query ID` still works/);
+  assert.partialDeepStrictEqual(await coordinator.fateOf(id), { kind: "active" });
+});
 
 for (const [product, header, activeWorkers] of [
   ["trino", "x-trino-user", null],
