@@ -34,6 +34,7 @@ import type { CommandDeps, Watchers } from "../dispatch/handling.ts";
 import { firstOf } from "../dispatch/hooks.ts";
 import { cachingParser } from "../dispatch/parse/parse-cache.ts";
 import { handleCardButton } from "../dispatch/press.ts";
+import { hasFallbackIncident } from "../dispatch/privacy/channel-incident.ts";
 import { personRate } from "../dispatch/rate.ts";
 import { makeReadLog } from "../dispatch/read-log.ts";
 import { updateDigests } from "../dispatch/request/digest.ts";
@@ -140,7 +141,8 @@ function makeSurface(handling: CommandDeps): Surface {
     incidentChannels: {
       async isIncidentChannel(channelId) {
         const channel = await guard(deps, () => deps.people.channel(channelId));
-        return !isRefusal(channel) && channel.isOurs === true;
+        if (isRefusal(channel) || channel.isDirect) return false;
+        return channel.isOurs === true || (await guard(deps, () => hasFallbackIncident(deps, channelId))) === true;
       },
       async heard(event) {
         for (const { onChatEvent } of deps.features)

@@ -4,7 +4,7 @@ import type { RequestId } from "../core/ids.ts";
 import type { IncidentReads, KnownAlert } from "../core/ports/incidents.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { fingerprintOf } from "../core/records/alert.ts";
-import type { Incident, TimelineEntry } from "../core/records/incident.ts";
+import { type Incident, ongoingStates, type TimelineEntry } from "../core/records/incident.ts";
 import type { Transaction } from "./backend.ts";
 import { bodies } from "./bodies.ts";
 import type { Database } from "./dialect.ts";
@@ -64,6 +64,15 @@ export function incidentReads(of: { readonly database: Database }): IncidentRead
       for (const some of chunks(fingerprints)) {
         const all = of.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", some);
         known.push(...(await all.where("firing", "=", 1).execute()).map(alertOf));
+      }
+      return known;
+    },
+    async inOngoing(fingerprints) {
+      const ongoing = of.database.selectFrom("incidents").select("id").where("state", "in", ongoingStates);
+      const known: KnownAlert[] = [];
+      for (const some of chunks(fingerprints)) {
+        const all = of.database.selectFrom("incident_alerts").selectAll().where("fingerprint", "in", some);
+        for (const row of await all.where("incident", "in", ongoing).execute()) known.push(alertOf(row));
       }
       return known;
     },

@@ -37,7 +37,9 @@ const answers: readonly (readonly [string, RegExp])[] = [
   ],
   ["alerts disk", /1 alert is firing for disk .* DiskFilling/],
   ['alerts {severity=~"crit.*", service="checkout"}', /1 alert is firing .* HighErrorRate/],
-  ["alerts severity=none", /No alert is firing on Alertmanager for severity=none/],
+  ["alerts", /claim search-data in shop, since .* Not shown, since they report no trouble: Watchdog\./],
+  ["alerts severity=none", /1 alert is firing .* Watchdog/],
+  ["alerts severity=low", /No alert is firing on Alertmanager for severity=low/],
   ["alerts service=~(", /can't read these matchers: error parsing regexp: missing closing \)/],
   ["alerts =x", /“=x” is not a matcher/],
   [

@@ -42,6 +42,8 @@ export interface IncidentReads {
   entries(key: string): Promise<readonly TimelineEntry[]>;
   /** The starts of these alerts that have not ended. */
   firing(fingerprints: readonly string[]): Promise<readonly KnownAlert[]>;
+  /** All starts of these alerts in ongoing incidents. */
+  inOngoing(fingerprints: readonly string[]): Promise<readonly KnownAlert[]>;
   alerts(keys: readonly string[]): Promise<readonly KnownAlert[]>;
   alertsOf(incident: string): Promise<readonly KnownAlert[]>;
   /** Whether this is the id or a channel of a private incident that was pruned. Its audit records may still be there. */

@@ -2,12 +2,15 @@
 import { type ClusterScope, clusterOfLabels, type UnknownCluster } from "../config/cluster-scope.ts";
 import { redact } from "../secrets/secrets.ts";
 import { oneLine } from "../text/one-line.ts";
+import { type AlertObject, alertSubject, formatAlertObject, isDataSourceAlert } from "./alert-subject.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
 export interface FiredAlert {
   readonly name: string;
   readonly summary: string;
+  /** Where it says more than the summary. */
+  readonly description?: string;
   /** The label, in lower case. */
   readonly severity: string;
   readonly since: number;
@@ -17,8 +20,14 @@ export interface FiredAlert {
   readonly unknownCluster?: UnknownCluster;
   readonly namespace: string | null;
   readonly workload: string | null;
+  /** Missing where an older version stored the alert. */
+  readonly object?: AlertObject | null;
+  /** The label `namespace`, where it only says where the exporter runs. */
+  readonly exporterNamespace?: string;
   readonly runbook: string | null;
   readonly dashboard: string | null;
+  /** Grafana's link to the panel of the rule. */
+  readonly panel?: string;
   /** The rule's expression. */
   readonly query: string | null;
 }
@@ -29,6 +38,8 @@ export interface SentAlert {
   readonly key: string;
   readonly isFiring: boolean;
   readonly alert: FiredAlert;
+  /** Somebody pressed “Test” on a contact point in Grafana. */
+  readonly isTest?: true;
   /** A hash of the delivery's group key, and whether Alertmanager left alerts of the group out. */
   readonly group?: { readonly key: string; readonly isTruncated: boolean };
 }
@@ -43,23 +54,37 @@ export function firedAlert(
     readonly annotations: Labels;
     readonly since: number;
     readonly generatorUrl?: string;
+    /** Grafana sends these beside the annotations. */
+    readonly dashboardUrl?: string;
+    readonly panelUrl?: string;
   },
   senders: readonly ClusterScope[],
 ): FiredAlert {
-  const { labels, annotations, since, generatorUrl = "" } = of;
+  const { labels, annotations, since, generatorUrl = "", dashboardUrl = "", panelUrl = "" } = of;
+  const { namedBy: _, ...subject } = alertSubject(labels);
+  const panel = safeLink([panelUrl]);
   const query = URL.parse(generatorUrl, "http://prometheus")?.searchParams.get("g0.expr") ?? "";
   return {
     name: oneLine(labels.alertname || "An alert without a name", 100),
-    summary: oneLine(annotations.summary || annotations.message || annotations.description || "", 300),
+    ...wordsOf(labels, annotations),
     severity: oneLine(labels.severity ?? "", 40).toLowerCase(),
     since,
     ...clusterIn(labels, senders),
-    namespace: nameIn(labels, ["exported_namespace", "namespace", "kubernetes_namespace"]),
-    workload: workloadIn(labels),
+    ...subject,
     runbook: linkIn(annotations, /^runbook/i),
-    dashboard: linkIn(annotations, /^(dashboard|grafana)/i),
+    dashboard: linkIn(annotations, /^(dashboard|grafana)/i) ?? safeLink([dashboardUrl]),
+    ...(panel === null ? {} : { panel }),
     query: query === "" || query.length > 2_000 ? null : query,
   };
+}
+
+function wordsOf({ alertname = "" }: Labels, annotations: Labels): Pick<FiredAlert, "summary" | "description"> {
+  // These keep the annotations of their rule, which describe trouble that nobody has measured.
+  if (isDataSourceAlert(alertname))
+    return { summary: `Grafana ${alertname === "DatasourceError" ? "could not run the query" : "got no data"}` };
+  const summary = oneLine(annotations.summary || annotations.message || annotations.description || "", 300);
+  const description = oneLine(redact(annotations.description ?? ""), 300);
+  return description === "" || description === summary ? { summary } : { summary, description };
 }
 
 function clusterIn(labels: Labels, senders: readonly ClusterScope[]): Pick<FiredAlert, "cluster" | "unknownCluster"> {
@@ -69,42 +94,28 @@ function clusterIn(labels: Labels, senders: readonly ClusterScope[]): Pick<Fired
   return { cluster: null, unknownCluster: { label: found.label, value } };
 }
 
-/**
- * Returns the title of the alert's incident. Without a workload it is the alert's name, so that alerts of that name
- * share an incident.
- */
-export function alertTitle({ name, summary, workload }: FiredAlert): string {
-  if (workload === null) return name;
+/** Returns the title of the alert's incident. Without a workload it begins with the alert's name. */
+export function alertTitle({ name, summary, workload, object }: FiredAlert): string {
+  if (workload === null) return object ? `${name}: ${formatAlertObject(object)}` : name;
   return summary.includes(workload) ? summary : `${workload}: ${summary || name}`;
 }
 
-/** These export the metrics of others: `service` and `app` then name the exporter. */
-const exporter = /kube-state-metrics|kubelet|cadvisor|node-exporter/;
+/** `KubeNodeNotReady (node worker-17)` */
+export const formatAlert = ({ name, object }: Pick<FiredAlert, "name" | "object">): string =>
+  object ? `${name} (${formatAlertObject(object)})` : name;
 
-/** What a controller adds to the name of a pod. Kubernetes generates no vowels. */
-const podSuffix = /(-[bcdfghj-np-tv-xz0-9]{6,10})?-[bcdfghj-np-tv-xz2-9]{5}$|-\d+$/;
+/** kube-prometheus fires these to show that alerting works, and to inhibit others. One about an object is somebody's own. */
+export const isHeartbeat = ({ name, object }: FiredAlert): boolean =>
+  ["Watchdog", "DeadMansSwitch", "InfoInhibitor"].includes(name) && !object;
 
-function workloadIn(labels: Labels): string | null {
-  const candidates = [
-    nameIn(labels, ["exported_service", "service"]),
-    nameIn(labels, ["app", "app_kubernetes_io_name"]),
-    nameIn(labels, ["exported_pod", "pod"])?.replace(podSuffix, "") ?? null,
-    nameIn(labels, ["job"]),
-  ];
-  const owner = nameIn(labels, ["deployment", "statefulset", "daemonset", "cronjob", "workload"]);
-  return owner ?? candidates.find((name) => name !== null && !exporter.test(name)) ?? null;
-}
-
-/** Accepts only valid Kubernetes names, because the value becomes part of commands. */
-function nameIn(labels: Labels, keys: readonly string[]): string | null {
-  return (
-    keys.map((key) => (labels[key] ?? "").toLowerCase()).find((name) => /^[a-z0-9][a-z0-9._-]{0,252}$/.test(name)) ??
-    null
-  );
-}
+export const reportsNoTrouble = (alert: FiredAlert): boolean => alert.severity === "none" || isHeartbeat(alert);
 
 function linkIn(annotations: Labels, key: RegExp): string | null {
-  const urls = Object.entries(annotations).flatMap(([name, value]) => (key.test(name) ? (URL.parse(value) ?? []) : []));
+  return safeLink(Object.entries(annotations).flatMap(([name, value]) => (key.test(name) ? [value] : [])));
+}
+
+function safeLink(texts: readonly string[]): string | null {
+  const urls = texts.flatMap((text) => URL.parse(text) ?? []);
   const isSafe = ({ protocol, username, password, href }: URL) =>
     /^https?:$/.test(protocol) && username + password === "" && href.length <= 2_000 && redact(href) === href;
   return urls.find(isSafe)?.href ?? null;

@@ -39,7 +39,20 @@ export type SeveritySource =
   | { readonly kind: "proposed" }
   | { readonly kind: "person"; readonly person: PersonRef }
   /** Listed in `incidents.alerts.trusted`, and sent to the webhook. Once it has stopped firing it gives no powers. */
-  | { readonly kind: "alert"; readonly name: string; readonly hasStopped?: true };
+  | {
+      readonly kind: "alert";
+      readonly name: string;
+      readonly hasStopped?: true;
+      /** As in the alert. Its incident covers the whole cluster, which is more than its label names. */
+      readonly exporterNamespace?: string;
+    };
+
+/** Alerts that ended and came back, each soon after the last change. One message counts them. */
+export interface Flapping {
+  readonly since: number;
+  readonly changedAt: number;
+  readonly alerts: readonly { readonly name: string; readonly says: string; readonly returns: number }[];
+}
 
 export interface IncidentChannel {
   readonly wantedAt: number;
@@ -106,6 +119,11 @@ export interface Incident {
   readonly alert: FiredAlert | null;
   /** Counts of the alerts that the webhook delivered. */
   readonly alerts: { readonly all: number; readonly firing: number };
+  /** Each alert with its object, as the channel was told. The newest 100. */
+  readonly toldAlerts?: readonly string[];
+  readonly flapping?: Flapping;
+  /** The messages of the latest call, so that they follow the severity. */
+  readonly calls?: readonly { readonly to: string; readonly key: string; readonly text: string }[];
   /** Groups whose last delivery was truncated. While there is one, more alerts may fire than are counted. */
   readonly truncatedGroups?: readonly string[];
   readonly impact: string | null;

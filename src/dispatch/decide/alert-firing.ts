@@ -3,7 +3,7 @@
 import type { ClusterScope } from "../../core/config/cluster-scope.ts";
 import { webhookSenders } from "../../core/config/cluster-settings.ts";
 import type { AlertSource } from "../../core/ports/signals.ts";
-import { fingerprintOf } from "../../core/records/alert.ts";
+import { type FiredAlert, fingerprintOf } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
@@ -34,9 +34,11 @@ export function alertSenders({
 /** Returns why this alert is not known to be firing, as a clause to follow "but". Null while it fires. */
 export async function firingDoubt(
   deps: Pick<Deps, "systems" | "clock" | "store" | "inForce" | "clusters">,
-  { id, service, truncatedGroups = [] }: Incident,
+  { id, service, severityBy, truncatedGroups = [] }: Incident,
   name: string,
 ): Promise<string | null> {
+  if (severityBy.kind === "alert" && severityBy.exporterNamespace !== undefined)
+    return `its label names only the namespace ${severityBy.exporterNamespace}, and ${id} covers the whole cluster`;
   const known = (await deps.store.incidents.alertsOf(id)).filter(({ isFiring }) => isFiring);
   const sources = alertSources(deps);
   if (sources.length === 0) {
@@ -50,8 +52,9 @@ export async function firingDoubt(
     .flatMap((list) => (isRefusal(list) ? [] : list))
     .filter((one) => fingerprints.has(fingerprintOf(one)));
   // The sender chooses both the fingerprint and the labels, so only Alertmanager's own labels say what the alert is about.
-  if (listed.some(({ alert }) => alert.cluster === service?.cluster && alert.namespace === service.namespace))
-    return null;
+  const isHere = ({ cluster, namespace, exporterNamespace }: FiredAlert): boolean =>
+    cluster === service?.cluster && (exporterNamespace ?? namespace) === service.namespace;
+  if (listed.some(({ alert }) => isHere(alert))) return null;
   if (listed.length > 0) return "Alertmanager lists it for another cluster or namespace";
   return lists.some(isRefusal)
     ? "Alertmanager can't be asked whether it still fires"

@@ -3,6 +3,7 @@
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { maxOngoingIncidents } from "../../core/records/incident.ts";
+import { ongoingIncidents } from "../decide/incident-guard.ts";
 import type { Deps } from "../deps.ts";
 
 export interface IncidentLookup {
@@ -33,6 +34,28 @@ export async function incidentForCommand(
     return await Promise.race([fresh, clock.wait(timeoutMs, over.signal).then(stale)]);
   } catch (error) {
     if (error instanceof StoreUnavailable) return stale();
+    throw error;
+  } finally {
+    over.abort();
+  }
+}
+
+/** The incidents that go on in this channel because Slack refused them their own. They give it no default target and no powers. */
+export async function fallbackIncidents(
+  { store }: Pick<Deps, "store">,
+  channelId: string,
+): Promise<readonly Incident[]> {
+  return (await ongoingIncidents(store)).filter(({ room }) => room.channelId === null && room.fallback === channelId);
+}
+
+/** False while the store does not answer, because answers to reads must not wait for it. */
+export async function hasFallbackIncident(deps: Pick<Deps, "store" | "clock">, channelId: string): Promise<boolean> {
+  const over = new AbortController();
+  try {
+    const late = deps.clock.wait(timeoutMs, over.signal).then(() => []);
+    return (await Promise.race([fallbackIncidents(deps, channelId), late])).length > 0;
+  } catch (error) {
+    if (error instanceof StoreUnavailable) return false;
     throw error;
   } finally {
     over.abort();

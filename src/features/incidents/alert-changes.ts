@@ -1,7 +1,7 @@
 // Works out which stored alerts an Alertmanager webhook delivery starts, ends or updates.
 
 import type { IncidentReads, KnownAlert } from "../../core/ports/incidents.ts";
-import { fingerprintOf, type SentAlert, startOf } from "../../core/records/alert.ts";
+import { type FiredAlert, fingerprintOf, type SentAlert, startOf } from "../../core/records/alert.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { type AlertListing, hasEnded } from "./record/alert-sources.ts";
 
@@ -10,7 +10,7 @@ const lateCopyMs = 2 * minuteMs;
 
 export interface BegunAlert extends SentAlert {
   /** The incident in which it has fired before. */
-  readonly firedIn?: string;
+  readonly firedIn?: string | undefined;
   /** That incident has counted this start already. */
   readonly isCounted?: boolean;
   /** It may be a late copy, so it gives no powers. */
@@ -18,9 +18,12 @@ export interface BegunAlert extends SentAlert {
   readonly listedBy?: string | undefined;
 }
 
+/** It has an object where a delivery ended it. */
+export type EndedAlert = KnownAlert & Pick<FiredAlert, "object">;
+
 export interface AlertChanges {
   readonly begun: readonly BegunAlert[];
-  readonly ended: readonly KnownAlert[];
+  readonly ended: readonly EndedAlert[];
   /** These keep their state. */
   readonly updated: readonly KnownAlert[];
 }
@@ -47,20 +50,23 @@ export async function alertChangesOf(
   const newest = new Map(delivered.toSorted((a, b) => startOf(a) - startOf(b)).map((one) => [fingerprintOf(one), one]));
   const known = new Map((await incidents.alerts([...sent.keys()])).map((one) => [one.key, one]));
   const firing = await incidents.firing([...newest.keys()]);
+  const fresh = [...sent.values()].filter(({ key, isFiring }) => isFiring && !known.has(key));
+  const earlier = (await incidents.inOngoing(fresh.map(fingerprintOf))).toSorted((a, b) => startOf(a) - startOf(b));
+  const firedIn = new Map(earlier.map((one) => [fingerprintOf(one), one.incident]));
   const stillFiring = new Set(firing.map(fingerprintOf));
   const begun = [...sent.values()].flatMap((one): BegunAlert[] => {
     const before = known.get(one.key);
     if (!one.isFiring) return [];
-    if (before === undefined) return [one];
+    if (before === undefined) return [{ ...one, firedIn: firedIn.get(fingerprintOf(one)) }];
     return stillFiring.has(fingerprintOf(one)) ? [] : firedAgain(one, before, facts);
   });
-  const ended: KnownAlert[] = [];
+  const ended: EndedAlert[] = [];
   const updated: KnownAlert[] = [];
   for (const before of firing) {
     const one = newest.get(fingerprintOf(before));
     if (one === undefined) continue;
     const heard = { ...before, name: one.alert.name, heardAt: facts.now };
-    if (isOver(before, one, facts)) ended.push(heard);
+    if (isOver(before, one, facts)) ended.push({ ...heard, object: one.alert.object ?? null });
     else if (one.key === before.key && one.isFiring && Object.hasOwn(facts.trusted, heard.name)) updated.push(heard);
   }
   return { begun, ended, updated };

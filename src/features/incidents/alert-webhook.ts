@@ -1,4 +1,4 @@
-// Serves `POST /alertmanager`, the webhook that receives alerts.
+// Serves `POST /alertmanager`, the webhook that receives the alerts of Alertmanager and Grafana.
 // Alertmanager retries a delivery after a 5xx, and gives it up after a 4xx.
 
 import { createHash, timingSafeEqual } from "node:crypto";
@@ -85,12 +85,15 @@ function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | s
   return {
     key: `${fingerprint}@${since}`,
     isFiring: status === "firing",
+    ...(labels.alertname === "TestAlert" && labels.instance === "Grafana" ? { isTest: true } : {}),
     alert: firedAlert(
       {
         labels,
         annotations: texts("annotations"),
         since,
         generatorUrl: textAt(alert, "generatorURL"),
+        dashboardUrl: textAt(alert, "dashboardURL"),
+        panelUrl: textAt(alert, "panelURL"),
       },
       senders,
     ),

@@ -30,7 +30,9 @@ export const createIncidentChannel: TaskHandler = async ({ deps }, incident) => 
     }
     const fallback = (now.isPrivate ? null : now.announcedIn) ?? now.people[0] ?? now.declaredBy.userId;
     const next = { ...now, room: { ...now.room, fallback } };
-    const warning = now.isPrivate ? " Changes that you request here are not private." : "";
+    const warning = now.isPrivate
+      ? " Changes that you request here are not private."
+      : " Commands here need their target.";
     return {
       incident: next,
       says: [

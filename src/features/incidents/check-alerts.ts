@@ -8,8 +8,9 @@ import { alertSources } from "../../dispatch/decide/alert-firing.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { AlertChanges, BegunAlert } from "./alert-changes.ts";
+import { takesAlert } from "./model/alert-home.ts";
 import { type AlertListing, hasEnded, listAlerts } from "./record/alert-sources.ts";
-import { alertCheckJobs, isAbout, setTruncatedGroups, storeAlertChanges, withAlertTx } from "./take-alerts.ts";
+import { alertCheckJobs, setTruncatedGroups, storeAlertChanges, withAlertTx } from "./take-alerts.ts";
 
 const checkEveryMs = 30_000;
 
@@ -73,7 +74,7 @@ async function differences(
 /** The alerts that were left out are not stored, so nothing about the service may be listed any more. */
 async function isQuietAfterTruncation(deps: Deps, incident: Incident, listing: AlertListing): Promise<boolean> {
   if ((incident.truncatedGroups ?? []).length === 0 || !listing.isComplete) return false;
-  if ([...listing.firing.values()].some(({ alert }) => isAbout(incident, alert))) return false;
+  if ([...listing.firing.values()].some(({ alert }) => takesAlert(incident, alert))) return false;
   const known = await deps.store.incidents.alertsOf(incident.id);
   return known.some((one) => hasEnded(one, listing));
 }

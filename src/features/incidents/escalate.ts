@@ -1,14 +1,14 @@
 // Calls the on-call schedules in turn while an incident has no lead. It does not wait for the channel.
 
-import { bold } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { escalationDue, schedulesFor } from "./model/due.ts";
-import { headline, incidentChannelSpan, incidentIcon, leadButton, lengthText } from "./model/message-parts.ts";
+import { leadButton, lengthText } from "./model/message-parts.ts";
 import { withPeople } from "./model/step.ts";
+import { callMessage } from "./model/summary.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
@@ -42,21 +42,15 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
     const text = [...(isLate ? [`Nobody leads after ${lengthText(at - now.openedAt)}.`] : []), ...says].join(" ");
     if (text === "") return { incident: next };
     const buttons = now.roles.lead === undefined ? [leadButton(now)] : [];
-    const call = notice(
-      incidentIcon(now),
-      [bold(headline(now)), " · ", incidentChannelSpan(now), ` · ${text}`],
-      buttons,
-    );
     const everybody = now.isPrivate || now.announcedIn === null ? [] : [now.announcedIn];
-    for (const to of userIds.length > 0 ? userIds : everybody)
-      await tx.outbox.put(
-        postTo(to, `${now.id}:call:${now.revision}:${to}`, {
-          ...call,
-          summary: `${headline(now)} (${now.id}). ${text}`,
-        }),
-      );
+    const calls = (userIds.length > 0 ? userIds : everybody).map((to) => ({
+      to,
+      key: `${now.id}:call:${now.revision}:${to}`,
+      text,
+    }));
+    for (const { to, key } of calls) await tx.outbox.put({ ...postTo(to, key, callMessage(now, text)), living: true });
     return {
-      incident: next,
+      incident: { ...next, calls },
       happened: [{ kind: "escalation", text }],
       says: isLate ? [notice("warn", [text], buttons)] : [],
     };

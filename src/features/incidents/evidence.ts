@@ -7,22 +7,25 @@ import type { Picture } from "../../core/messages/picture.ts";
 import type { Bookmark } from "../../core/ports/incident-channels.ts";
 import type { Systems } from "../../core/ports/systems.ts";
 import { noSystems } from "../../core/ports/systems.ts";
-import type { FiredAlert } from "../../core/records/alert.ts";
+import { alertTitle, type FiredAlert } from "../../core/records/alert.ts";
+import { formatAlertObject } from "../../core/records/alert-subject.ts";
 import type { Incident, Service } from "../../core/records/incident.ts";
 import { channelOf, serviceText } from "../../core/records/incident.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { readableSystems } from "../../dispatch/decide/readable-systems.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
 import { isFirst } from "../../dispatch/once.ts";
 import { pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import { reportChannelProblem } from "./channel.ts";
 import type { RatedAlert } from "./model/alerts.ts";
 import { alertMessage, linksOf, plottedOf, queryToPlot, withWorst, worstOf } from "./model/alerts.ts";
+import { diagnosedTargets, incidentObject } from "./model/diagnosed-targets.ts";
 import { commandButton, refusalNotice } from "./model/message-parts.ts";
 import type { IncidentStep } from "./model/step.ts";
 import { evidenceKey } from "./model/tasks.ts";
@@ -40,25 +43,16 @@ export const postDiagnosis: TaskHandler = async (handling, incident) => {
     await once(deps, incident, "diagnosis", (now) => withUnknownCluster(now, alert, why));
     return undefined;
   }
-  const place = service === null ? "" : serviceText(service);
-  let read = await readForIncident(handling, incident, `diagnose ${place}`);
-  // An alert may name a service that is no workload.
-  if (isRefusal(read) && read.code === "no-such-target" && service?.name)
-    read = await readForIncident(handling, incident, `diagnose ${serviceText({ ...service, name: null })}`);
+  const targets = diagnosedTargets(incident);
+  const tried = targets ?? [service === null ? "" : serviceText(service)];
+  const read = await firstDiagnosis(handling, incident, tried);
   await once(deps, incident, "diagnosis", (now) => {
-    const which = service?.name
-      ? []
-      : [
-          notice(
-            "info",
-            sentence(
-              `Which service is it? Name it, and commands here need no target: \`/ops incident service ${now.id} NAME\``,
-            ),
-          ),
-        ];
-    if (!isRefusal(read)) return diagnosed(now, read, which);
+    const question = `Which service is it? Name it, and commands here need no target: \`/ops incident service ${now.id} NAME\``;
+    const which = targets === null ? [notice("info", sentence(question))] : [];
+    if (read === null) return undiagnosed(now);
+    if (!isRefusal(read)) return diagnosed(now, read, { isOwn: targets !== null, more: which });
     const said = refusalNotice("There is no diagnosis.", read);
-    const again = buttonRow([commandButton("Diagnose", `diagnose ${place}`)]);
+    const again = buttonRow([commandButton("Diagnose", `diagnose ${tried[0]}`)]);
     return {
       incident: now,
       happened: [{ kind: "evidence", text: `There is no diagnosis. ${read.message}` }],
@@ -68,6 +62,31 @@ export const postDiagnosis: TaskHandler = async (handling, incident) => {
   return undefined;
 };
 
+/** null: none of them is something that `diagnose` can look at. */
+async function firstDiagnosis(
+  handling: CommandDeps,
+  incident: Incident,
+  targets: readonly string[],
+): Promise<Message | Refusal | null> {
+  for (const target of targets) {
+    const read = await readForIncident(handling, incident, `diagnose ${target}`);
+    if (!isRefusal(read) || !["no-such-target", "no-such-kind", "wrong-kind"].includes(read.code)) return read;
+  }
+  return null;
+}
+
+/** What is wrong elsewhere is only offered: posted here, its cause and its fix would read as this incident's. */
+function undiagnosed(incident: Incident): IncidentStep {
+  const { id, service, title } = incident;
+  const object = incidentObject(incident);
+  const what = object === null ? (service?.name ?? service?.namespace ?? title) : formatAlertObject(object);
+  const text = `There is no diagnosis: the bot found no workload or node to check for ${what}.`;
+  const next = [" If you know the workload: ", code(`/ops incident service ${id} NAME`)];
+  const around = service === null ? "" : serviceText({ ...service, name: null });
+  const wider = commandButton(`Diagnose the ${service?.namespace ? "namespace" : "cluster"}`, `diagnose ${around}`);
+  return { incident, happened: [{ kind: "evidence", text }], says: [notice("info", [text, ...next], [wider])] };
+}
+
 function withUnknownCluster(incident: Incident, { name, namespace, workload }: FiredAlert, why: string): IncidentStep {
   const text = `There is no diagnosis: the cluster of alert ${name} is unknown. ${why}`;
   const service = serviceText({ cluster: "CLUSTER", namespace, name: workload });
@@ -75,10 +94,14 @@ function withUnknownCluster(incident: Incident, { name, namespace, workload }: F
   return { incident, happened: [{ kind: "evidence", text }], says: [notice("warn", [text, ...next])] };
 }
 
-function diagnosed(incident: Incident, answer: Message, more: readonly Message[]): IncidentStep {
+function diagnosed(
+  incident: Incident,
+  answer: Message,
+  { isOwn, more }: { readonly isOwn: boolean; readonly more: readonly Message[] },
+): IncidentStep {
   const { cause: found = null, since = null, symptoms = [] } = answer.gist ?? {};
   // What is wrong somewhere in a whole namespace or cluster need not be this incident.
-  const cause = incident.service?.name ? found : null;
+  const cause = isOwn ? found : null;
   return {
     incident: {
       ...withStart(incident, cause === null ? null : since),
@@ -102,7 +125,10 @@ export const postAlert: TaskHandler = async (handling, incident) => {
   if (channelOf(incident) === null) return undefined;
   const reader = await readerOf(deps, incident);
   const systems = isRefusal(reader) ? noSystems : readableSystems(deps, reader, { name: "diagnose", kind: "read" });
-  const found = incident.alerts.firing > 0 || service === null ? null : await worstAbout(deps, systems, service);
+  const found =
+    incident.alerts.firing > 0 || service === null
+      ? null
+      : await worstAbout(deps, systems, { ...service, title: incident.title });
   const alert = found?.alert ?? (incident.alerts.all > 0 ? incident.alert : null);
   if (alert !== null) {
     const query = queryToPlot(alert, service);
@@ -133,13 +159,15 @@ export const postAlert: TaskHandler = async (handling, incident) => {
 async function worstAbout(
   deps: Deps,
   systems: Systems,
-  { cluster, namespace, name }: Service,
+  { cluster, namespace, name, title }: Service & Pick<Incident, "title">,
 ): Promise<RatedAlert | null> {
-  if (name === null) return null;
+  // “Declare an incident” under an alert gives it the title `NAME: OBJECT`.
+  if (name === null && !title.includes(": ")) return null;
   const config = deps.inForce().incidents;
   const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
   const { signals } = await signalsAbout({ systems, clock: deps.clock }, target, { cluster, zone: config.timeZone });
-  const alerts = signals.flatMap(({ alert, isSilenced }) => (alert?.workload === name && !isSilenced ? [alert] : []));
+  const isOwn = (alert: FiredAlert) => (name === null ? alertTitle(alert) === title : alert.workload === name);
+  const alerts = signals.flatMap(({ alert, isSilenced }) => (alert && isOwn(alert) && !isSilenced ? [alert] : []));
   return worstOf(alerts, config, {});
 }
 

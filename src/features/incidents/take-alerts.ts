@@ -1,26 +1,36 @@
-// Opens and updates incidents from Alertmanager's webhook. Each delivery is one transaction.
+// Opens and updates incidents from the alert webhook. Each delivery is one transaction.
 
 import { isDeepStrictEqual } from "node:util";
 import { accountPerson } from "../../core/account.ts";
 import { noRequest } from "../../core/ids.ts";
-import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
-import type { KnownAlert } from "../../core/ports/incidents.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { FiredAlert, SentAlert } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { isOngoing, maxOngoingIncidents } from "../../core/records/incident.ts";
+import { maxOngoingIncidents } from "../../core/records/incident.ts";
+import { postTo } from "../../core/records/outbox.ts";
 import { alertSources } from "../../dispatch/decide/alert-firing.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { type AlertChanges, alertChangesOf, type BegunAlert, needsCheck } from "./alert-changes.ts";
+import { isFirst } from "../../dispatch/once.ts";
+import { type AlertChanges, alertChangesOf, type BegunAlert, type EndedAlert, needsCheck } from "./alert-changes.ts";
 import { announcementChannel, occasionOf } from "./declare.ts";
+import { type AlertHome, homeKey, takesAlert } from "./model/alert-home.ts";
+import { alertNews, allClear, flappingAfterEnd } from "./model/alert-news.ts";
 import type { RatedAlert } from "./model/alerts.ts";
-import { alertNames, subjectOf, withoutAlerts, withSettingAlerts, withWorst, worstOf } from "./model/alerts.ts";
-import { commandButton } from "./model/message-parts.ts";
-import { isAboutTheSame, openIncident } from "./model/open.ts";
+import {
+  alertNames,
+  alertObjects,
+  opensIncident,
+  subjectOf,
+  withoutAlerts,
+  withSettingAlerts,
+  withWorst,
+  worstOf,
+} from "./model/alerts.ts";
+import { openIncident } from "./model/open.ts";
 import type { IncidentStep, NewTimelineEntry } from "./model/step.ts";
 import { listAlerts } from "./record/alert-sources.ts";
 import { storeIncidentStep } from "./record/store-step.ts";
@@ -31,8 +41,6 @@ const maxLinks = 10;
 /** Alerts open no more incidents than this, so that people can still declare theirs. The rest share one incident. */
 const maxOpenedByAlerts = maxOngoingIncidents / 2;
 const overflow = { title: "Alerts of many more services", service: null };
-
-type Subject = Pick<Incident, "title" | "service">;
 
 interface AlertTx {
   readonly deps: Deps;
@@ -47,16 +55,27 @@ interface AlertTx {
 export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): Promise<void> {
   const isChecked = alertSources(deps).length > 0 && (await needsCheck(deps.store.incidents, delivered));
   const listing = isChecked ? await listAlerts(deps) : null;
-  const trusted = deps.inForce().incidents.alerts?.trusted ?? {};
+  const config = deps.inForce().incidents;
+  const trusted = config.alerts?.trusted ?? {};
   await withAlertTx(deps, async (taking) => {
     const { tx } = taking;
     const news = await alertChangesOf(tx.incidents, delivered, { now: deps.clock.now(), listing, trusted });
-    await storeAlertChanges(taking, { ...news, ended: [] });
+    const begun = news.begun.filter(({ alert, isTest }) => !isTest && opensIncident(alert, config));
+    await confirmTest(taking, delivered);
+    await storeAlertChanges(taking, { ...news, begun, ended: [] });
     await noteTruncation(taking, delivered);
     await storeAlertChanges(taking, { begun: [], ended: news.ended, updated: [] });
-    if (isChecked || news.begun.length > 0) for (const job of alertCheckJobs(deps)) await tx.jobs.put(job);
+    if (isChecked || begun.length > 0) for (const job of alertCheckJobs(deps)) await tx.jobs.put(job);
   });
   deps.nudge();
+}
+
+/** Grafana shows only that the call succeeded. This shows that the bot can post where it would announce an incident. */
+async function confirmTest({ deps, tx, announcedIn }: AlertTx, delivered: readonly SentAlert[]): Promise<void> {
+  const test = delivered.find(({ isTest, isFiring }) => isTest && isFiring);
+  if (test === undefined || !(await isFirst(tx, `test-alert:${test.key}`, deps.clock))) return;
+  const said = notice("ok", ["Grafana's test notification arrived. It opens no incident."]);
+  await tx.outbox.put(postTo(announcedIn, `test-alert:${test.key}`, said));
 }
 
 /** One job for all incidents; none where there is no Alertmanager to ask. */
@@ -115,30 +134,18 @@ export async function setTruncatedGroups(
   await store(taking, { incident, says: allClear(incident) }, before);
 }
 
-function allClear(incident: Incident): readonly Message[] {
-  const { id, alerts, truncatedGroups = [] } = incident;
-  if (alerts.firing > 0 || truncatedGroups.length > 0 || !isOngoing(incident)) return [];
-  return [notice("ok", [`No alert of ${id} fires any more.`], [commandButton("Resolve", `incident resolve ${id}`)])];
-}
-
-export const isAbout = (incident: Incident, alert: FiredAlert): boolean => takesAlertsOf(incident, subjectOf(alert));
-
 async function begin(taking: AlertTx, fresh: readonly BegunAlert[]): Promise<void> {
   const { deps, tx, open } = taking;
   const config = deps.inForce().incidents;
   // A private incident takes no alerts: an outage must not hide in it.
-  const homes = new Map<Subject, string>();
+  const homes = new Map<AlertHome, string>();
   for (const incident of [...open.values()].filter(({ isPrivate }) => !isPrivate)) {
     homes.set(incident, incident.id);
     for (const id of incident.merged) homes.set((await tx.incidents.get(id)) ?? incident, incident.id);
   }
-  const homeOf = (subject: Subject) => [...homes].find(([other]) => takesAlertsOf(other, subject))?.[1];
+  const homeOf = (fits: (home: AlertHome) => boolean) => [...homes].find(([home]) => fits(home))?.[1];
   const joining = new Map<string, BegunAlert[][]>();
-  for (const group of Map.groupBy(
-    fresh,
-    ({ alert }) =>
-      `${alert.cluster ?? `?${alert.unknownCluster?.value}`}:${alert.namespace}/${alert.workload ?? alert.name}`,
-  ).values()) {
+  for (const group of Map.groupBy(fresh, ({ alert }) => homeKey(alert)).values()) {
     const worst = worstOf(
       group.map(({ alert }) => alert),
       config,
@@ -147,7 +154,9 @@ async function begin(taking: AlertTx, fresh: readonly BegunAlert[]): Promise<voi
     if (worst === null) continue;
     const own = subjectOf(worst.alert);
     const isFull = open.size >= maxOpenedByAlerts;
-    let id = homeOf(own) ?? (isFull ? homeOf(overflow) : undefined);
+    let id =
+      homeOf((home) => takesAlert(home, worst.alert)) ??
+      homeOf(({ title, service }) => isFull && service === null && title === overflow.title);
     if (id === undefined) {
       id = await opened(taking, isFull ? overflow : { ...own, ...worst });
       homes.set(isFull ? overflow : own, id);
@@ -158,16 +167,7 @@ async function begin(taking: AlertTx, fresh: readonly BegunAlert[]): Promise<voi
   for (const [id, groups] of joining) await join(taking, id, groups.flat());
 }
 
-/** Stricter than the match that people are offered, because nobody confirms it here. */
-function takesAlertsOf({ service: a, title }: Subject, other: Subject): boolean {
-  const b = other.service;
-  if (a?.cluster !== b?.cluster || a?.name !== b?.name) return false;
-  return a?.name
-    ? isAboutTheSame({ service: a, title }, other)
-    : a?.namespace === b?.namespace && title === other.title;
-}
-
-async function opened(taking: AlertTx, subject: Subject & Partial<RatedAlert>): Promise<string> {
+async function opened(taking: AlertTx, subject: AlertHome & Partial<RatedAlert>): Promise<string> {
   const { deps, tx, actor, announcedIn, open } = taking;
   const occasion = occasionOf(deps, actor);
   const near = [...open.values()]
@@ -206,13 +206,20 @@ async function join(taking: AlertTx, id: string, sent: readonly BegunAlert[]): P
     })),
   );
   const { all, firing } = before.alerts;
-  const began: NewTimelineEntry = { kind: "alert", text: `${alertNames(alerts)} began to fire.` };
-  const told = [...(all > 0 && firing === 0 ? [began] : []), ...happened];
+  const began: NewTimelineEntry = {
+    kind: "alert",
+    text: `${alertNames(alerts)} began to fire${alertObjects(alerts)}.`,
+  };
+  const joining = sent.map(({ alert, firedIn }) => ({ alert, isBack: firedIn === id }));
+  const news = alertNews(before, joining, { now, first: incident.alert });
+  // A trusted alert that flaps sets the same severity each time.
+  const told = news.isRepeat && incident.severity === before.severity ? [] : happened;
   await store(
     taking,
     {
       incident: {
         ...withSettingAlerts(before, incident, alerts.filter(isOwn)),
+        ...news.remembered,
         alerts: {
           all: all + sent.filter(({ firedIn, isCounted }) => !isCounted || firedIn !== id).length,
           firing: firing + sent.length,
@@ -220,26 +227,28 @@ async function join(taking: AlertTx, id: string, sent: readonly BegunAlert[]): P
         ...(firing === 0 ? { changedAt: now } : {}),
       },
       happened: [began, ...happened],
-      says: told.map(({ text }) => notice("warn", [text])),
+      says: [...news.says, ...told.map(({ text }) => notice("warn", [text]))],
     },
     before,
   );
 }
 
 /** Only a person ends the incident. */
-async function end(taking: AlertTx, id: string, alerts: readonly KnownAlert[]): Promise<void> {
+async function end(taking: AlertTx, id: string, alerts: readonly EndedAlert[]): Promise<void> {
   const before = await taking.tx.incidents.get(id);
   if (before === null) return;
   const firing = before.alerts.firing - alerts.length;
   const { incident, happened = [], says = [] } = withoutAlerts(before, alerts);
-  const next = { ...incident, alerts: { ...before.alerts, firing } };
+  const now = taking.deps.clock.now();
+  const flapping = flappingAfterEnd(before, alerts, now);
+  const next = { ...incident, alerts: { ...before.alerts, firing }, ...(flapping && { flapping }) };
   const clear = allClear(next);
   await store(
     taking,
     {
-      incident: clear.length === 0 ? next : { ...next, changedAt: taking.deps.clock.now() },
-      happened: [{ kind: "alert", text: `${alertNames(alerts)} stopped firing.` }, ...happened],
-      says: [...says, ...clear],
+      incident: clear.length === 0 ? next : { ...next, changedAt: now },
+      happened: [{ kind: "alert", text: `${alertNames(alerts)} stopped firing${alertObjects(alerts)}.` }, ...happened],
+      says: flapping === null ? [...says, ...clear] : [],
     },
     before,
   );

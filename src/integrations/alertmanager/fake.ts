@@ -21,6 +21,16 @@ interface Silence {
 }
 
 const shop = { namespace: "shop" };
+/** What kube-prometheus-stack adds to every alert on a kubelet's metrics. */
+const kubelet = {
+  job: "kubelet",
+  service: "kube-prometheus-stack-kubelet",
+  endpoint: "https-metrics",
+  metrics_path: "/metrics",
+  instance: "10.0.1.12:10250",
+  node: "node-2",
+  prometheus: "monitoring/kube-prometheus-stack-prometheus",
+};
 const requests = (more = "") => `sum(rate(http_requests_total{namespace="shop",service="checkout"${more}}[5m]))`;
 interface Sample {
   readonly labels: Readonly<Record<string, string>>;
@@ -46,7 +56,13 @@ const samples: readonly Sample[] = [
     inhibitedBy: ["7d2d332feada5c59"],
   },
   {
-    labels: { ...shop, alertname: "DiskFilling", severity: "warning", persistentvolumeclaim: "search-data" },
+    labels: {
+      ...kubelet,
+      ...shop,
+      alertname: "DiskFilling",
+      severity: "warning",
+      persistentvolumeclaim: "search-data",
+    },
     summary: "full in about 20 h",
     minutes: 150,
     inhibitedBy: [],
@@ -55,6 +71,12 @@ const samples: readonly Sample[] = [
     labels: { ...shop, alertname: "CertificateExpiry", severity: "warning", service: "payments" },
     summary: "ends in 13 days",
     minutes: 600,
+    inhibitedBy: [],
+  },
+  {
+    labels: { alertname: "Watchdog", severity: "none", prometheus: kubelet.prometheus },
+    summary: "It always fires, to show that alerting works.",
+    minutes: 20_000,
     inhibitedBy: [],
   },
 ];

@@ -17,7 +17,8 @@ import {
   type Span,
   time,
 } from "../../core/messages/message.ts";
-import { alertTitle, type FiredAlert, firedAlert } from "../../core/records/alert.ts";
+import { alertTitle, type FiredAlert, firedAlert, reportsNoTrouble } from "../../core/records/alert.ts";
+import { alertSubject, formatAlertObject } from "../../core/records/alert-subject.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { counted } from "../../core/text/plural.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
@@ -29,22 +30,6 @@ const maxPerName = 3;
 const levels: Readonly<Record<string, number>> = { page: 3, critical: 3, error: 2, high: 2, warning: 1, medium: 1 };
 const icons: readonly Icon[] = ["info", "medium", "high", "high"];
 
-/** What an alert is about, by the labels that Kubernetes and most rules use, the clearest first. */
-const subjects = [
-  "service",
-  "app",
-  "deployment",
-  "statefulset",
-  "daemonset",
-  "cronjob",
-  "job_name",
-  "pod",
-  "persistentvolumeclaim",
-  "node",
-  "instance",
-  "job",
-];
-
 export interface AlertsView {
   /** The typed filter; "" for all alerts. */
   readonly which: string;
@@ -55,12 +40,13 @@ export interface AlertsView {
 }
 
 export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere }: AlertsView): Message {
-  const active = found
-    .filter(({ state }) => state === "active")
-    .toSorted((a, b) => rank(b) - rank(a) || b.since - a.since);
+  const { active = [], harmless = [] } = Object.groupBy(
+    found.filter(({ state }) => state === "active").toSorted((a, b) => rank(b) - rank(a) || b.since - a.since),
+    (one) => (which === "" && reportsNoTrouble(firedAlert(one, [scope])) ? "harmless" : "active"),
+  );
   const hidden = hiddenText(found);
   const isFor = which === "" ? [] : [" for ", code(which)];
-  const folded = [hidden, ...formatElsewhere(elsewhere, scope)]
+  const folded = [hidden, formatHarmless(harmless), ...formatElsewhere(elsewhere, scope)]
     .filter((text) => text !== "")
     .map((text): Piece => ({ kind: "small", text: [text] }));
   if (active.length === 0)
@@ -83,9 +69,14 @@ export function alertsMessage(found: readonly Alert[], { which, on, scope, elsew
   ]);
 }
 
+function formatHarmless(alerts: readonly Alert[]): string {
+  const names = [...new Set(alerts.map(({ labels }) => labels.alertname))];
+  return names.length === 0 ? "" : `Not shown, since they report no trouble: ${oneLine(names.join(", "), 200)}.`;
+}
+
 /** They are counted, so that a quiet cluster is not taken for an all-clear. */
 function formatElsewhere(alerts: readonly Alert[], scope: ClusterScope): readonly string[] {
-  const active = alerts.filter(({ state }) => state === "active");
+  const active = alerts.filter((one) => one.state === "active" && !reportsNoTrouble(firedAlert(one, [scope])));
   return [...Map.groupBy(active, ({ labels }) => String(clusterOfLabels([scope], labels)))].map(
     ([cluster, { length }]) =>
       `Not shown: ${length} firing on ${cluster}. To see ${length === 1 ? "it" : "them"}: /ops alerts ${scope.clusters.includes(cluster) ? `--cluster ${cluster}` : `${scope.label}=~.+`}`,
@@ -96,13 +87,13 @@ function rowOf(group: readonly Alert[], scope: ClusterScope): readonly Piece[] {
   const [first] = group;
   if (first === undefined) return [];
   const { alertname = "An alert without a name", severity = "" } = first.labels;
-  const summary = first.annotations.summary ?? first.annotations.description ?? "";
+  const fired = firedAlert(first, [scope]);
+  const { summary } = fired;
   const lines = group.slice(0, maxPerName).map((alert): readonly Span[] => {
     const about = aboutOf(alert, scope);
     return [`${about === "" ? "since" : `${about}, since`} `, time(alert.since)];
   });
   const more = group.length - lines.length;
-  const fired = firedAlert(first, [scope]);
   return [
     {
       kind: "text",
@@ -132,20 +123,25 @@ function declareButton(fired: FiredAlert): Button {
   };
 }
 
-/** `checkout in shop on production`; where no label is known, all of them. */
+/** `checkout in shop on production`; where the labels name no object, all of them. */
 export function aboutOf({ labels }: Pick<Alert, "labels">, scope: ClusterScope): string {
-  const { alertname: _, severity: _severity, namespace = "", [scope.label ?? defaultLabel]: value, ...others } = labels;
+  const { object, namespace } = alertSubject(labels);
+  const { [scope.label ?? defaultLabel]: value, ...others } = labels;
   const found = clusterOfLabels([scope], labels);
   // With one cluster in the configuration, its name says nothing.
   const cluster = typeof found !== "string" ? "an unknown cluster" : value || scope.known.length > 1 ? found : "";
-  const subject = subjects.find((name) => others[name] !== undefined);
-  const what = subject === undefined ? all(others) : (others[subject] ?? "");
-  const places = [namespace === "" ? "" : `in ${namespace}`, cluster === "" ? "" : `on ${cluster}`];
+  const what = object === null ? all(others) : formatAlertObject(object);
+  const places = [namespace === null ? "" : `in ${namespace}`, cluster === "" ? "" : `on ${cluster}`];
   return [what, ...places].filter((word) => word !== "").join(" ");
 }
 
+/** The labels that are shown elsewhere, and those that say who scraped what. */
+const noSubject =
+  /^(alertname|severity|(exported_)?namespace|prometheus(_replica)?|job|service|pod|container|endpoint|instance|metrics_path)$/;
+
 const all = (labels: Alert["labels"]): string =>
   Object.entries(labels)
+    .filter(([name]) => !noSubject.test(name))
     .map(([name, value]) => `${name}=${value}`)
     .join(", ");
 

@@ -1,66 +1,76 @@
-// Turns alerts into diagnosis signals, each with the object that its labels name.
+// Turns alerts into diagnosis signals, each with the object that it is about.
 
 import { type ClusterScope, defaultLabel } from "../../core/config/cluster-scope.ts";
-import type { Signal, Signals } from "../../core/ports/signals.ts";
-import { firedAlert } from "../../core/records/alert.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import type { Signal, SignalPlace, Signals } from "../../core/ports/signals.ts";
+import { type FiredAlert, firedAlert, reportsNoTrouble } from "../../core/records/alert.ts";
+import { alertSubject, formatAlertObject } from "../../core/records/alert-subject.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Alert, Alertmanager } from "./port.ts";
 
-/**
- * Maps a label to the kind that it names, most specific first. Source: kubernetes-monitoring/kubernetes-mixin, alerts.
- */
-const kinds = {
-  pod: "Pod",
-  deployment: "Deployment",
-  statefulset: "StatefulSet",
-  daemonset: "DaemonSet",
-  job_name: "Job",
-  persistentvolumeclaim: "PersistentVolumeClaim",
-  horizontalpodautoscaler: "HorizontalPodAutoscaler",
-  service: "Service",
-  node: "Node",
-} as const;
-
 export const signals = (port: Pick<Alertmanager, "alerts" | "view">): Signals => ({
-  async about({ namespace }) {
-    const found = await port.alerts(namespace === null ? [] : [{ name: "namespace", how: "=", value: namespace }]);
-    return isRefusal(found)
-      ? found
-      : found.filter(({ state }) => state !== "inhibited").map((one) => signalOf(one, port.view.scope));
+  async about(place) {
+    const found = await candidates(port, place.namespace);
+    if (isRefusal(found)) return found;
+    return found.flatMap((one) => {
+      const alert = firedAlert(one, [port.view.scope]);
+      const isElsewhere = place.namespace !== null && alert.namespace !== place.namespace;
+      if (isElsewhere || one.state === "inhibited" || reportsNoTrouble(alert)) return [];
+      return [signalOf(one, alert, { place, scope: port.view.scope })];
+    });
   },
 });
 
-function signalOf(alert: Alert, scope: ClusterScope): Signal {
-  const { labels, annotations, since, state } = alert;
-  const name = labels.alertname ?? "an alert";
-  const summary = annotations.summary ?? annotations.message ?? "";
+/** Matchers have no “or”. An alert without the label `namespace` may name its namespace in another, as GKE's do. */
+async function candidates(
+  port: Pick<Alertmanager, "alerts">,
+  namespace: string | null,
+): Promise<readonly Alert[] | Refusal> {
+  if (namespace === null) return port.alerts([]);
+  const is = (name: string, value: string) => port.alerts([{ name, how: "=", value }]);
+  const lists = await Promise.all([
+    is("namespace", namespace),
+    is("exported_namespace", namespace),
+    is("namespace", ""),
+  ]);
+  const all = lists.flatMap((list) => (isRefusal(list) ? [] : list));
+  return lists.find(isRefusal) ?? [...new Map(all.map((one) => [JSON.stringify(one.labels), one])).values()];
+}
+
+function signalOf(
+  { labels, since, state }: Alert,
+  alert: FiredAlert,
+  { place, scope }: { readonly place: SignalPlace; readonly scope: ClusterScope },
+): Signal {
+  const { name, summary, object } = alert;
+  // kube-prometheus gives all alerts of a rule the same summary.
+  const about = object && !["Service", "Workload"].includes(object.kind) ? ` for ${formatAlertObject(object)}` : "";
   return {
     kind: "alert",
-    says: `Alert ${name} fires${state === "silenced" ? " (silenced)" : ""}${summary === "" ? "" : `: ${summary}`}`,
+    says: `Alert ${name} fires${about}${state === "silenced" ? " (silenced)" : ""}${summary === "" ? "" : `: ${summary.replace(/\.$/, "")}`}`,
     since,
-    on: objectIn(labels),
-    alert: firedAlert(alert, [scope]),
+    on: objectOf(alert, place),
+    alert,
     ...(state === "silenced" ? { isSilenced: true } : matchersOf(labels, scope.label ?? defaultLabel)),
   };
 }
 
-/**
- * Returns matchers for this alert, object and cluster; none if a label could be parsed as further command arguments.
- */
-function matchersOf(labels: Alert["labels"], clusterLabel: string): Pick<Signal, "matchers"> {
-  const names = [
-    "alertname",
-    ...[clusterLabel, "namespace", ...Object.keys(kinds)].filter((name) => labels[name] !== undefined),
-  ];
-  if (!names.every((name) => /^[\w.:/@-]{1,200}$/.test(labels[name] ?? ""))) return {};
-  return { matchers: names.map((name) => `${name}=${labels[name]}`).join(" ") };
+/** A diagnosis follows these kinds to their workload by their owners, so a namesake of another kind is not blamed. */
+const runningKinds = ["Pod", "ReplicaSet", "Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job", "CronJob"];
+
+function objectOf({ object, namespace, workload }: FiredAlert, place: SignalPlace): Signal["on"] {
+  if (!object) return { kind: namespace === null ? "Cluster" : "Namespace", namespace: "", name: namespace ?? "" };
+  const isOfTarget = workload !== null && workload === place.workload && !runningKinds.includes(object.kind);
+  return isOfTarget ? null : { ...object, namespace: namespace ?? "" };
 }
 
-function objectIn(labels: Alert["labels"]): Signal["on"] {
-  for (const [label, kind] of Object.entries(kinds)) {
-    const name = labels[label];
-    if (name !== undefined && name !== "")
-      return { kind, name, namespace: kind === "Node" ? "" : (labels.namespace ?? "") };
-  }
-  return null;
+/**
+ * Returns matchers for this alert, object and cluster; none if a label could be parsed as further command arguments,
+ * or holds a password. The exporter's labels are left out: they change when it restarts.
+ */
+function matchersOf(labels: Alert["labels"], clusterLabel: string): Pick<Signal, "matchers"> {
+  const names = ["alertname", ...(labels[clusterLabel] ? [clusterLabel] : []), ...alertSubject(labels).namedBy];
+  const isPlain = (name: string, value = "") =>
+    /^\w+$/.test(name) && /^[\w.:/@-]{1,200}$/.test(value) && !/\/\/.*@/.test(value);
+  if (!names.every((name) => isPlain(name, labels[name]))) return {};
+  return { matchers: names.map((name) => `${name}=${labels[name]}`).join(" ") };
 }

@@ -10,6 +10,7 @@ import { escalationDue, reminderDue, responseDue } from "../../../src/features/i
 import { actOn } from "../../../src/features/incidents/model/lifecycle.ts";
 import { mergeSteps } from "../../../src/features/incidents/model/merge.ts";
 import { openIncident } from "../../../src/features/incidents/model/open.ts";
+import { summaryMessage, updateDraft } from "../../../src/features/incidents/model/summary.ts";
 
 const minuteMs = 60_000;
 const config = { ...readSetting(incidents, {}), timeZone: "Europe/Berlin" };
@@ -65,17 +66,17 @@ test("an alert raises a proposed severity, and neither lowers it nor overrules a
   assert.equal(withWorst(after({ kind: "severity", severity: "P3" }), rated("P0"), 0).incident.severity, "P3");
 });
 
-test("the workload of an alert is not its exporter", () => {
-  const exported = { service: "kps-kube-state-metrics", job: "kube-state-metrics" };
-  for (const [labels, workload] of [
-    [{ ...exported, deployment: "checkout", pod: "kps-kube-state-metrics-5d9c7b6f4-x2x7k" }, "checkout"],
-    [{ ...exported, pod: "checkout-api-7d9c7b6f45-x2x7k" }, "checkout-api"],
-    [{ ...exported, pod: "postgres-0" }, "postgres"],
-    [{ job: "node-exporter", instance: "10.0.0.1:9100" }, null],
-    [{ service: "Checkout" }, "checkout"],
-    [{ service: "checkout --share" }, null],
-  ])
-    assert.equal(alertOf(labels).workload, workload);
+test("the impact is an earlier one once the alerts have ended or the incident is mitigated", () => {
+  const failing = { ...opened(), impact: "31% of requests fail", alerts: { all: 1, firing: 1 } };
+  const labelIn = (incident) => /(Earlier i|I)mpact/.exec(JSON.stringify(summaryMessage(incident, config)))?.[0];
+  const quiet = { ...failing, alerts: { all: 1, firing: 0 } };
+  assert.deepEqual([failing, quiet, { ...failing, state: "mitigated" }].map(labelIn), [
+    "Impact",
+    "Earlier impact",
+    "Earlier impact",
+  ]);
+  assert.match(updateDraft(failing, config), /31%/);
+  assert.doesNotMatch(updateDraft(quiet, config), /31%/);
 });
 
 test("one alert has one key however it is written, and a wrong delivery is named", async () => {

@@ -5,7 +5,8 @@ import { bold, code, message, time } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import type { Picture } from "../../../core/messages/picture.ts";
 import type { Bookmark } from "../../../core/ports/incident-channels.ts";
-import { alertTitle, type FiredAlert } from "../../../core/records/alert.ts";
+import { alertTitle, type FiredAlert, isHeartbeat } from "../../../core/records/alert.ts";
+import { formatAlertObject } from "../../../core/records/alert-subject.ts";
 import type { Incident, IncidentsConfig, Severity, SeveritySource } from "../../../core/records/incident.ts";
 import { isOngoing, severities } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
@@ -18,6 +19,13 @@ import type { IncidentStep } from "./step.ts";
 function proposedSeverity({ severity: label }: FiredAlert, { severityLabels }: IncidentsConfig): Severity {
   const configured = Object.entries(severityLabels).find(([value]) => value.toLowerCase() === label)?.[1];
   return configured ?? severities.find((one) => one.toLowerCase() === label) ?? "P2";
+}
+
+/** An alert that reports no trouble opens an incident only where the configuration gives it a severity. */
+export function opensIncident(alert: FiredAlert, { alerts, severityLabels }: IncidentsConfig): boolean {
+  if (Object.hasOwn(alerts?.trusted ?? {}, alert.name)) return true;
+  if (isHeartbeat(alert)) return false;
+  return alert.severity !== "none" || Object.keys(severityLabels).some((value) => value.toLowerCase() === "none");
 }
 
 /** An alert of an unknown cluster has no service: its incident restricts everywhere, and gives no powers. */
@@ -49,10 +57,14 @@ export function worstOf(
 ): RatedAlert | null {
   const rated = alerts.map((alert): RatedAlert => {
     const set = Object.hasOwn(trusted, alert.name) ? trusted[alert.name] : undefined;
+    const { name, exporterNamespace } = alert;
     return {
       alert,
       severity: set ?? proposedSeverity(alert, config),
-      severityBy: set === undefined ? { kind: "proposed" } : { kind: "alert", name: alert.name },
+      severityBy:
+        set === undefined
+          ? { kind: "proposed" }
+          : { kind: "alert", name, ...(exporterNamespace === undefined ? {} : { exporterNamespace }) },
     };
   });
   return rated.sort((a, b) => rankOf(a) - rankOf(b) || a.alert.since - b.alert.since)[0] ?? null;
@@ -109,13 +121,25 @@ export function alertNames(alerts: readonly Pick<FiredAlert, "name">[]): string 
   const names = [...Map.groupBy(alerts, ({ name }) => name)].map(([name, { length }]) =>
     length === 1 ? name : `${name} (${length})`,
   );
-  return `${plural(alerts.length, "Alert")} ${names.slice(0, 5).join(", ")}${names.length > 5 ? ` and ${names.length - 5} more` : ""}`;
+  return `${plural(alerts.length, "Alert")} ${firstOf(names)}`;
 }
+
+/** ` for node a, node b`. Empty where the alerts name only a service, as the incident does. */
+export function alertObjects(alerts: readonly Pick<FiredAlert, "object">[]): string {
+  const named = alerts.flatMap(({ object }) =>
+    object && !["Service", "Workload"].includes(object.kind) ? [formatAlertObject(object)] : [],
+  );
+  return named.length === 0 ? "" : ` for ${firstOf([...new Set(named)])}`;
+}
+
+export const firstOf = (texts: readonly string[]): string =>
+  `${texts.slice(0, 5).join(", ")}${texts.length > 5 ? ` and ${texts.length - 5} more` : ""}`;
 
 export function linksOf(alert: FiredAlert | null): readonly Bookmark[] {
   return [
     ...(alert?.runbook ? [{ title: "Runbook", url: alert.runbook }] : []),
     ...(alert?.dashboard ? [{ title: "Dashboard", url: alert.dashboard }] : []),
+    ...(alert?.panel ? [{ title: "Panel", url: alert.panel }] : []),
   ];
 }
 
@@ -135,11 +159,12 @@ function plotsOf({ attachments }: Message, { name, query }: FiredAlert): readonl
 
 export function alertMessage(alert: FiredAlert, plot: Message | Refusal | null): Message {
   const links = linksOf(alert).flatMap(({ title, url }): Text => [" · ", { kind: "link", url, text: title }]);
-  const says = alert.summary === "" ? "" : `: ${alert.summary}`;
+  const says = `${alertObjects([alert])}${alert.summary === "" ? "" : `: ${alert.summary}`}`;
   return message(
     `Alert ${alert.name}${says}`,
     [
       { kind: "text", icon: "warn", text: [bold(`Alert ${alert.name}`), says] },
+      ...(alert.description === undefined ? [] : [{ kind: "text", text: [alert.description] } as const]),
       { kind: "small", text: ["Since ", time(alert.since), ...links] },
       ...(isRefusal(plot) ? [{ kind: "small", text: [`No plot: ${plot.message}`] } as const] : []),
       ...(plot === null || isRefusal(plot)

@@ -7,7 +7,9 @@ import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
 export function schedulesFor({ service, alert }: Incident, { escalation }: IncidentsConfig): readonly string[] {
   // An alert of an unknown cluster still names its namespace.
   const { namespace = null } = service ?? (alert?.unknownCluster === undefined ? {} : alert);
-  return escalation.find(({ namespaces }) => namespaces?.includes(namespace ?? "") ?? true)?.schedules ?? [];
+  // Those who look after the exporter also answer for the nodes and probes that it reports on.
+  const routedBy = namespace ?? alert?.exporterNamespace ?? "";
+  return escalation.find(({ namespaces }) => namespaces?.includes(routedBy) ?? true)?.schedules ?? [];
 }
 
 export function responseDue(from: number, severity: Severity, config: IncidentsConfig): number {

@@ -6,6 +6,7 @@ import { buttonRow, notice } from "../../../core/messages/notice.ts";
 import type { Incident, IncidentsConfig, TimelineEntry } from "../../../core/records/incident.ts";
 import { isOngoing, serviceText } from "../../../core/records/incident.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
+import { firstOf } from "./alerts.ts";
 import { drillParts } from "./drill-messages.ts";
 import { updateDue } from "./due.ts";
 import {
@@ -29,7 +30,7 @@ const line = (label: string, text: Text | string | null): readonly Part[] =>
 
 /** It shows no relative time such as "6 min ago", which would be wrong a minute later. */
 export function summaryMessage(incident: Incident, config: IncidentsConfig): Message {
-  const { id, roles, startedAt, endedAt, alerts } = incident;
+  const { id, roles, startedAt, endedAt, alerts, toldAlerts = [] } = incident;
   const others = (["communications", "scribe"] as const).flatMap((role) =>
     roles[role] === undefined ? [] : [` · ${role}: ${roles[role].name}`],
   );
@@ -55,16 +56,22 @@ export function summaryMessage(incident: Incident, config: IncidentsConfig): Mes
           ? `${alerts.firing} of the ${alerts.all} delivered firing; Alertmanager left more out`
           : `${alerts.firing} of ${alerts.all} firing`,
     ),
+    ...(toldAlerts.length > 1 ? [{ kind: "small", text: [`So far: ${firstOf(toldAlerts)}`] } as const] : []),
     ...line("Next update", isOngoing(incident) ? ["due ", time(updateDue(incident, config))] : null),
     ...buttonRow(buttonsOf(incident)),
     { kind: "small", text: footer(incident) },
   ]);
 }
 
-function findings({ impact, cause, latest }: Incident): readonly Part[] {
+/** The impact is measured once, at the diagnosis. */
+const hasRecovered = ({ state, alerts, truncatedGroups = [] }: Incident): boolean =>
+  state !== "open" || (alerts.all > 0 && alerts.firing === 0 && truncatedGroups.length === 0);
+
+function findings(incident: Incident): readonly Part[] {
+  const { impact, cause, latest } = incident;
   const review: Text = latest?.reviewAt ? [" ", { kind: "link", url: latest.reviewAt, text: "Review" }] : [];
   return [
-    ...line("Impact", impact),
+    ...line(hasRecovered(incident) ? "Earlier impact" : "Impact", impact),
     ...line("Likely cause", cause),
     ...line("Now", latest === null ? null : [latest.says, ...review]),
   ];
@@ -122,6 +129,16 @@ export function announcement(incident: Incident): Message {
   return { ...said, summary: `Incident ${incident.id}: ${headline(incident)}` };
 }
 
+/** What on-call gets. `text` says who is called, and why. */
+export function callMessage(incident: Incident, text: string): Message {
+  const call = notice(
+    incidentIcon(incident),
+    [bold(headline(incident)), " · ", incidentChannelSpan(incident), ` · ${text}`],
+    incident.roles.lead === undefined ? [leadButton(incident)] : [],
+  );
+  return { ...call, summary: `${headline(incident)} (${incident.id}). ${text}` };
+}
+
 /** The findings, last update and open checklist items, for a person who takes over or joins late. */
 export function openWork(incident: Incident): readonly Part[] {
   const open = (incident.checklist?.items ?? [])
@@ -146,10 +163,9 @@ export function catchUp(incident: Incident, recent: readonly TimelineEntry[], no
 }
 
 /** Stakeholders get no guess about the cause unless a person adds it. */
-export function updateDraft(
-  { state, impact, latest, startedAt, endedAt }: Incident,
-  { timeZone }: IncidentsConfig,
-): string {
+export function updateDraft(incident: Incident, { timeZone }: IncidentsConfig): string {
+  const { state, latest, startedAt, endedAt } = incident;
+  const impact = hasRecovered(incident) ? null : incident.impact;
   if (endedAt !== null)
     return `This is resolved. It lasted ${lengthText(endedAt - startedAt)}, from ${zonedText(startedAt, timeZone)}.`;
   const doing = latest === null ? "" : ` ${latest.says}`;

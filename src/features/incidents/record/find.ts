@@ -8,6 +8,7 @@ import { oneLine } from "../../../core/text/one-line.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
+import { fallbackIncidents } from "../../../dispatch/privacy/channel-incident.ts";
 import { mayKnow } from "../../../dispatch/privacy/members.ts";
 import { headline } from "../model/message-parts.ts";
 
@@ -29,8 +30,10 @@ export async function findIncident(
   typed: string | undefined,
   commandContext: CommandContext,
 ): Promise<Incident | Refusal> {
-  const id = typed ?? commandContext.incident?.id;
-  if (id === undefined) return whichIncident(deps, commandContext);
+  const here =
+    typed === undefined && !commandContext.incident ? await fallbackIncidents(deps, commandContext.channelId) : [];
+  const id = typed ?? commandContext.incident?.id ?? (here.length === 1 ? here[0]?.id : undefined);
+  if (id === undefined) return whichIncident(deps, commandContext, here.length > 1);
   const incident = await deps.store.incidents.get(id);
   if (incident === null) return noSuchIncident(id);
   if (await mayKnow(deps, incident, commandContext)) return incident;
@@ -52,7 +55,7 @@ export async function findToChange(
   );
 }
 
-async function whichIncident(deps: Deps, { withIncident }: CommandContext): Promise<Refusal> {
+async function whichIncident(deps: Deps, { withIncident }: CommandContext, isShared: boolean): Promise<Refusal> {
   const open = (await ongoingIncidents(deps.store)).filter(({ isPrivate }) => !isPrivate).slice(0, 10);
   const choices =
     withIncident === undefined
@@ -60,8 +63,8 @@ async function whichIncident(deps: Deps, { withIncident }: CommandContext): Prom
       : open.map((one) => ({ label: oneLine(`${one.id} ${headline(one)}`, 70), command: withIncident(one.id) }));
   return refuse(
     "no-such-incident",
-    "This channel belongs to no incident.",
-    `Type it in the incident's channel, or name the incident with --incident ${open[0]?.id ?? "inc-12"}.`,
+    isShared ? "Several incidents go on in this channel." : "This channel belongs to no incident.",
+    `${isShared ? "Name" : "Type it in the incident's channel, or name"} the incident with --incident ${open[0]?.id ?? "inc-12"}.`,
     choices,
   );
 }

@@ -15,9 +15,10 @@ import { appendAudit } from "../../../dispatch/append-audit.ts";
 import { plainEvent } from "../../../dispatch/audit-events.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { temporaryChangeJob } from "../../../dispatch/temporary/record.ts";
+import { flappingMessage } from "../model/alert-news.ts";
 import { checklistMessage } from "../model/checklist.ts";
 import type { IncidentStep, NewTimelineEntry } from "../model/step.ts";
-import { announcement, summaryMessage } from "../model/summary.ts";
+import { announcement, callMessage, summaryMessage } from "../model/summary.ts";
 import { jobsAfter } from "../model/tasks.ts";
 import { boundJobs } from "./bound.ts";
 import { noSuchIncident } from "./find.ts";
@@ -70,6 +71,10 @@ export async function storeIncidentStep(
   }
   const shown = new Set(before === null ? [] : livingMessages(before, config).map((one) => JSON.stringify(one)));
   for (const one of livingMessages(incident, config)) if (!shown.has(JSON.stringify(one))) await tx.outbox.put(one);
+  // Those who were called need not be members of what is private now.
+  if (incident.severity !== before?.severity && !incident.isPrivate)
+    for (const { to, key, text } of incident.calls ?? [])
+      await tx.outbox.put({ ...postTo(to, key, callMessage(incident, text)), living: true });
   const channelId = channelOf(incident);
   if (channelId !== null)
     for (const [index, said] of (step.says ?? []).entries())
@@ -110,7 +115,7 @@ export function recordHappening(
 export const summaryKey = ({ room }: Incident): string => `summary:${room.name}`;
 
 export function livingMessages(incident: Incident, config: IncidentsConfig): readonly OutboxMessage[] {
-  const { id, announcedIn, checklist, room } = incident;
+  const { id, announcedIn, checklist, room, flapping } = incident;
   const channelId = channelOf(incident);
   const all = [
     announcedIn === null ? [] : postTo(announcedIn, `announcement:${id}:${incident.openedAt}`, announcement(incident)),
@@ -119,6 +124,9 @@ export function livingMessages(incident: Incident, config: IncidentsConfig): rea
     channelId === null || room.channelId === null || checklist === null
       ? []
       : postTo(channelId, `checklist:${room.name}`, checklistMessage(id, checklist)),
+    channelId === null || flapping === undefined
+      ? []
+      : postTo(channelId, `flapping:${room.name}:${flapping.since}`, flappingMessage(incident, flapping)),
   ];
   return all.flat().map((one) => ({ ...one, living: true }));
 }

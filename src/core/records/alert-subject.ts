@@ -1,0 +1,306 @@
+// Says what an alert is about. Prometheus adds the labels of the exporter that it scraped, and those are not the subject.
+// Sources: the rules of kube-prometheus, the metrics of kube-state-metrics, and the labels of GKE, Grafana and OpenTelemetry.
+import { redact } from "../secrets/secrets.ts";
+import { oneLine } from "../text/one-line.ts";
+
+type Labels = Readonly<Record<string, string>>;
+
+export interface AlertObject {
+  /** A kind of Kubernetes, or one of `otherKinds`. */
+  readonly kind: string;
+  readonly name: string;
+}
+
+export interface AlertSubject {
+  /** null: the namespace as a whole, or the cluster. */
+  readonly object: AlertObject | null;
+  readonly namespace: string | null;
+  /** The workload or service that the object belongs to. A valid Kubernetes name, because it becomes part of commands. */
+  readonly workload: string | null;
+  /** The label `namespace`, where it only says where the exporter runs. */
+  readonly exporterNamespace?: string;
+  /** The labels that name the object and its namespace. */
+  readonly namedBy: readonly string[];
+}
+
+/** What is no object of a cluster. `Workload` is one whose kind the labels don't tell. */
+const otherKinds = ["Workload", "Address", "Host", "Component", "Rule"];
+export const isClusterObject = ({ kind }: AlertObject): boolean => !otherKinds.includes(kind);
+
+/** They report on others. */
+const exporters =
+  /kube-state-metrics|kubelet|cadvisor|node[-_]?exporter|windows[-_]exporter|blackbox|pushgateway|x509-certificate/;
+/** They report on a server outside their own pod. */
+const serverExporters =
+  /(^|-)(prometheus-[a-z]+|postgres(ql)?|mysqld?|redis|kafka|mongodb|elasticsearch|rabbitmq|memcached|snmp)[-_]exporter/;
+/** They report on the objects that they manage, and also on themselves. */
+const controllers =
+  /argo-?cd|argo-rollouts|cert-?manager|external-secrets|ingress-nginx|nginx-ingress|keda|velero|(source|kustomize|helm)-controller/;
+const controlPlane = /(?:^|\/)(?:kube-)?(apiserver|scheduler|controller-manager|proxy|etcd)$/;
+/** The jobs of Prometheus's own chart, each of which scrapes many workloads. */
+const sharedJob = /^kubernetes-(pods|services?|nodes|apiservers)/;
+
+/** What a controller adds to the name of a pod. Kubernetes generates no vowels. */
+const podSuffix = /(-[bcdfghj-np-tv-xz0-9]{6,10})?-[bcdfghj-np-tv-xz2-9]{5}$|-\d+$/;
+const same = (name: string): string => name;
+
+/** Kinds with a label of their own, the first that fits, and how the name of their workload follows from theirs. */
+const labelledKinds: readonly (readonly [kind: string, label: string, workload?: (name: string) => string])[] = [
+  ["HorizontalPodAutoscaler", "horizontalpodautoscaler", (name) => name.replace(/^keda-hpa-|-hpa$/, "")],
+  ["HorizontalPodAutoscaler", "hpa", (name) => name.replace(/^keda-hpa-|-hpa$/, "")],
+  ["PodDisruptionBudget", "poddisruptionbudget", (name) => name.replace(/-pdb$/, "")],
+  ["PersistentVolumeClaim", "persistentvolumeclaim"],
+  ["PersistentVolume", "persistentvolume"],
+  // A CronJob names its Jobs after the minute of their start.
+  ["Job", "job_name", (name) => name.replace(/-\d{8,10}$/, "")],
+  ["Deployment", "deployment", same],
+  ["StatefulSet", "statefulset", same],
+  ["DaemonSet", "daemonset", same],
+  ["CronJob", "cronjob", same],
+  ["Rollout", "rollout", same],
+  ["ReplicaSet", "replicaset", (name) => name.replace(/-[bcdfghj-np-tv-xz2-9]{6,10}$/, "")],
+  ["ResourceQuota", "resourcequota"],
+  ["Ingress", "ingress"],
+  ["ScaledObject", "scaledobject"],
+  ["Secret", "secret_name"],
+];
+
+/** Kinds that their controller names in the label `name`, by the controller or the alert's name. */
+const namedKinds: readonly (readonly [kind: string, by: RegExp])[] = [
+  ["APIService", /kubeaggregatedapi|aggregatedapi/],
+  ["ApplicationSet", /applicationset|appset/],
+  ["Rollout", /rollout/],
+  ["Application", /argo-?cd|argoapp/],
+  ["ExternalSecret", /external-?secret/],
+  ["Certificate", /cert-?manager|certificate/],
+];
+
+interface Found {
+  readonly label: string;
+  readonly name: string;
+}
+type Named = Found & { readonly kind: string; readonly workload?: string | undefined };
+
+/** Reads labels by their plain names, whichever collector wrote them. */
+class Reader {
+  readonly #labels = new Map<string, Found>();
+
+  constructor(labels: Labels) {
+    for (const [label, name] of Object.entries(labels))
+      if (name !== "") this.#labels.set(plainLabel(label), { label, name });
+  }
+
+  text(key: string): string {
+    return this.#labels.get(key)?.name ?? "";
+  }
+
+  /** Without `honorLabels`, Prometheus renames a metric's own label to `exported_…`, so that one comes first. */
+  all(...keys: readonly string[]): readonly Found[] {
+    return keys
+      .flatMap((key) => [`exported_${key}`, key, `k8s_${key}_name`, `kubernetes_${key}`, `kubernetes_${key}_name`])
+      .flatMap((key) => this.#labels.get(key) ?? []);
+  }
+
+  /** Only valid Kubernetes names. */
+  names(...keys: readonly string[]): readonly Found[] {
+    return this.all(...keys)
+      .map(({ label, name }) => ({ label, name: name.toLowerCase() }))
+      .filter(({ name }) => /^[a-z0-9][a-z0-9._-]{0,252}$/.test(name));
+  }
+}
+
+/** Grafana hands on `resource.label.pod_name` and `k8s.pod.name` as its data source gave them. */
+const plainLabel = (label: string): string =>
+  label
+    .toLowerCase()
+    .replaceAll(".", "_")
+    .replace(/^(resource_labels?|metadata_system(_labels)?)_/, "");
+
+export function alertSubject(labels: Labels): AlertSubject {
+  const read = new Reader(labels);
+  const named = objectIn(read);
+  const [namespace] = read.names(
+    ...(named?.kind === "Secret" ? ["secret_namespace"] : []),
+    "namespace",
+    "namespace_name",
+    "destination_workload_namespace",
+  );
+  const object = named === null ? null : { kind: named.kind, name: named.name };
+  const namedBy = named === null ? [] : [named.label];
+  const workload = named === null ? null : workloadOf(named, read);
+  if (namespace === undefined) return { object, namespace: null, workload, namedBy };
+  if (named !== null && workload === null && isOutsideNamespaces(named, read))
+    return { object, namespace: null, workload, exporterNamespace: namespace.name, namedBy };
+  return { object, namespace: namespace.name, workload, namedBy: [namespace.label, ...namedBy] };
+}
+
+/** A Probe gives its own namespace to what it probes. A ServiceMonitor gives the exporter's, with its service and pod. */
+function isOutsideNamespaces({ kind }: Named, read: Reader): boolean {
+  if (kind === "Node" || kind === "Host") return isOfMachine(read) || exporters.test(scraped(read));
+  if (kind !== "Address") return ["PersistentVolume", "APIService", "Component"].includes(kind);
+  return read.text("exported_namespace") === "" && /blackbox/.test(`${read.text("service")} ${read.text("pod")}`);
+}
+
+function objectIn(read: Reader): Named | null {
+  const alert = read.text("alertname");
+  const [rule] = read.all("rulename");
+  // They have the labels of their rule, but say nothing about what it watches.
+  if (isDataSourceAlert(alert)) return rule === undefined ? null : { ...shown(rule), kind: "Rule" };
+  // Here the exporter is what fails.
+  const [target] = alert === "TargetDown" ? read.names("service", "job") : [];
+  if (target !== undefined) return { ...target, kind: "Service", workload: target.name };
+  const own = byOwnLabel(read) ?? byNameLabel(read);
+  // A Probe may find its addresses in Ingresses.
+  if (own !== null && own.kind !== "Ingress") return own;
+  const outside = probed(read) ?? own ?? ofControlPlane(read) ?? (isOfMachine(read) ? machineOf(read) : null);
+  return outside ?? running(read) ?? machineOf(read);
+}
+
+/** Whatever pod or service its other labels name. */
+function isOfMachine(read: Reader): boolean {
+  if (/node[-_]?exporter|windows[-_]exporter/.test(read.text("job"))) return true;
+  return /^(Kube(rnetes)?)?Node(?!J[Ss])[A-Z]|^Kubelet/.test(read.text("alertname")) && read.all("node").length > 0;
+}
+
+export const isDataSourceAlert = (name: string): boolean => name === "DatasourceNoData" || name === "DatasourceError";
+
+function byOwnLabel(read: Reader): Named | null {
+  for (const [kind, label, workload] of labelledKinds) {
+    const [found] = read.names(label, ...(label === "job_name" ? ["k8s_job_name"] : []));
+    if (found !== undefined) return { ...found, kind, workload: workload?.(found.name) };
+  }
+  return null;
+}
+
+function byNameLabel(read: Reader): Named | null {
+  const [found] = read.names("name");
+  // cAdvisor's `name` is a container's id, and the node exporter's a unit of systemd.
+  if (found === undefined || /kubelet|cadvisor|node[-_]?exporter/.test(scraped(read))) return null;
+  const hints = [read.text("alertname").toLowerCase(), scraped(read)];
+  const own = read.text("customresource_kind") || read.text("kind");
+  const isApplication = ["dest_server", "sync_status", "health_status"].some((key) => read.text(key) !== "");
+  const kind = isApplication
+    ? "Application"
+    : /^[A-Z][A-Za-z0-9]{1,62}$/.test(own)
+      ? own
+      : namedKinds.find(([, by]) => hints.some((hint) => by.test(hint)))?.[0];
+  return kind === undefined ? null : { ...found, kind, workload: kind === "Rollout" ? found.name : undefined };
+}
+
+/** The name of what Prometheus scraped. Rules that aggregate drop some of these labels. */
+const scraped = (read: Reader): string =>
+  ["job", "service", "app", "app_kubernetes_io_name"]
+    .map((key) => read.text(key))
+    .join(" ")
+    .toLowerCase();
+
+function probed(read: Reader): Named | null {
+  // The probes of a pod are the kubelet's.
+  const isProbe =
+    /blackbox|(^|[\s/])probe/.test(scraped(read)) ||
+    (/^(blackbox|probe)/i.test(read.text("alertname")) && read.all("pod").length === 0);
+  const all = read.all("instance", ...(isProbe ? ["target"] : []));
+  const address = all.find(({ name }) => /^[a-z]+:\/\//i.test(name)) ?? (isProbe ? all[0] : undefined);
+  if (address !== undefined) return { ...shown(address), kind: "Address" };
+  const [server] = serverExporters.test(scraped(read)) ? read.all("server", "target") : [];
+  return server === undefined ? null : { ...shown(server), kind: "Address" };
+}
+
+function ofControlPlane(read: Reader): Named | null {
+  const job = read.text("job");
+  const part = /kube|^apiserver$/.test(job) ? controlPlane.exec(job)?.[1] : undefined;
+  if (part === undefined) return null;
+  return { label: "job", kind: "Component", name: part === "etcd" ? part : `kube-${part}` };
+}
+
+/** A pod, or else a service or workload. */
+function running(read: Reader): Named | null {
+  const pod = read.names("pod", "pod_name").find((one) => !isExportersPod(one, read));
+  if (pod !== undefined) return { ...pod, kind: "Pod", workload: pod.name.replace(podSuffix, "") };
+  const [service] = [...ownersIn(read), ...servicesIn(read)];
+  if (service === undefined) return null;
+  return { ...service, kind: /^(exported_)?service$/.test(service.label) ? "Service" : "Workload" };
+}
+
+/** An exporter's pod can be in trouble too: kube-state-metrics then gives its `uid`, and the kubelet reports on any pod. */
+function isExportersPod({ label, name }: Found, read: Reader): boolean {
+  if (label.startsWith("exported_") || read.text("uid") !== "") return false;
+  const exporter = exporters.exec(name)?.[0];
+  if (exporter === undefined) return false;
+  const source = exporters.exec(scraped(read))?.[0];
+  if (source !== undefined && source.replace(/[-_]/, "") !== exporter.replace(/[-_]/, "")) return false;
+  return !/^(Kube(rnetes)?)?(Pod|Container|CPUThrottling)/.test(read.text("alertname"));
+}
+
+/** A machine, or the scrape job where nothing says more. */
+function machineOf(read: Reader): Named | null {
+  const [node] = read.names("node", "node_name", "nodename");
+  const [instance] = read.all("instance");
+  const job = read.names("job").find(({ name }) => !exporters.test(name) && !sharedJob.test(name));
+  if (node !== undefined) return { ...node, kind: "Node" };
+  // The Pushgateway's own address says nothing about the job that pushed.
+  if (job !== undefined && (instance === undefined || job.label === "exported_job"))
+    return { ...job, kind: "Workload", workload: job.name };
+  // Their address is that of the exporter's pod.
+  if (instance === undefined || (job === undefined && /kube-state-metrics|pushgateway/.test(scraped(read))))
+    return null;
+  const { name } = shown(instance);
+  // kube-prometheus and GKE put the node's name there.
+  const isNode = /^[a-z][a-z0-9.-]*$/.test(name) && /kubelet|cadvisor|node[-_]?exporter/.test(scraped(read));
+  if (isNode) return { ...instance, kind: "Node" };
+  return { ...instance, kind: "Host", name: job === undefined ? name.replace(/:\d+$/, "") : name, workload: job?.name };
+}
+
+/** GKE names the controller of the pod that it scraped, which may be an exporter. */
+const ownersIn = (read: Reader): readonly Found[] => [
+  ...read.names("workload"),
+  ...read.names("top_level_controller_name").filter(({ name }) => !exporters.test(name)),
+];
+
+function servicesIn(read: Reader): readonly Found[] {
+  const callee = read.text("destination_workload_namespace");
+  const isCalleeHere = [callee, ""].includes(read.text("namespace"));
+  return read
+    .names(
+      "service",
+      "app",
+      "app_kubernetes_io_name",
+      "service_name",
+      ...(isCalleeHere ? ["destination_workload"] : []),
+    )
+    .filter(({ name }) => !exporters.test(name) && name !== "unknown");
+}
+
+function workloadOf({ kind, workload }: Named, read: Reader): string | null {
+  if (["Rule", "Component", "Node", "PersistentVolume", "APIService"].includes(kind)) return null;
+  const isRunning = ["Pod", "Service", "Workload"].includes(kind);
+  if (!isRunning && workload !== undefined) return workload;
+  const isExporter = ({ name }: Found): boolean =>
+    isRunning
+      ? kind === "Pod" && /-(metrics|headless|operated)$/.test(name)
+      : controllers.test(name) || serverExporters.test(name);
+  return [...ownersIn(read), ...servicesIn(read)].find((one) => !isExporter(one))?.name ?? workload ?? null;
+}
+
+/** An address may hold a password or a token. */
+function shown({ label, name }: Found): Found {
+  const bare = name.includes("://") ? name.replace(/\/\/[^/]*@/, "//").replace(/[?#].*/s, "") : name;
+  return { label, name: oneLine(redact(bare), 120) };
+}
+
+const words: Readonly<Record<string, string>> = {
+  HorizontalPodAutoscaler: "HPA",
+  PersistentVolumeClaim: "claim",
+  PersistentVolume: "volume",
+  Application: "Argo CD app",
+  Pod: "pod",
+  Node: "node",
+  Host: "host",
+  Rule: "rule",
+};
+
+/** `node worker-17`, `Job nightly-29001234`. A service, a workload and an address need no kind. */
+export function formatAlertObject({ kind, name }: AlertObject): string {
+  const isPlain = ["Service", "Workload", "Address", "Component"].includes(kind);
+  return isPlain ? name : `${Object.hasOwn(words, kind) ? words[kind] : kind} ${name}`;
+}

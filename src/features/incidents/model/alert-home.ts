@@ -1,0 +1,39 @@
+// Decides which incident takes an alert. It is stricter than the match that people are offered, because nobody confirms it.
+
+import type { FiredAlert } from "../../../core/records/alert.ts";
+import { formatAlertObject } from "../../../core/records/alert-subject.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { subjectOf } from "./alerts.ts";
+import { isAboutTheSame, maxIncidentTitleLength } from "./open.ts";
+
+export type AlertHome = Pick<Incident, "title" | "service"> & Partial<Pick<Incident, "alert">>;
+
+/** Alerts with the same key go to the same incident. */
+export function homeKey({ cluster, unknownCluster, namespace, workload, name, object }: FiredAlert): string {
+  const about = workload ?? (object?.kind === "Address" ? object.name : name);
+  return `${cluster ?? `?${unknownCluster?.value}`}:${namespace}/${about}`;
+}
+
+export function takesAlert(home: AlertHome, alert: FiredAlert): boolean {
+  const own = subjectOf(alert);
+  const [a, b] = [home.service, own.service];
+  if (a === null || b === null) return a === b && home.title === own.title;
+  if (a.cluster !== b.cluster) return false;
+  if (a.name !== null) return a.name === b.name && isAboutTheSame(home, own);
+  if (isOfOlderVersion(home, alert)) return true;
+  const isSameTitle = home.title === oneLine(own.title, maxIncidentTitleLength);
+  return b.name === null && a.namespace === b.namespace && (isSameTitle || fitsTitle(home.title, alert));
+}
+
+/** Those grouped by the alert's name and the label `namespace` wherever they knew no workload. */
+function isOfOlderVersion({ alert: first, title, service }: AlertHome, alert: FiredAlert): boolean {
+  if (!first || first.object !== undefined || title !== alert.name) return false;
+  return service?.namespace === (alert.exporterNamespace ?? alert.namespace);
+}
+
+/** Ten nodes that fail alike are one incident, and so are the alerts of one node. Two sites have little in common. */
+function fitsTitle(title: string, { name, object }: FiredAlert): boolean {
+  if (object && title.endsWith(`: ${formatAlertObject(object)}`)) return true;
+  return object?.kind !== "Address" && (title === name || title.startsWith(`${name}: `));
+}
