@@ -109,7 +109,8 @@ test("kube-state-metrics, Prometheus and Alertmanager for two clusters", async (
       stringify({ alertmanager: [server] }),
   });
   const { botToken, appToken, apiUrl } = place.slack;
-  const secrets = { botToken, appToken, apiUrl, signingSecret: null, named: () => webhookToken, databaseUrl: null };
+  const named = (name: string) => (name === "WEBHOOK_TOKEN" ? webhookToken : undefined);
+  const secrets = { botToken, appToken, apiUrl, signingSecret: null, named, databaseUrl: null };
   const { port } = await place.startBot({ secrets, pace: noRateLimit });
   const says = async (text: string) => (await sendCommand(place, ana, text)).replaceAll(/\s+/g, " ");
   const saysSoon = (text: string, ...wanted: readonly RegExp[]) =>
